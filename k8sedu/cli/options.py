@@ -243,13 +243,13 @@ def students_option(text: str = "The class list.") -> Callable[[CommandT], Comma
         "--encoding",
         metavar="NAME",
         expose_value=False,
-        callback=_name_encoding,
+        callback=_use_encoding,
         help="Encoding of tables that are not in UTF-8, such as cp949; by default, it is detected.",
     )
     return together(click.option("--students", type=INPUT_FILE, help=text), encoding)
 
 
-def _name_encoding(context: click.Context, _: click.Parameter, name: str | None) -> None:
+def _use_encoding(context: click.Context, _: click.Parameter, name: str | None) -> None:
     if name is not None:
         from k8sedu.text.code_pages import named
 

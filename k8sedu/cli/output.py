@@ -55,21 +55,23 @@ def guarded(function: CommandT) -> CommandT:
 
     @functools.wraps(function)
     def run(**options: Any) -> Any:
-        with _outputs():
+        with _track_outputs():
             return function(**options)
 
     run.__dict__["is_guarded"] = True
     text = "Replace files that k8sedu did not write or that were changed; never an input."
-    force = click.option("--force", is_flag=True, expose_value=False, callback=_keep, help=text)
+    force = click.option(
+        "--force", is_flag=True, expose_value=False, callback=_store_force_flag, help=text
+    )
     return cast("CommandT", force(run))
 
 
-def _keep(context: click.Context, _parameter: click.Parameter, force: bool) -> None:
+def _store_force_flag(context: click.Context, _parameter: click.Parameter, force: bool) -> None:
     context.meta[FORCE] = force
 
 
 @contextmanager
-def _outputs() -> Iterator[None]:
+def _track_outputs() -> Iterator[None]:
     """Create the command's `Outputs`, unless an outer decorator has, and print their notes last."""
     from k8sedu.outputs.claims import Outputs
 
@@ -77,32 +79,34 @@ def _outputs() -> Iterator[None]:
     if OUTPUTS in context.meta:
         yield
         return
-    own = Outputs(_named_inputs(context), force=context.meta[FORCE], origin=_origin(context))
+    command_outputs = Outputs(
+        _list_input_paths(context), force=context.meta[FORCE], origin=_describe_invocation(context)
+    )
     try:
-        with own as context.meta[OUTPUTS]:
+        with command_outputs as context.meta[OUTPUTS]:
             yield
     finally:
         del context.meta[OUTPUTS]
-        for text in own.notes():
+        for text in command_outputs.notes():
             note(one_line(text))
 
 
-def _origin(context: click.Context) -> list[str]:
+def _describe_invocation(context: click.Context) -> list[str]:
     """Return the running command and its arguments, without options. Paths are absolute."""
-    words = context.command_path.removeprefix(context.find_root().command_path).split()
+    arguments = context.command_path.removeprefix(context.find_root().command_path).split()
     for parameter in context.command.params:
         value = context.params.get(parameter.name or "")
         if not isinstance(parameter, click.Argument) or value is None:
             continue
         values = value if isinstance(value, tuple) else (value,)
-        for word in map(str, values):
+        for argument in map(str, values):
             # A name such as `raft` or `canvas` stays a name if a folder happens to have it too.
-            is_path = isinstance(parameter.type, click.Path) or os.path.isfile(word)  # noqa: PTH113  # never raises
-            words.append(os.path.normcase(os.path.realpath(word)) if is_path else word)
-    return words
+            is_path = isinstance(parameter.type, click.Path) or os.path.isfile(argument)  # noqa: PTH113  # never raises
+            arguments.append(os.path.normcase(os.path.realpath(argument)) if is_path else argument)
+    return arguments
 
 
-def _named_inputs(context: click.Context) -> Iterator[Path]:
+def _list_input_paths(context: click.Context) -> Iterator[Path]:
     for parameter in context.command.params:
         if isinstance(parameter.type, click.Path) and not isinstance(parameter, OutputOption):
             value = context.params.get(parameter.name or "")
@@ -120,11 +124,13 @@ def file_option(flag: str, name: str, kind: str, **settings: Any) -> Callable[[C
         def run(**options: Any) -> Any:
             from k8sedu.outputs import kinds as output_kinds
 
-            with _outputs():
+            with _track_outputs():
                 target = options[name]
                 if target not in (None, "-"):
-                    place = claim(Path(target), getattr(output_kinds, kind))
-                    options[name] = type(target)(place)  # a str stays a str, and a Path a Path
+                    claimed_path = claim(Path(target), getattr(output_kinds, kind))
+                    options[name] = type(target)(
+                        claimed_path
+                    )  # a str stays a str, and a Path a Path
                 return function(**options)
 
         option = click.option(flag, name, cls=OutputOption, **settings)

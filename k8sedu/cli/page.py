@@ -68,16 +68,16 @@ def command(
         # Fail before the notebook runs if Pyodide is not available.
         scripts(pyodide, compiling=True)
     if saved:
-        shown = as_saved(source)
+        notebook_with_outputs = as_saved(source)
     else:
         with suggest_saved_outputs(source):
-            shown = execute(source, language=language)
+            notebook_with_outputs = execute(source, language=language)
     page, remarks = page_of(
-        shown,
+        notebook_with_outputs,
         theme=cast(Paper, theme),
         language=language,
         around=Surroundings(python=NAME if is_live else ""),
-        branding=branding_of(shown, logo=logo, footer=footer),
+        branding=branding_of(notebook_with_outputs, logo=logo, footer=footer),
     )
     if is_live:
         write_python(target.parent, pyodide, page=page)

@@ -188,7 +188,7 @@ def play_file(file: Path, options: dict[str, Any]) -> Verdict | None:
 
     manager = options["manager"]
     as_json = options["as_json"]
-    choices = _choices(options)
+    choices = _read_export_choices(options)
     if manager and options["follow"] is not None:
         raise click.UsageError("Got both --manager and --follow, expected one of them.")
 
@@ -203,7 +203,7 @@ def play_file(file: Path, options: dict[str, Any]) -> Verdict | None:
 
     if options["list_steps"]:
         trace = run()
-        player = _player(trace, file, options)
+        player = _create_player(trace, file, options)
         verdict = _find_verdict(trace, options)
         _list_steps(player.short() if options["short"] else player, as_json=as_json)
         if verdict:  # with --json, standard output holds only the list
@@ -212,56 +212,63 @@ def play_file(file: Path, options: dict[str, Any]) -> Verdict | None:
     if file.suffix == ".html":  # it would be its own output, but this error is more helpful
         run_of(file, manager=manager)
     stem = file.resolve().stem if file.is_dir() else file.stem
-    named = options["output"] or Path(f"{stem}.html")
+    requested_path = options["output"] or Path(f"{stem}.html")
     # An input as the output is the worse mistake, so `claim` reports it before the suffix.
-    target = claim(named, PAGE if named.suffix.lower() in {"", ".html", ".htm"} else ANIMATION)
+    target = claim(
+        requested_path,
+        PAGE if requested_path.suffix.lower() in {"", ".html", ".htm"} else ANIMATION,
+    )
     is_page = format_of(target) is HTML
     with doing(f"Playing {file.name}"):
         trace = run()
-        player = _player(trace, file, options)
+        player = _create_player(trace, file, options)
         player.save(target, **choices)
-    is_part = choices or options["start"] or options["end"] or is_followed
+    is_excerpt = choices or options["start"] or options["end"] or is_followed
     verdict = _find_verdict(trace, options)
     # `play` has always counted the steps of the run, and `follow` counts those of its animation.
     steps = len(player.film.frames) if "format" in options else len(trace)
-    _report(trace, target, verdict, options, steps=steps, is_whole=is_page and not is_part)
+    _print_summary(
+        trace, target, verdict, options, steps=steps, is_whole=is_page and not is_excerpt
+    )
     if is_page and not options["no_open"]:
-        _open(target)
+        _open_in_browser(target)
     return verdict
 
 
-def _choices(options: dict[str, Any]) -> Choices:
+def _read_export_choices(options: dict[str, Any]) -> Choices:
     """Return the export options that were given, after checking them."""
     from k8sedu.stage.export.options import options_of
 
     if options["title"] is not None and options["no_title"]:
         raise click.UsageError("Got both --title and --no-title, expected one of them.")
-    given = {name: options[name] for name in ("step", "steps", "width", "title")}
-    given = {name: value for name, value in given.items() if value is not None}
-    given |= {name: False for name in ("title", "caption") if options[f"no_{name}"]}
+    values = {name: options[name] for name in ("step", "steps", "width", "title")}
+    values = {name: value for name, value in values.items() if value is not None}
+    values |= {name: False for name in ("title", "caption") if options[f"no_{name}"]}
     if options["caption"]:
-        given["captions"] = dict(options["caption"])
+        values["captions"] = dict(options["caption"])
     if options["short"]:
-        given["short"] = True
-    choices = cast("Choices", given)
+        values["short"] = True
+    choices = cast("Choices", values)
     options_of(choices)
     return choices
 
 
-def _player(trace: Trace, file: Path, options: dict[str, Any]) -> Player:
+def _create_player(trace: Trace, file: Path, options: dict[str, Any]) -> Player:
     system_of(trace.system)  # reports a file from a later version
     view = options["view"]
     if trace.system == "etcd" and view in {None, "members"}:  # this command's name and default
         view = "election"
-    animations = {each.animation for each in verbs_of(trace.system).views.values()} - {""}
-    shared = {name: options[name] for name in ("start", "end", "language", "theme")}
+    animations = {
+        system_view.animation for system_view in verbs_of(trace.system).views.values()
+    } - {""}
+    view_options = {name: options[name] for name in ("start", "end", "language", "theme")}
     if options["follow"] is not None:
         view = view or "follow"
-        shared["only"] = options["follow"] or None
+        view_options["only"] = options["follow"] or None
     # The full version has a headline for each step, which says more than the scenario's title.
     title = title_of(file) if options["short"] else None
     try:
-        return trace.play(view, title=title, **shared)
+        return trace.play(view, title=title, **view_options)
     except VerbError:
         if view is None or len(animations) > 1:
             raise
@@ -283,7 +290,7 @@ def _list_steps(player: Player, *, as_json: bool) -> None:
         click.echo(f"{step:4}  {one_line(text)}")
 
 
-def _report(
+def _print_summary(
     trace: Trace,
     target: Path,
     verdict: Verdict | None,
@@ -305,8 +312,8 @@ def _report(
         summary = {"format": options["format"], **summary}
     if verdict:
         summary["verdict"] = verdict.to_dict(options["language"])
-    shown = plural(len(trace), "step") if is_whole else "a run"
-    line = f"{target}: {shown} of {trace.system}, {size // 1000} kB"
+    extent = plural(len(trace), "step") if is_whole else "a run"
+    line = f"{target}: {extent} of {trace.system}, {size // 1000} kB"
     click.echo(json.dumps(summary) if as_json else line)
     if verdict and not as_json:
         click.echo(f"\n{verdict.text(options['language'])}")
@@ -329,7 +336,7 @@ def _print_command_problems(trace: Trace, verdict: Verdict | None) -> None:
             )
 
 
-def _open(target: Path) -> None:
+def _open_in_browser(target: Path) -> None:
     from k8sedu.host.files import is_stream
     from k8sedu.markup.browser import in_reach
 

@@ -30,7 +30,7 @@ TIME_IS_UP = sitting.TIME_IS_UP
 LEFT = sitting.LEFT
 
 
-def _minutes(
+def _parse_minutes(
     _context: click.Context, _parameter: click.Parameter, text: str | None
 ) -> float | None:
     """Return a duration such as `60m`, `2h` or `45` in minutes."""
@@ -55,7 +55,7 @@ def _minutes(
 @click.option(
     "--exam",
     metavar="DURATION",
-    callback=_minutes,
+    callback=_parse_minutes,
     help="Pick tasks for an exam of this length, such as 60m.",
 )
 @click.option(
@@ -80,46 +80,46 @@ def command(
     seed = round(time.time()) % MOST_SEEDS if seed is None else seed
     with speaking(language):
         if exam is not None:
-            _sit(drawn(_available(), exam, exam=curriculum, seed=seed), exam, seed)
+            _run_exam(drawn(_list_available_tasks(), exam, exam=curriculum, seed=seed), exam, seed)
         elif task is None:
-            _list()
+            _print_tasks()
         else:
             TaskTerminal(task, draw(find(task), seed), seed=seed, say=click.echo).run()
 
 
-def _list() -> None:
+def _print_tasks() -> None:
     """Print all tasks by group, with the student's best times."""
-    known = times()
+    best_times = times()
     for group, title in GROUPS.items():
         click.echo(f"\n{title.in_()}")
         for name in names():
             task = summary_of(name)
             if task.group == group:
-                best = clock(known[name]) if name in known else ""
+                best_time = clock(best_times[name]) if name in best_times else ""
                 missing = missing_programs(task)
                 needs = NEEDS.in_().format(", ".join(missing)) if missing else ""
                 description = f"{task.title.in_()} ({LEVELS[task.level].in_()})"
-                click.echo(f"  {name:24} {task.minutes:2} min {best:>6}  {description}{needs}")
+                click.echo(f"  {name:24} {task.minutes:2} min {best_time:>6}  {description}{needs}")
     click.echo()
-    for program in _missing():
+    for program in _list_missing_programs():
         click.echo(how_to_get(program).in_())
     click.echo(BEGIN.in_())
 
 
-def _available() -> list[str]:
+def _list_available_tasks() -> list[str]:
     """Return the names of the tasks whose programs are installed."""
     return [name for name in names() if not missing_programs(summary_of(name))]
 
 
-def _missing() -> list[str]:
+def _list_missing_programs() -> list[str]:
     """Return the programs that some task needs and that are not installed."""
     return sorted({program for name in names() for program in missing_programs(summary_of(name))})
 
 
-def _sit(chosen: tuple[str, ...], minutes: float, seed: int) -> None:
+def _run_exam(task_names: tuple[str, ...], minutes: float, seed: int) -> None:
     """Let the student take an exam, and print the report."""
-    if missing := _missing():
+    if missing := _list_missing_programs():
         click.echo(LEFT_OUT.in_().format(", ".join(missing)))
-    works = sitting.Sitting(chosen, minutes, seed=seed, say=click.echo).run()
-    for text in report(works):
+    attempts = sitting.Sitting(task_names, minutes, seed=seed, say=click.echo).run()
+    for text in report(attempts):
         click.echo(text)

@@ -101,29 +101,31 @@ def command(
     topics = (topic, *more_topics)
     name = "+".join(topics)
     seed_file = output / f"{name}.seed"
-    stored, stored_generator = _stored_seed(seed_file)
-    if generator is None and seed in (None, stored):
+    stored_seed, stored_generator = _read_stored_seed(seed_file)
+    if generator is None and seed in (None, stored_seed):
         generator = stored_generator
     stem = name if language == "en" else f"{name}-{language}"
-    wanted = {output / f"{stem}{file.ending}": file for file in _files(formats or FORMATS, paper)}
-    targets = {path: claim(path, file.kind) for path, file in wanted.items()}
+    files = {
+        output / f"{stem}{file.ending}": file for file in _list_files(formats or FORMATS, paper)
+    }
+    targets = {path: claim(path, file.kind) for path, file in files.items()}
     seed_target = claim(seed_file, output_kinds.QUIZ_SEED)
-    _expect_no_fewer(wanted, variants)
+    _check_variant_count(files, variants)
     with interruptible():
-        chosen = stored if seed is None else seed
-        quiz = make(topics, variants=variants, seed=chosen, generator=generator)
+        quiz_seed = stored_seed if seed is None else seed
+        quiz = make(topics, variants=variants, seed=quiz_seed, generator=generator)
         with progress.doing("Writing the quiz"):
-            contents = {path: file.write(quiz.edition(language)) for path, file in wanted.items()}
+            contents = {path: file.write(quiz.edition(language)) for path, file in files.items()}
     output.mkdir(parents=True, exist_ok=True)
-    if stored is not None and (stored, stored_generator) != (quiz.seed, quiz.generator):
-        options = f"--generator {stored_generator} --seed {stored}"
+    if stored_seed is not None and (stored_seed, stored_generator) != (quiz.seed, quiz.generator):
+        options = f"--generator {stored_generator} --seed {stored_seed}"
         note(f"{output} had another quiz on {name}; {options} makes that one again")
     is_implied = quiz.generator == _implied_generator(quiz.seed)
     suffix = "" if is_implied else f" --generator {quiz.generator}"
     write_whole(seed_target, f"{quiz.seed}{suffix}\n", private=True)
     for path, content in contents.items():
-        write_whole(targets[path], content, private=wanted[path].has_answers)
-        click.echo(f"{path}: {wanted[path].purpose}.", err=True)
+        write_whole(targets[path], content, private=files[path].has_answers)
+        click.echo(f"{path}: {files[path].purpose}.", err=True)
     click.echo(f"{seed_file}: the seed of this quiz; keep it as secret as the key.", err=True)
     if quiz.generator == LEGACY:
         note("these variants of 0.4.0 are easier to guess; for a new exam, use a new folder")
@@ -135,7 +137,7 @@ def command(
         )
 
 
-def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
+def _check_variant_count(paths: Iterable[Path], variants: int) -> None:
     """Refuse to replace a file with more variants, because their sheets may be printed."""
     from k8sedu.quiz.coverage import count_variants
 
@@ -143,10 +145,10 @@ def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
         return
     counts = {path: count_variants(path) for path in paths}
     largest = max(counts, key=lambda path: counts[path] or 0)
-    if (most := counts[largest] or 0) > variants:
+    if (max_count := counts[largest] or 0) > variants:
         raise click.ClickException(
-            f"{largest} has {plural(most, 'variant')}, but the new quiz has only {variants}; use"
-            f" --variants {most} or another folder, or replace it with --force"
+            f"{largest} has {plural(max_count, 'variant')}, but the new quiz has only {variants}; use"
+            f" --variants {max_count} or another folder, or replace it with --force"
         )
     for path, count in counts.items():
         if count is None:
@@ -163,7 +165,7 @@ def _implied_generator(seed: int) -> int:
     return CURRENT if seed in SEEDS else LEGACY
 
 
-def _stored_seed(path: Path) -> tuple[int | None, int | None]:
+def _read_stored_seed(path: Path) -> tuple[int | None, int | None]:
     """Return the seed and generator of an earlier call. `claim` reports any other content."""
     from k8sedu.outputs.kinds import QUIZ_SEED
 
@@ -174,7 +176,7 @@ def _stored_seed(path: Path) -> tuple[int | None, int | None]:
     return None, None
 
 
-def _files(formats: tuple[str, ...], paper: str) -> Iterator[File]:
+def _list_files(formats: tuple[str, ...], paper: str) -> Iterator[File]:
     from k8sedu.outputs.kinds import MOODLE_QUIZ, QTI_QUIZ, QUIZ_PDF
     from k8sedu.quiz import moodle, qti, sheets
 

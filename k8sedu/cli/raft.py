@@ -70,7 +70,7 @@ def fig16(curves: str | None, seed: int, target: str | None, **options: Any) -> 
     with interruptible():
         from k8sedu.raft.sim import experiments
 
-        names = _listed(curves) if curves is not None else experiments.CONVERGING
+        names = _split_at_commas(curves) if curves is not None else experiments.CONVERGING
         measured = experiments.fig16(names, seed=seed, **options)
     output.show(experiments.table(measured), experiments.as_json(measured, seed=seed), target)
 
@@ -97,7 +97,7 @@ def wan(failed: tuple[int, ...], logs: str, seed: int, target: str | None, **opt
     with interruptible():
         from k8sedu.raft.sim import experiments
 
-        measured = experiments.wan(failed, _listed(logs), seed=seed, **options)
+        measured = experiments.wan(failed, _split_at_commas(logs), seed=seed, **options)
     output.show(experiments.table(measured), experiments.as_json(measured, seed=seed), target)
 
 
@@ -139,15 +139,15 @@ def split(
 
         measured = experiments.split(size, available, latency, seed=seed, **options)
     document = {"experiment": "split", "seed": seed, **measured.as_json()}
-    output.show(_split_text(measured), output.as_json(document), target)
+    output.show(_format_split_votes(measured), output.as_json(document), target)
 
 
-def _split_text(measured: Any) -> str:
+def _format_split_votes(measured: Any) -> str:
     model = measured.model
-    counted = measured.elections.mean_ms
+    mean_time = measured.elections.mean_ms
     sample = plural(measured.trials, "first term")
     simulated_rate = f"{measured.rate:.2%} (± {measured.standard_error:.2%}, {sample})"
-    simulated_time = "-" if counted is None else f"{counted:.3f} timeout ranges"
+    simulated_time = "-" if mean_time is None else f"{mean_time:.3f} timeout ranges"
     rows = {
         "split votes, by formula": f"{model.split_probability:.2%}",
         "split votes, simulated": simulated_rate,
@@ -158,6 +158,6 @@ def _split_text(measured: Any) -> str:
     return "\n".join(f"{label:<34}{value}" for label, value in rows.items())
 
 
-def _listed(text: str) -> list[str]:
+def _split_at_commas(text: str) -> list[str]:
     """Return the parts of a comma-separated option without duplicates."""
     return list(dict.fromkeys(part.strip() for part in text.split(",")))

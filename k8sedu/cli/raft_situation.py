@@ -33,7 +33,7 @@ AFTER_MS = 600
 PICTURES = (".svg", ".png", ".pdf", ".pptx")
 
 
-def _file(flag: str, text: str) -> Callable[[CommandT], CommandT]:
+def _add_file_option(flag: str, text: str) -> Callable[[CommandT], CommandT]:
     return click.option(flag, cls=OutputOption, type=OUTPUT_FILE, help=text)
 
 
@@ -41,11 +41,13 @@ def _file(flag: str, text: str) -> Callable[[CommandT], CommandT]:
 @click.argument("file", type=InputFile(path_type=Path, exists=True, dir_okay=False), required=False)
 @click.option("--logs", metavar="TEXT", help='In place of FILE, such as "S1: 1 1 2; S2: 1; S3: 1".')
 @output_option(OUTPUT_FILE, "Draw the figure for the exam sheet: .svg, .png, .pdf or .pptx.")
-@_file("--key", "Draw the figure with the answers, in the same formats.")
-@_file("--animation", "Save a run from this state: .html, .pptx, .pdf, .gif, .mp4 or .svg.")
+@_add_file_option("--key", "Draw the figure with the answers, in the same formats.")
+@_add_file_option(
+    "--animation", "Save a run from this state: .html, .pptx, .pdf, .gif, .mp4 or .svg."
+)
 @click.option("--short", is_flag=True, help="Use the short animation that slides show.")
-@_file("--scenario", "Write that run as a scenario, for `k8sedu play`.")
-@_file("--lab", "Write a notebook (.ipynb) with a lab that starts from this state.")
+@_add_file_option("--scenario", "Write that run as a scenario, for `k8sedu play`.")
+@_add_file_option("--lab", "Write a notebook (.ipynb) with a lab that starts from this state.")
 @seed_option
 @language_option("Language of the answers and pictures.", default="en")
 @theme_option("Color theme; auto follows the browser, or else is light.", "auto", "light", "dark")
@@ -66,17 +68,17 @@ def situation(file: Path | None, logs: str | None, language: str, **options: Any
 
     if (file is None) == (logs is None):
         raise click.UsageError('Give either FILE or --logs "S1: 1 1 2; S2: 1; S3: 1".')
-    targets = _claimed(options)
+    targets = _claim_targets(options)
     with speaking(language):
         exam = Situation(read_text(file, most_bytes=MIB) if file else logs or "")
-        run = _run(exam, options["seed"])
+        run = _simulate_situation(exam, options["seed"])
         for name, path in targets.items():
-            _write(name, path, exam, run, {**options, "language": language})
+            _write_target(name, path, exam, run, {**options, "language": language})
             click.echo(f"{path}: written.", err=True)
         click.echo(exam.answers())
 
 
-def _claimed(options: dict[str, Any]) -> dict[str, Path]:
+def _claim_targets(options: dict[str, Any]) -> dict[str, Path]:
     """Return the files to write by their options, after checking their names."""
     from k8sedu.host.suffixes import suffix_for
     from k8sedu.outputs.kinds import ANIMATION, CHART, PAGE, Kind, form
@@ -100,7 +102,7 @@ def _claimed(options: dict[str, Any]) -> dict[str, Path]:
     return {name: claim(path, kinds[name]) for name, path in paths.items()}
 
 
-def _run(exam: Situation, seed: int) -> Trace:
+def _simulate_situation(exam: Situation, seed: int) -> Trace:
     from k8sedu.raft.sim import simulate
     from k8sedu.sim.faults import read_faults
 
@@ -108,31 +110,33 @@ def _run(exam: Situation, seed: int) -> Trace:
     return simulate(situation=exam, seed=seed, duration_ms=last_us // 1000 + AFTER_MS)
 
 
-def _write(option: str, path: Path, exam: Situation, run: Trace, options: dict[str, Any]) -> None:
+def _write_target(
+    option: str, path: Path, exam: Situation, run: Trace, options: dict[str, Any]
+) -> None:
     from k8sedu import raft
     from k8sedu.host.files import write_whole
 
-    look = {key: options[key] for key in ("language", "theme")}
+    style = {key: options[key] for key in ("language", "theme")}
     if option == "animation":
-        player = raft.views.play(run, **look)
+        player = raft.views.play(run, **style)
         if options["short"]:
             player = player.short()
         player.save(path)
     elif option == "scenario":
         write_whole(path, raft.scenario_of(run).format())
     elif option == "lab":
-        write_whole(path, _notebook(exam, options["language"], options["seed"]))
+        write_whole(path, _build_lab_notebook(exam, options["language"], options["seed"]))
     elif option == "key":
         # Only its owner can enter a temporary folder, so nobody else can ever read the answers.
         with TemporaryDirectory(prefix="k8sedu-") as folder:
             draft = Path(folder, path.name)
-            raft.views.situation_figure(exam, answers=True, **look).save(draft)
+            raft.views.situation_figure(exam, answers=True, **style).save(draft)
             write_whole(path, draft.read_bytes(), private=True)
     else:
-        raft.views.situation_figure(exam, **look).save(path)
+        raft.views.situation_figure(exam, **style).save(path)
 
 
-def _notebook(exam: Situation, language: str, seed: int) -> str:
+def _build_lab_notebook(exam: Situation, language: str, seed: int) -> str:
     """Return a notebook with the situation as text that students can edit, and its lab."""
     text = str(exam).replace("\\", "\\\\").replace('"', '\\"')
     sources = (
@@ -140,13 +144,13 @@ def _notebook(exam: Situation, language: str, seed: int) -> str:
         f'exam = raft.Situation("""\n{text}\n""")\nraft.views.situation_figure(exam)',
         f"raft.lab(situation=exam, seed={seed})",
     )
-    code: dict[str, Any] = {
+    cell_template: dict[str, Any] = {
         "cell_type": "code",
         "execution_count": None,
         "metadata": {},
         "outputs": [],
     }
-    cells = [{**code, "source": source.splitlines(keepends=True)} for source in sources]
+    cells = [{**cell_template, "source": source.splitlines(keepends=True)} for source in sources]
     kernel = {"name": "python3", "display_name": "Python 3", "language": "python"}
     notebook = {"cells": cells, "metadata": {"kernelspec": kernel}}
     return json.dumps({**notebook, "nbformat": 4, "nbformat_minor": 4}, indent=1) + "\n"

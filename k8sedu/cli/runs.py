@@ -84,12 +84,12 @@ SYSTEMS: Mapping[str, System] = {
     },
 }
 """The systems that a scenario or a saved run can name after `system`."""
-_NAMES_SYSTEM = re.compile(r"\s*system\s+\S+\s*", re.IGNORECASE)
-_OWN_LINE = re.compile(r"\s*(?:machines?|job)\s", re.IGNORECASE)
+_SYSTEM_LINE = re.compile(r"\s*system\s+\S+\s*", re.IGNORECASE)
+_WORKLOAD_LINE = re.compile(r"\s*(?:machines?|job)\s", re.IGNORECASE)
 _MANIFEST = r"(?:.*\n)*?(?:apiVersion|kind):"
 _MANIFEST_KEY = re.compile(r'^(?:[ -]*|[ ]*[\[{].*?)"?(?:apiVersion|kind)"? *:', re.MULTILINE)
 """Also matches JSON and indented YAML, but no line of a scenario that quotes an object."""
-_OTHERS = (
+_OTHER_FILE_TYPES = (
     (r"\s*<(?:!doctype|html)", "a page; open it in a browser"),
     (r'\s*\{[^\0]*"nbformat"', "a notebook; open it with “k8sedu lab”"),
     (
@@ -111,10 +111,10 @@ _OTHERS = (
     (r"(?:.*\n){0,5}?.*\bcpu_milli\b", "a table from a cluster trace; “k8sedu schedule” reads it"),
 )
 """Files that users pass by mistake, recognized by their text."""
-_OF_ETCD = "a file of an etcd member; “k8sedu etcd inspect” reads its directory, or a snapshot"
+_ETCD_FILE = "a file of an etcd member; “k8sedu etcd inspect” reads its directory, or a snapshot"
 BINARY = {
     **dict.fromkeys((".html", ".htm"), "a page; open it in a browser"),
-    **dict.fromkeys((".db", ".wal", ".snap"), _OF_ETCD),
+    **dict.fromkeys((".db", ".wal", ".snap"), _ETCD_FILE),
 }
 """Binary files that users pass by mistake, recognized by their suffix."""
 
@@ -130,7 +130,7 @@ def run_of(file: Path, *, manager: str = "") -> Trace:
         PlayError: the file contains something else.
         K8sEduError: the file is damaged or not valid; the message names the position.
     """
-    trace = _run_of(file, manager)
+    trace = _load_or_simulate(file, manager)
     # an animation needs several times the memory of its run
     PLAYED_STEPS.check(f"the number of steps of {file.name}", len(trace))
     return trace
@@ -174,7 +174,7 @@ def _is_manifest(file: Path) -> bool:
     if _begins_as_trace(file):
         return False
     has_suffix = file.suffix.lower() in {".yaml", ".yml", ".json"}
-    return has_suffix or _MANIFEST_KEY.search(_text(file)) is not None
+    return has_suffix or _MANIFEST_KEY.search(_read_source(file)) is not None
 
 
 def title_of(file: Path) -> Words | None:
@@ -182,24 +182,26 @@ def title_of(file: Path) -> Words | None:
     if not file.is_file() or _begins_as_trace(file):
         return None
     try:
-        title = scenario.parse(_text(file)).title
+        title = scenario.parse(_read_source(file)).title
     except K8sEduError:  # a workload
         return None
     return title if any(title) else None
 
 
-def _run_of(file: Path, manager: str) -> Trace:
+def _load_or_simulate(file: Path, manager: str) -> Trace:
     if _begins_as_trace(file):
         return Trace.load(file)
-    text = _text(file)
+    text = _read_source(file)
     if text.count("\n") > LINES.most:
-        _refuse_others(text[:MIB], file.name)  # a long file is more likely of another kind
+        _reject_other_file_types(
+            text[:MIB], file.name
+        )  # a long file is more likely of another kind
     scenario.check_size(text, file.name)
     if _is_workload(text):
         return _run_workload(text, file.name, manager)
     if manager:
         raise PlayError(f"{file.name} has no workload, but --manager needs one")
-    _refuse_others(text, file.name)
+    _reject_other_file_types(text, file.name)
     if text.lstrip().startswith("{"):
         return Trace.load(file)  # raises an error that names the mistake
     return run_scenario(scenario.parse(text, where=file.name), file)
@@ -216,13 +218,13 @@ def run_scenario(plan: Scenario, file: Path | None = None) -> Trace:
         trace: Trace = importlib.import_module(system.package).run_scenario(file or plan)
         return trace
     if not system.manager:
-        known = ", ".join(
+        supported = ", ".join(
             name for name, system in SYSTEMS.items() if system.has_scenarios or system.manager
         )
         raise PlayError(
-            f"{plan.name}: {plan.system!r} does not support scenarios; use one of {known}"
+            f"{plan.name}: {plan.system!r} does not support scenarios; use one of {supported}"
         )
-    return _managed(plan, None)
+    return _run_under_manager(plan, None)
 
 
 def player_of(name: str) -> Callable[..., Player]:
@@ -242,10 +244,10 @@ def system_of(name: str) -> System:
         PlayError: this version does not have the system.
     """
     if name not in SYSTEMS:
-        meant = nearest(name, SYSTEMS)
-        more = f"; did you mean {meant!r}?" if meant else ""
+        suggestion = nearest(name, SYSTEMS)
+        hint = f"; did you mean {suggestion!r}?" if suggestion else ""
         raise PlayError(
-            f"the file is for the system {name!r}, which this version of k8sedu cannot play{more}"
+            f"the file is for the system {name!r}, which this version of k8sedu cannot play{hint}"
         )
     return SYSTEMS[name]
 
@@ -262,7 +264,7 @@ def _begins_as_trace(file: Path) -> bool:
         return False  # reported when the text is read
 
 
-def _text(file: Path) -> str:
+def _read_source(file: Path) -> str:
     try:
         text = read_text(file, most_bytes=SCENARIO_SIZE.most * MIB)
     except TextInputError as error:
@@ -279,9 +281,9 @@ def _text(file: Path) -> str:
     return text
 
 
-def _refuse_others(text: str, name: str) -> None:
-    for form, description in _OTHERS:
-        if re.match(form, text, re.IGNORECASE | re.MULTILINE):
+def _reject_other_file_types(text: str, name: str) -> None:
+    for pattern, description in _OTHER_FILE_TYPES:
+        if re.match(pattern, text, re.IGNORECASE | re.MULTILINE):
             raise PlayError(f"{name} is {description}.")
 
 
@@ -289,7 +291,7 @@ def _refuse_others(text: str, name: str) -> None:
 
 
 def _is_workload(text: str) -> bool:
-    return any(map(_OWN_LINE.match, text.splitlines()))
+    return any(map(_WORKLOAD_LINE.match, text.splitlines()))
 
 
 def _run_workload(text: str, name: str, manager: str) -> Trace:
@@ -297,20 +299,20 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
     if reading.bad:
         raise PlayError(str(reading.bad[0]))
     # Other lines are blanked, not removed, so that error messages have the right line numbers.
-    shown = [
+    scenario_lines = [
         line if line.strip().lower().startswith((*plain.PLAYED, "at ")) else ""
         for line in text.split("\n")
     ]
     manager_name = next(
-        (line.split()[1] for line in shown if _NAMES_SYSTEM.fullmatch(line)), USUAL_MANAGER
+        (line.split()[1] for line in scenario_lines if _SYSTEM_LINE.fullmatch(line)), USUAL_MANAGER
     )
-    shown = ["" if _NAMES_SYSTEM.fullmatch(line) else line for line in shown]
+    scenario_lines = ["" if _SYSTEM_LINE.fullmatch(line) else line for line in scenario_lines]
     # All managers share the vocabulary of the system "workload".
-    plan = scenario.parse("\n".join([*shown, "system workload"]), where=name)
-    return _managed(plan._replace(system=manager or manager_name), reading.workload)
+    plan = scenario.parse("\n".join([*scenario_lines, "system workload"]), where=name)
+    return _run_under_manager(plan._replace(system=manager or manager_name), reading.workload)
 
 
-def _managed(plan: Scenario, workload: Workload | None) -> Trace:
+def _run_under_manager(plan: Scenario, workload: Workload | None) -> Trace:
     """Run a workload under a manager from the table, and return the run."""
     system = SYSTEMS.get(plan.system)
     manager = managers.found(
@@ -319,9 +321,9 @@ def _managed(plan: Scenario, workload: Workload | None) -> Trace:
     settings = {"seed": 0, "duration_ms": DURATION_MS, **plan.parameters}
     for name, value in settings.items():
         if name not in {"seed", "duration_ms"}:
-            more = f"; other settings are arguments of {manager.package}.simulate"
+            hint = f"; other settings are arguments of {manager.package}.simulate"
             raise PlayError(
-                f"{plan.name} sets {name!r}, but only seed and duration can be set here{more}"
+                f"{plan.name} sets {name!r}, but only seed and duration can be set here{hint}"
             )
         if type(value) is not int or (name == "duration_ms" and value < 1):
             minimum = " of at least 1" if name == "duration_ms" else ""

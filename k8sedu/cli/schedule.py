@@ -111,33 +111,36 @@ def openb(
     with interruptible():
         from k8sedu.workload import packing, readers
 
-        wanted = POLICIES if "all" in policies else tuple(dict.fromkeys(policies))
-        theirs = None
+        policy_names = POLICIES if "all" in policies else tuple(dict.fromkeys(policies))
+        published_means = None
         if published:
-            theirs = packing.published.parse(read_text(published), where=published.name)
+            published_means = packing.published.parse(read_text(published), where=published.name)
         reading = readers.openb(nodes, pods)
         _print_bad_rows(reading)
         _expect_jobs(reading, "Pod is left to pack")
-        curves = _packed(reading, wanted, load, seeds, workers)
+        curves = _run_packing(reading, policy_names, load, seeds, workers)
         means = packing.mean(curves)
         if not any(any(curve.allocation.values()) for curve in means.values()):
             click.echo(
-                "\n".join(["no GPU was allocated at all:", *_unplaceable(reading.workload)]),
+                "\n".join(
+                    ["no GPU was allocated at all:", *_describe_unplaceable_jobs(reading.workload)]
+                ),
                 err=True,
             )
         if target != "-":
             loads = (100, load) if load >= 100 else (load,)
-            table = packing.views.allocation_table(means, published=theirs, at=loads)
+            table = packing.views.allocation_table(means, published=published_means, at=loads)
             click.echo(table.to_string())
         if chart:
             output.draw(
-                packing.views.allocation_chart(means, published=theirs, language=language), chart
+                packing.views.allocation_chart(means, published=published_means, language=language),
+                chart,
             )
     output.write(output.as_json(_packing_json(curves, means, reading)), target)
     sys.exit(1 if reading.bad else 0)
 
 
-def _packed(
+def _run_packing(
     reading: Reading,
     policies: tuple[str, ...],
     load: int,
@@ -169,14 +172,14 @@ def _packing_json(curves: list[Curve], means: dict[str, Mean], reading: Reading)
     """
     policies = {}
     for policy, mean in means.items():
-        mine = [curve for curve in curves if curve.policy == policy]
+        policy_curves = [curve for curve in curves if curve.policy == policy]
         policies[policy] = {
             "allocation": mean.allocation,
             "policy": policy,
-            "load": mine[0].load,
-            "seeds": [curve.seed for curve in mine],
+            "load": policy_curves[0].load,
+            "seeds": [curve.seed for curve in policy_curves],
             "deviation": mean.deviation,
-            "runs": [_curve_as_json(curve) for curve in mine],
+            "runs": [_curve_as_json(curve) for curve in policy_curves],
         }
     rows = {"rows": reading.rows, "bad_rows": len(reading.bad)}
     if len(policies) == 1:
@@ -265,16 +268,18 @@ def compare(
         from k8sedu.course import managers as manager_table
         from k8sedu.workload import views
 
-        reading = _workload((*files, *more), seed, faults, machines, jobs, squeeze_ms, duration_ms)
+        reading = _load_workload(
+            (*files, *more), seed, faults, machines, jobs, squeeze_ms, duration_ms
+        )
         _print_bad_rows(reading)
-        wanted = (
+        manager_names = (
             manager_table.USUAL
             if managers is None
             else tuple(name.strip() for name in managers.split(","))
         )
         runs = manager_table.compare(
             reading.workload,
-            managers=wanted,
+            managers=manager_names,
             seed=seed,
             duration_ms=duration_ms,
             faults=reading.faults,
@@ -290,7 +295,7 @@ def compare(
     sys.exit(1 if reading.bad else 0)
 
 
-def _workload(
+def _load_workload(
     files: tuple[Path, ...],
     seed: int,
     faults: tuple[str, ...],
@@ -320,7 +325,7 @@ def _workload(
             f"divided all times by {last_ms / span_ms:.4g}, so that the last job arrives at"
             f" {span_ms} ms"
         )
-    notes += _unplaceable(workload)
+    notes += _describe_unplaceable_jobs(workload)
     for line in (*reading.faults, *faults):
         _check_fault(line)
     return reading._replace(
@@ -343,7 +348,7 @@ def _check_fault(line: str) -> None:
         raise FaultError(str(error) if repr(line) in str(error) else f"{line!r}: {error}") from None
 
 
-def _unplaceable(workload: Workload) -> list[str]:
+def _describe_unplaceable_jobs(workload: Workload) -> list[str]:
     """Return messages about jobs that no manager can ever place.
 
     Raises:
@@ -352,13 +357,13 @@ def _unplaceable(workload: Workload) -> list[str]:
     from k8sedu.workload.fit import misfits
     from k8sedu.workload.jobs import WorkloadError
 
-    jobs = list(misfits(workload).values())
-    if len(jobs) == len(workload.jobs):
-        raise WorkloadError(f"{jobs[0]}; no job in the workload can run")
-    if len(jobs) <= MISFITS_TOLD:
-        return jobs
-    other_jobs = plural(len(jobs) - MISFITS_TOLD, "more job")
-    return [*jobs[:MISFITS_TOLD], f"{other_jobs} cannot run either"]
+    messages = list(misfits(workload).values())
+    if len(messages) == len(workload.jobs):
+        raise WorkloadError(f"{messages[0]}; no job in the workload can run")
+    if len(messages) <= MISFITS_TOLD:
+        return messages
+    other_jobs = plural(len(messages) - MISFITS_TOLD, "more job")
+    return [*messages[:MISFITS_TOLD], f"{other_jobs} cannot run either"]
 
 
 def _comparison_json(
@@ -392,7 +397,7 @@ def _print_bad_rows(reading: Reading) -> None:
         click.echo(line, err=True)
 
 
-def _expect_jobs(reading: Reading, what: str) -> None:
+def _expect_jobs(reading: Reading, complaint: str) -> None:
     """Raise an error with the reason if no row of the trace can be used.
 
     Raises:
@@ -401,5 +406,5 @@ def _expect_jobs(reading: Reading, what: str) -> None:
     from k8sedu.workload.jobs import WorkloadError
 
     if not reading.workload.jobs:
-        why = f"{reading.bad[0]}; " if reading.bad else ""
-        raise WorkloadError(f"{why}no {what}")
+        reason = f"{reading.bad[0]}; " if reading.bad else ""
+        raise WorkloadError(f"{reason}no {complaint}")

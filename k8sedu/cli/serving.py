@@ -15,9 +15,9 @@ LOOPBACK = ("127.", "localhost", "::1")
 
 def stop_event() -> threading.Event:
     """Return an event that is set by Ctrl-C or SIGTERM."""
-    over = StopEvent()
-    on_stop(lambda *_: over.set())
-    return over
+    stopped = StopEvent()
+    on_stop(lambda *_: stopped.set())
+    return stopped
 
 
 def typed_lines(over: threading.Event, run: Callable[[str], None]) -> None:

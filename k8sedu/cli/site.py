@@ -15,7 +15,7 @@ from k8sedu.cli.output import claim
 from k8sedu.language import plural
 
 
-def _address(_context: click.Context, _option: click.Parameter, address: str) -> str:
+def _check_address(_context: click.Context, _option: click.Parameter, address: str) -> str:
     """Return the address if it is an absolute URL."""
     if address and not re.fullmatch(r"https?://[^\s/?#]+[^\s?#]*", address):
         raise click.BadParameter(
@@ -61,7 +61,7 @@ def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
 @click.option(
     "--address",
     default="",
-    callback=_address,
+    callback=_check_address,
     help="Address of the site on the web, for its sitemap and its preview picture.",
 )
 @click.option(
@@ -97,8 +97,8 @@ def command(
         unit="notebook", mininterval=seconds, maxinterval=seconds, leave=False, file=sys.stderr
     ) as bar:
 
-        def told(done: int, of: int) -> None:
-            bar.total = of
+        def show_progress(done: int, total: int) -> None:
+            bar.total = total
             bar.update(done - bar.n)
             if sys.stderr.isatty() or not done:
                 bar.refresh()
@@ -112,7 +112,7 @@ def command(
             python=python,
             address=address,
             compressed=compressed,
-            told=told,
+            told=show_progress,
         )
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)

@@ -92,7 +92,7 @@ def command(
         click.echo(
             json.dumps({name: title._asdict() for name, title in catalogue.names().items()})
             if as_json
-            else _list()
+            else _format_deck_list()
         )
         return
     if not notebook:
@@ -103,41 +103,47 @@ def command(
         raise click.UsageError("--template is for a PowerPoint file; add --pptx FILE")
     if watch and options["pptx"]:
         raise click.UsageError("--watch would overwrite your edits in PowerPoint; leave out --pptx")
-    paths = [path for word in notebook for path in _find_notebooks(word, options["language"])]
+    paths = [
+        path for argument in notebook for path in _find_notebooks(argument, options["language"])
+    ]
     if options["saved"] and any(path.suffix.lower() == ".md" for path in paths):
         raise click.UsageError("the source of a lesson has no saved outputs; leave out --saved")
     outputs().reads(*paths, *map(Path, notebook))
     name = "slides" if len(notebook) > 1 else notebook[0]
     options["output"] = claim(options["output"] or _page_for(name), PAGE)
     if watch:
-        _watch(paths, name, options, as_json=as_json)
+        _rebuild_on_change(paths, name, options, as_json=as_json)
     else:
-        _report(build(paths, name, **options), as_json=as_json)
+        _print_summary(build(paths, name, **options), as_json=as_json)
 
 
-def _watch(paths: list[Path], name: str, options: dict[str, Any], *, as_json: bool) -> None:
+def _rebuild_on_change(
+    paths: list[Path], name: str, options: dict[str, Any], *, as_json: bool
+) -> None:
     """Build after each change until Ctrl-C. A failed build keeps the last deck."""
     from k8sedu.errors import K8sEduError
     from k8sedu.slides.watching import await_changes
 
     # The browser takes longer than all the rest, so the lecturer gets the deck before it starts.
-    quick = options | {"unmeasured": True, "pdf": None, "handout": None}
-    rounds = [options] if options["strict"] or quick == options else [quick, options]
+    quick_options = options | {"unmeasured": True, "pdf": None, "handout": None}
+    rounds = (
+        [options] if options["strict"] or quick_options == options else [quick_options, options]
+    )
     click.echo(f"Watching {', '.join(map(str, paths))}; Ctrl-C stops.", err=True)
     with suppress(KeyboardInterrupt):
         for runs in await_changes(paths):
             try:
                 summary = build(paths, name, runs=runs, **rounds[0])
-                _report(summary, as_json=as_json)
-                for later in rounds[1:]:
-                    for remark in build(paths, name, runs=runs, **later)["remarks"]:
+                _print_summary(summary, as_json=as_json)
+                for full_options in rounds[1:]:
+                    for remark in build(paths, name, runs=runs, **full_options)["remarks"]:
                         if remark not in summary["remarks"]:
                             note(remark)
             except (K8sEduError, OSError) as error:
                 click.echo(f"Error: {escaped(str(error))}", err=True)
 
 
-def _report(summary: dict[str, Any], *, as_json: bool) -> None:
+def _print_summary(summary: dict[str, Any], *, as_json: bool) -> None:
     for remark in summary["remarks"]:
         note(remark)
     slides = plural(cast(int, summary["slides"]), "slide")
@@ -167,18 +173,18 @@ def build(
     order = slides.Order(html=target, notes=not no_notes, measured=not unmeasured, **more)
     with tqdm(unit="cell", disable=None, leave=False, file=sys.stderr) as bar:
 
-        def told(done: int, of: int) -> None:
-            bar.total = of
+        def show_progress(done: int, total: int) -> None:
+            bar.total = total
             bar.update(done - bar.n)
 
         paths = path if isinstance(path, list) else [path]
-        deck = slides.build_series(paths, order, told=told, runs=runs)
+        deck = slides.build_series(paths, order, told=show_progress, runs=runs)
     counts = {"slides": len(deck.slides), "films": deck.films, "bytes": target.stat().st_size}
     exports = [str(file) for file in (order.pdf, order.pptx, order.handout) if file]
     return {"file": str(target), "exports": exports, **counts, "remarks": list(deck.remarks)}
 
 
-def _find_notebooks(word: str, language: str | None) -> list[Path]:
+def _find_notebooks(argument: str, language: str | None) -> list[Path]:
     """Return a file or a built-in deck, or else the lessons that `site --only` would select."""
     from k8sedu.course.lesson_list import UnknownLessonError
     from k8sedu.markup.notebook import NotebookError
@@ -186,14 +192,16 @@ def _find_notebooks(word: str, language: str | None) -> list[Path]:
     from k8sedu.slides import catalogue
 
     try:
-        return [catalogue.found(word, language)]
-    except NotebookError as unknown:
-        if Path(word).stem != word:  # a missing lease.md must not become the built-in lesson
+        return [catalogue.found(argument, language)]
+    except NotebookError as notebook_error:
+        if (
+            Path(argument).stem != argument
+        ):  # a missing lease.md must not become the built-in lesson
             raise
         try:
-            entries = selected(word.split(","))
+            entries = selected(argument.split(","))
         except UnknownLessonError as error:
-            raise (error if word[:1].isdigit() else unknown) from None
+            raise (error if argument[:1].isdigit() else notebook_error) from None
     return [catalogue.found(entry.name.removeprefix("lecture_"), language) for entry in entries]
 
 
@@ -201,7 +209,7 @@ def _page_for(name: str) -> Path:
     return Path(f"{Path(name).stem}.html")
 
 
-def _list() -> str:
+def _format_deck_list() -> str:
     """Return a table of the decks by name, with their titles in both languages."""
     from k8sedu.slides import catalogue
 

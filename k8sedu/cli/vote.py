@@ -42,7 +42,7 @@ def command(
     from k8sedu.publishing.website.voting import Poll, Voting
 
     host, port = listen
-    over = stop_event()
+    stopped = stop_event()
     with Voting(Poll(question, choices), host=host, port=port, language=language) as voting:
         click.echo(
             f"vote at {voting.phone_url}, see the result at"
@@ -56,11 +56,11 @@ def command(
         click.echo(HOW_TO_SHOW, err=True)
         if not no_open:
             webbrowser.open(voting.lecturer_url)
-        typed_lines(over, lambda line: _obey(voting, line))
+        typed_lines(stopped, lambda line: _handle_typed_line(voting, line))
     click.echo("\n".join(f"{count:5}  {choice}" for choice, count in voting.counts().items()))
 
 
-def _obey(voting: Voting, line: str) -> None:
+def _handle_typed_line(voting: Voting, line: str) -> None:
     """Show the result if the line says so. A stray Enter must not show it."""
     if line.strip().lower() == "show":
         voting.show()

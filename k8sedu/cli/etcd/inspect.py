@@ -64,28 +64,30 @@ def command(directories: tuple[Path, ...], *, release: str, as_json: bool) -> No
         for directory in directories
         for member in members_in(directory)
     ]
-    broken = {name: sentence for name, sentence in comparison.check(members).items() if sentence}
+    violations = {
+        name: sentence for name, sentence in comparison.check(members).items() if sentence
+    }
     if as_json:
-        shown = [member.to_json() for member in members]
+        documents = [member.to_json() for member in members]
         stretches = [
             {"first": first, "last": last, "terms": terms}
             for first, last, terms in comparison.stretches(members)
         ]
-        several = {"members": shown, "logs": stretches, "broken": broken}
-        click.echo(json.dumps(shown[0] if len(shown) == 1 else several, indent=2))
+        combined = {"members": documents, "logs": stretches, "broken": violations}
+        click.echo(json.dumps(documents[0] if len(documents) == 1 else combined, indent=2))
     else:
-        lines = _one(members[0]) if len(members) == 1 else _several(members)
+        lines = _describe_member(members[0]) if len(members) == 1 else _compare_members(members)
         for line in lines:
             click.echo(line)
-        for name, sentence in broken.items():
+        for name, sentence in violations.items():
             click.echo(f"{name} is broken: {sentence}", err=True)
     faults = [member.fault for member in members if member.fault]
     for fault in faults:
         click.echo(fault, err=True)
-    sys.exit(1 if broken or faults else 0)
+    sys.exit(1 if violations or faults else 0)
 
 
-def _one(member: Member) -> Iterator[str]:
+def _describe_member(member: Member) -> Iterator[str]:
     store = member.server.store
     compacted = (
         f"compacted up to {store.compact_revision}"
@@ -95,28 +97,28 @@ def _one(member: Member) -> Iterator[str]:
     applied = f"applied up to entry {member.server.consistent_index}"
     term = f"term {member.raft_term}" if member.raft_term else "term unknown"
     yield f"{member.name}: revision {store.revision}, {compacted}, {term}, {applied}"
-    late = member.server.consistent_index - member.flushed_index
-    if late:
+    replayed = member.server.consistent_index - member.flushed_index
+    if replayed:
         base = "newest snapshot" if isinstance(member.bolt, NoDatabase) else "database"
         yield (
             f"the {base} contained entry {member.flushed_index};"
-            f" {plural(late, 'committed entry', 'committed entries')} of the log"
-            f" {inflected(late, 'was', 'were')} applied on top"
+            f" {plural(replayed, 'committed entry', 'committed entries')} of the log"
+            f" {inflected(replayed, 'was', 'were')} applied on top"
         )
     if member.log.torn:
         yield (
             f"the log ends in a torn record at offset {member.log.torn.offset} of"
             f" {member.log.torn.segment}; it was never acknowledged"
         )
-    yield from _identity(member)
-    yield from _guards(member)
-    yield from _keys(member)
-    yield from _leases(member)
-    yield from _terms(member)
-    yield from _pages(member)
+    yield from _describe_identity(member)
+    yield from _describe_auth_and_alarms(member)
+    yield from _describe_keys(member)
+    yield from _describe_leases(member)
+    yield from _describe_terms(member)
+    yield from _describe_pages(member)
 
 
-def _identity(member: Member) -> Iterator[str]:
+def _describe_identity(member: Member) -> Iterator[str]:
     identity = member.identity
     if identity.member_id:
         yield f"member {identity.member_id:x} of cluster {identity.cluster_id:x}"
@@ -124,15 +126,15 @@ def _identity(member: Member) -> Iterator[str]:
         yield "a saved snapshot: it does not contain later entries of the log"
     for peer in identity.peers:
         name = peer.name or "not started"
-        here = ", this one" if peer.member_id == identity.member_id else ""
+        self_note = ", this one" if peer.member_id == identity.member_id else ""
         learner = ", a learner" if peer.is_learner else ""
         urls = " ".join(peer.client_urls)
-        yield f"  {peer.member_id:>16x}  {name}{here}{learner}  {urls}".rstrip()
+        yield f"  {peer.member_id:>16x}  {name}{self_note}{learner}  {urls}".rstrip()
     for name, snapshot in member.snapshots.items():
         yield f"snapshot {name}: entry {snapshot.metadata.index}, term {snapshot.metadata.term}"
 
 
-def _guards(member: Member) -> Iterator[str]:
+def _describe_auth_and_alarms(member: Member) -> Iterator[str]:
     guards = guards_of(member.bolt)
     if guards.is_authenticated:
         users = ", ".join(
@@ -154,38 +156,38 @@ ALARMS = {
 }
 
 
-def _keys(member: Member) -> Iterator[str]:
+def _describe_keys(member: Member) -> Iterator[str]:
     store = member.server.store
     rows = [
-        (one_line(key), _lives(history.generation_texts()), store.get(key))
+        (one_line(key), _format_history(history.generation_texts()), store.get(key))
         for key, history in store.index.items()
     ]
     width = min(max([24, *(len(key) for key, _, _ in rows)]), WIDEST_KEY)
-    lives_width = max([32, *(len(lives) for _, lives, _ in rows)])
-    yield f"\n{'keys':{width}}  {'revisions (t: deleted)':{lives_width - 2}}  version  lease  value"
-    for key, lives, kv in rows:
+    history_width = max([32, *(len(history) for _, history, _ in rows)])
+    yield f"\n{'keys':{width}}  {'revisions (t: deleted)':{history_width - 2}}  version  lease  value"
+    for key, history, kv in rows:
         value = described(kv.value) if kv else "-"
-        short = value if len(value) <= VALUE_SHOWN else value[: VALUE_SHOWN - 1] + "…"
+        text = value if len(value) <= VALUE_SHOWN else value[: VALUE_SHOWN - 1] + "…"
         version = kv.version if kv else "-"
         lease = kv.lease if kv and kv.lease else ""
-        yield f"{key:{width}}  {lives:{lives_width}}  {version:>5}  {lease:>5}  {short}".rstrip()
+        yield f"{key:{width}}  {history:{history_width}}  {version:>5}  {lease:>5}  {text}".rstrip()
 
 
-def _lives(lives: Iterable[Sequence[str]]) -> str:
-    text = " | ".join(" ".join(life) for life in lives if life)
+def _format_history(generations: Iterable[Sequence[str]]) -> str:
+    text = " | ".join(" ".join(generation) for generation in generations if generation)
     if len(text) <= LIVES_SHOWN:
         return text
     _, _, tail = text[-LIVES_SHOWN:].partition(" ")  # drops a revision that was cut in two
     return f"… {tail}"
 
 
-def _leases(member: Member) -> Iterator[str]:
+def _describe_leases(member: Member) -> Iterator[str]:
     yield "\nlease                 TTL s  keys"
     for lease in member.server.lessor.leases:
         yield f"{lease.lease_id:<20}  {lease.ttl_s:>5}  {' '.join(map(one_line, lease.keys))}"
 
 
-def _terms(member: Member) -> Iterator[str]:
+def _describe_terms(member: Member) -> Iterator[str]:
     if not member.log.entries:
         return
     yield "\nterm  entries of the log  revisions"
@@ -204,7 +206,7 @@ def _terms(member: Member) -> Iterator[str]:
         )
 
 
-def _pages(member: Member) -> Iterator[str]:
+def _describe_pages(member: Member) -> Iterator[str]:
     """Yield the pages of the file; adjacent pages with the same use and owner share a row."""
     bolt = member.bolt
     if isinstance(bolt, NoDatabase):
@@ -254,7 +256,7 @@ def _format_row(title: str, cells: Iterable[object], width: int) -> str:
     return f"{title:18}" + "".join(f"{cell:>{width}}" for cell in cells)
 
 
-def _several(members: Sequence[Member]) -> Iterator[str]:
+def _compare_members(members: Sequence[Member]) -> Iterator[str]:
     width = max(12, *(len(member.name) + 2 for member in members))
     yield _format_row("", [member.name for member in members], width)
     columns = [_summarize_member(member) for member in members]

@@ -37,12 +37,12 @@ def command(files: tuple[Path, ...]) -> None:
     """
     steps = differing = 0
     try:
-        with closing(_progress(files)) as replayed:
+        with closing(_replay_files(files)) as replayed:
             for path, step in replayed:
                 steps += 1
                 if step.differs:
                     if not differing:
-                        _show(path, step)
+                        _print_difference(path, step)
                     differing += 1
     except TranscriptError as error:
         click.echo(f"Error: {error}", err=True)
@@ -57,14 +57,14 @@ def command(files: tuple[Path, ...]) -> None:
     sys.exit(1 if differing else 0)
 
 
-def _progress(files: tuple[Path, ...]) -> Generator[tuple[Path, Step]]:
+def _replay_files(files: tuple[Path, ...]) -> Generator[tuple[Path, Step]]:
     """Yield all steps of all files, and show the progress if it takes long."""
     with counting("Replaying", sum(path.stat().st_size for path in files), "bytes") as advance:
         for path in files:
-            yield from ((path, step) for step in replay(_lines(path, advance), name=path.name))
+            yield from ((path, step) for step in replay(_read_lines(path, advance), name=path.name))
 
 
-def _lines(path: Path, advance: Callable[[int], None]) -> Iterator[str]:
+def _read_lines(path: Path, advance: Callable[[int], None]) -> Iterator[str]:
     with path.open("rb") as file:
         while line := file.readline(LINE_SIZE.most * MIB + 1):
             if len(line) > LINE_SIZE.most * MIB:
@@ -73,7 +73,7 @@ def _lines(path: Path, advance: Callable[[int], None]) -> Iterator[str]:
             yield line.decode("utf-8", "replace")
 
 
-def _show(path: Path, step: Step) -> None:
+def _print_difference(path: Path, step: Step) -> None:
     click.echo(f"{path}, line {step.line}: the first difference")
     for title, value in (
         ("request", {"op": step.op, **step.request}),

@@ -58,7 +58,7 @@ def command(
     /k8sedu/n2/v3/...
     """
     host, port = listen
-    over = stop_event()
+    stopped = stop_event()
     if not host.startswith(LOOPBACK):
         click.echo(
             f"warning: other computers can reach {host}, and this server requires no"
@@ -69,24 +69,24 @@ def command(
     policy = SnapshotPolicy(snapshot_count=snapshot_count)
     is_ready = threading.Event()
 
-    def told(name: str, kind: str, detail: dict[str, Any]) -> None:
-        if size > 1 and is_ready.is_set() and not over.is_set():
+    def on_event(name: str, kind: str, detail: dict[str, Any]) -> None:
+        if size > 1 and is_ready.is_set() and not stopped.is_set():
             _print_event(name, kind, detail)
 
     with (
-        LiveGroup(size, folder=data, release=release, policy=policy, told=told) as live,
+        LiveGroup(size, folder=data, release=release, policy=policy, told=on_event) as live,
         Gateway(live, host=host, port=port) as gateway,
     ):
         storage = data or "memory"
-        click.echo(f"listening on {gateway.url}, data in {storage}{_size(live)}")
+        click.echo(f"listening on {gateway.url}, data in {storage}{_describe_members(live)}")
         sys.stdout.flush()
         is_ready.set()
-        typed_lines(over, lambda line: _run_command(live, over, line.split()))
-        over.set()
+        typed_lines(stopped, lambda line: _run_command(live, stopped, line.split()))
+        stopped.set()
     click.echo("stopped")
 
 
-def _size(live: LiveGroup) -> str:
+def _describe_members(live: LiveGroup) -> str:
     names = list(live.group.disks)
     leader = live.group.leader()
     if len(names) <= 1:
@@ -97,16 +97,16 @@ def _size(live: LiveGroup) -> str:
 
 def _print_event(name: str, kind: str, detail: dict[str, Any]) -> None:
     if kind in STATES:
-        why = f": {detail['why']}" if detail.get("why") else ""
+        reason = f": {detail['why']}" if detail.get("why") else ""
         with suppress(OSError):  # the output is closed; the members keep running
-            click.echo(STATES[kind].format(name=name, **{**detail, "why": why}))
+            click.echo(STATES[kind].format(name=name, **{**detail, "why": reason}))
             sys.stdout.flush()
 
 
 # -- typed lines -----------------------------------------------------------------------------------
 
 
-def _run_command(live: LiveGroup, over: threading.Event, words: list[str]) -> None:
+def _run_command(live: LiveGroup, stopped: threading.Event, words: list[str]) -> None:
     """Run one typed line."""
     try:
         match words:
@@ -117,9 +117,9 @@ def _run_command(live: LiveGroup, over: threading.Event, words: list[str]) -> No
             case ["start", name]:
                 live.start_member(name)
             case ["members"]:
-                click.echo("\n".join(_row(standing) for standing in live.standings()))
+                click.echo("\n".join(_format_member(member) for member in live.standings()))
             case ["quit"]:
-                over.set()
+                stopped.set()
             case _:
                 click.echo(HELP)
     except (K8sEduError, OSError) as error:
@@ -127,10 +127,10 @@ def _run_command(live: LiveGroup, over: threading.Event, words: list[str]) -> No
     sys.stdout.flush()
 
 
-def _row(standing: dict[str, Any]) -> str:
-    if standing["status"] == "stopped":
-        return f"{standing['name']}  stopped {standing['why']}".rstrip()
+def _format_member(member: dict[str, Any]) -> str:
+    if member["status"] == "stopped":
+        return f"{member['name']}  stopped {member['why']}".rstrip()
     return (
         "{name}  {role:<13} term {term:<4} log {last_index:<7} committed {commit_index:<7} revision"
-        " {revision}".format(**standing)
+        " {revision}".format(**member)
     )

@@ -31,26 +31,28 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
     from k8sedu.homework.reports import visible
 
     result = visible.check_file(file)
-    known = [question.id for question in result.questions]
+    question_ids = [question.id for question in result.questions]
     for name in questions:
-        if name not in known:
-            raise click.UsageError(f"unknown question {name!r}, expected one of {', '.join(known)}")
-    chosen = [
+        if name not in question_ids:
+            raise click.UsageError(
+                f"unknown question {name!r}, expected one of {', '.join(question_ids)}"
+            )
+    selected_questions = [
         question for question in result.questions if question.id in questions or not questions
     ]
     with speaking(result.language):
-        for text in _lines(result, chosen):
+        for text in _format_result(result, selected_questions):
             click.echo(escaped(text))
-    sys.exit(any(not check.holds for question in chosen for check in question.checks))
+    sys.exit(any(not check.holds for question in selected_questions for check in question.checks))
 
 
-def _lines(result: Result, chosen: list[QuestionResult]) -> Iterator[str]:
+def _format_result(result: Result, selected_questions: list[QuestionResult]) -> Iterator[str]:
     """Yield the lines to print, in the chosen language."""
     from k8sedu.homework.reports import visible
 
     for note in result.notes:
         yield Words(f"note: {note}", f"注意：{note}").in_()
-    for question in chosen:
+    for question in selected_questions:
         yield from visible.lines(question)
     if not result.sandboxed:
         english = "This machine has no sandbox, so your code ran in a separate process."

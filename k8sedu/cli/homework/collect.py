@@ -56,28 +56,30 @@ def command(
     from k8sedu.homework.submissions.times import zone_of
     from k8sedu.text.code_pages import NAMED_PAGE
 
-    listed = read_class(students) if students else ClassList(())
-    for guess in listed.notes:
+    class_list = read_class(students) if students else ClassList(())
+    for guess in class_list.notes:
         note(guess)
-    together = read_groups(groups, listed.students, note=note) if groups else None
-    perhaps = groups_in(students, listed.students) if students else None
-    place = zone_of(zone) if zone else None
+    explicit_groups = read_groups(groups, class_list.students, note=note) if groups else None
+    class_list_groups = groups_in(students, class_list.students) if students else None
+    time_zone = zone_of(zone) if zone else None
     collection = collect(
         download,
         output,
         assignment=assignment,
-        students=listed.students,
-        zone=place,
-        groups=together,
-        listed_groups=perhaps,
+        students=class_list.students,
+        zone=time_zone,
+        groups=explicit_groups,
+        listed_groups=class_list_groups,
     )
-    for line in collection.told(listed.students):
+    for line in collection.told(class_list.students):
         click.echo(escaped(line))
-    words = [str(output)]
+    arguments = [str(output)]
     if students:
-        words += ["--students", str(students)]
+        arguments += ["--students", str(students)]
     if encoding := NAMED_PAGE.get():
-        words += ["--encoding", encoding]
-    words += ["-o", str(table_for(collection.assignment))]
-    typed = " ".join(f'"{word}"' if " " in word else word for word in words)
-    click.echo(f"{output}: next, k8sedu homework grade {typed}")
+        arguments += ["--encoding", encoding]
+    arguments += ["-o", str(table_for(collection.assignment))]
+    command_line = " ".join(
+        f'"{argument}"' if " " in argument else argument for argument in arguments
+    )
+    click.echo(f"{output}: next, k8sedu homework grade {command_line}")

@@ -99,35 +99,41 @@ def command(
     )
     if form == "gradescope-autograder" and is_assignment:
         source = sources.find(str(grades))
-        loaded = assignment.load(source)
-        outputs().reads(*beside.paths_of(loaded.notebook, source))
-        _autograder(output, loaded, options["secret"], (), by_edition=not grades.is_file())
+        homework = assignment.load(source)
+        outputs().reads(*beside.paths_of(homework.notebook, source))
+        _write_autograder(output, homework, options["secret"], (), by_edition=not grades.is_file())
         return
     store = open_results(grades, must_be_finished=not options["unfinished"])
-    listed = students_of(students, store)
+    roster = students_of(students, store)
     expect_own_marks(grades, store)
-    settled, unsettled = _separate_unsettled(grades, store, listed)
+    settled, unsettled = _separate_unsettled(grades, store, roster)
     # The autograder would grade a notebook that is left out afresh, without any decision.
     if unsettled and (not settled or form == "gradescope-autograder"):
         raise click.ClickException(f"nothing was exported; first settle the grades of {unsettled}")
-    results, strangers = export.of_class(settled, listed, store.students())
+    results, unenrolled = export.of_class(settled, roster, store.students())
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
-    _print_skipped(strangers, results, listed)
-    export.expect_current_penalties(results, listed, store.students())
-    results = _without_pending(results, listed if students else (), store)
-    results = _with_one_maximum(results, store, scale=options["scale"])
+    _print_skipped(unenrolled, results, roster)
+    export.expect_current_penalties(results, roster, store.students())
+    results = _drop_pending_students(results, roster if students else (), store)
+    results = _scale_to_class_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
         from k8sedu.homework.marking.editions import load_kept
 
-        loaded, _ = load_kept(store, ())
+        homework, _ = load_kept(store, ())
         by_edition = not Path(store.rule.get("source") or "").is_file()
-        _autograder(output, loaded, options["secret"], results, listed, by_edition=by_edition)
+        _write_autograder(
+            output, homework, options["secret"], results, roster, by_edition=by_edition
+        )
     elif form == "gradescope":
-        _gradescope(output or Path("gradescope"), results)
+        _write_gradescope_results(output or Path("gradescope"), results)
     elif gradebook:
-        _fill_gradebook(gradebook, results, listed, store)
-    elif not _filled(form, results, students or store.class_list, output, store, options):
-        _table(output or Path(f"{form}.csv"), form, results, listed, store, options["column"])
+        _fill_gradebook(gradebook, results, roster, store)
+    elif not _fill_platform_table(
+        form, results, students or store.class_list, output, store, options
+    ):
+        _write_new_table(
+            output or Path(f"{form}.csv"), form, results, roster, store, options["column"]
+        )
     if unsettled and not options["unfinished"]:
         raise click.ClickException(
             f"the export is incomplete: it leaves the grades of {unsettled} as they are. Settle"
@@ -136,7 +142,7 @@ def command(
 
 
 def _separate_unsettled(
-    table: Path, store: Store, listed: Sequence[Student]
+    table: Path, store: Store, roster: Sequence[Student]
 ) -> tuple[list[Result], str]:
     """Return the settled results and the other students' names. Print how to settle the rest."""
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
@@ -145,9 +151,9 @@ def _separate_unsettled(
 
     grades = store.grades()
     results = [grade.result for grade in grades]
-    _, strangers = of_class(results, listed, store.students())
+    _, unenrolled = of_class(results, roster, store.students())
     # Students who have left the class are not exported anyway.
-    grades = [grade for grade in grades if grade.result.student not in strangers]
+    grades = [grade for grade in grades if grade.result.student not in unenrolled]
     lines = describe_unsettled(table, store, grades)
     ungraded = find_ungraded_notebooks(store)
     for folder in dict.fromkeys(ungraded.values()):
@@ -163,15 +169,15 @@ def _separate_unsettled(
     return settled, format_students(unsettled)
 
 
-def _without_pending(
-    results: list[Result], listed: Sequence[Student], store: Store
+def _drop_pending_students(
+    results: list[Result], roster: Sequence[Student], store: Store
 ) -> list[Result]:
     """Leave out the students who can still submit, by their results or by a newer class list."""
     from k8sedu.homework.reports import export
     from k8sedu.homework.submissions.times import zone_of
 
     zone = store.rule.get("zone")
-    results = export.with_later_deadlines(results, listed, zone_of(zone) if zone else None)
+    results = export.with_later_deadlines(results, roster, zone_of(zone) if zone else None)
     pending = export.without_time(results, datetime.now(UTC))
     for result in pending:
         # The slices are the date and the HH:MM of an ISO 8601 time.
@@ -180,7 +186,7 @@ def _without_pending(
     return [result for result in results if result not in pending]
 
 
-def _with_one_maximum(results: list[Result], store: Store, *, scale: bool) -> list[Result]:
+def _scale_to_class_maximum(results: list[Result], store: Store, *, scale: bool) -> list[Result]:
     """Convert the results of other editions to the class's maximum, if the user has agreed."""
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.marking.own_edition import scale_to
@@ -188,33 +194,40 @@ def _with_one_maximum(results: list[Result], store: Store, *, scale: bool) -> li
 
     if not store.rule.get("editions"):
         return results
-    usual, others = load_kept(store, results)
-    unequal = [one.student for one in results if one.edition in others and one.max != usual.points]
+    default, other_editions = load_kept(store, results)
+    unequal = [
+        result.student
+        for result in results
+        if result.edition in other_editions and result.max != default.points
+    ]
     if unequal and not scale:
         raise click.ClickException(
             f"the edition of {format_students(unequal)} has a different maximum than the class's"
-            f" {usual.points:g} {inflected(usual.points, 'point')}; use --scale to convert their"
+            f" {default.points:g} {inflected(default.points, 'point')}; use --scale to convert their"
             " grades"
         )
-    return [scale_to(one, usual.points) if one.student in unequal else one for one in results]
+    return [
+        scale_to(result, default.points) if result.student in unequal else result
+        for result in results
+    ]
 
 
 def _print_skipped(
-    strangers: Sequence[str], results: Sequence[Result], listed: Sequence[Student]
+    unenrolled: Sequence[str], results: Sequence[Result], roster: Sequence[Student]
 ) -> None:
     """Print the students who are missing from the file, and those whose submission got 0 points
     because it could not be graded.
     """
     from k8sedu.homework.submissions.students import with_name
 
-    for name in strangers:
+    for name in unenrolled:
         click.echo(
             f"left out: {name!r} is not in the class list, and a platform may reject the whole file"
             " because of it",
             err=True,
         )
     refused = [
-        with_name(result.student, listed)
+        with_name(result.student, roster)
         for result in results
         if result.status == "refused" and not result.changes
     ]
@@ -224,12 +237,12 @@ def _print_skipped(
         )
 
 
-def _autograder(
+def _write_autograder(
     output: Path | None,
-    loaded: Assignment,
+    assignment: Assignment,
     secret: Path,
     results: Sequence[Result],
-    listed: Sequence[Student] = (),
+    roster: Sequence[Student] = (),
     *,
     by_edition: bool,
 ) -> None:
@@ -238,44 +251,46 @@ def _autograder(
     from k8sedu.host.files import write_whole
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
-    published = variants.published_editions(loaded) if by_edition else None
-    package = autograder.package(loaded, seeds.read_secret(secret), results, listed, published)
-    if unknown := requirements.requirements_of(loaded.notebook).unknown:
+    published = variants.published_editions(assignment) if by_edition else None
+    package = autograder.package(assignment, seeds.read_secret(secret), results, roster, published)
+    if unknown := requirements.requirements_of(assignment.notebook).unknown:
         note(
             f"the assignment imports {', '.join(unknown)}, which the autograder will not install;"
             " install the package here from PyPI and export again, or add it to requirements.txt"
             " in the archive"
         )
     write_whole(target, package, private=True)  # it contains the course's secret
-    common = {student: result for result in autograder.shared(results) for student in result.group}
+    group_results = {
+        student: result for result in autograder.shared(results) for student in result.group
+    }
     for result in results:
-        if result.group and result.points != common[result.student].points:
+        if result.group and result.points != group_results[result.student].points:
             member_points = f"{result.points:g} {inflected(result.points, 'point')}"
-            group_points = common[result.student].points
+            group_points = group_results[result.student].points
             click.echo(
                 f"change this mark in Gradescope: {result.student} has {member_points}, but the"
                 f" group has {group_points:g}; Gradescope accepts only one mark per group",
                 err=True,
             )
     count = len([result for result in autograder.shared(results) if result.status != "missing"])
-    marks = f", with the grades of {plural(count, 'submission')}" if results else ""
-    click.echo(f"{target}: the autograder of {loaded.name} for Gradescope{marks}")
+    grades_note = f", with the grades of {plural(count, 'submission')}" if results else ""
+    click.echo(f"{target}: the autograder of {assignment.name} for Gradescope{grades_note}")
 
 
 def _fill_gradebook(
-    url: str, results: Sequence[Result], listed: Sequence[Student], store: Store
+    url: str, results: Sequence[Result], roster: Sequence[Student], store: Store
 ) -> None:
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.reports import export, gradebook
 
     if store.rule.get("editions"):
-        usual, _ = load_kept(store, ())
-        results = [gradebook.with_questions_of(usual, result) for result in results]
-    count = gradebook.write(results, url, students=listed, name=export.name_in_nbgrader(store))
+        class_edition, _ = load_kept(store, ())
+        results = [gradebook.with_questions_of(class_edition, result) for result in results]
+    count = gradebook.write(results, url, students=roster, name=export.name_in_nbgrader(store))
     click.echo(f"{url}: {plural(count, 'submission')}")
 
 
-def _gradescope(folder: Path, results: Sequence[Result]) -> None:
+def _write_gradescope_results(folder: Path, results: Sequence[Result]) -> None:
     from k8sedu.homework.reports import export, own_files
     from k8sedu.homework.submissions.students import place_name
     from k8sedu.host.files import write_whole
@@ -290,7 +305,7 @@ def _gradescope(folder: Path, results: Sequence[Result]) -> None:
     click.echo(f"{folder}: {plural(len(results), 'results.json file')}")
 
 
-def _filled(
+def _fill_platform_table(
     form: str,
     results: Sequence[Result],
     path: Path | None,
@@ -306,21 +321,21 @@ def _filled(
     sheet = sheets.read_sheet(path) if path else None
     if sheet is None or sheet.form != form:
         return False
-    most = max((result.max for result in results), default=0)
-    wanted = options["column"] or store.assignment
-    to = sheets.target(
-        sheet, wanted, most=most, scale=options["scale"], is_chosen=wanted != store.assignment
+    max_points = max((result.max for result in results), default=0)
+    title = options["column"] or store.assignment
+    column = sheets.target(
+        sheet, title, most=max_points, scale=options["scale"], is_chosen=title != store.assignment
     )
-    if to is None:
-        known = ", ".join(map(repr, sheets.assignments(sheet).values()))
-        existing = f"; to use an existing one, pass --column with one of {known}" if known else ""
+    if column is None:
+        titles = ", ".join(map(repr, sheets.assignments(sheet).values()))
+        hint = f"; to use an existing one, pass --column with one of {titles}" if titles else ""
         click.echo(
-            f"note: {form.title()} has no assignment {wanted!r} yet and will create it{existing}",
+            f"note: {form.title()} has no assignment {title!r} yet and will create it{hint}",
             err=True,
         )
         return False
     target = output or Path(f"{form}.xls" if sheet.separator == "\t" else f"{form}.csv")
-    rows = sheets.filled(sheet, results, to)
+    rows = sheets.filled(sheet, results, column)
     sheets.write(_claim_table(target, rows, store), sheet, rows)
     graded = {result.student for result in sheets.by_student(sheet, results).values()}
     for result in results:
@@ -328,28 +343,28 @@ def _filled(
             click.echo(
                 f"left out: {result.student!r} has no row in {form.title()}'s table", err=True
             )
-    if more := sheets.cut(sheet, results, to):
-        maximum = f"{to.possible:g} {inflected(to.possible, 'point')}"
+    if capped_students := sheets.cut(sheet, results, column):
+        maximum = f"{column.possible:g} {inflected(column.possible, 'point')}"
         click.echo(
             f"reduced to {maximum}, because Moodle accepts no more than the assignment's maximum:"
-            f" {', '.join(more)}",
+            f" {', '.join(capped_students)}",
             err=True,
         )
-    if count := sheets.count_replaced(sheet, results, to):
+    if count := sheets.count_replaced(sheet, results, column):
         note(f"importing this file changes {plural(count, 'existing grade')} in {form.title()}")
-    for name in sheets.standing(sheet, results, to):
+    for name in sheets.standing(sheet, results, column):
         click.echo(
             f"unchanged: {name!r} has a grade in {form.title()} but no notebook here; to replace it,"
             " use `manual set`",
             err=True,
         )
-    heading = sheet.header[to.place]
+    heading = sheet.header[column.place]
     click.echo(f"{target}: {plural(len(graded), 'student')}, in the column {heading!r}")
-    _warn_of_name(form, heading)
+    _warn_about_column_name(form, heading)
     return True
 
 
-def _warn_of_name(form: str, column: str) -> None:
+def _warn_about_column_name(form: str, column: str) -> None:
     from k8sedu.homework.reports.sheets import ignored_by_canvas
 
     if form == "canvas" and (warning := ignored_by_canvas(column)):
@@ -363,9 +378,9 @@ def _claim_table(target: Path, rows: Sequence[Sequence[str]], store: Store) -> P
     from k8sedu.homework.reports import own_files
     from k8sedu.host.files import is_stream
 
-    listed = store.class_list
+    class_list_path = store.class_list
     is_stored = target.is_file() and not is_stream(target)
-    if listed and is_stored and target.read_bytes() == listed.read_bytes():
+    if class_list_path and is_stored and target.read_bytes() == class_list_path.read_bytes():
         raise click.ClickException(
             f"{target} is the class list, an input that is never replaced; choose another name,"
             f" such as -o upload{target.suffix}"
@@ -373,11 +388,11 @@ def _claim_table(target: Path, rows: Sequence[Sequence[str]], store: Store) -> P
     return claim(target, own_files.exported(rows, store))
 
 
-def _table(
+def _write_new_table(
     target: Path,
     form: str,
     results: Sequence[Result],
-    listed: Sequence[Student],
+    roster: Sequence[Student],
     store: Store,
     column: str,
 ) -> None:
@@ -385,14 +400,14 @@ def _table(
     from k8sedu.homework.tables.written_tables import write_table
 
     if form == "canvas":
-        text = export.canvas(results, listed, column=column)
+        text = export.canvas(results, roster, column=column)
     elif form == "moodle":
-        text = export.moodle(results, listed)
+        text = export.moodle(results, roster)
     elif form == "blackboard":
-        text = export.blackboard(results, listed, column=column)
+        text = export.blackboard(results, roster, column=column)
     else:
-        text = export.nbgrader(results, listed, name=export.name_in_nbgrader(store))
+        text = export.nbgrader(results, roster, name=export.name_in_nbgrader(store))
     rows = list(csv.reader(io.StringIO(text)))
     write_table(_claim_table(target, rows, store), text)
     click.echo(f"{target}: {plural(len(results), 'student')}")
-    _warn_of_name(form, column or store.assignment)
+    _warn_about_column_name(form, column or store.assignment)

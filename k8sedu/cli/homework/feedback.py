@@ -54,16 +54,16 @@ def command(
 
     store = open_results(grades, with_answers=True)
     results = disclosed.until_the_deadline(store.latest(), datetime.now(UTC))
-    loaded, others = load_kept(store, results)
+    assignment, other_editions = load_kept(store, results)
     if ungraded := find_ungraded_notebooks(store):
         note(
             f"the pages of {format_students(ungraded)} are not for their latest notebooks; run grade again"
         )
     remembered.keep_in(store.folder)
     if not reveal and results and results[0].until:
-        last = feedback.minute(results[0].until)
+        deadline = feedback.minute(results[0].until)
         click.echo(
-            f"note: the pages contain no points for hidden checks until the last deadline, {last}",
+            f"note: the pages contain no points for hidden checks until the last deadline, {deadline}",
             err=True,
         )
     elif not reveal and (questions := disclosed.hidden_mistakes(results)):
@@ -76,35 +76,37 @@ def command(
         for result in results:
             claim(output / f"{place_name(result.student)}.html", PAGE)
         pages = feedback.write(
-            loaded, results, output, language=language, reveal=reveal, editions=others
+            assignment, results, output, language=language, reveal=reveal, editions=other_editions
         )
-        page_count = _number(pages, len(results), "page")
+        page_count = _write_and_count(pages, len(results), "page")
         click.echo(f"{output}: {plural(page_count, 'page')}")
         return
     has_groups = has_group_column(store.class_list)
-    returned = sending.addressed(platform, results, store.students(), has_groups=has_groups)
+    recipients = sending.addressed(platform, results, store.students(), has_groups=has_groups)
     target = claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE)
     written = sending.write(
         target,
         platform,
-        loaded,
+        assignment,
         results,
-        returned.names,
+        recipients.names,
         language=language,
         reveal=reveal,
-        editions=others,
+        editions=other_editions,
     )
-    file_count = _number(written, len(returned.names), "file")
+    file_count = _write_and_count(written, len(recipients.names), "file")
     click.echo(f"{target}: {plural(file_count, 'file')} for {platform.title()}")
-    if returned.left_out:
-        what = "notebook" if platform == "canvas" else "folder with a participant or group id"
-        met = (
-            f"{platform.title()}'s download has no {what} from these students:"
-            f" {', '.join(returned.left_out)}"
+    if recipients.left_out:
+        expected = "notebook" if platform == "canvas" else "folder with a participant or group id"
+        reason = (
+            f"{platform.title()}'s download has no {expected} from these students:"
+            f" {', '.join(recipients.left_out)}"
         )
-        click.echo(f"left out: {met}; without --for, `feedback` also writes their pages", err=True)
+        click.echo(
+            f"left out: {reason}; without --for, `feedback` also writes their pages", err=True
+        )
 
 
-def _number(written: Iterable[Any], total: int, unit: str) -> int:
+def _write_and_count(written: Iterable[Any], total: int, unit: str) -> int:
     """Exhaust an iterator that writes one file per item, show the progress, and count the files."""
     return sum(1 for _ in counted(written, total, unit))

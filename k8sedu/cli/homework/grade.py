@@ -70,7 +70,7 @@ class _Download(NamedTuple):
     settings: Settings
 
 
-def _folder(_: click.Context, __: click.Parameter, path: Path | None) -> Path | None:
+def _check_folder(_: click.Context, __: click.Parameter, path: Path | None) -> Path | None:
     """Return the folder of submissions. If the path is an archive, the error names the command that
     unpacks it.
     """
@@ -87,7 +87,7 @@ def _folder(_: click.Context, __: click.Parameter, path: Path | None) -> Path | 
     metavar="[DIR]",
     required=False,
     type=click.Path(exists=True, path_type=Path),
-    callback=_folder,
+    callback=_check_folder,
 )
 @output_option(OUTPUT_FILE, "CSV file for the results.", default="grades.csv")
 @click.option(
@@ -206,17 +206,22 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
         if facts.policy != policy_before:  # another grader has just changed the saved options
             download = _read_download(folder, output, store, options)
         students_before = {result.student for result in store.readable()}
-        runs = unfinished.runs(store)
+        interrupted_runs = unfinished.runs(store)
         attempts, plan = _record_download(store, folder, download)
     _run_checks(store, plan, options)
     write_grades(table, store, store.students())
     grades = store.grades()
     results = tuple(student_grade.result for student_grade in grades)
-    kept = {result.student for result in results} - {task.student for task in plan.tasks}
-    graded = grade.Graded(results, len(kept))
+    graded_earlier = {result.student for result in results} - {task.student for task in plan.tasks}
+    graded = grade.Graded(results, len(graded_earlier))
     renamed = print_new_ids(store.facts, students_before)
     print_summary(
-        output, graded, students_before - renamed, store.students(), store.now, continued=runs
+        output,
+        graded,
+        students_before - renamed,
+        store.students(),
+        store.now,
+        continued=interrupted_runs,
     )
     if folder:
         print_other_downloads(store.facts, attempts, store.now)
@@ -244,25 +249,27 @@ def _read_download(
     entries = roster.entries(folder, zone=UNPLACED) if folder else []
     owners = roster.owners(entries)
     owners += [owner for owner in _list_recorded_owners(store) if owner not in owners]
-    listed = _read_class(
+    class_list = _read_class(
         options["students"], [*(owner.student for owner in owners), *store.expected]
     )
-    loaded, published = _assignment(options, entries, store)
-    if store.assignment not in ("", loaded.name):
-        advice = f"so use a separate table for {loaded.name!r}, such as -o {table_for(loaded.name)}"
+    assignment, published = _load_assignment(options, entries, store)
+    if store.assignment not in ("", assignment.name):
+        advice = f"so use a separate table for {assignment.name!r}, such as -o {table_for(assignment.name)}"
         raise click.ClickException(
             f"{output} contains the grades of {store.assignment!r}, {advice}"
         )
-    former_ids = membership.find_former_ids(store.facts, listed)
-    people = membership.add_former_ids(listed, former_ids)
+    former_ids = membership.find_former_ids(store.facts, class_list)
+    students = membership.add_former_ids(class_list, former_ids)
     known_groups = membership.merge_groups(
         membership.rename_members(store.groups, former_ids),
         membership.rename_members(collected.groups, former_ids).values(),
     )
-    groups = _read_groups(options["groups"], people, known_groups)
-    submissions = roster.matched(entries, assignment=loaded.name, students=people, groups=groups)
+    groups = _read_groups(options["groups"], students, known_groups)
+    submissions = roster.matched(
+        entries, assignment=assignment.name, students=students, groups=groups
+    )
     inputs = belongings.list_run_inputs(
-        entries, loaded, options["source"], store, options["notebook"]
+        entries, assignment, options["source"], store, options["notebook"]
     )
     outputs().reads(*inputs)
     options["inputs"] = belongings.extend_input_record(
@@ -280,22 +287,22 @@ def _read_download(
     )
     student_ids = tuple(submission.student for submission in submissions)
     all_groups = membership.merge_groups(groups, (submission.group for submission in submissions))
-    late_rule = choose_late_rule(store.facts, options, listed)
+    late_rule = choose_late_rule(store.facts, options, class_list)
     policy = Policy(
-        assignment=loaded.name,
-        edition=loaded.edition,
+        assignment=assignment.name,
+        edition=assignment.edition,
         published_editions=tuple(published.notebooks),
         students=student_ids,
-        class_list=listed,
+        class_list=class_list,
         former_ids=former_ids,
         groups=all_groups,
         late_rule=late_rule,
         options={name: options[name] for name in saved_names},
     )
-    settings = _choose_settings(options, loaded, owners)
+    settings = _choose_settings(options, assignment, owners)
     return _Download(
         options,
-        assignment=loaded,
+        assignment=assignment,
         published=published,
         submissions=submissions,
         policy=policy,
@@ -312,15 +319,15 @@ def _list_recorded_owners(store: Store) -> list[Owner]:
 
 
 def _choose_settings(
-    options: Mapping[str, Any], loaded: Assignment, owners: Sequence[Owner]
+    options: Mapping[str, Any], assignment: Assignment, owners: Sequence[Owner]
 ) -> Settings:
     from k8sedu.homework.assignment.seeds import read_secret
     from k8sedu.homework.marking.marking import Settings
     from k8sedu.homework.submissions.owners import expect_secret, is_one_for_all
 
     path = options["secret"]
-    secret = read_secret(path) if loaded.is_seeded or path.exists() else b""
-    expect_secret(owners, loaded.name, secret, where=str(path))
+    secret = read_secret(path) if assignment.is_seeded or path.exists() else b""
+    expect_secret(owners, assignment.name, secret, where=str(path))
     one_for_all = options["one_for_all"] or is_one_for_all(owners)
     return Settings(secret, one_for_all, unsandboxed=options["unsandboxed"])
 
@@ -340,9 +347,9 @@ def _record_download(
     location = locate_from_results(store, folder) if folder else NO_FOLDER
     attempts = store_submissions(store, download.assignment, download.submissions, location)
     intake.record_download(store.facts, download.policy, location, attempts, store.now)
-    people = membership.list_people(store.students(), store.expected)
-    record_dates(store, options, people, attempts)
-    selection = _select_for_regrade(options, download.assignment, people, store)
+    students = membership.list_people(store.students(), store.expected)
+    record_dates(store, options, students, attempts)
+    selection = _select_for_regrade(options, download.assignment, students, store)
     _save_assignment(store, download)
     if options["students"]:
         store.keep_list(options["students"])
@@ -362,7 +369,7 @@ def _run_checks(store: Store, plan: Plan, options: Mapping[str, Any]) -> None:
 
     try:
         with (
-            _executor(options["dask"]) as executor,
+            _connect_to_dask(options["dask"]) as executor,
             progress(len(store.expected), "submission") as update,
         ):
             run_plan(
@@ -382,18 +389,18 @@ def _run_checks(store: Store, plan: Plan, options: Mapping[str, Any]) -> None:
 
 
 def _read_groups(
-    table: Path | None, listed: Sequence[Student], known: Mapping[str, tuple[str, ...]]
+    table: Path | None, students: Sequence[Student], known_groups: Mapping[str, tuple[str, ...]]
 ) -> Mapping[str, tuple[str, ...]]:
     """Return the groups that submit together: from the given table, or else the known ones."""
     if table is None:
-        return known
+        return known_groups
     from k8sedu.homework.marking.groups import read_groups
 
-    return read_groups(table, listed, note=note)
+    return read_groups(table, students, note=note)
 
 
 def _select_for_regrade(
-    options: dict[str, Any], loaded: Assignment, people: Sequence[Student], store: Store
+    options: dict[str, Any], assignment: Assignment, class_members: Sequence[Student], store: Store
 ) -> RegradeSelection | None:
     """Return the students and questions to grade again, or None if the call asks for none."""
     from k8sedu.cli.homework.grade_options import identify_student
@@ -401,13 +408,15 @@ def _select_for_regrade(
 
     if not (options["again"] or options["questions"] or options["regrade"]):
         return None
-    known = dict.fromkeys(question.id for question in loaded.questions)
+    question_ids = dict.fromkeys(question.id for question in assignment.questions)
     for edition in options["editions"]:
-        known |= dict.fromkeys(store.facts.editions.get(edition, ()))
+        question_ids |= dict.fromkeys(store.facts.editions.get(edition, ()))
     for name in options["questions"]:
-        if name not in known:
-            raise click.UsageError(f"unknown question {name!r}, expected one of {', '.join(known)}")
-    students = tuple(identify_student(name, people) for name in options["again"])
+        if name not in question_ids:
+            raise click.UsageError(
+                f"unknown question {name!r}, expected one of {', '.join(question_ids)}"
+            )
+    students = tuple(identify_student(name, class_members) for name in options["again"])
     return RegradeSelection(students, options["questions"])
 
 
@@ -424,8 +433,8 @@ def _read_class(path: Path | None, known_ids: Iterable[str]) -> tuple[Student, .
     return with_zeros(students, known_ids)
 
 
-def _assignment(
-    options: dict[str, Any], found: Sequence[Entry], store: Store
+def _load_assignment(
+    options: dict[str, Any], entries: Sequence[Entry], store: Store
 ) -> tuple[Assignment, Editions]:
     """Return the class's assignment and all editions that a student may have. Note both in
     `options` for later calls.
@@ -437,40 +446,44 @@ def _assignment(
     from k8sedu.homework.submissions import roster
 
     source = options["source"]
-    if not source and (gone := editions.name_missing_notebook(store)):
+    if not source and (missing_name := editions.name_missing_notebook(store)):
         click.echo(
-            f"note: {gone} no longer exists, so the copy from the last run is used; for a"
+            f"note: {missing_name} no longer exists, so the copy from the last run is used; for a"
             " different notebook, use --assignment",
             err=True,
         )
-    notebooks = [notebook.path for entry in found for notebook in entry.notebooks if notebook.path]
-    owners = roster.owners(found) if source else editions.owners_of_one_assignment(found, store)
+    notebooks = [
+        notebook.path for entry in entries for notebook in entry.notebooks if notebook.path
+    ]
+    owners = roster.owners(entries) if source else editions.owners_of_one_assignment(entries, store)
     owners = owners or _list_recorded_owners(store)
-    loaded = editions.find(store, source, owners, notebooks)
-    other = None if source else editions.find_ignored_notebook(loaded)
+    assignment = editions.find(store, source, owners, notebooks)
+    ignored = None if source else editions.find_ignored_notebook(assignment)
     # A file that the instructor names grades everyone.
-    published = Editions() if source and Path(source).is_file() else published_editions(loaded)
+    published = Editions() if source and Path(source).is_file() else published_editions(assignment)
     if published.notebooks:
-        loaded = published.most_common(loaded, notebooks, store.readable())
+        assignment = published.most_common(assignment, notebooks, store.readable())
     options["editions"] = list(published.notebooks)
-    options["notebook"] = editions.locate_notebook(store, loaded, source)
-    path = store.folder / options["notebook"] if options["notebook"] else f"{loaded.name}.ipynb"
-    loaded, correction = apply_corrections(loaded, Path(source or path), store.folder, owners)
-    loaded = editions.apply_assert_semantics(loaded, store, notebooks)
-    options["older_asserts"] = loaded.has_older_asserts
-    if loaded.has_older_asserts:
+    options["notebook"] = editions.locate_notebook(store, assignment, source)
+    path = store.folder / options["notebook"] if options["notebook"] else f"{assignment.name}.ipynb"
+    assignment, correction = apply_corrections(
+        assignment, Path(source or path), store.folder, owners
+    )
+    assignment = editions.apply_assert_semantics(assignment, store, notebooks)
+    options["older_asserts"] = assignment.has_older_asserts
+    if assignment.has_older_asserts:
         note(
             "this class began with k8sedu 0.4.0 or earlier, so assert still compares as check"
             " does: a set or a tuple can equal a list"
         )
-    if other:
-        click.echo(f"note: {other} is not used; to use it, add --assignment {other}", err=True)
+    if ignored:
+        click.echo(f"note: {ignored} is not used; to use it, add --assignment {ignored}", err=True)
     is_first = not source and not store.assignment
     if correction:
         note(correction)
-    elif is_first and options["notebook"] and editions.has_changed(loaded, owners):
-        click.echo(f"note: {loaded.notebook.name} has changed since its release", err=True)
-    return loaded, published
+    elif is_first and options["notebook"] and editions.has_changed(assignment, owners):
+        click.echo(f"note: {assignment.notebook.name} has changed since its release", err=True)
+    return assignment, published
 
 
 def _save_assignment(store: Store, download: _Download) -> None:
@@ -480,20 +493,20 @@ def _save_assignment(store: Store, download: _Download) -> None:
     from k8sedu.homework.marking import editions
     from k8sedu.homework.submissions.sources import KEPT
 
-    loaded = download.assignment
-    is_whole = not (download.options["again"] or download.options["questions"])
+    assignment = download.assignment
+    grades_everything = not (download.options["again"] or download.options["questions"])
     # An edition is the first twelve digits of a notebook's digest.
     previous_edition = store.list_copies().get(KEPT, "")[:12]
-    previous = editions.save_copy(store, loaded)
+    previous = editions.save_copy(store, assignment)
     # If only the most common edition has changed, each student still has the same one.
     if previous and previous_edition not in download.published.notebooks:
-        again = (
+        effect = (
             ", so everything is graded again"
-            if is_whole
+            if grades_everything
             else "; run `grade` without --student and --question to grade everything again"
         )
         click.echo(
-            f"note: {loaded.notebook.name} is not the version used in the last run{again}; for"
+            f"note: {assignment.notebook.name} is not the version used in the last run{effect}; for"
             f" the previous version, use --assignment {previous}",
             err=True,
         )
@@ -519,7 +532,7 @@ def expect_sandbox(*, unsandboxed: bool) -> None:
 
 
 @contextmanager
-def _executor(address: str | None) -> Iterator[Executor | None]:
+def _connect_to_dask(address: str | None) -> Iterator[Executor | None]:
     """Yield Dask's executor for a cluster, or None to use processes on this machine."""
     if address is None:
         yield None
@@ -534,7 +547,7 @@ def _executor(address: str | None) -> Iterator[Executor | None]:
         client = cast("Any", Client)(address, timeout=CONNECTING_S)
     except (OSError, ValueError) as error:
         first_line = str(error).splitlines()[0]
-        met = f"no Dask scheduler responds at {address!r} ({first_line[:120]})"
-        raise click.ClickException(f"{met}; pass an address such as tcp://host:8786") from None
+        problem = f"no Dask scheduler responds at {address!r} ({first_line[:120]})"
+        raise click.ClickException(f"{problem}; pass an address such as tcp://host:8786") from None
     with client:
         yield client.get_executor()

@@ -42,17 +42,17 @@ def reuse_options(store: Store, output: Path, typed: Mapping[str, Any]) -> dict[
     if "source" in saved and not sources.is_there(saved["source"]):
         del saved["source"]  # it was renamed, or this is a different machine
     flags = {parameter.name: parameter.opts[0] for parameter in context.command.params}
-    words = [f"{flags[name]} {saved[name]}" for name in RULE if name in saved]
+    reused = [f"{flags[name]} {saved[name]}" for name in RULE if name in saved]
     facts = store.facts
     for matter in DATE_OPTIONS.values():
         students = [name for name in facts.policy.students if facts.decisions(matter, name)]
         if students:
-            words.append(plural(len(students), matter.value))
+            reused.append(plural(len(students), matter.value))
     if typed["students"] is None and store.class_list:
         saved["students"] = store.class_list
-        words.append("its class list")
-    if words:
-        note(f"using the saved options of {output}: {', '.join(words)}")
+        reused.append("its class list")
+    if reused:
+        note(f"using the saved options of {output}: {', '.join(reused)}")
     return {**typed, **saved}
 
 

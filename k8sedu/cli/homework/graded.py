@@ -177,10 +177,10 @@ def students_of(class_list: Path | None, store: Store) -> tuple[Student, ...]:
         return store.students()
     from k8sedu.homework.submissions.class_list import read_class
 
-    listed = read_class(class_list)
-    for guess in listed.notes:
+    roster = read_class(class_list)
+    for guess in roster.notes:
         note(guess)
-    return listed.students
+    return roster.students
 
 
 def expect_own_marks(grades: Path, store: Store) -> None:
@@ -216,10 +216,10 @@ def claim_table(grades: Path, store: Store) -> Path:
     path = claim(grades, own_files.GRADES)
     outputs().updates(grades)
     change = "" if is_intact else next(edited(grades, store.readable(), store.history), "")
-    if (change or is_changed) and (kept := set_aside(path, "")):
-        what = f": {change}" if change else ""
+    if (change or is_changed) and (backup := set_aside(path, "")):
+        detail = f": {change}" if change else ""
         click.echo(
-            f"note: {grades} was changed by hand{what}. The old file is now {kept}", err=True
+            f"note: {grades} was changed by hand{detail}. The old file is now {backup}", err=True
         )
     return path
 

@@ -29,13 +29,13 @@ def command(notebook: Path, output: Path | None) -> None:
 
     outputs().reads(notebook)
     target = claim(output or notebook.with_stem(f"{notebook.stem}-imported"), DRAFT)
-    read = nb.parse(beside.read(notebook, is_instructors=True), name=notebook.name)
-    text = nb.to_text(importing.imported(read))
-    made = assignment.assemble(nb.parse(text.encode(), name=notebook.name))
-    for sentence in importing.list_losses(read, target.parent):
+    original = nb.parse(beside.read(notebook, is_instructors=True), name=notebook.name)
+    text = nb.to_text(importing.imported(original))
+    converted = assignment.assemble(nb.parse(text.encode(), name=notebook.name))
+    for sentence in importing.list_losses(original, target.parent):
         note(sentence)
     write_whole(target, text)
     click.echo(
-        f"{target}: {plural(len(made.questions), 'question')}, {made.points:g}"
-        f" {inflected(made.points, 'point')}; test it with k8sedu homework release --check"
+        f"{target}: {plural(len(converted.questions), 'question')}, {converted.points:g}"
+        f" {inflected(converted.points, 'point')}; test it with k8sedu homework release --check"
     )

@@ -68,8 +68,8 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
     text = manual.to_table(
         results, anonymous=anonymous, folder=folder.name, revision=store.facts.revision
     )
-    if kept := set_aside(output, text):
-        click.echo(f"note: the existing {output} was renamed to {kept}", err=True)
+    if backup := set_aside(output, text):
+        click.echo(f"note: the existing {output} was renamed to {backup}", err=True)
     write_table(output, text, is_for_people=True)
     for name, content in pictures.items():
         folder.mkdir(exist_ok=True)
@@ -104,18 +104,20 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
         saved = read_saved(filled, manual.READ)
         for guess in saved.notes:
             note(guess)
-        before = {result.student: (result.points, result.open) for result in store.latest()}
+        points_before = {result.student: (result.points, result.open) for result in store.latest()}
         changed = manual_import.bring_in(
             saved.text, store, name=filled.name, by=by, note=remarks.append
         )
     for remark in remarks:
         note(remark)
-    waiting = sum(len(result.open) for result in store.latest())
-    commented = sum((result.points, result.open) == before[result.student] for result in changed)
+    ungraded = sum(len(result.open) for result in store.latest())
+    commented = sum(
+        (result.points, result.open) == points_before[result.student] for result in changed
+    )
     comments = f"{plural(commented, 'has', 'have')} only new comments, " if commented else ""
     click.echo(
         f"{grades}: points changed for {plural(len(changed) - commented, 'student')},"
-        f" {comments}{plural(waiting, 'answer is', 'answers are')} not graded yet"
+        f" {comments}{plural(ungraded, 'answer is', 'answers are')} not graded yet"
     )
 
 
@@ -142,7 +144,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
 
     with changing_grades(grades) as store:
         student_id = find_student(grades, store, student, allows_everyone=True)
-        before = _list_points(store)
+        points_before = _list_points(store)
         target = _find_target(store, student_id, question)
         signature = decisions.Signature(why, by, store.now)
         remarks = _decide_points(store.facts, student_id, target, points, signature)
@@ -157,13 +159,13 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
                 f" {inflected(result.max, 'point')} in total"
             )
     if student_id == WHOLE_CLASS:
-        count = sum(result.points != before.get(result.student) for result in results)
-        later = sum(result.status == "missing" for result in results)
+        count = sum(result.points != points_before.get(result.student) for result in results)
+        missing_count = sum(result.status == "missing" for result in results)
         is_set = decisions.list_decisions(store.facts, WHOLE_CLASS, target.matter, target.id)
-        more = ""
-        if later and is_set:
-            more = f"; those without a submission ({later}) get them when they submit"
-        click.echo(f"{grades}: points changed for {plural(count, 'student')}{more}")
+        suffix = ""
+        if missing_count and is_set:
+            suffix = f"; those without a submission ({missing_count}) get them when they submit"
+        click.echo(f"{grades}: points changed for {plural(count, 'student')}{suffix}")
 
 
 def _find_target(store: Store, student: str, name: str) -> Target:
@@ -216,8 +218,8 @@ def _describe_overlap(store: Store, student: str, target: Target) -> list[str]:
     ]
 
 
-def _read_numbers(_: click.Context, __: click.Parameter, words: Sequence[str]) -> list[int]:
-    return [click.INT(word.removeprefix("#")) or 0 for word in words]
+def _read_numbers(_: click.Context, __: click.Parameter, arguments: Sequence[str]) -> list[int]:
+    return [click.INT(argument.removeprefix("#")) or 0 for argument in arguments]
 
 
 @command.command("withdraw")
@@ -236,7 +238,7 @@ def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
     from k8sedu.homework.record.explanation import describe_fact
 
     with changing_grades(grades) as store:
-        before = _list_points(store)
+        points_before = _list_points(store)
         entries = [decisions.find_withdrawable(store.facts, number) for number in numbers]
         withdrawn_before = set(store.facts.withdrawals)
         decisions.withdraw(store.facts, entries, decisions.Signature(why, by, store.now))
@@ -247,7 +249,7 @@ def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
             click.echo(
                 f"{entry.student or 'everyone'}: withdrew {describe_fact(store.facts, entry)}"
             )
-    _print_outcome(grades, store, before)
+    _print_outcome(grades, store, points_before)
 
 
 @command.command("settle")
@@ -286,11 +288,11 @@ def settle(
         _print_unsettled(grades, open_results(grades))
         return
     with changing_grades(grades) as store:
-        before = _list_points(store)
+        points_before = _list_points(store)
         signature = decisions.Signature(why, by, store.now)
         doubts = _list_doubts(store)
         student_ids = [find_student(grades, store, name) for name in students]
-        for student in student_ids or list(before):  # by default, the whole class
+        for student in student_ids or list(points_before):  # by default, the whole class
             if keep:
                 decisions.keep_outdated(store.facts, student, signature)
             if must_withdraw:
@@ -299,7 +301,7 @@ def settle(
                 decisions.accept_unchecked(store.facts, student, signature)
     for student, doubt in sorted(doubts - _list_doubts(store)):
         click.echo(one_line(f"settled: {student}: {doubt}"))
-    _print_outcome(grades, store, before)
+    _print_outcome(grades, store, points_before)
 
 
 def _list_doubts(store: Store) -> set[tuple[str, str]]:
@@ -310,10 +312,10 @@ def _list_points(store: Store) -> dict[str, float]:
     return {result.student: result.points for result in store.latest()}
 
 
-def _print_outcome(grades: Path, store: Store, before: Mapping[str, float]) -> None:
+def _print_outcome(grades: Path, store: Store, points_before: Mapping[str, float]) -> None:
     changes = []
     for student, points in _list_points(store).items():
-        old_points = before.get(student, points)
+        old_points = points_before.get(student, points)
         if old_points != points:
             changes.append(f"{student} ({old_points:g} → {points:g})")
     click.echo(f"changed points: {', '.join(changes) or 'none'}")

@@ -92,56 +92,56 @@ def command(
     from k8sedu.homework.reports import own_files, release, sending, trial
     from k8sedu.homework.submissions import owners, roster
 
-    _expect_usable(check=check, seed_count=seed_count, questions=questions)
-    path = _find(notebook, language)
+    _check_options(check=check, seed_count=seed_count, questions=questions)
+    path = _find_notebook(notebook, language)
     if check:
-        _expect_no_faults(path, _all_faults(path, seed_count))
+        _expect_no_faults(path, _find_all_faults(path, seed_count))
         return
     if not Path(notebook).is_file() and not outputs().force:
         path = _edition_of_class(path, output, language)
-    loaded = assignment.load(path)
+    homework = assignment.load(path)
     if questions:
-        loaded = parts.part_of(loaded, questions, suffix="zh" if language == "zh" else "")
+        homework = parts.part_of(homework, questions, suffix="zh" if language == "zh" else "")
         if Path(notebook).is_file():
-            loaded = parts.link_to_whole(loaded, path)
-    _expect_no_faults(path, assignment.rehearse(loaded))
-    listed = _read_class(students, platform)
-    wanted = [*(student.id for student in listed), *names] or [roster.EVERYONE]
+            homework = parts.link_to_whole(homework, path)
+    _expect_no_faults(path, assignment.rehearse(homework))
+    class_list = _read_class(students, platform)
+    student_ids = [*(student.id for student in class_list), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
-    outputs().reads(*paths_of(loaded.notebook, path))
-    target = None
+    outputs().reads(*paths_of(homework.notebook, path))
+    archive = None
     if platform:
-        target = claim(output.with_name(f"{output.name}.zip"), own_files.NOTEBOOKS_ARCHIVE)
-    _claim_notebooks(loaded, wanted, output)
-    content = loaded.notebook.content
-    part = claim(Path(loaded.notebook.name), own_files.PART, content) if questions else None
-    if (part or Path(notebook).is_file()) and loaded.splits:
-        for sentence in trial.notes_on_solutions(loaded, with_faults=True):
+        archive = claim(output.with_name(f"{output.name}.zip"), own_files.NOTEBOOKS_ARCHIVE)
+    _claim_notebooks(homework, student_ids, output)
+    content = homework.notebook.content
+    part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
+    if (part or Path(notebook).is_file()) and homework.splits:
+        for sentence in trial.notes_on_solutions(homework, with_faults=True):
             note(sentence)
     if not secret.exists():
         click.echo(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
         )
-    each = counted(wanted, len(wanted), "notebook")
-    written = release.release(loaded, each, output, secret=seeds.secret_at(secret))
+    ids_with_progress = counted(student_ids, len(student_ids), "notebook")
+    written = release.release(homework, ids_with_progress, output, secret=seeds.secret_at(secret))
     notebooks = plural(len(written), "notebook")
-    click.echo(f"{output}: {notebooks} of {loaded.name}, {_describe_edition(loaded)}")
+    click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
     if part:
         write_whole(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
-    if target:
-        count = sending.hand_out(target, written, listed, files_of(loaded.notebook))
-        click.echo(f"{target}: {plural(count, 'notebook')} for Moodle to distribute")
+    if archive:
+        count = sending.hand_out(archive, written, class_list, files_of(homework.notebook))
+        click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
 
 
-def _expect_usable(*, check: bool, seed_count: int | None, questions: tuple[str, ...]) -> None:
+def _check_options(*, check: bool, seed_count: int | None, questions: tuple[str, ...]) -> None:
     if seed_count and not check:
         raise click.UsageError("--seeds needs --check")
     if check and questions:
         raise click.UsageError("--check tests all questions; leave out --question")
 
 
-def _find(notebook: str, language: str) -> Path:
+def _find_notebook(notebook: str, language: str) -> Path:
     """Return the instructor's notebook with this path or name."""
     from k8sedu.homework.submissions import sources
 
@@ -164,7 +164,11 @@ def _read_class(path: Path | None, platform: str | None) -> tuple[Student, ...]:
     students, notes, _ = read_class(path)
     for guess in notes:
         note(guess)
-    if platform and has_group_column(path) and any("Moodle" in one.others for one in students):
+    if (
+        platform
+        and has_group_column(path)
+        and any("Moodle" in student.others for student in students)
+    ):
         raise click.ClickException(
             f"{path} has a column for groups: {GROUP_IDS}; hand out the notebooks in another way,"
             " or use the worksheet of an assignment without groups"
@@ -193,15 +197,15 @@ def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
     return path
 
 
-def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> None:
+def _claim_notebooks(homework: Assignment, students: list[str], folder: Path) -> None:
     """Claim all files of a release, and say which notebooks of an earlier release it replaces."""
     from k8sedu.homework.reports import handed_out
 
-    places = handed_out.places(loaded, students, folder)
-    for place in places:
-        for path, kind, content in place.files:
+    destinations = handed_out.places(homework, students, folder)
+    for destination in destinations:
+        for path, kind, content in destination.files:
             claim(path, kind, content)
-    if warning := handed_out.replacing(loaded, places, force=outputs().force):
+    if warning := handed_out.replacing(homework, destinations, force=outputs().force):
         note(warning)
 
 
@@ -215,28 +219,28 @@ def _describe_edition(homework: Assignment) -> str:
     return f"{points}, edition {homework.edition}{files}"
 
 
-def _all_faults(path: Path, count: int | None) -> list[str]:
+def _find_all_faults(path: Path, count: int | None) -> list[str]:
     """Return everything that is wrong with an assignment. A test that is not valid does not prevent
     the other questions from being tried.
     """
     from k8sedu.homework.assignment import assignment, beside, notebook
 
-    read = notebook.parse(beside.read(path, is_instructors=True), name=path.name)
-    if wrong := list(assignment.faults(read)):
-        return wrong
-    rest, invalid = assignment.without_wrong_tests(read)
-    if list(assignment.faults(rest)):  # no valid question is left
-        return list(invalid.values())
+    source = notebook.parse(beside.read(path, is_instructors=True), name=path.name)
+    if faults := list(assignment.faults(source)):
+        return faults
+    valid_part, invalid_tests = assignment.without_wrong_tests(source)
+    if list(assignment.faults(valid_part)):  # no valid question is left
+        return list(invalid_tests.values())
     # Tests and faults both begin with the id of their question: "q1-name" and "q1: problem".
-    questions = {name.partition("-")[0] for name in invalid}
-    found = _faults(assignment.assemble(rest), path, count)
+    invalid_questions = {name.partition("-")[0] for name in invalid_tests}
+    trial_faults = _run_trial_grading(assignment.assemble(valid_part), path, count)
     return [
-        *invalid.values(),
-        *(fault for fault in found if fault.partition(":")[0] not in questions),
+        *invalid_tests.values(),
+        *(fault for fault in trial_faults if fault.partition(":")[0] not in invalid_questions),
     ]
 
 
-def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
+def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> list[str]:
     """Grade the submissions of simulated students, and return the assignment's faults that this
     reveals. This takes seconds, or minutes if the assignment simulates clusters.
     """
@@ -244,113 +248,117 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     from k8sedu.homework.assignment.split import SplitError
     from k8sedu.homework.reports import mistakes, trial
 
-    question_count = plural(len(loaded.questions), "question")
-    click.echo(f"{loaded.name}: {question_count}, {_describe_edition(loaded)}")
-    wrong = [*rehearse(loaded), *_picture_faults(loaded)]
-    if free := [one.id for one in loaded.questions if not (one.tests or one.manual)]:
-        click.echo(f"note: no test and no person awards points for {', '.join(free)}")
+    question_count = plural(len(homework.questions), "question")
+    click.echo(f"{homework.name}: {question_count}, {_describe_edition(homework)}")
+    faults = [*rehearse(homework), *_find_picture_faults(homework)]
+    if ungraded := [
+        question.id for question in homework.questions if not (question.tests or question.manual)
+    ]:
+        click.echo(f"note: no test and no person awards points for {', '.join(ungraded)}")
     wrong_answers = trial.wrong_answers(path)
-    beliefs = trial.misconceptions(wrong_answers, path.stem)
-    is_seeded = loaded.is_seeded or not loaded.is_live
-    is_seeded = is_seeded and (bool(count) or trial.reads_the_seed(loaded))
-    wanted = range(count) if count else trial.SEEDS
-    seeds = wanted if is_seeded else wanted[:1]
-    hand_in = trial.students(beliefs, seeds)
-    whose = f" with the parameters of {plural(len(seeds), 'student')}" if is_seeded else ""
-    right = sum(not lost for _, lost in beliefs.values())
+    answers = trial.misconceptions(wrong_answers, path.stem)
+    is_seeded = homework.is_seeded or not homework.is_live
+    is_seeded = is_seeded and (bool(count) or trial.reads_the_seed(homework))
+    all_seeds = range(count) if count else trial.SEEDS
+    seeds = all_seeds if is_seeded else all_seeds[:1]
+    submissions = trial.students(answers, seeds)
+    scope = f" with the parameters of {plural(len(seeds), 'student')}" if is_seeded else ""
+    correct = sum(not lost for _, lost in answers.values())
     kinds = (
         "the reference solutions, the empty notebook, constant functions, copies,"
-        f" {plural(right, 'alternative')} and {plural(len(beliefs) - right, 'misconception')}"
+        f" {plural(correct, 'alternative')} and {plural(len(answers) - correct, 'misconception')}"
     )
-    click.echo(f"grading {plural(len(hand_in), 'notebook')}{whose}: {kinds}")
-    each = trial.faults(loaded, beliefs, hand_in, copied=wrong_answers.get("COPIED", {}))
+    click.echo(f"grading {plural(len(submissions), 'notebook')}{scope}: {kinds}")
+    trials = trial.faults(homework, answers, submissions, copied=wrong_answers.get("COPIED", {}))
     try:
-        wrong += _told(list(counted(each, len(hand_in), "notebook")))
-        _name_weak_tests(loaded)
+        faults += _summarize_trials(list(counted(trials, len(submissions), "notebook")))
+        _print_weak_tests(homework)
     except (AssignmentError, SplitError):
-        if not wrong:
+        if not faults:
             raise
-    if is_seeded and (same := sorted(mistakes.same_for_all(loaded))):
+    if is_seeded and (identical := sorted(mistakes.same_for_all(homework))):
         click.echo(
-            f"note: all students have the same answers in {', '.join(same)}, because they do not"
+            f"note: all students have the same answers in {', '.join(identical)}, because they do not"
             " depend on `given`"
         )
-    wrong += _public_faults(loaded)
-    if not wrong:
+    faults += _try_public_solutions(homework)
+    if not faults:
         click.echo("no faults found")
-    return wrong
+    return faults
 
 
-def _picture_faults(loaded: Assignment) -> list[str]:
+def _find_picture_faults(homework: Assignment) -> list[str]:
     """Return why a picture cannot be drawn, which would otherwise stop only the real release."""
     from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError
     from k8sedu.homework.reports.release import draw_pictures
 
-    blank: dict[str, list[dict[str, object]]] = {"cells": [{} for _ in loaded.notebook.cells]}
+    blank: dict[str, list[dict[str, object]]] = {"cells": [{} for _ in homework.notebook.cells]}
     student, seed = REFERENCE
     try:
-        draw_pictures(loaded, blank, student=student, seed=seed)
+        draw_pictures(homework, blank, student=student, seed=seed)
     except AssignmentError as error:
         return [str(error)]
     return []
 
 
-def _told(tried: list[Tried]) -> list[str]:
+def _summarize_trials(trials: list[Tried]) -> list[str]:
     """Print the wrong answers whose partial credit depends on the seed, and return the faults."""
     from k8sedu.homework.reports import trial
 
-    for difference in trial.differences(tried):
+    for difference in trial.differences(trials):
         if not difference.changes_verdict:
             click.echo(f"note: {difference}")
-    return trial.told_once(tried)
+    return trial.told_once(trials)
 
 
-def _name_weak_tests(loaded: Assignment) -> None:
+def _print_weak_tests(homework: Assignment) -> None:
     """Print the tests that work, but cannot keep a student's code from cheating."""
     from k8sedu.homework.marking.evidence import has_sandbox
     from k8sedu.homework.marking.examined import trusted_sites
     from k8sedu.homework.marking.weak_tests import find_all_or_nothing_cells, weak_tests
     from k8sedu.homework.reports.trial import notes_on_solutions
 
-    if loaded.is_live:
-        for sentence in notes_on_solutions(loaded, with_faults=False):
+    if homework.is_live:
+        for sentence in notes_on_solutions(homework, with_faults=False):
             click.echo(f"note: {sentence}")
-        for sentence in weak_tests(loaded, trusted_sites(loaded, unsandboxed=not has_sandbox())):
+        for sentence in weak_tests(
+            homework, trusted_sites(homework, unsandboxed=not has_sandbox())
+        ):
             click.echo(f"not protected against cheating: {sentence}")
-        for name in find_all_or_nothing_cells(loaded):
+        for name in find_all_or_nothing_cells(homework):
             advice = (
                 "for partial credit, use the student's values only inside the lambda of a check"
             )
             click.echo(f"note: {name} earns all of its points or none; {advice}")
 
 
-def _public_faults(loaded: Assignment) -> list[str]:
+def _try_public_solutions(homework: Assignment) -> list[str]:
     """Print how many points the public solutions get in a variant, and return the questions that
     they still solve.
     """
     from k8sedu.homework.reports import variants
 
-    original = variants.original_of(loaded)
+    original = variants.original_of(homework)
     if not original:
         return []
     solved = []
-    for question, earned, most in variants.public_points(loaded, original):
+    for question, earned, max_points in variants.public_points(homework, original):
         click.echo(
-            f"{question}: the public solution earns at most {earned:g} of {most:g}"
-            f" {inflected(most, 'point')}"
+            f"{question}: the public solution earns at most {earned:g} of {max_points:g}"
+            f" {inflected(max_points, 'point')}"
         )
-        if earned >= most:
+        if earned >= max_points:
             solved.append(
                 f"{question}: the public solution is still right; change the rule further"
             )
     return solved
 
 
-def _expect_no_faults(path: Path, wrong: list[str]) -> None:
+def _expect_no_faults(path: Path, faults: list[str]) -> None:
     """Raise an error if the assignment has faults. It lists all of them."""
-    if len(wrong) > 1:
+    if len(faults) > 1:
         raise click.ClickException(
-            "\n- ".join([f"{path.name} has {plural(len(wrong), 'problem')}:", *wrong])
+            "\n- ".join([f"{path.name} has {plural(len(faults), 'problem')}:", *faults])
         )
-    if wrong:
-        raise click.ClickException(f"{path.name}: {wrong[0]}")
+    if faults:
+        raise click.ClickException(f"{path.name}: {faults[0]}")

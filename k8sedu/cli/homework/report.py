@@ -33,12 +33,16 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     store = open_results(grades, with_answers=True)
     target = claim(output or grades.with_suffix(".report.html"), PAGE)
     results = store.latest()
-    usual, others = load_kept(store, results)
-    loaded = sources.in_language(usual, language)
-    rows = report.report(loaded, results, language=language, editions=others)
-    asked = {(question.id, question.points) for question in usual.questions}
-    for edition, other in others.items():
-        if extra := [one.id for one in other.questions if (one.id, one.points) not in asked]:
+    class_edition, other_editions = load_kept(store, results)
+    assignment = sources.in_language(class_edition, language)
+    rows = report.report(assignment, results, language=language, editions=other_editions)
+    class_questions = {(question.id, question.points) for question in class_edition.questions}
+    for edition, other_edition in other_editions.items():
+        if extra := [
+            question.id
+            for question in other_edition.questions
+            if (question.id, question.points) not in class_questions
+        ]:
             note(f"the report leaves out {', '.join(extra)} of edition {edition}")
     for line in report.lines(rows):
         click.echo(line)
@@ -50,9 +54,9 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     write_whole(
         target,
         report.page(
-            feedback.title_of(loaded),
+            feedback.title_of(assignment),
             rows,
-            language=language or loaded.language,
+            language=language or assignment.language,
             reveal=reveal,
             unfinished=is_unfinished(store, results, grades),
         ),

@@ -39,21 +39,23 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     store = open_results(grades)
     output = claim(output, PAGE) if output else None
     results = store.latest()
-    loaded, others = load_kept(store, results)
-    report = similarity.of_class(loaded, results, at_least=at_least, editions=others)
-    matches = similarity.of_solutions(loaded, results, at_least=at_least, editions=others)
+    assignment, other_editions = load_kept(store, results)
+    report = similarity.of_class(assignment, results, at_least=at_least, editions=other_editions)
+    matches = similarity.of_solutions(
+        assignment, results, at_least=at_least, editions=other_editions
+    )
     copied = [pair for pair in matches if pair.share >= at_least]
     partial = [pair for pair in matches if pair.share < at_least]
-    seen = signs.signs(loaded, results, others)
+    copying_signs = signs.signs(assignment, results, other_editions)
     if output:
-        write_whole(output, similarity.page([*copied, *report, *partial], seen))
+        write_whole(output, similarity.page([*copied, *report, *partial], copying_signs))
     for pair in (*copied[:SHOWN], *report[:SHOWN]):
-        where = f"; similar answers: {', '.join(pair.answers)}" if pair.answers else ""
+        detail = f"; similar answers: {', '.join(pair.answers)}" if pair.answers else ""
         click.echo(
             f"{pair.share:>4.0%}  {pair.first}  {pair.second}  ({pair.shared} shared"
-            f" passages{where})"
+            f" passages{detail})"
         )
-    for sign in seen[:SHOWN]:
+    for sign in copying_signs[:SHOWN]:
         click.echo(f"look at {sign.student}: {sign}")
     click.echo(
         f"{plural(len(results), 'submission')},"
@@ -70,5 +72,5 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
         click.echo(
             f"  {pair.first}: {', '.join(pair.answers)}; the whole submission shares {pair.share:.0%}"
         )
-    if not output and max(len(copied), len(partial), len(report), len(seen)) > SHOWN:
+    if not output and max(len(copied), len(partial), len(report), len(copying_signs)) > SHOWN:
         click.echo("to see all of them, write the report with -o similarity.html")

@@ -46,9 +46,9 @@ def print_summary(
     """
     from k8sedu.homework.submissions.students import with_name
 
-    count = Counter(result.status for result in found.results)
+    status_counts = Counter(result.status for result in found.results)
     mean = sum(result.points for result in found.results) / max(len(found.results), 1)
-    states = ", ".join(f"{number} {status}" for status, number in sorted(count.items()))
+    states = ", ".join(f"{number} {status}" for status, number in sorted(status_counts.items()))
     click.echo(
         f"{output}: {plural(len(found.results), 'submission')} ({states or 'none'}), {found.kept}"
         f" graded earlier, mean {mean:.1f} points"
@@ -59,10 +59,12 @@ def print_summary(
         for flag in (*result.flags, *refusals):
             students.setdefault(flag, []).append(with_name(result.student, listed))
     for flag, names in students.items():
-        click.echo(one_line(f"look at {_shortened(names)}: {flag}"))
-    gone = sorted(set(before) - {result.student for result in found.results})
-    if gone:
-        click.echo(f"no longer in the class, so removed from {output.name}: {_shortened(gone)}")
+        click.echo(one_line(f"look at {_list_briefly(names)}: {flag}"))
+    removed = sorted(set(before) - {result.student for result in found.results})
+    if removed:
+        click.echo(
+            f"no longer in the class, so removed from {output.name}: {_list_briefly(removed)}"
+        )
     _print_changed(output, found.results, {now, *continued})
     print_open_answers(output, found.results)
 
@@ -89,18 +91,18 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
         if change and change.at in runs:
             changed.append(f"{result.student} ({change.before:g} → {change.after:g})")
     if changed:
-        more = ""
+        hint = ""
         if len(changed) > CHANGED_MOST:
-            more = f". The columns `change` and `changed` in {output.name} list all changes"
-        click.echo(f"changed points: {_shortened(changed, CHANGED_MOST)}{more}")
-    given = [
+            hint = f". The columns `change` and `changed` in {output.name} list all changes"
+        click.echo(f"changed points: {_list_briefly(changed, CHANGED_MOST)}{hint}")
+    outdated = [
         result.student
         for result in results
         if result.given is not None and Kind.INVALID_PARAMETERS not in map(kind_of, result.flags)
     ]
-    if given:
+    if outdated:
         click.echo(
-            f"the parameters in the notebooks of {_shortened(given)} count, not the ones that the"
+            f"the parameters in the notebooks of {_list_briefly(outdated)} count, not the ones that the"
             " assignment generates now"
         )
 
@@ -112,7 +114,7 @@ def print_new_ids(facts: Facts, before: Collection[str]) -> set[str]:
     if new_ids:
         pairs = [f"{old} → {new}" for old, new in new_ids.items()]
         click.echo(
-            f"the grades follow these students to new ids: {_shortened(pairs, CHANGED_MOST)}"
+            f"the grades follow these students to new ids: {_list_briefly(pairs, CHANGED_MOST)}"
         )
     return set(new_ids)
 
@@ -124,22 +126,22 @@ def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -
     present = {member: attempt for attempt in download for member in facts.team_of(attempt.student)}
     students: dict[str, list[str]] = {ELSEWHERE: [], SUPERSEDED: [], UNORDERED: []}
     for student in facts.policy.students:
-        counted = choose_attempt(facts, student)
+        current = choose_attempt(facts, student)
         if student not in present:
-            if counted and not counted.fault:
+            if current and not current.fault:
                 students[ELSEWHERE].append(student)
-        elif counted is None or counted.digest != present[student].digest:
+        elif current is None or current.digest != present[student].digest:
             students[SUPERSEDED].append(student)
-        elif counted.at == now and not counted.amends:
+        elif current.at == now and not current.amends:
             rivals = [
-                other for other in list_attempts(facts, student) if other.folder != counted.folder
+                other for other in list_attempts(facts, student) if other.folder != current.folder
             ]
-            if any(not other.fault and None in (other.time, counted.time) for other in rivals):
+            if any(not other.fault and None in (other.time, current.time) for other in rivals):
                 students[UNORDERED].append(student)
     for remark, names in students.items():
         if names:
-            lead = "note on" if remark is ELSEWHERE else "look at"
-            click.echo(one_line(f"{lead} {_shortened(names)}: {remark}"))
+            prefix = "note on" if remark is ELSEWHERE else "look at"
+            click.echo(one_line(f"{prefix} {_list_briefly(names)}: {remark}"))
 
 
 def check_times_and_failures(graded: Graded, policy: LatePolicy) -> None:
@@ -156,18 +158,18 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     """If there is a late penalty, print the students whose submission time is unknown."""
     from k8sedu.homework.submissions.platforms import sender
 
-    graded_only = [
+    untimed = [
         result for result in graded.results if not result.submitted and result.status == "graded"
     ]
     # Canvas marks late submissions in their file names.
-    unknown = [result.student for result in graded_only if sender(result.sent).platform != "Canvas"]
+    unknown = [result.student for result in untimed if sender(result.sent).platform != "Canvas"]
     if unknown and policy.due and policy.per_day:
-        met = (
+        problem = (
             f"the time of {plural(len(unknown), 'submission')} is unknown"
-            f" ({_shortened(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')} as"
+            f" ({_list_briefly(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')} as"
             " on time"
         )
-        click.echo(f"{met}: a file's timestamp is the time of the download.")
+        click.echo(f"{problem}: a file's timestamp is the time of the download.")
         click.echo(
             "To set the times, pass Moodle's grading worksheet as --students, or --handed-in for"
             " individual students."
@@ -178,20 +180,22 @@ def _check_failures(graded: Graded) -> None:
     """Raise an error if the grader failed for a submission, because its marks in the table are
     meaningless.
     """
-    tried = [result for result in graded.results if result.status in ("graded", "failed")]
-    failed = [result for result in tried if result.status == "failed"]
+    attempted = [result for result in graded.results if result.status in ("graded", "failed")]
+    failed = [result for result in attempted if result.status == "failed"]
     if failed:
-        why = next((flag for result in failed for flag in result.flags), "the grader failed")
-        submissions = plural(len(tried), "submission")
-        if len(failed) == len(tried) > 1:
+        reason = next((flag for result in failed for flag in result.flags), "the grader failed")
+        submissions = plural(len(attempted), "submission")
+        if len(failed) == len(attempted) > 1:
             problem = f"none of {submissions} could be graded"
         else:
             problem = f"{len(failed)} of {submissions} could not be graded"
         pronoun = inflected(len(failed), "it", "them")
-        raise click.ClickException(f"{problem}: {why}. Run the same command to try {pronoun} again")
+        raise click.ClickException(
+            f"{problem}: {reason}. Run the same command to try {pronoun} again"
+        )
 
 
-def _shortened(names: Sequence[str], most: int = 3) -> str:
+def _list_briefly(names: Sequence[str], limit: int = 3) -> str:
     """Join the first names and add how many more there are."""
-    first_names = ", ".join(names[:most])
-    return f"{first_names} and {len(names) - most} more" if len(names) > most else first_names
+    first_names = ", ".join(names[:limit])
+    return f"{first_names} and {len(names) - limit} more" if len(names) > limit else first_names

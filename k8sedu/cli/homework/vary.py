@@ -34,14 +34,16 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     seed = seed or secrets.token_hex(2)
     if not re.fullmatch(r"\w+", seed):
         raise click.BadParameter(f"{seed!r}, expected a word", param_hint="--seed")
-    made = variants.varied(name, seed=seed, language=language)
+    variant = variants.varied(name, seed=seed, language=language)
     target = output or Path(f"{name}-{seed}.ipynb")
-    made.data["metadata"]["k8sedu"]["homework"]["name"] = target.stem  # `grade` looks for this file
-    content = notebook.to_text(made.data).encode()
+    variant.data["metadata"]["k8sedu"]["homework"]["name"] = (
+        target.stem
+    )  # `grade` looks for this file
+    content = notebook.to_text(variant.data).encode()
     write_whole(claim(target, own_files.VARIANT, content), content)
     click.echo(
-        f"{target}: {plural(len(made.rules), 'question')} of {name}"
-        f" {inflected(len(made.rules), 'has', 'have')} a new rule"
+        f"{target}: {plural(len(variant.rules), 'question')} of {name}"
+        f" {inflected(len(variant.rules), 'has', 'have')} a new rule"
     )
-    for question, rule in made.rules.items():
+    for question, rule in variant.rules.items():
         click.echo(f"  {question}: {rule}")
