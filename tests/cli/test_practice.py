@@ -37,7 +37,7 @@ def test_tasks_without_their_programs(tmp_path: Path, monkeypatch: pytest.Monkey
     assert "needs helm, which is not installed. To get helm: " in started.output
 
     exams: list[tuple[str, ...]] = []
-    monkeypatch.setattr(practice, "_sit", lambda chosen, *_: exams.append(chosen))
+    monkeypatch.setattr(practice, "_run_exam", lambda chosen, *_: exams.append(chosen))
     CliRunner().invoke(main, ["practice", "--exam", "20h"])
     assert "one-base" in exams[0]
     assert marked.isdisjoint(exams[0])

@@ -95,13 +95,15 @@ class Examination:
             terms.append((count, signed(-cost)))
         packing = total + cost + spread
         # Unlike `-x`, `0 - x` never prints as "-0.00".
+        spread_term = f"{0 - spread:+.4f}"
+        cost_term = f"{0 - cost:+.2f}"
         english = (
-            f"packing {packing:+.4f} (fit and preferences), spreading {0 - spread:+.4f},"
-            f" {count.en} {0 - cost:+.2f}, score {total:+.4f}; the weights are the model's own"
+            f"packing {packing:+.4f} (fit and preferences), spreading {spread_term},"
+            f" {count.en} {cost_term}, score {total:+.4f}; the weights are the model's own"
         )
         chinese = (
-            f"装箱 {packing:+.4f}（匹配度与偏好），分散 {0 - spread:+.4f}，"
-            f"{count.zh} {0 - cost:+.2f}，得分 {total:+.4f}；权重由本模型设定"
+            f"装箱 {packing:+.4f}（匹配度与偏好），分散 {spread_term}，"
+            f"{count.zh} {cost_term}，得分 {total:+.4f}；权重由本模型设定"
         )
         return Score(signed(total), tuple(terms) if len(terms) > 1 else (), Words(english, chinese))
 

@@ -109,9 +109,7 @@ def command(
     student_ids = [*(student.id for student in class_list), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
     outputs().reads(*paths_of(homework.notebook, path))
-    archive = None
-    if platform:
-        archive = claim(output.with_name(f"{output.name}.zip"), own_files.NOTEBOOKS_ARCHIVE)
+    archive = _claim_archive(output) if platform else None
     _claim_notebooks(homework, student_ids, output)
     content = homework.notebook.content
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
@@ -195,6 +193,12 @@ def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
             " newest one, use another folder or --force"
         )
     return path
+
+
+def _claim_archive(folder: Path) -> Path:
+    from k8sedu.homework.reports.own_files import NOTEBOOKS_ARCHIVE
+
+    return claim(folder.with_name(f"{folder.name}.zip"), NOTEBOOKS_ARCHIVE)
 
 
 def _claim_notebooks(homework: Assignment, students: list[str], folder: Path) -> None:
