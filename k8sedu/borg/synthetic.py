@@ -233,10 +233,10 @@ def _scale_jobs(
         factors: dict[bool, list[float]] = {is_prod: [] for is_prod in kinds}
         for row in _CPU_AND_MEMORY:
             for is_prod, share in _divide_limits(kinds, row, assumptions).items():
-                requested = sum(
+                total_request = sum(
                     job.limit[row] * job.tasks for job in drafts if job.is_prod == is_prod
                 )
-                factors[is_prod].append(share * fills[row] * capacity[row] / requested)
+                factors[is_prod].append(share * fills[row] * capacity[row] / total_request)
         drafts = [
             job._replace(limit=_scale_request(job.limit, factors[job.is_prod], max_request))
             for job in drafts

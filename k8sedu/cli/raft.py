@@ -71,8 +71,8 @@ def fig16(curves: str | None, seed: int, target: str | None, **options: Any) -> 
         from k8sedu.raft.sim import experiments
 
         names = _split_at_commas(curves) if curves is not None else experiments.CONVERGING
-        measured = experiments.fig16(names, seed=seed, **options)
-    output.show(experiments.table(measured), experiments.as_json(measured, seed=seed), target)
+        result = experiments.fig16(names, seed=seed, **options)
+    output.show(experiments.table(result), experiments.as_json(result, seed=seed), target)
 
 
 @experiment.command()
@@ -97,8 +97,8 @@ def wan(failed: tuple[int, ...], logs: str, seed: int, target: str | None, **opt
     with interruptible():
         from k8sedu.raft.sim import experiments
 
-        measured = experiments.wan(failed, _split_at_commas(logs), seed=seed, **options)
-    output.show(experiments.table(measured), experiments.as_json(measured, seed=seed), target)
+        result = experiments.wan(failed, _split_at_commas(logs), seed=seed, **options)
+    output.show(experiments.table(result), experiments.as_json(result, seed=seed), target)
 
 
 @experiment.command()
@@ -137,16 +137,16 @@ def split(
     with interruptible():
         from k8sedu.raft.sim import experiments
 
-        measured = experiments.split(size, available, latency, seed=seed, **options)
-    document = {"experiment": "split", "seed": seed, **measured.as_json()}
-    output.show(_format_split_votes(measured), output.as_json(document), target)
+        result = experiments.split(size, available, latency, seed=seed, **options)
+    document = {"experiment": "split", "seed": seed, **result.as_json()}
+    output.show(_format_split_votes(result), output.as_json(document), target)
 
 
-def _format_split_votes(measured: Any) -> str:
-    model = measured.model
-    mean_time = measured.elections.mean_ms
-    sample = plural(measured.trials, "first term")
-    simulated_rate = f"{measured.rate:.2%} (± {measured.standard_error:.2%}, {sample})"
+def _format_split_votes(result: Any) -> str:
+    model = result.model
+    mean_time = result.elections.mean_ms
+    sample = plural(result.trials, "first term")
+    simulated_rate = f"{result.rate:.2%} (± {result.standard_error:.2%}, {sample})"
     simulated_time = "-" if mean_time is None else f"{mean_time:.3f} timeout ranges"
     rows = {
         "split votes, by formula": f"{model.split_probability:.2%}",

@@ -97,10 +97,10 @@ def command(
         unit="notebook", mininterval=seconds, maxinterval=seconds, leave=False, file=sys.stderr
     ) as bar:
 
-        def show_progress(done: int, total: int) -> None:
+        def show_progress(done_count: int, total: int) -> None:
             bar.total = total
-            bar.update(done - bar.n)
-            if sys.stderr.isatty() or not done:
+            bar.update(done_count - bar.n)
+            if sys.stderr.isatty() or not done_count:
                 bar.refresh()
 
         remarks = site.build(

@@ -173,9 +173,9 @@ def build(
     order = slides.Order(html=target, notes=not no_notes, measured=not unmeasured, **more)
     with tqdm(unit="cell", disable=None, leave=False, file=sys.stderr) as bar:
 
-        def show_progress(done: int, total: int) -> None:
+        def show_progress(done_count: int, total: int) -> None:
             bar.total = total
-            bar.update(done - bar.n)
+            bar.update(done_count - bar.n)
 
         paths = path if isinstance(path, list) else [path]
         deck = slides.build_series(paths, order, told=show_progress, runs=runs)

@@ -238,12 +238,12 @@ class Cell:
     def lose(self, machine: str | int) -> tuple[Task, ...]:
         """Mark a machine as down; return the lost tasks in the order in which they were placed."""
         index = self.number(machine)
-        lost = tuple(self._tasks_by_machine[index])
-        for task in reversed(lost):  # tasks in an alloc before the alloc itself
+        lost_tasks = tuple(self._tasks_by_machine[index])
+        for task in reversed(lost_tasks):  # tasks in an alloc before the alloc itself
             self.remove(task)
         self.up[index] = False
         self.free_capacity.touch(index)
-        return lost
+        return lost_tasks
 
     def return_(self, machine: str | int) -> None:
         """Mark a machine as up and empty."""
@@ -327,8 +327,8 @@ class Cell:
         free = self.free_capacity.free(index, self.base(task.priority))
         lacking = [
             name
-            for name, available, requested in zip(COLUMNS, free, task.limit, strict=True)
-            if requested and available < requested
+            for name, available, request in zip(COLUMNS, free, task.limit, strict=True)
+            if request and available < request
         ]
         return too_little(lacking) if lacking else ""
 
@@ -388,16 +388,19 @@ class Cell:
         self, priority: int, limit: Vector, reservation: Vector | None = None
     ) -> Whole:
         """Return (levels, resources): how much a task reduces the free capacity at each level."""
-        if reservation is None and (cached := self._share_cache.get((priority, limit))) is not None:
-            return cached
-        expected = reservation or limit
+        if (
+            reservation is None
+            and (cached_share := self._share_cache.get((priority, limit))) is not None
+        ):
+            return cached_share
+        expected_usage = reservation or limit
         zeros = (0,) * len(COLUMNS)
         planes: list[Vector] = []
         for level in self.levels:
             if priority < level.threshold:
                 planes.append(zeros)
             else:
-                planes.append(limit if level.limits else expected)
+                planes.append(limit if level.limits else expected_usage)
         share: Whole = np.array(planes, dtype=np.int64)
         if reservation is None:
             self._share_cache[priority, limit] = share
@@ -427,8 +430,8 @@ class Cell:
         free = self.capacity.T.tolist()
         for task, index in self._machine_of.items():
             if task.priority >= level.threshold and task not in self.allocs:
-                occupied = task.limit if level.limits else self.reservation(task)
-                free[index] = list(map(sub, free[index], occupied))
+                amounts = task.limit if level.limits else self.reservation(task)
+                free[index] = list(map(sub, free[index], amounts))
         return np.array(free, dtype=np.int64).reshape(len(self), len(COLUMNS)).T
 
     def check(self) -> None:

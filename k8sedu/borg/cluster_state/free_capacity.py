@@ -93,8 +93,8 @@ class FreeCapacity:
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
 
     def _update_columns(self) -> None:
-        changed = list(self._stale_machines)
-        self._columns[:, :, changed] = self._rows[changed].transpose(1, 2, 0)
+        machines = list(self._stale_machines)
+        self._columns[:, :, machines] = self._rows[machines].transpose(1, 2, 0)
         self._stale_machines.clear()
 
     def check(self) -> None:

@@ -77,13 +77,13 @@ class Quota:
         """Return why a job would be rejected, or "" if the job would be admitted."""
         if job.priority == FREE_PRIORITY:
             return ""
-        granted = self.granted(job.user, job.priority, now_s=now_s)
-        remaining = tuple(map(sub, granted, self.used(job.user, job.priority)))
-        for name, requested, available, total in zip(
-            COLUMNS, job.total(), remaining, granted, strict=True
+        quota = self.granted(job.user, job.priority, now_s=now_s)
+        remaining = tuple(map(sub, quota, self.used(job.user, job.priority)))
+        for name, request, available, total in zip(
+            COLUMNS, job.total(), remaining, quota, strict=True
         ):
-            if requested > available and requested:
-                amounts = {"resource": name, "ask": requested, "have": available, "whole": total}
+            if request > available and request:
+                amounts = {"resource": name, "ask": request, "have": available, "whole": total}
                 return OVER_QUOTA.format(
                     job=job.name, user=job.user, priority=job.priority, **amounts
                 )
@@ -116,13 +116,11 @@ class Quota:
     def check(self, *, now_s: int) -> None:
         """Assert that no user's admitted jobs exceed their valid grants. O(jobs²)."""
         for job in self._jobs.values():
-            granted = self.granted(job.user, job.priority, now_s=now_s)
-            if job.priority == FREE_PRIORITY or not any(granted):
+            quota = self.granted(job.user, job.priority, now_s=now_s)
+            if job.priority == FREE_PRIORITY or not any(quota):
                 continue
             usage = self.used(job.user, job.priority)
-            assert all(used <= allowed for used, allowed in zip(usage, granted, strict=True)), (
-                job.name
-            )
+            assert all(used <= limit for used, limit in zip(usage, quota, strict=True)), job.name
 
 
 def _sum_vectors(amounts: list[Vector]) -> Vector:

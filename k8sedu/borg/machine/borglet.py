@@ -130,6 +130,6 @@ class Borglet:
         """Lose all tasks, because the machine fails. This includes ended tasks that the master has
         not recorded yet.
         """
-        lost = self.running
+        lost_tasks = self.running
         self._tasks.clear()
-        return lost
+        return lost_tasks

@@ -76,14 +76,14 @@ def kill(capacity: int, demands: Sequence[Demand]) -> tuple[str, ...]:
     over_limit = [demand.task for demand in demands if demand.wants > demand.limit]
     within_limit = [demand for demand in demands if demand.wants <= demand.limit]
     total = sum(demand.wants for demand in within_limit)
-    killed = list(over_limit)
+    victims = list(over_limit)
     within_limit.reverse()  # the sort is stable, so the newest task of a priority stays first
     for demand in sorted(within_limit, key=lambda demand: demand.priority):
         if total <= capacity:
             break
-        killed.append(demand.task)
+        victims.append(demand.task)
         total -= demand.wants
-    return tuple(killed)
+    return tuple(victims)
 
 
 def relieve(
@@ -95,10 +95,10 @@ def relieve(
         capacity: resource name → capacity of the machine.
         demands: resource name → demands of its tasks.
     """
-    killed = dict.fromkeys(
+    victims = dict.fromkeys(
         task
         for name in NON_COMPRESSIBLE
         for task in kill(capacity.get(name, 0), demands.get(name, ()))
     )
-    survivors = [demand for demand in demands.get("cpu", ()) if demand.task not in killed]
-    return tuple(killed), throttle(capacity.get("cpu", 0), survivors)
+    survivors = [demand for demand in demands.get("cpu", ()) if demand.task not in victims]
+    return tuple(victims), throttle(capacity.get("cpu", 0), survivors)

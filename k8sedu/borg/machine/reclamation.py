@@ -93,4 +93,4 @@ def reclaimed(limit: Vector, reservation: Vector) -> Vector:
     >>> reclaimed((4000, 8, 0, 0, 0), (1500, 8, 0, 0, 0))
     (2500, 0, 0, 0, 0)
     """
-    return tuple(maximum - expected for maximum, expected in zip(limit, reservation, strict=True))
+    return tuple(maximum - estimate for maximum, estimate in zip(limit, reservation, strict=True))

@@ -181,11 +181,11 @@ class CellState:
         free = self.books.machines[machine].capacity
         if self.books.overcommit and not is_prod(job.priority):
             return ""
-        for placed in self.books.on(machine):
-            if placed.task in victims:
+        for placement in self.books.on(machine):
+            if placement.task in victims:
                 continue
-            if is_prod(placed.job.priority) or not self.books.overcommit:
-                free = free.minus(placed.job.request)
+            if is_prod(placement.job.priority) or not self.books.overcommit:
+                free = free.minus(placement.job.request)
         lacking = job.request.lacking(free)
         if not lacking:
             return ""
@@ -199,10 +199,12 @@ class CellState:
             self.pending[task] = None
 
     def _apply_finish(self, fields: Mapping[str, Any]) -> Outcome:
-        finished = tuple(task for task in dict.fromkeys(fields["tasks"]) if task in self.books)
-        for task in finished:
+        finished_tasks = tuple(
+            task for task in dict.fromkeys(fields["tasks"]) if task in self.books
+        )
+        for task in finished_tasks:
             self._stop_task(task, "finish")
-        return Outcome(tasks=finished)
+        return Outcome(tasks=finished_tasks)
 
     def _apply_fail(self, fields: Mapping[str, Any]) -> Outcome:
         task = fields["task"]
@@ -218,18 +220,18 @@ class CellState:
         """Handle tasks that a machine has lost because it was switched off and on between two
         polls.
         """
-        lost = tuple(
+        lost_tasks = tuple(
             task for task in fields["tasks"] if self.books.where(task) == fields["machine"]
         )
-        for task in lost:
+        for task in lost_tasks:
             self._stop_task(task, "lost")
-        return Outcome(tasks=lost)
+        return Outcome(tasks=lost_tasks)
 
     def _apply_machine_down(self, fields: Mapping[str, Any]) -> Outcome:
-        lost = tuple(placed.task for placed in self.books.lose(fields["machine"]))
-        for task in lost:
+        lost_tasks = tuple(placement.task for placement in self.books.lose(fields["machine"]))
+        for task in lost_tasks:
             self._stop_task(task, "lost")
-        return Outcome(tasks=lost)
+        return Outcome(tasks=lost_tasks)
 
     def _apply_machine_up(self, fields: Mapping[str, Any]) -> Outcome:
         self.books.return_(fields["machine"])
@@ -248,18 +250,18 @@ class CellState:
             [name, list(machine.capacity), dict(machine.attributes)]
             for name, machine in self.books.machines.items()
         ]
-        placed = [[placement.task, placement.machine] for placement in self.books.placed()]
+        placements = [[placement.task, placement.machine] for placement in self.books.placed()]
         down = [name for name in self.books.machines if not self.books.is_up(name)]
         jobs = [job_as_json(job) for job in self.jobs.values()]
-        crashed = [list(pair) for pair in self.crashed]
+        crashed_pairs = [list(pair) for pair in self.crashed]
         snapshot = {
             "machines": machines,
             "overcommit": self.books.overcommit,
             "jobs": jobs,
             "pending": list(self.pending),
-            "placed": placed,
+            "placed": placements,
             "down": down,
-            "crashed": crashed,
+            "crashed": crashed_pairs,
             "changes": self.changes,
             "avoids": self.avoids_crashed_pairs,
         }

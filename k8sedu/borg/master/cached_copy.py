@@ -64,19 +64,19 @@ class CachedCopy:
         """Task → its expected usage, for running tasks that have an estimate."""
         self.unreachable: dict[str, None] = {}
         pending = list(state.pending)
-        placed = [placement.task for placement in state.books.placed()]
-        self.refresh(state, [*placed, *pending], list(self.cell.names))
+        running = [placement.task for placement in state.books.placed()]
+        self.refresh(state, [*running, *pending], list(self.cell.names))
 
     def refresh(self, state: CellState, tasks: Iterable[str], machines: Iterable[str] = ()) -> None:
         """Copy the state of these tasks and machines from the master. O(tasks and machines
         given).
         """
-        touched = list(dict.fromkeys(tasks))
-        for name in touched:
+        task_names = list(dict.fromkeys(tasks))
+        for name in task_names:
             self._remove_if_outdated(state, name)
         for machine in machines:
             self._sync_machine(state, machine)
-        for name in touched:
+        for name in task_names:
             self._sync_placement(state, name)
 
     def reserve(self, reservations: Mapping[str, Vector]) -> None:

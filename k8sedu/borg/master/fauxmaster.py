@@ -61,8 +61,8 @@ class Fauxmaster:
         self.state = checkpoint.replay(count)
         self.scorer = scorer
         self.borglets = {name: Borglet(name) for name in self.state.books.machines}
-        for placed in self.state.books.placed():
-            self.borglets[placed.machine].start(placed.task)
+        for placement in self.state.books.placed():
+            self.borglets[placement.machine].start(placement.task)
 
     def submit(self, job: Job) -> None:
         """Submit a job."""
@@ -74,8 +74,8 @@ class Fauxmaster:
         # With a fixed seed, the same question always gets the same answer.
         scheduler = Scheduler(copy.cell, rng=Random(0), scorer=SCORERS[self.scorer])
         scheduling_pass = scheduler.schedule(copy.queue)
-        placed = list[tuple[str, str]]()
-        evicted = list[str]()
+        placements = list[tuple[str, str]]()
+        all_victims = list[str]()
         for decision in scheduling_pass.placed:
             victims = [victim.name for victim in decision.victims]
             outcome = self.state.apply(
@@ -85,10 +85,12 @@ class Fauxmaster:
             for victim in victims:
                 self.borglets[decision.machine].stop(victim)
             self.borglets[decision.machine].start(decision.task.name)
-            placed.append((decision.task.name, decision.machine))
-            evicted += victims
+            placements.append((decision.task.name, decision.machine))
+            all_victims += victims
         return Answer(
-            tuple(placed), tuple(task.name for task in scheduling_pass.refused), tuple(evicted)
+            tuple(placements),
+            tuple(task.name for task in scheduling_pass.refused),
+            tuple(all_victims),
         )
 
     def how_many_fit(self, job: Job, *, most: int = 1_000) -> int:
@@ -113,7 +115,7 @@ class Fauxmaster:
         """Assert that each borglet runs exactly the tasks that are placed on its machine."""
         self.state.check()
         for name, borglet in self.borglets.items():
-            placed_tasks = [placed.task for placed in self.state.books.on(name)]
+            placed_tasks = [placement.task for placement in self.state.books.on(name)]
             assert sorted(borglet.running) == sorted(placed_tasks), name
 
 

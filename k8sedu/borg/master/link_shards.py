@@ -63,9 +63,11 @@ def difference(old: Report | None, new: Report) -> Difference | None:
         return Difference(new.machine, dict(new.tasks), whole=True)
     if old.tasks == new.tasks:
         return None
-    changed = {task: status for task, status in new.tasks.items() if old.tasks.get(task) != status}
-    removed = tuple(task for task in old.tasks if task not in new.tasks)
-    return Difference(new.machine, changed, removed)
+    changed_tasks = {
+        task: status for task, status in new.tasks.items() if old.tasks.get(task) != status
+    }
+    removed_tasks = tuple(task for task in old.tasks if task not in new.tasks)
+    return Difference(new.machine, changed_tasks, removed_tasks)
 
 
 class LinkShard:

@@ -144,12 +144,16 @@ def load(
     return _average_rounds(first_round, later_rounds, shards=shards, machines=machines)
 
 
-def _average_rounds(first: _Round, later: list[_Round], *, shards: int, machines: int) -> Load:
+def _average_rounds(
+    first: _Round, later_rounds: list[_Round], *, shards: int, machines: int
+) -> Load:
     """Return the mean load of the later rounds, with the duration of the first round."""
-    weight = 1 / len(later)
+    weight = 1 / len(later_rounds)
     idle = _Traffic(messages=0, lines=0)
-    busiest = [max(polling_round.shards, key=_work_us, default=idle) for polling_round in later]
-    master = [polling_round.master for polling_round in later]
+    busiest = [
+        max(polling_round.shards, key=_work_us, default=idle) for polling_round in later_rounds
+    ]
+    master = [polling_round.master for polling_round in later_rounds]
     shard_lines = sum(traffic.lines for traffic in busiest) * weight
     master_messages = sum(traffic.messages for traffic in master) * weight
     master_lines = sum(traffic.lines for traffic in master) * weight
@@ -160,7 +164,7 @@ def _average_rounds(first: _Round, later: list[_Round], *, shards: int, machines
         shards=shards,
         machines=machines,
         polls=float(machines),
-        report_lines=sum(map(_count_report_lines, later)) * weight,
+        report_lines=sum(map(_count_report_lines, later_rounds)) * weight,
         shard_lines=shard_lines,
         master_messages=master_messages,
         master_lines=master_lines,
@@ -234,10 +238,10 @@ def _poll_once(
         shard_traffic.append(_Traffic(len(reports), sum(report.items for report in reports)))
         for report in reports:
             difference = shard.receive(report)
-            forwarded = difference if differences else report
-            if forwarded is not None:
+            message = difference if differences else report
+            if message is not None:
                 messages += 1
-                lines += forwarded.items
+                lines += message.items
     return _Round(tuple(shard_traffic), _Traffic(messages, lines))
 
 

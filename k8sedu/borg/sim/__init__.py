@@ -166,10 +166,10 @@ def simulate(
 def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[str, Any]:
     """Add each job's owner to its extras, because every replica of a manifest is a separate job."""
     replicas = Counter(owners.values())
-    completed = dict(extras)
+    all_extras = dict(extras)
     for job, owner in owners.items():
-        completed[job] = {"owner": owner, "replicas": replicas[owner], **extras.get(job, {})}
-    return completed
+        all_extras[job] = {"owner": owner, "replicas": replicas[owner], **extras.get(job, {})}
+    return all_extras
 
 
 def _record_run(workload: Workload, settings: Settings, *, seed: int, frames: bool) -> Trace:
@@ -199,7 +199,7 @@ def call_of(run: Trace) -> Call:
 
 def _rebuild_call(run: Trace) -> Call:
     # A run without `protect_prod` does not store that setting.
-    stored = Frozen(protect_prod=False).evolve(**run.parameters)
-    settings = {name: stored[name] for name in SETTINGS} | rebuild_settings(stored)
-    rerun = partial(simulate, workload=rebuild_workload(stored), **settings)
-    return Call(rerun, planned(stored.faults), stored.duration_ms * 1_000)
+    parameters = Frozen(protect_prod=False).evolve(**run.parameters)
+    settings = {name: parameters[name] for name in SETTINGS} | rebuild_settings(parameters)
+    rerun = partial(simulate, workload=rebuild_workload(parameters), **settings)
+    return Call(rerun, planned(parameters.faults), parameters.duration_ms * 1_000)

@@ -54,7 +54,7 @@ class Estimates:
 
     def look(self, state: CellState, *, now_s: int) -> None:
         """Update every reservation by one step. O(tasks)."""
-        running = {placed.task: placed.job for placed in state.books.placed()}
+        running = {placement.task: placement.job for placement in state.books.placed()}
         stopped_tasks = [task for task in self._first_seen_s if task not in running]
         for task in stopped_tasks:
             for table in (self._first_seen_s, self.reservations, self._usage):

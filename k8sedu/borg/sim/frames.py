@@ -60,7 +60,10 @@ def _freeze_replica(masters: Masters, name: str) -> Frozen:
 
 def _freeze_borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
     running = machines.borglets[name].running
-    missed = polls.watch.counts.get(name, 0)
+    missed_polls = polls.watch.counts.get(name, 0)
     return Frozen(
-        tasks=running, answers=machines.answers(name), works=machines.working[name], missed=missed
+        tasks=running,
+        answers=machines.answers(name),
+        works=machines.working[name],
+        missed=missed_polls,
     )

@@ -181,14 +181,14 @@ class Masters:
         far.
         """
         for name, member in self.group.members.items():
-            applied = member.node.last_applied
-            if member.is_up and applied > member.storage.snapshot.index:
+            applied_index = member.node.last_applied
+            if member.is_up and applied_index > member.storage.snapshot.index:
                 member.compact()
                 if name == self.ready:
                     self.told(
                         "checkpoint",
                         name,
-                        {"index": applied, "changes": self.state_of(name).changes},
+                        {"index": applied_index, "changes": self.state_of(name).changes},
                     )
 
     def checkpoint(self, name: str) -> Checkpoint:

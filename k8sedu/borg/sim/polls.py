@@ -86,11 +86,11 @@ class Polls:
             if shard.machines:
                 counts[name], differences = self._poll_shard(shard, silent)
                 all_differences += differences
-        missed = tuple(machine for machine in silent if state.books.is_up(machine))
+        silent_but_up = tuple(machine for machine in silent if state.books.is_up(machine))
         detail = {
             "round": self.rounds,
             "shards": Frozen(counts),
-            "missed": missed,
+            "missed": silent_but_up,
             "lines": _count_lines(all_differences),
         }
         self.told("poll", self.masters.ready or "", detail)
@@ -117,7 +117,7 @@ class Polls:
         forwards. Machines that do not answer are appended to `silent`.
         """
         lines = 0
-        answered = 0
+        answer_count = 0
         differences = list[Difference]()
         for machine in shard.machines:
             report = self.machines.ask(machine)
@@ -125,7 +125,7 @@ class Polls:
                 shard.lose(machine)
                 silent.append(machine)
                 continue
-            answered += 1
+            answer_count += 1
             lines += report.items
             if self.watch.answered(machine):
                 self.heard(machine, "answers")
@@ -134,7 +134,7 @@ class Polls:
                 differences.append(difference)
         counts = {
             "machines": len(shard.machines),
-            "answered": answered,
+            "answered": answer_count,
             "lines": lines,
             "passed_on": len(differences),
             "passed_lines": _count_lines(differences),
@@ -148,14 +148,14 @@ class Polls:
         machine = difference.machine
         if not state.books.is_up(machine):
             self.masters.propose(change("up", machine=machine))
-        finished = [
+        finished_tasks = [
             task for task, status in difference.changed.items() if status.state == "finished"
         ]
-        finished_here = [task for task in finished if state.books.where(task) == machine]
+        finished_here = [task for task in finished_tasks if state.books.where(task) == machine]
         if finished_here:
             self.masters.propose(change("finish", tasks=finished_here, machine=machine))
         self.machines.borglets[machine].forget(
-            task for task in finished if task not in finished_here
+            task for task in finished_tasks if task not in finished_here
         )
         for task, status in difference.changed.items():
             self._handle_task_status(state, machine, task, status)
@@ -185,9 +185,9 @@ class Polls:
                 for placement in state.books.on(difference.machine)
                 if placement.task not in difference.changed and placement.task not in starting
             )
-        lost = [task for task in missing if state.books.where(task) == difference.machine]
-        if lost:
-            self.masters.propose(change("lost", tasks=lost, machine=difference.machine))
+        lost_tasks = [task for task in missing if state.books.where(task) == difference.machine]
+        if lost_tasks:
+            self.masters.propose(change("lost", tasks=lost_tasks, machine=difference.machine))
 
 
 def _count_lines(differences: list[Difference]) -> int:

@@ -293,8 +293,8 @@ class SchedulerProcess:
         if not is_first_refusal and not is_drawn:
             return
         verdicts = self._compute_verdicts(task, with_scores=self.listener.has_frames)
-        scored = [name for name, (_, score) in verdicts.items() if score is not None]
-        penalties = Frozen({name: self._find_penalties(task, name) for name in scored})
+        scored_machines = [name for name, (_, score) in verdicts.items() if score is not None]
+        penalties = Frozen({name: self._find_penalties(task, name) for name in scored_machines})
         self.listener.considered(
             task.name, verdicts, decision.machine if decision else "", penalties
         )

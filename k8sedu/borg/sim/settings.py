@@ -161,7 +161,7 @@ class Settings(NamedTuple):
         """Return the settings as plain values for a trace."""
         faults = tuple(fault.format() for fault in self.faults)
         quota = None if self.quota is None else [list(grant) for grant in self.quota]
-        stored = {
+        values = {
             **self._asdict(),
             "switches": self.switches._asdict(),
             "estimation": self.estimation._asdict(),
@@ -169,8 +169,8 @@ class Settings(NamedTuple):
             "quota": quota,
         }
         if not self.protect_prod:
-            del stored["protect_prod"]  # as in the runs up to 0.6.0, which can thus be continued
-        return stored
+            del values["protect_prod"]  # as in the runs up to 0.6.0, which can thus be continued
+        return values
 
 
 def rebuild_settings(stored: Frozen) -> dict[str, Any]:

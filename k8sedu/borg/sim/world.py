@@ -228,25 +228,25 @@ class World:
 
     # -- committed changes -------------------------------------------------------------------------
 
-    def _handle_commit(self, applied: Applied) -> None:
-        fields = json.loads(applied.line)
+    def _handle_commit(self, commit: Applied) -> None:
+        fields = json.loads(commit.line)
         machine = fields.get("machine")
-        tasks = applied.outcome.tasks
+        tasks = commit.outcome.tasks
         if "task" in fields:
             # The scheduler's copy must also undo an assignment that the master has rejected.
             tasks = (*tasks, fields["task"], *fields.get("victims", ()))
         self.scheduler_process.touch(tasks, (machine,) if machine else ())
-        SETTLED[fields["do"]](self, fields, applied)
+        SETTLED[fields["do"]](self, fields, commit)
         if self.has_frames:
-            self._check_against_replica(applied.replica)
+            self._check_against_replica(commit.replica)
 
     def _check_against_replica(self, replica: str) -> None:
         """Check the bookkeeping and the replica that applied the change, which must agree."""
         state = self.masters.state_of(replica)
         state.check()
         self.scribe.cluster.check()
-        recorded = {placed.task: placed.machine for placed in self.scribe.cluster.placed()}
-        replicated = {placed.task: placed.machine for placed in state.books.placed()}
+        recorded = {placement.task: placement.machine for placement in self.scribe.cluster.placed()}
+        replicated = {placement.task: placement.machine for placement in state.books.placed()}
         assert recorded == replicated, (
             f"the bookkeeping differs from {replica}: {recorded} and {replicated}"
         )
@@ -254,10 +254,10 @@ class World:
             f"the queue differs from {replica}"
         )
 
-    def _commit_submit(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_submit(self, fields: Mapping[str, Any], commit: Applied) -> None:
         job_name, *_ = fields["job"]
         job = self.jobs[job_name]
-        if not applied.outcome.refused:
+        if not commit.outcome.refused:
             self.taken[job.name] = None
             if self.quota is not None:
                 self.quota.admit(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
@@ -268,19 +268,19 @@ class World:
             self._update_frame()
             self.scribe.submit(self.now_us, job, **detail)
 
-    def _commit_place(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_place(self, fields: Mapping[str, Any], commit: Applied) -> None:
         task = fields["task"]
         machine = fields["machine"]
         penalties = self._penalties.pop(task, NO_PENALTIES)
-        if applied.outcome.refused:
+        if commit.outcome.refused:
             self._verdicts.pop(task, None)
             self.note(
                 "reject_stale",
                 BORGMASTER,
-                {"task": task, "machine": machine, "why": applied.outcome.refused},
+                {"task": task, "machine": machine, "why": commit.outcome.refused},
             )
             return
-        _, *victims = applied.outcome.tasks
+        _, *victims = commit.outcome.tasks
         for victim in victims:
             if task in self._verdicts:
                 verdicts, chosen_machine = self._verdicts[task]
@@ -294,8 +294,8 @@ class World:
         self.scribe.place(self.now_us, task, job, machine, score=fields["score"])
         self.machines.start(task, job, machine, self._draw_usage(job))
 
-    def _commit_finish(self, fields: Mapping[str, Any], applied: Applied) -> None:
-        for task in applied.outcome.tasks:
+    def _commit_finish(self, fields: Mapping[str, Any], commit: Applied) -> None:
+        for task in commit.outcome.tasks:
             self._update_frame()
             self.scribe.finish(self.now_us, task)
             self._count_finished_task(task.rpartition("/")[0])
@@ -311,20 +311,20 @@ class World:
     def _to_borg_job(self, job: Job) -> BorgJob:
         return self.scheduler_process.extras.get(job.name) or BorgJob.of(job)
 
-    def _commit_fail(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_fail(self, fields: Mapping[str, Any], commit: Applied) -> None:
         self.machines.borglets[fields["machine"]].forget([fields["task"]])
-        for task in applied.outcome.tasks:
+        for task in commit.outcome.tasks:
             self._update_frame()
             self.scribe.fail(self.now_us, task)
 
-    def _commit_lost(self, fields: Mapping[str, Any], applied: Applied) -> None:
-        for task in applied.outcome.tasks:
+    def _commit_lost(self, fields: Mapping[str, Any], commit: Applied) -> None:
+        for task in commit.outcome.tasks:
             self._update_frame()
             self.scribe.lose(
                 self.now_us, task, since_us=self.failed_us.get(fields["machine"], self.now_us)
             )
 
-    def _commit_machine_down(self, fields: Mapping[str, Any], _applied: Applied) -> None:
+    def _commit_machine_down(self, fields: Mapping[str, Any], _commit: Applied) -> None:
         machine = fields["machine"]
         if self.scribe.cluster.is_up(machine):
             self._update_frame()
@@ -332,7 +332,7 @@ class World:
                 self.now_us, machine, since_us=self.failed_us.get(machine, self.now_us)
             )
 
-    def _commit_machine_up(self, fields: Mapping[str, Any], _applied: Applied) -> None:
+    def _commit_machine_up(self, fields: Mapping[str, Any], _commit: Applied) -> None:
         machine = fields["machine"]
         if not self.scribe.cluster.is_up(machine):
             self._update_frame()

@@ -33,9 +33,13 @@ class Aftermath:
         self.machine = steps[0].actor
         self.frame = frame_of(steps[-1])
         self.lost = self._find_tasks("lost")
-        placed = {step.detail.task: step.detail.machine for step in steps if step.kind == "place"}
+        placements = {
+            step.detail.task: step.detail.machine for step in steps if step.kind == "place"
+        }
         self.placed = {
-            task: machine for task, machine in placed.items() if self._is_consequence(task, machine)
+            task: machine
+            for task, machine in placements.items()
+            if self._is_consequence(task, machine)
         }
         """Task → its new machine: for the lost tasks, or else for those that the machine got."""
         self.waiting = [task for task in self.lost if task in self.frame.queue]
@@ -162,9 +166,9 @@ class Aftermath:
         )
         if not count:
             status = Words("no task is pending", "没有任务在等待")
-        if killed := self._find_tasks("kill_duplicate"):
-            task_names = _name_or_count(killed)
-            copy = inflected(len(killed), "copy", "copies")
+        if duplicates := self._find_tasks("kill_duplicate"):
+            task_names = _name_or_count(duplicates)
+            copy = inflected(len(duplicates), "copy", "copies")
             status = Words(
                 f"the master killed the old {copy} of {task_names.en}",
                 f"主控杀掉了 {task_names.zh} 的旧实例",

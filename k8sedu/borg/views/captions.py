@@ -29,18 +29,18 @@ def _format_count(number: int, singular: str, plural_template: str) -> str:
 
 
 def _describe_poll(detail: Frozen, actor: str) -> Words:
-    polled = sum(shard.machines for shard in detail.shards.values())
+    borglets = sum(shard.machines for shard in detail.shards.values())
     reported = sum(shard["lines"] for shard in detail.shards.values())
     forwarded = sum(shard["passed_lines"] for shard in detail.shards.values())
-    missed = ", ".join(detail.missed)
-    silent_en = f" **{missed}** did not answer." if missed else ""
-    silent_zh = f" **{missed}** 没有回答。" if missed else ""
+    silent_machines = ", ".join(detail.missed)
+    silent_en = f" **{silent_machines}** did not answer." if silent_machines else ""
+    silent_zh = f" **{silent_machines}** 没有回答。" if silent_machines else ""
     english = (
-        f"**{actor} polls {plural(polled, 'borglet')}:** they report {plural(reported, 'line')}, and"
+        f"**{actor} polls {plural(borglets, 'borglet')}:** they report {plural(reported, 'line')}, and"
         f" the link shards forward what is new: {forwarded}.{silent_en}"
     )
     chinese = (
-        f"**{actor} 轮询 {polled} 个 Borglet：** 上报 {reported} 行，链接分片（link shard）"
+        f"**{actor} 轮询 {borglets} 个 Borglet：** 上报 {reported} 行，链接分片（link shard）"
         f"转发其中的新内容，共 {forwarded} 行。{silent_zh}"
     )
     return Words(english, chinese)
@@ -75,11 +75,11 @@ def _describe_refused_job(detail: Frozen, actor: str) -> Words:
 
 
 def _describe_crash(detail: Frozen, actor: str) -> Words:
-    lost = len(detail.tasks)
+    task_count = len(detail.tasks)
     return Words(
-        f"**{actor} fails** with {_format_count(lost, 'one task', '{} tasks')}. The master notices only"
+        f"**{actor} fails** with {_format_count(task_count, 'one task', '{} tasks')}. The master notices only"
         " after several missed polls.",
-        f"**{actor} 失效，** 上面有 {lost} 个任务。主控要在几次轮询失败后才会发现。",
+        f"**{actor} 失效，** 上面有 {task_count} 个任务。主控要在几次轮询失败后才会发现。",
     )
 
 

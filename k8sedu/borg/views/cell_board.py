@@ -212,12 +212,12 @@ class CellBoards:
         if not self._has_estimates(frame):
             return row
         estimates = estimates_of(frame)
-        measured = [estimates[task].usage for task in machine.tasks if task in estimates]
-        reserved = [self.reservation(frame, task) for task in machine.tasks]
+        usages = [estimates[task].usage for task in machine.tasks if task in estimates]
+        reservations = [self.reservation(frame, task) for task in machine.tasks]
         return row._replace(
             tasks=tuple(self._mark_loans(frame, row)),
-            reserved=self._sum_amounts(reserved),
-            usage=self._sum_amounts([runs.vector(usage, self.resources) for usage in measured]),
+            reserved=self._sum_amounts(reservations),
+            usage=self._sum_amounts([runs.vector(usage, self.resources) for usage in usages]),
         )
 
     def _mark_loans(self, frame: CellFrame, row: Row) -> Iterator[Task]:
@@ -291,9 +291,9 @@ class CellBoards:
         """Return the pending tasks by band, in the order of the scan."""
         states: dict[str, State] = dict.fromkeys(victims, "victim")
         states.update(dict.fromkeys(acting, "acting"))
-        ordered = sorted(names, key=lambda name: -self.job(name).priority)
+        by_priority = sorted(names, key=lambda name: -self.job(name).priority)
         sections = []
-        for band, members in groupby(ordered, lambda name: band_of(self.job(name).priority)):
+        for band, members in groupby(by_priority, lambda name: band_of(self.job(name).priority)):
             group = list(members)
             tasks = tuple(self._build_queued_task(name, states.get(name, "")) for name in group)
             lowest = str(self.job(group[-1]).priority)

@@ -122,14 +122,14 @@ def _measure_phases(trace: Trace, loss: Step) -> dict[str, float]:
     if ready is None:
         return {}
     election_steps = [step for step in steps if step.index < ready.index]
-    elected = next(step for step in reversed(election_steps) if step.kind == "become_leader")
+    election = next(step for step in reversed(election_steps) if step.kind == "become_leader")
     timeout = next(
         step
         for step in reversed(election_steps)
-        if step.kind == "election_timeout" and step.actor == elected.actor
+        if step.kind == "election_timeout" and step.actor == election.actor
     )
     placements = (step for step in steps if step.index > ready.index and step.kind == "place")
-    boundaries = [loss, timeout, elected, ready, next(placements, None)]
+    boundaries = [loss, timeout, election, ready, next(placements, None)]
     names = [name for name, _, _ in PHASES]
     return {
         name: (end.time_us - start.time_us) / 1_000_000
@@ -195,10 +195,10 @@ def _recovery_title(all_phases: Sequence[Mapping[str, float]]) -> Words:
     """Return a title that names the longest phase of these failovers."""
     if not all_phases:
         return Words("No master was lost", "没有丢失主控")
-    completed = [phases for phases in all_phases if phases]
-    if not completed:
+    recoveries = [phases for phases in all_phases if phases]
+    if not recoveries:
         return Words("No new master was ready before the run ended", "运行结束前没有新的主控就绪")
-    longest = {max(phases, key=phases.__getitem__) for phases in completed}
+    longest = {max(phases, key=phases.__getitem__) for phases in recoveries}
     if len(longest) > 1:
         return Words(
             "The longest phase differs between the failovers", "各次故障转移中最长的阶段不同"

@@ -105,9 +105,9 @@ class Decision:
 
     def _read_verdicts(self, before: CellFrame) -> tuple[str, runs.Verdicts]:
         last = self.steps[-1]
-        recorded = frame_of(last).verdicts
-        if last.kind in {"place", "refuse"} and recorded and recorded.task == self.task:
-            return recorded.chosen, recorded.machines
+        verdicts = frame_of(last).verdicts
+        if last.kind in {"place", "refuse"} and verdicts and verdicts.task == self.task:
+            return verdicts.chosen, verdicts.machines
         return "", {name: (self.examination.reason(name), None) for name in before.machines}
 
     def _make_moment(self, kind: str, board: Board, title: Words, caption: Words) -> Moment:
@@ -170,8 +170,8 @@ class Decision:
         """Return a row that no longer claims the room which the task has taken."""
         if row.name != self.chosen or row.verdict is None:
             return row
-        taken = Words("feasible, and the task has taken the room", "可行，资源已被该任务占用")
-        return row._replace(verdict=row.verdict._replace(reasons=(taken,)))
+        reason = Words("feasible, and the task has taken the room", "可行，资源已被该任务占用")
+        return row._replace(verdict=row.verdict._replace(reasons=(reason,)))
 
     def _make_waiting_moment(self, board: Board) -> Moment:
         note = Words(f"{self.name} stays in the queue", f"{self.name} 留在队列中")

@@ -84,8 +84,8 @@ class Examination:
         """Return a score with its terms: spreading, the victims, and everything else."""
         if victims is None:
             return Score(signed(total), about=Words(f"score {total}", f"得分 {total}"))
-        recorded = self.penalties.get(machine)
-        cost = recorded.eviction if recorded else self._estimate_eviction_cost(victims)
+        penalties = self.penalties.get(machine)
+        cost = penalties.eviction if penalties else self._estimate_eviction_cost(victims)
         spread = self.spread(machine)
         count = Words(plural(len(victims), "victim"), f"抢占 {len(victims)} 个")
         terms = [(PACKING, signed(round(total, 2) + cost + round(spread, 2)))]
@@ -114,8 +114,8 @@ class Examination:
     def needs_reclaimed(self, row: Row) -> bool:
         """Return whether the task fits beside the reservations of a machine, but not its limits."""
         return self._counts_reservations and any(
-            requested and requested + row.used(resource) > row.capacity[resource]
-            for resource, requested in enumerate(self.task.request)
+            request and request + row.used(resource) > row.capacity[resource]
+            for resource, request in enumerate(self.task.request)
         )
 
     def reason(self, name: str) -> str:
@@ -146,8 +146,8 @@ class Examination:
         if not victims:
             used_amounts = tuple(
                 (resource, row.used(resource))
-                for resource, requested in enumerate(self.task.request)
-                if requested
+                for resource, request in enumerate(self.task.request)
+                if request
             )
             return Verdict(
                 "check", (Words("feasible, it has room", "可行，资源足够"),), FEASIBLE, used_amounts
@@ -175,16 +175,16 @@ class Examination:
             return Verdict("cross", (reason_words(reason),))
         staying = self._list_staying_tasks(row)
         shortfall = self._compute_shortfall(row, staying)
-        held = {
+        occupied_amounts = {
             resource: sum(self._held_by(task)[resource] for task in staying)
             for resource in shortfall
             if self.boards.resources[resource] in lacking
         }
-        if len(held) < len(lacking):
+        if len(occupied_amounts) < len(lacking):
             brief = reason_words(reason)
             full_text = say("{lack} in the scheduler's copy", "调度器的缓存中 {lack}", lack=brief)
             return Verdict("cross", (full_text,), brief)
-        verdict = shortage(self.boards.resources, self.task.request, row.capacity, held)
+        verdict = shortage(self.boards.resources, self.task.request, row.capacity, occupied_amounts)
         return self._add_preemption_rule(verdict, row, staying)
 
     def _add_preemption_rule(self, verdict: Verdict, row: Row, staying: Sequence[Task]) -> Verdict:
@@ -219,11 +219,11 @@ class Examination:
     def _compute_shortfall(self, row: Row, tasks: Sequence[Task]) -> dict[int, int]:
         """Return how much of each resource is missing beside these tasks."""
         lacks = {
-            resource: requested
+            resource: request
             + sum(self._held_by(task)[resource] for task in tasks)
             - row.capacity[resource]
-            for resource, requested in enumerate(self.task.request)
-            if requested
+            for resource, request in enumerate(self.task.request)
+            if request
         }
         return {resource: lack for resource, lack in lacks.items() if lack > 0}
 

@@ -89,21 +89,21 @@ def command(directories: tuple[Path, ...], *, release: str, as_json: bool) -> No
 
 def _describe_member(member: Member) -> Iterator[str]:
     store = member.server.store
-    compacted = (
+    compaction = (
         f"compacted up to {store.compact_revision}"
         if store.compact_revision > 0
         else "nothing compacted"
     )
-    applied = f"applied up to entry {member.server.consistent_index}"
+    progress = f"applied up to entry {member.server.consistent_index}"
     term = f"term {member.raft_term}" if member.raft_term else "term unknown"
-    yield f"{member.name}: revision {store.revision}, {compacted}, {term}, {applied}"
-    replayed = member.server.consistent_index - member.flushed_index
-    if replayed:
+    yield f"{member.name}: revision {store.revision}, {compaction}, {term}, {progress}"
+    replay_count = member.server.consistent_index - member.flushed_index
+    if replay_count:
         base = "newest snapshot" if isinstance(member.bolt, NoDatabase) else "database"
         yield (
             f"the {base} contained entry {member.flushed_index};"
-            f" {plural(replayed, 'committed entry', 'committed entries')} of the log"
-            f" {inflected(replayed, 'was', 'were')} applied on top"
+            f" {plural(replay_count, 'committed entry', 'committed entries')} of the log"
+            f" {inflected(replay_count, 'was', 'were')} applied on top"
         )
     if member.log.torn:
         yield (

@@ -106,11 +106,13 @@ def command(
     store = open_results(grades, must_be_finished=not options["unfinished"])
     roster = students_of(students, store)
     expect_own_marks(grades, store)
-    settled, unsettled = _separate_unsettled(grades, store, roster)
+    settled_results, unsettled_names = _separate_unsettled(grades, store, roster)
     # The autograder would grade a notebook that is left out afresh, without any decision.
-    if unsettled and (not settled or form == "gradescope-autograder"):
-        raise click.ClickException(f"nothing was exported; first settle the grades of {unsettled}")
-    results, unenrolled = export.of_class(settled, roster, store.students())
+    if unsettled_names and (not settled_results or form == "gradescope-autograder"):
+        raise click.ClickException(
+            f"nothing was exported; first settle the grades of {unsettled_names}"
+        )
+    results, unenrolled = export.of_class(settled_results, roster, store.students())
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
     _print_skipped(unenrolled, results, roster)
     export.expect_current_penalties(results, roster, store.students())
@@ -134,9 +136,9 @@ def command(
         _write_new_table(
             output or Path(f"{form}.csv"), form, results, roster, store, options["column"]
         )
-    if unsettled and not options["unfinished"]:
+    if unsettled_names and not options["unfinished"]:
         raise click.ClickException(
-            f"the export is incomplete: it leaves the grades of {unsettled} as they are. Settle"
+            f"the export is incomplete: it leaves the grades of {unsettled_names} as they are. Settle"
             " them, and export again"
         )
 
@@ -226,14 +228,15 @@ def _print_skipped(
             " because of it",
             err=True,
         )
-    refused = [
+    refused_names = [
         with_name(result.student, roster)
         for result in results
         if result.status == "refused" and not result.changes
     ]
-    if refused:
+    if refused_names:
         click.echo(
-            f"0 points for {', '.join(refused)}: their submissions could not be graded", err=True
+            f"0 points for {', '.join(refused_names)}: their submissions could not be graded",
+            err=True,
         )
 
 
@@ -251,8 +254,8 @@ def _write_autograder(
     from k8sedu.host.files import write_whole
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
-    published = variants.published_editions(assignment) if by_edition else None
-    package = autograder.package(assignment, seeds.read_secret(secret), results, roster, published)
+    editions = variants.published_editions(assignment) if by_edition else None
+    package = autograder.package(assignment, seeds.read_secret(secret), results, roster, editions)
     if unknown := requirements.requirements_of(assignment.notebook).unknown:
         note(
             f"the assignment imports {', '.join(unknown)}, which the autograder will not install;"
@@ -337,9 +340,9 @@ def _fill_platform_table(
     target = output or Path(f"{form}.xls" if sheet.separator == "\t" else f"{form}.csv")
     rows = sheets.filled(sheet, results, column)
     sheets.write(_claim_table(target, rows, store), sheet, rows)
-    graded = {result.student for result in sheets.by_student(sheet, results).values()}
+    graded_ids = {result.student for result in sheets.by_student(sheet, results).values()}
     for result in results:
-        if result.student not in graded:
+        if result.student not in graded_ids:
             click.echo(
                 f"left out: {result.student!r} has no row in {form.title()}'s table", err=True
             )
@@ -359,7 +362,7 @@ def _fill_platform_table(
             err=True,
         )
     heading = sheet.header[column.place]
-    click.echo(f"{target}: {plural(len(graded), 'student')}, in the column {heading!r}")
+    click.echo(f"{target}: {plural(len(graded_ids), 'student')}, in the column {heading!r}")
     _warn_about_column_name(form, heading)
     return True
 

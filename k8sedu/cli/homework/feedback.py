@@ -84,7 +84,7 @@ def command(
     has_groups = has_group_column(store.class_list)
     recipients = sending.addressed(platform, results, store.students(), has_groups=has_groups)
     target = claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE)
-    written = sending.write(
+    files = sending.write(
         target,
         platform,
         assignment,
@@ -94,7 +94,7 @@ def command(
         reveal=reveal,
         editions=other_editions,
     )
-    file_count = _write_and_count(written, len(recipients.names), "file")
+    file_count = _write_and_count(files, len(recipients.names), "file")
     click.echo(f"{target}: {plural(file_count, 'file')} for {platform.title()}")
     if recipients.left_out:
         expected = "notebook" if platform == "canvas" else "folder with a participant or group id"
@@ -107,6 +107,6 @@ def command(
         )
 
 
-def _write_and_count(written: Iterable[Any], total: int, unit: str) -> int:
+def _write_and_count(files: Iterable[Any], total: int, unit: str) -> int:
     """Exhaust an iterator that writes one file per item, show the progress, and count the files."""
-    return sum(1 for _ in counted(written, total, unit))
+    return sum(1 for _ in counted(files, total, unit))

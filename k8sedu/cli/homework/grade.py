@@ -214,11 +214,11 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     results = tuple(student_grade.result for student_grade in grades)
     graded_earlier = {result.student for result in results} - {task.student for task in plan.tasks}
     graded = grade.Graded(results, len(graded_earlier))
-    renamed = print_new_ids(store.facts, students_before)
+    old_ids = print_new_ids(store.facts, students_before)
     print_summary(
         output,
         graded,
-        students_before - renamed,
+        students_before - old_ids,
         store.students(),
         store.now,
         continued=interrupted_runs,
@@ -242,10 +242,10 @@ def _read_download(
     from k8sedu.homework.submissions.times import UNPLACED
 
     options = reuse_options(store, output, typed_options)
-    collected = notes.read(folder) if folder else notes.Notes()
-    if collected.zone and not options["zone"]:
-        options["zone"] = collected.zone
-        note(f"times are in {collected.zone}, as for `collect`; use --zone to change it")
+    download_notes = notes.read(folder) if folder else notes.Notes()
+    if download_notes.zone and not options["zone"]:
+        options["zone"] = download_notes.zone
+        note(f"times are in {download_notes.zone}, as for `collect`; use --zone to change it")
     entries = roster.entries(folder, zone=UNPLACED) if folder else []
     owners = roster.owners(entries)
     owners += [owner for owner in _list_recorded_owners(store) if owner not in owners]
@@ -262,7 +262,7 @@ def _read_download(
     students = membership.add_former_ids(class_list, former_ids)
     known_groups = membership.merge_groups(
         membership.rename_members(store.groups, former_ids),
-        membership.rename_members(collected.groups, former_ids).values(),
+        membership.rename_members(download_notes.groups, former_ids).values(),
     )
     groups = _read_groups(options["groups"], students, known_groups)
     submissions = roster.matched(

@@ -32,28 +32,28 @@ CLASS = "class"
 def reuse_options(store: Store, output: Path, typed: Mapping[str, Any]) -> dict[str, Any]:
     """Complete the options with those saved by earlier calls, and print which ones are reused."""
     context = click.get_current_context()
-    saved = {
+    saved_options = {
         name: value
         for name, value in store.rule.items()
         if name in (*RULE, "one_for_all")
         and value
         and context.get_parameter_source(name) is not ParameterSource.COMMANDLINE
     }
-    if "source" in saved and not sources.is_there(saved["source"]):
-        del saved["source"]  # it was renamed, or this is a different machine
+    if "source" in saved_options and not sources.is_there(saved_options["source"]):
+        del saved_options["source"]  # it was renamed, or this is a different machine
     flags = {parameter.name: parameter.opts[0] for parameter in context.command.params}
-    reused = [f"{flags[name]} {saved[name]}" for name in RULE if name in saved]
+    reused = [f"{flags[name]} {saved_options[name]}" for name in RULE if name in saved_options]
     facts = store.facts
     for matter in DATE_OPTIONS.values():
         students = [name for name in facts.policy.students if facts.decisions(matter, name)]
         if students:
             reused.append(plural(len(students), matter.value))
     if typed["students"] is None and store.class_list:
-        saved["students"] = store.class_list
+        saved_options["students"] = store.class_list
         reused.append("its class list")
     if reused:
         note(f"using the saved options of {output}: {', '.join(reused)}")
-    return {**typed, **saved}
+    return {**typed, **saved_options}
 
 
 def choose_late_rule(
@@ -104,8 +104,10 @@ def record_dates(
             notebook = "" if is_extension else _find_timed_notebook(facts, student, download)
             date = read_own_date(student, text)
             decisions.set_date(facts, student, matter, date, signature, notebook=notebook)
-    extended = {identify_student(name, people) for name, _ in options["extension"]}
-    teammates = {member for student in extended for member in facts.team_of(student)} - extended
+    extended_ids = {identify_student(name, people) for name, _ in options["extension"]}
+    teammates = {
+        member for student in extended_ids for member in facts.team_of(student)
+    } - extended_ids
     if teammates:
         note(
             f"an extension is personal, so it does not apply to {format_students(teammates)} in the"

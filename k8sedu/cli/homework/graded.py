@@ -243,10 +243,10 @@ def table_for(assignment: str) -> Path:
     from k8sedu.homework.reports.own_files import GRADES
 
     def is_free(table: Path) -> bool:
-        graded = Store(results_folder(table)).assignment
+        stored_name = Store(results_folder(table)).assignment
         if not table.exists():
-            return graded in ("", assignment)
-        return graded == assignment and table.is_file() and GRADES.has_form(table.read_bytes())
+            return stored_name in ("", assignment)
+        return stored_name == assignment and table.is_file() and GRADES.has_form(table.read_bytes())
 
     endings = chain(("", "-grades"), (f"-grades-{number}" for number in count(2)))
     candidates = (Path(f"{assignment}{ending}.csv") for ending in endings)

@@ -101,23 +101,25 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
 
     remarks: list[str] = []
     with changing_grades(grades, filled, class_list=students) as store:
-        saved = read_saved(filled, manual.READ)
-        for guess in saved.notes:
+        table = read_saved(filled, manual.READ)
+        for guess in table.notes:
             note(guess)
         points_before = {result.student: (result.points, result.open) for result in store.latest()}
-        changed = manual_import.bring_in(
-            saved.text, store, name=filled.name, by=by, note=remarks.append
+        changed_results = manual_import.bring_in(
+            table.text, store, name=filled.name, by=by, note=remarks.append
         )
     for remark in remarks:
         note(remark)
-    ungraded = sum(len(result.open) for result in store.latest())
-    commented = sum(
-        (result.points, result.open) == points_before[result.student] for result in changed
+    open_count = sum(len(result.open) for result in store.latest())
+    comment_count = sum(
+        (result.points, result.open) == points_before[result.student] for result in changed_results
     )
-    comments = f"{plural(commented, 'has', 'have')} only new comments, " if commented else ""
+    comments = (
+        f"{plural(comment_count, 'has', 'have')} only new comments, " if comment_count else ""
+    )
     click.echo(
-        f"{grades}: points changed for {plural(len(changed) - commented, 'student')},"
-        f" {comments}{plural(ungraded, 'answer is', 'answers are')} not graded yet"
+        f"{grades}: points changed for {plural(len(changed_results) - comment_count, 'student')},"
+        f" {comments}{plural(open_count, 'answer is', 'answers are')} not graded yet"
     )
 
 

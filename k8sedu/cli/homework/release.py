@@ -121,14 +121,14 @@ def command(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
         )
     ids_with_progress = counted(student_ids, len(student_ids), "notebook")
-    written = release.release(homework, ids_with_progress, output, secret=seeds.secret_at(secret))
-    notebooks = plural(len(written), "notebook")
+    paths = release.release(homework, ids_with_progress, output, secret=seeds.secret_at(secret))
+    notebooks = plural(len(paths), "notebook")
     click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
     if part:
         write_whole(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
     if archive:
-        count = sending.hand_out(archive, written, class_list, files_of(homework.notebook))
+        count = sending.hand_out(archive, paths, class_list, files_of(homework.notebook))
         click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
 
 
@@ -267,7 +267,7 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
     seeds = all_seeds if is_seeded else all_seeds[:1]
     submissions = trial.students(answers, seeds)
     scope = f" with the parameters of {plural(len(seeds), 'student')}" if is_seeded else ""
-    correct = sum(not lost for _, lost in answers.values())
+    correct = sum(not lost_questions for _, lost_questions in answers.values())
     kinds = (
         "the reference solutions, the empty notebook, constant functions, copies,"
         f" {plural(correct, 'alternative')} and {plural(len(answers) - correct, 'misconception')}"
@@ -345,17 +345,17 @@ def _try_public_solutions(homework: Assignment) -> list[str]:
     original = variants.original_of(homework)
     if not original:
         return []
-    solved = []
+    faults = []
     for question, earned, max_points in variants.public_points(homework, original):
         click.echo(
             f"{question}: the public solution earns at most {earned:g} of {max_points:g}"
             f" {inflected(max_points, 'point')}"
         )
         if earned >= max_points:
-            solved.append(
+            faults.append(
                 f"{question}: the public solution is still right; change the rule further"
             )
-    return solved
+    return faults
 
 
 def _expect_no_faults(path: Path, faults: list[str]) -> None:

@@ -85,16 +85,16 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
     """
     from k8sedu.homework.remarks import Kind, kind_of
 
-    changed = []
+    changes = []
     for result in results:
         change = result.change
         if change and change.at in runs:
-            changed.append(f"{result.student} ({change.before:g} → {change.after:g})")
-    if changed:
+            changes.append(f"{result.student} ({change.before:g} → {change.after:g})")
+    if changes:
         hint = ""
-        if len(changed) > CHANGED_MOST:
+        if len(changes) > CHANGED_MOST:
             hint = f". The columns `change` and `changed` in {output.name} list all changes"
-        click.echo(f"changed points: {_list_briefly(changed, CHANGED_MOST)}{hint}")
+        click.echo(f"changed points: {_list_briefly(changes, CHANGED_MOST)}{hint}")
     outdated = [
         result.student
         for result in results

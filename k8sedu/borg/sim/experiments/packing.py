@@ -113,8 +113,8 @@ def fits(
     usage: Mapping[str, Resources] = Frozen(),
 ) -> bool:
     """Return whether at most 0.2 % of the tasks stay pending on these machines."""
-    refused = len(pack(machines, jobs, seed=seed, policy=policy, usage=usage).result.refused)
-    return refused * 1000 <= PENDING_PER_MILLE * sum(job.tasks for job in jobs)
+    pending_count = len(pack(machines, jobs, seed=seed, policy=policy, usage=usage).result.refused)
+    return pending_count * 1000 <= PENDING_PER_MILLE * sum(job.tasks for job in jobs)
 
 
 def compact(
@@ -131,11 +131,11 @@ def compact(
     Raises:
         CompactionError: see the class.
     """
-    softened = [_soften_constraints(job, len(machines)) for job in jobs]
+    relaxed_jobs = [_soften_constraints(job, len(machines)) for job in jobs]
     order = _shuffle_with_copies(machines, seed)
     low = 0
     high = len(machines)
-    while not fits(order[:high], softened, seed=seed, policy=policy, usage=usage):
+    while not fits(order[:high], relaxed_jobs, seed=seed, policy=policy, usage=usage):
         low = high
         high = 2 * high
         if high > COPIES * len(machines):
@@ -148,7 +148,7 @@ def compact(
             )
     while high - low > 1:
         middle = (low + high) // 2
-        if fits(order[:middle], softened, seed=seed, policy=policy, usage=usage):
+        if fits(order[:middle], relaxed_jobs, seed=seed, policy=policy, usage=usage):
             high = middle
         else:
             low = middle

@@ -76,7 +76,7 @@ def _count_checks(
     scheduler = Scheduler(cell, rng=stream(seed, "scheduler"), weights=PACKING, switches=setting)
     scheduler.schedule(queue)
     first_pass_checks = scheduler.examiner.examinations
-    placed = len(cell.running())
+    placed_count = len(cell.running())
     cpu_percent = _placed_cpu_percent(cell, synthetic)
     churn_rng = stream(seed, "churn")
     for _ in range(passes):
@@ -86,7 +86,7 @@ def _count_checks(
         (
             first_pass_checks,
             scheduler.examiner.examinations - first_pass_checks,
-            placed,
+            placed_count,
             cpu_percent,
         )
     ]
@@ -97,8 +97,8 @@ def _restart_random_tasks(cell: Cell, queue: PendingQueue, rng: Random) -> None:
     ends the same tasks.
     """
     running = sorted(cell.running(), key=lambda task: task.name)
-    ended: list[Task] = rng.sample(running, max(1, int(len(running) * CHURN)))
-    for task in ended:
+    ended_tasks: list[Task] = rng.sample(running, max(1, int(len(running) * CHURN)))
+    for task in ended_tasks:
         cell.remove(task)
         queue.add(task)
 

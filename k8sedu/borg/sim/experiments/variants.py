@@ -98,8 +98,8 @@ def run(
     results = measure(_run_trial, jobs, trials=1, seed=seed, executor=executor, progress=progress)
     compactions = []
     for name in ways:
-        needed = tuple(results[f"{name}/{trial}"][0] for trial in range(trials))
-        compactions.append(Compaction(name, assumptions.machines, needed))
+        machine_counts = tuple(results[f"{name}/{trial}"][0] for trial in range(trials))
+        compactions.append(Compaction(name, assumptions.machines, machine_counts))
     return compactions
 
 
