@@ -133,7 +133,8 @@ def command(
         note(f"to repeat a quiz that 0.4.0 made from this seed, add --generator {LEGACY}")
     if seed is not None and abs(seed) < 10**9:
         note(
-            f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a new folder"
+            f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a"
+            " new folder"
         )
 
 
@@ -147,8 +148,8 @@ def _check_variant_count(paths: Iterable[Path], variants: int) -> None:
     largest = max(counts, key=lambda path: counts[path] or 0)
     if (max_count := counts[largest] or 0) > variants:
         raise click.ClickException(
-            f"{largest} has {plural(max_count, 'variant')}, but the new quiz has only {variants}; use"
-            f" --variants {max_count} or another folder, or replace it with --force"
+            f"{largest} has {plural(max_count, 'variant')}, but the new quiz has only {variants};"
+            f" use --variants {max_count} or another folder, or replace it with --force"
         )
     for path, count in counts.items():
         if count is None:

@@ -167,8 +167,8 @@ class Cell:
         index = self.number(machine)
         if task in self._machine_of or not self.up[index]:
             raise CellError(
-                f"cannot add {task.name} to {self.names[index]}: the machine is down, or the task is"
-                " already running"
+                f"cannot add {task.name} to {self.names[index]}: the machine is down, or the task"
+                " is already running"
             )
         self.free_capacity.take(index, self._compute_share(task.priority, task.limit))
         self._record_task(task, index)

@@ -36,8 +36,8 @@ def _describe_poll(detail: Frozen, actor: str) -> Words:
     silent_en = f" **{silent_machines}** did not answer." if silent_machines else ""
     silent_zh = f" **{silent_machines}** 没有回答。" if silent_machines else ""
     english = (
-        f"**{actor} polls {plural(borglets, 'borglet')}:** they report {plural(reported, 'line')}, and"
-        f" the link shards forward what is new: {forwarded}.{silent_en}"
+        f"**{actor} polls {plural(borglets, 'borglet')}:** they report {plural(reported, 'line')},"
+        f" and the link shards forward what is new: {forwarded}.{silent_en}"
     )
     chinese = (
         f"**{actor} 轮询 {borglets} 个 Borglet：** 上报 {reported} 行，链接分片（link shard）"
@@ -77,8 +77,8 @@ def _describe_refused_job(detail: Frozen, actor: str) -> Words:
 def _describe_crash(detail: Frozen, actor: str) -> Words:
     task_count = len(detail.tasks)
     return Words(
-        f"**{actor} fails** with {_format_count(task_count, 'one task', '{} tasks')}. The master notices only"
-        " after several missed polls.",
+        f"**{actor} fails** with {_format_count(task_count, 'one task', '{} tasks')}. The master"
+        " notices only after several missed polls.",
         f"**{actor} 失效，** 上面有 {task_count} 个任务。主控要在几次轮询失败后才会发现。",
     )
 
@@ -86,8 +86,8 @@ def _describe_crash(detail: Frozen, actor: str) -> Words:
 def _describe_cut_off(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is unreachable.** Its"
-        f" {_format_count(len(detail.tasks), 'task keeps', '{} tasks keep')} running, but the master"
-        " cannot see this.",
+        f" {_format_count(len(detail.tasks), 'task keeps', '{} tasks keep')} running, but the"
+        " master cannot see this.",
         f"**{actor} 联系不上。** 上面的 {len(detail.tasks)} 个任务照常运行，但主控看不到。",
     )
 

@@ -263,7 +263,8 @@ class Decision:
                 "可行的机器满足约束且资源足够；抢占已关闭。",
             )
         return title, Words(
-            "A feasible machine meets the constraints and has room, counting what may be preempted.",
+            "A feasible machine meets the constraints and has room, counting what may be"
+            " preempted.",
             "可行的机器满足约束且资源足够；可被抢占的任务所占的资源也算在内。",
         )
 
@@ -283,7 +284,8 @@ class Decision:
         rival_cost = len(self._victims_on(rival) or ())
         if score > winning_score:
             return Words(
-                f"{rival} would score higher, but the scheduler examines only a sample of machines.",
+                f"{rival} would score higher, but the scheduler examines only a sample of"
+                " machines.",
                 f"{rival} 的得分本来更高，但调度器只抽查一部分机器。",
             )
         if score == winning_score:
@@ -294,7 +296,8 @@ class Decision:
         cost = len(self.victims)
         if rival_cost > cost:
             return Words(
-                f"It costs {plural(cost, 'victim')}; the runner-up, {rival}, would cost {rival_cost}.",
+                f"It costs {plural(cost, 'victim')}; the runner-up, {rival}, would cost"
+                f" {rival_cost}.",
                 f"它需要 {cost} 个牺牲者，而第二名 {rival} 需要 {rival_cost} 个。",
             )
         if self._has_prod_victim(rival) and not self._has_prod_victim(self.chosen):
@@ -332,7 +335,8 @@ class Decision:
         priority = self.examination.priority
         title = Words(f"{victim} is preempted on {machine}", f"{victim} 在 {machine} 上被抢占")
         return title, Words(
-            f"It has priority {victim_priority} and {self.name} has {priority}, so it goes back to the queue.",
+            f"It has priority {victim_priority} and {self.name} has {priority}, so it goes back to"
+            " the queue.",
             f"它的优先级是 {victim_priority}，低于 {self.name} 的 {priority}，所以回到队列。",
         )
 

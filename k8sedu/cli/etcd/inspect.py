@@ -164,7 +164,8 @@ def _describe_keys(member: Member) -> Iterator[str]:
     ]
     width = min(max([24, *(len(key) for key, _, _ in rows)]), WIDEST_KEY)
     history_width = max([32, *(len(history) for _, history, _ in rows)])
-    yield f"\n{'keys':{width}}  {'revisions (t: deleted)':{history_width - 2}}  version  lease  value"
+    history_heading = "revisions (t: deleted)".ljust(history_width - 2)
+    yield f"\n{'keys':{width}}  {history_heading}  version  lease  value"
     for key, history, kv in rows:
         value = described(kv.value) if kv else "-"
         text = value if len(value) <= VALUE_SHOWN else value[: VALUE_SHOWN - 1] + "…"

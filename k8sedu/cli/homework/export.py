@@ -138,8 +138,8 @@ def command(
         )
     if unsettled_names and not options["unfinished"]:
         raise click.ClickException(
-            f"the export is incomplete: it leaves the grades of {unsettled_names} as they are. Settle"
-            " them, and export again"
+            f"the export is incomplete: it leaves the grades of {unsettled_names} as they are."
+            " Settle them, and export again"
         )
 
 
@@ -205,8 +205,8 @@ def _scale_to_class_maximum(results: list[Result], store: Store, *, scale: bool)
     if unequal and not scale:
         raise click.ClickException(
             f"the edition of {format_students(unequal)} has a different maximum than the class's"
-            f" {default.points:g} {inflected(default.points, 'point')}; use --scale to convert their"
-            " grades"
+            f" {default.points:g} {inflected(default.points, 'point')}; use --scale to convert"
+            " their grades"
         )
     return [
         scale_to(result, default.points) if result.student in unequal else result
@@ -357,8 +357,8 @@ def _fill_platform_table(
         note(f"importing this file changes {plural(count, 'existing grade')} in {form.title()}")
     for name in sheets.standing(sheet, results, column):
         click.echo(
-            f"unchanged: {name!r} has a grade in {form.title()} but no notebook here; to replace it,"
-            " use `manual set`",
+            f"unchanged: {name!r} has a grade in {form.title()} but no notebook here; to replace"
+            " it, use `manual set`",
             err=True,
         )
     heading = sheet.header[column.place]

@@ -57,13 +57,15 @@ def command(
     assignment, other_editions = load_kept(store, results)
     if ungraded := find_ungraded_notebooks(store):
         note(
-            f"the pages of {format_students(ungraded)} are not for their latest notebooks; run grade again"
+            f"the pages of {format_students(ungraded)} are not for their latest notebooks; run"
+            " grade again"
         )
     remembered.keep_in(store.folder)
     if not reveal and results and results[0].until:
         deadline = feedback.minute(results[0].until)
         click.echo(
-            f"note: the pages contain no points for hidden checks until the last deadline, {deadline}",
+            "note: the pages contain no points for hidden checks until the last deadline,"
+            f" {deadline}",
             err=True,
         )
     elif not reveal and (questions := disclosed.hidden_mistakes(results)):

@@ -254,7 +254,8 @@ def _read_download(
     )
     assignment, published = _load_assignment(options, entries, store)
     if store.assignment not in ("", assignment.name):
-        advice = f"so use a separate table for {assignment.name!r}, such as -o {table_for(assignment.name)}"
+        new_table = table_for(assignment.name)
+        advice = f"so use a separate table for {assignment.name!r}, such as -o {new_table}"
         raise click.ClickException(
             f"{output} contains the grades of {store.assignment!r}, {advice}"
         )
@@ -358,8 +359,8 @@ def _record_download(
     )
     if selection and plan.without_notebook:
         note(
-            f"an earlier release has not stored the notebooks of {format_students(plan.without_notebook)}; to"
-            " grade them again, pass their folder"
+            "an earlier release has not stored the notebooks of"
+            f" {format_students(plan.without_notebook)}; to grade them again, pass their folder"
         )
     return attempts, plan
 

@@ -133,5 +133,6 @@ def _note_early_deadlines(facts: Facts) -> None:
             students.append(student)
     if students:
         note(
-            f"--due is later than the personal deadline of {format_students(students)}, so it counts instead"
+            f"--due is later than the personal deadline of {format_students(students)}, so it"
+            " counts instead"
         )

@@ -48,7 +48,8 @@ def open_store(grades: Path) -> Store:
     store = Store(results_folder(grades))
     for path in store.restore_copies():
         note(
-            f"a copy in {store.folder} had changed, so it was restored; the changed file is now {path}"
+            f"a copy in {store.folder} had changed, so it was restored; the changed file is now"
+            f" {path}"
         )
     return store
 

@@ -282,8 +282,8 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
             raise
     if is_seeded and (identical := sorted(mistakes.same_for_all(homework))):
         click.echo(
-            f"note: all students have the same answers in {', '.join(identical)}, because they do not"
-            " depend on `given`"
+            f"note: all students have the same answers in {', '.join(identical)}, because they do"
+            " not depend on `given`"
         )
     faults += _try_public_solutions(homework)
     if not faults:

@@ -70,7 +70,8 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
         click.echo(f"only some answers resemble the reference solutions ({similarity.CAUTION}):")
     for pair in partial[:SHOWN]:
         click.echo(
-            f"  {pair.first}: {', '.join(pair.answers)}; the whole submission shares {pair.share:.0%}"
+            f"  {pair.first}: {', '.join(pair.answers)}; the whole submission shares"
+            f" {pair.share:.0%}"
         )
     if not output and max(len(copied), len(partial), len(report), len(copying_signs)) > SHOWN:
         click.echo("to see all of them, write the report with -o similarity.html")

@@ -102,8 +102,8 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
     ]
     if outdated:
         click.echo(
-            f"the parameters in the notebooks of {_list_briefly(outdated)} count, not the ones that the"
-            " assignment generates now"
+            f"the parameters in the notebooks of {_list_briefly(outdated)} count, not the ones that"
+            " the assignment generates now"
         )
 
 
@@ -166,8 +166,8 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     if unknown and policy.due and policy.per_day:
         problem = (
             f"the time of {plural(len(unknown), 'submission')} is unknown"
-            f" ({_list_briefly(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')} as"
-            " on time"
+            f" ({_list_briefly(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')}"
+            " as on time"
         )
         click.echo(f"{problem}: a file's timestamp is the time of the download.")
         click.echo(
