@@ -133,3 +133,14 @@ def test_calls_that_seed_the_global_generator_are_sent(monkeypatch):
     random.seed(0)
     call_with(lambda n: seeds.append(n) or random.seed(n), [1, 2, 3], workers=2)
     assert seeds == [1, 1]
+
+
+def test_no_workers_start_for_short_work(monkeypatch):
+    """The trial ends at 0.1 s, and the other two calls would take only 0.2 s."""
+    requests = []
+    monkeypatch.setattr(batches, "time", SimpleNamespace(monotonic=iter([0, 0.1, 0.1]).__next__))
+    monkeypatch.setattr(
+        batches, batches.chosen.__name__, lambda _, **request: nullcontext(requests.append(request))
+    )
+    call_with(dict, range(3), workers=2)
+    assert requests == [{"workers": 1, "runs": 2}]

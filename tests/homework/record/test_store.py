@@ -149,3 +149,9 @@ def test_a_damaged_record_is_refused(store, statement, damage):
         database.execute(statement)
     with pytest.raises(ResultError, match=damage):
         Store(store.folder).latest()
+
+
+def test_a_written_mark_replaces_one_with_other_points_or_another_reason(store):
+    """Only its author and its time do not matter."""
+    for bonus in (HandMark(1, "talk"), HandMark(2, "talk"), HandMark(2, "quiz")):
+        assert store.write(make_result(bonus=bonus)).bonus == bonus

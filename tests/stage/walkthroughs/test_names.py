@@ -103,3 +103,17 @@ def test_a_message_stays_if_it_only_mentions_a_hidden_label():
 def test_a_screen_reader_gets_nothing_that_is_hidden(text, rows):
     """It could be the answer to a question."""
     assert [row.text.en for row in hide(text).description] == rows
+
+
+def test_numbered_labels_far_apart_are_no_lines_of_one_text():
+    """A near label with another id does not make them so."""
+    shapes = (
+        *draw_server("disk", 500, 100),
+        Label("row/0", 100, 50, "memory"),
+        Label("row/1", 100, 200, "disk"),
+        Label("size", 100, 215, "2 GB"),
+    )
+    assert Picture(Scene(shapes=shapes), PARTS, 0).look_up("disk").ids == {
+        "node/disk/name",
+        "row/1",
+    }

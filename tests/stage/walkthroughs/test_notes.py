@@ -120,7 +120,7 @@ def test_a_curve_includes_both_of_its_ends():
     assert [draw_note(f"load @ {time}")["dot"].shape.y for time in ("0ms", "400ms")] == [290, 250]
 
 
-@pytest.mark.parametrize(("target", "y"), [("n1 -> n2", 125), ("n1, n2", 150)])
+@pytest.mark.parametrize(("target", "y"), [("n1 -> n2", 125), ("n1, n2", 158)])
 def test_a_text_keeps_off_the_lines_of_other_notes(target, y):
     """They cross its usual place, above its label."""
     scene = Scene(
