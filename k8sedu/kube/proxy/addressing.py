@@ -10,7 +10,7 @@ Source: kubectl's resource names (`pod/name`); the specification of the cluster'
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_address
 from random import Random
 from typing import NamedTuple, cast
@@ -117,9 +117,10 @@ class Target(_Target):
 
     def at(self, ip: str, port: int) -> Target:
         """Return the same target with one of its addresses and ports."""
-        client = self._replace(ip=ip, port=port)
-        client.alias, client.others = self.alias, self.others
-        return client
+        target = self._replace(ip=ip, port=port)
+        target.alias = self.alias
+        target.others = self.others
+        return target
 
 
 def client_of(text: str, cluster: ProxyCluster, *, node: str = "") -> Client:
@@ -212,15 +213,12 @@ def target_of(
         return Target(str(ip), number, protocol, host)
     is_named = port != "" and not port.isdigit()
     name = f"{service.name}.{service.namespace}.svc.{ZONE}"
-    target = Target(
-        _usable([*service.spec.cluster_ips, service.spec.cluster_ip])[0], number, protocol, name
-    )
+    cluster_ips = _usable([*service.spec.cluster_ips, service.spec.cluster_ip])
+    target = Target(cluster_ips[0], number, protocol, name)
     target.alias = aliases[0] if aliases else ""
-    return (
-        target
-        if service.spec.cluster_ip != "None"
-        else _headless(service, target, cluster, rng, port if is_named else "")
-    )
+    if service.spec.cluster_ip != "None":
+        return target
+    return _headless(service, target, cluster, rng, port if is_named else "")
 
 
 def dns_settings_of(client: Client, cluster: ProxyCluster) -> PodDns | None:
@@ -237,6 +235,7 @@ def dns_settings_of(client: Client, cluster: ProxyCluster) -> PodDns | None:
 def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
     """Return a target with the address that the client's `/etc/hosts` has for its host, if any."""
     pod = cluster.pod_at(client.ip)
+    # The host is group 1 in a URL with a scheme, and group 2 otherwise.
     host = re.fullmatch(r"(?:\w+://([\w.-]+)(?:[:/].*)?|([\w.-]+)(?::.*)?)", text)
     if pod is None or host is None:
         return text
@@ -255,11 +254,15 @@ def _completed(name: str, resolver: PodDns, cluster: ProxyCluster, namespace: st
         return name
     dns = Dns([*cluster.services.values(), *cluster.slices])
     services = {f"{short}.{space}.svc.{ZONE}." for space, short in (*cluster.services, *EVERYWHERE)}
-    own, usual = (
-        next((full for full in names if full in services or records_of(dns, full)), "")
-        for names in (own_names, usual_names)
-    )
-    return name if own == usual else own or f"{name}."
+
+    def find_existing(names: Iterable[str]) -> str:
+        return next((full for full in names if full in services or records_of(dns, full)), "")
+
+    own = find_existing(own_names)
+    if own == find_existing(usual_names):
+        return name
+    # A trailing dot keeps the later lookup from trying the default search domains.
+    return own or f"{name}."
 
 
 def _address_of(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
@@ -268,9 +271,9 @@ def _address_of(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
     """
     if host in cluster.machines:
         return cluster.machines[host].ip
-    return (
-        LOOPBACK if host == "localhost" else _address(host) or _pod_named(host, cluster, namespace)
-    )
+    if host == "localhost":
+        return LOOPBACK
+    return _address(host) or _pod_named(host, cluster, namespace)
 
 
 def _unknown(typed: str, host: str, cluster: ProxyCluster, namespace: str) -> str:
@@ -293,7 +296,7 @@ def _without_kind(text: str, cluster: ProxyCluster, namespace: str) -> str:
     if match is None:
         return text
     scheme, kind, space, name, port = (group or "" for group in match.groups())
-    if kind.startswith("s"):
+    if kind in {"service", "services", "svc"}:
         return f"{scheme}{name}.{space or namespace}{port}"
     ip = _pod(cluster, name, space or namespace).ip
     return f"{scheme}[{ip}]{port}" if ":" in ip else f"{scheme}{ip}{port}"
@@ -308,22 +311,21 @@ def _pod_named(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
     by_address = POD_NAME.fullmatch(host)
     if by_address is not None:
         return _address(by_address[1].replace("-", "."))
-    return next(
-        iter(
-            Dns([*cluster.services.values(), *cluster.slices])
-            .ask(host, namespace=namespace)
-            .addresses
-        ),
-        None,
-    )
+    dns = Dns([*cluster.services.values(), *cluster.slices])
+    addresses = dns.ask(host, namespace=namespace).addresses
+    return addresses[0] if addresses else None
 
 
 def _taken_apart(text: str) -> tuple[str, str, str]:
     """Return the scheme, host and port of `http://web:80/path`. An IPv6 address with a port is in
     brackets.
     """
-    scheme, there, rest = text.partition("://")
-    scheme, rest = (scheme.lower(), rest) if there else ("", text)
+    if "://" in text:
+        scheme, _, rest = text.partition("://")
+        scheme = scheme.lower()
+    else:
+        scheme = ""
+        rest = text
     if scheme and scheme not in SCHEMES:
         raise AddressingError(
             f"{text!r} begins with {scheme}://, expected one of {', '.join(SCHEMES)}"
@@ -332,28 +334,28 @@ def _taken_apart(text: str) -> tuple[str, str, str]:
     if rest.startswith("["):
         host, _, port = rest[1:].partition("]")
         return scheme, host, port.removeprefix(":")
-    host, _, port = rest.partition(":") if rest.count(":") == 1 else (rest, "", "")
+    if rest.count(":") != 1:  # a bare name or address; IPv6 has several colons
+        return scheme, rest, ""
+    host, _, port = rest.partition(":")
     return scheme, host, port
 
 
 def _port(text: str, port: str, scheme: str, service: Service | None) -> tuple[int, str]:
+    """Return the number and protocol of a port that is a number, a name, or omitted."""
     protocol, usual = SCHEMES.get(scheme, ("", 0))
     if port.isdigit():
         if not 0 < int(port) < 65_536:
             raise AddressingError(f"{text!r} has port {port}, expected a port from 1 to 65535")
         return int(port), protocol or _protocol_of(service, int(port))
     ports = service.spec.ports if service is not None else ()
-    service_port = (
-        next((service_port for service_port in ports if service_port.name == port), None)
-        if port
-        else None
-    )
-    if service_port is None and not port and not usual and len(ports) == 1:
-        service_port = ports[0]
-    if service_port is not None:
-        return service_port.port, protocol or service_port.protocol
-    if usual and not port:
+    if port:
+        for service_port in ports:
+            if service_port.name == port:
+                return service_port.port, protocol or service_port.protocol
+    elif usual:
         return usual, protocol
+    elif len(ports) == 1:
+        return ports[0].port, protocol or ports[0].protocol
     names = ", ".join(service_port.name or str(service_port.port) for service_port in ports)
     raise AddressingError(
         f"{text!r} has no known port; give a port number" + (f" or one of {names}" if names else "")
@@ -364,11 +366,8 @@ def _protocol_of(service: Service | None, port: int) -> str:
     """Return the protocol for a target that does not specify one: the protocol of the Service's
     port, or TCP if the port supports both TCP and UDP.
     """
-    protocols = (
-        [service_port.protocol for service_port in service.spec.ports if service_port.port == port]
-        if service is not None
-        else []
-    )
+    ports = service.spec.ports if service is not None else ()
+    protocols = [service_port.protocol for service_port in ports if service_port.port == port]
     return "TCP" if "TCP" in protocols or not protocols else protocols[0]
 
 
@@ -397,13 +396,14 @@ def _headless(
             " has no address for it"
         )
     if port_name:
-        records = dns.ask(
-            f"_{port_name}._{asked.protocol.lower()}.{asked.name}", type="SRV"
-        ).records
-        pods = (record.value.split()[2:] for record in records)
-        endpoints = (
-            tuple((dns.ask(f"{host}.").addresses[0], int(port)) for port, host in pods) or endpoints
+        srv_name = f"_{port_name}._{asked.protocol.lower()}.{asked.name}"
+        records = dns.ask(srv_name, type="SRV").records
+        # An SRV record consists of priority, weight, port and host.
+        ports_and_hosts = (record.value.split()[2:] for record in records)
+        srv_endpoints = tuple(
+            (dns.ask(f"{host}.").addresses[0], int(port)) for port, host in ports_and_hosts
         )
+        endpoints = srv_endpoints or endpoints
     ip, port = rng.choice(endpoints) if rng is not None else endpoints[0]
     chosen = asked.at(ip, port)
     chosen.others = endpoints

@@ -115,12 +115,15 @@ def _backends(
 @memoized
 def _backend(endpoint: Endpoint, port: int, node_name: str) -> Backend:
     conditions = endpoint.conditions
+    # An unset condition means ready and serving, but not terminating.
+    is_ready = conditions.ready is not False
+    is_serving = conditions.serving is not False
     return Backend(
         ip=endpoint.addresses[0],
         port=port,
         is_local=endpoint.node_name == node_name,
-        is_ready=conditions.ready is not False,
-        is_serving=conditions.serving is not False,
+        is_ready=is_ready,
+        is_serving=is_serving,
         is_terminating=conditions.terminating is True,
         zone_hints=_hints(endpoint, "forZones"),
         node_hints=_hints(endpoint, "forNodes"),

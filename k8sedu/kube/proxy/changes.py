@@ -108,11 +108,11 @@ class ChangeTracker:
                 self._put_slice(item, None)
 
     def _put_slice(self, found: EndpointSlice, new: EndpointSlice | None) -> None:
+        """Record the new version of an EndpointSlice, or None for its deletion."""
         service = found.labels.get(SERVICE_NAME, "")
         if service and found.address_type == self.settings.ip_family:
-            self._new_slices.setdefault((found.namespace or "default", service), {})[found.name] = (
-                new
-            )
+            pending = self._new_slices.setdefault((found.namespace or "default", service), {})
+            pending[found.name] = new
 
     def _put_labels(self, labels: Mapping[str, str]) -> None:
         if dict(labels) != dict(self.settings.node_labels):
@@ -133,13 +133,12 @@ class ChangeTracker:
         ports = dict.fromkeys(gone) | {
             name: None for service in touched for name in self._named.get(service, ())
         }
+        udp_ips = (port.cluster_ip for port in gone.values() if port.protocol == "UDP")
         update = Update(
             services=frozenset(touched),
             ports=ports,
             is_full=self._needs_full,
-            gone_udp_ips=tuple(
-                dict.fromkeys(port.cluster_ip for port in gone.values() if port.protocol == "UDP")
-            ),
+            gone_udp_ips=tuple(dict.fromkeys(udp_ips)),
             stale_endpoints=tuple(stale),
             woken_udp_ports=tuple(woken),
         )
@@ -170,6 +169,11 @@ class ChangeTracker:
     def _take_slices(
         self,
     ) -> tuple[list[StaleEndpoint], list[ServicePortName], dict[ServiceName, None]]:
+        """Apply the changes to EndpointSlices.
+
+        Return the removed UDP endpoints, the UDP ports that got their first endpoint, and the
+        changed Services.
+        """
         stale: list[StaleEndpoint] = []
         woken: list[ServicePortName] = []
         changed: dict[ServiceName, None] = {}
@@ -214,7 +218,8 @@ def stale_connections(
     for name in update.woken_udp_ports:
         if (port := ports.get(name)) is not None:
             ips |= dict.fromkeys((port.cluster_ip, *port.external_ips, *port.load_balancer_vips))
-            node_ports |= {port.node_port: None} if port.node_port else {}
+            if port.node_port:
+                node_ports[port.node_port] = None
     family = f"ipv6={'true' if settings.is_ipv6 else 'false'}"
     commands = [
         *(f"ip {ip} UDP" for ip in ips),
@@ -226,7 +231,8 @@ def stale_connections(
                 f"nat {ip} -> {stale.ip} UDP"
                 for ip in (port.cluster_ip, *port.external_ips, *port.load_balancer_vips)
             ]
-            commands += [f"portnat {port.node_port} -> {stale.ip} UDP"] if port.node_port else []
+            if port.node_port:
+                commands.append(f"portnat {port.node_port} -> {stale.ip} UDP")
     return tuple(sorted(commands))
 
 

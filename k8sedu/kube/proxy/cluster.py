@@ -278,47 +278,40 @@ def _slice(service: Service, draft: Draft, place: int) -> EndpointSlice:
 
 
 def _in_namespace(found: ApiObject) -> ApiObject:
-    return (
-        found.evolve(metadata=found.metadata.evolve(namespace="default"))
-        if found.NAMESPACED and not found.namespace
-        else found
-    )
+    if found.NAMESPACED and not found.namespace:
+        return found.evolve(metadata=found.metadata.evolve(namespace="default"))
+    return found
 
 
 def _machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:
     """Yield the nodes in the manifests. If the manifests contain no nodes, yield the nodes that
     their Pods are assigned to. If no Pod has a node, yield two default nodes.
     """
-    named = {node.name: node for node in nodes} or dict.fromkeys(
-        pod.spec.node_name for pod in pods if pod.spec.node_name
-    )
-    for place, (name, node) in enumerate((named or {"node-1": None, "node-2": None}).items(), 1):
+    if nodes:
+        nodes_by_name: dict[str, Node | None] = {node.name: node for node in nodes}
+    else:
+        names = [pod.spec.node_name for pod in pods if pod.spec.node_name]
+        nodes_by_name = dict.fromkeys(names or ["node-1", "node-2"])
+    for place, (name, node) in enumerate(nodes_by_name.items(), 1):
         here = [pod for pod in pods if pod.spec.node_name == name]
-        addresses = node.status.addresses if node is not None else ()
-        ip = next(
-            (
-                address.address
-                for address in addresses
-                if address.type == "InternalIP" and ":" not in address.address
-            ),
-            "",
-        )
-        host = next(
-            (pod.status.host_ip for pod in here if pod.status.host_ip), f"192.168.10.{10 + place}"
-        )
+        internal_ip = next(_find_ipv4_addresses(node, "InternalIP"), "")
+        host_ips = (pod.status.host_ip for pod in here if pod.status.host_ip)
+        fallback_ip = next(host_ips, f"192.168.10.{10 + place}")
         cidr = node.spec.pod_cidr if node is not None and ":" not in node.spec.pod_cidr else ""
-        outside = tuple(
-            address.address
-            for address in addresses
-            if address.type == "ExternalIP" and ":" not in address.address
-        )
         yield Machine(
             name,
-            ip=ip or host,
+            ip=internal_ip or fallback_ip,
             pod_cidr=cidr or _cidr_of(here, place),
             labels=node.labels if node is not None else {},
-            outside=outside,
+            outside=tuple(_find_ipv4_addresses(node, "ExternalIP")),
         )
+
+
+def _find_ipv4_addresses(node: Node | None, address_type: str) -> Iterator[str]:
+    addresses = node.status.addresses if node is not None else ()
+    for address in addresses:
+        if address.type == address_type and ":" not in address.address:
+            yield address.address
 
 
 def _cidr_of(pods: list[Pod], place: int) -> str:
@@ -343,29 +336,29 @@ def _pods_of(found: ApiObject, given: list[Pod], machines: Mapping[str, Machine]
     ):
         return
     first = 0 if isinstance(found, StatefulSet) else 1
-    places = (
-        list(machines)
-        if isinstance(found, DaemonSet)
-        else [""] * (1 if spec.replicas is None else spec.replicas)
-    )
+    if isinstance(found, DaemonSet):
+        places = list(machines)
+    else:
+        replicas = 1 if spec.replicas is None else spec.replicas
+        places = [""] * replicas  # these Pods are placed later
     for number, node in enumerate(places, first):
         meta = template.metadata.evolve(name=f"{found.name}-{number}", namespace=found.namespace)
         pod = Pod(metadata=meta, spec=template.spec)
-        more = (
-            {"hostname": meta.name, "subdomain": spec.service_name}
-            if isinstance(found, StatefulSet)
-            else {}
-        )
-        yield pod.evolve(spec=pod.spec.evolve(**more, **({"node_name": node} if node else {})))
+        overrides: dict[str, str] = {}
+        if isinstance(found, StatefulSet):
+            overrides = {"hostname": meta.name, "subdomain": spec.service_name}
+        if node:
+            overrides["node_name"] = node
+        yield pod.evolve(spec=pod.spec.evolve(**overrides))
 
 
 def _is_live(pod: Pod) -> bool:
     """Return whether a Pod was exported from a running cluster. A hand-written Pod next to a
     workload does not belong to that workload.
     """
-    return pod.status.phase not in {"", *ENDED} or (
-        pod.controller is not None and pod.status.phase not in ENDED
-    )
+    if pod.status.phase in ENDED:
+        return False
+    return pod.status.phase != "" or pod.controller is not None
 
 
 def _placed(pods: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
@@ -383,17 +376,14 @@ def _placed(pods: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
                 f" {', '.join(machines)}"
             )
         placed = pod.evolve(spec=pod.spec.evolve(node_name=name))
-        is_whole = bool(ips_of(pod)) or pod.status.phase not in {"", "Running"}
-        yield (
-            placed
-            if is_whole
-            else placed.evolve(status=_running(placed, machines[name], free[name]))
-        )
+        if not ips_of(pod) and pod.status.phase in {"", "Running"}:
+            placed = placed.evolve(status=_running(placed, machines[name], free[name]))
+        yield placed
 
 
 def _free_ips(machine: Machine, taken: set[str]) -> Iterator[str]:
     hosts = iter(ip_network(machine.pod_cidr, strict=False).hosts())
-    next(hosts)
+    next(hosts)  # the first address is the gateway
     return (ip for ip in map(str, hosts) if ip not in taken)
 
 
@@ -444,6 +434,6 @@ def _completed(service: Service, addresses: ServiceAddresses, rng: Random) -> Se
 def _ips_of_service(service: Service) -> Iterator[str]:
     status = service.status if isinstance(service.status, Mapping) else {}
     yield from (service.spec.cluster_ip, *service.spec.cluster_ips, *service.spec.external_ips)
-    yield from (
-        ingress.get("ip", "") for ingress in (status.get("loadBalancer") or {}).get("ingress") or ()
-    )
+    load_balancer = status.get("loadBalancer") or {}
+    for ingress in load_balancer.get("ingress") or ():
+        yield ingress.get("ip", "")

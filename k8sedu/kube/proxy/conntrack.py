@@ -21,6 +21,7 @@ from typing import NamedTuple
 from k8sedu.kube.proxy.packet import Packet
 
 Flow = tuple[str, str, int, str, int]
+"""Protocol, source, source port, destination and destination port."""
 TIMEOUT_MS = {
     ("TCP", "ESTABLISHED"): 432_000_000,
     ("TCP", "TIME_WAIT"): 120_000,
@@ -197,16 +198,14 @@ class Conntrack:
         ... )
         (0, 1)
         """
-        wanted = [_Wanted.of(line) for line in told]
-        gone = (
-            [
-                connection
-                for connection in self
-                if any(filter_.matches(connection) for filter_ in wanted)
-            ]
-            if wanted
-            else []
-        )
+        wanted = [_Wanted.parse(line) for line in told]
+        if not wanted:
+            return 0
+        gone = [
+            connection
+            for connection in self
+            if any(filter_.matches(connection) for filter_ in wanted)
+        ]
         for connection in gone:
             self.remove(connection)
         return len(gone)
@@ -216,23 +215,26 @@ class _Wanted(NamedTuple):
     """The properties of connections that must be removed."""
 
     protocol: str
-    asked_ip: str = ""
-    asked_port: int = 0
-    sent_ip: str = ""
+    original_ip: str = ""
+    original_port: int = 0
+    endpoint_ip: str = ""
 
     @classmethod
-    def of(cls, line: str) -> _Wanted:
-        kind, subject, *rest = line.split()
-        sent_ip = rest[1] if rest[0] == "->" else ""
+    def parse(cls, line: str) -> _Wanted:
+        """Parse a line such as `ip 10.96.0.10 UDP` or `portnat 30053 -> 10.244.2.3 UDP`."""
+        kind, subject, *arguments = line.split()
+        protocol = arguments[-1]
+        endpoint_ip = arguments[1] if arguments[0] == "->" else ""
         if kind in {"port", "portnat"}:
-            return cls(rest[-1], asked_port=int(subject), sent_ip=sent_ip)
-        return cls(rest[-1], asked_ip=subject, sent_ip=sent_ip)
+            return cls(protocol, original_port=int(subject), endpoint_ip=endpoint_ip)
+        return cls(protocol, original_ip=subject, endpoint_ip=endpoint_ip)
 
-    def matches(self, found: Connection) -> bool:
+    def matches(self, connection: Connection) -> bool:
         """Return whether a connection has all these properties."""
+        original = connection.asked
         return (
-            found.asked.protocol == self.protocol
-            and self.asked_ip in {"", found.asked.destination}
-            and self.asked_port in {0, found.asked.destination_port}
-            and self.sent_ip in {"", found.sent.destination}
+            original.protocol == self.protocol
+            and self.original_ip in {"", original.destination}
+            and self.original_port in {0, original.destination_port}
+            and self.endpoint_ip in {"", connection.sent.destination}
         )

@@ -72,9 +72,8 @@ def followed(host: str, services: Mapping[Name, Service], *, namespace: str) -> 
         service is not None and service.spec.type == "ExternalName" and service.key not in aliases
     ):
         aliases += (service.key,)
-        host = (  # an alias is a full name: no search domain is tried
-            f"{service.spec.external_name.rstrip('.')}."
-        )
+        # An alias is a full name: no search domain is tried.
+        host = f"{service.spec.external_name.rstrip('.')}."
         service = service_of(host, services, namespace=namespace)
     return Followed(host, aliases)
 
@@ -87,20 +86,19 @@ def external_name(
     """
     name = found.host.rstrip(".")
     if found.aliases:
-        is_nobody = _is_number(name) or name.endswith(f".{ZONE}")
-        return (
-            None
-            if is_nobody
-            else ExternalName(name, _alias(found.aliases[0], name, port), found.aliases[0])
-        )
+        # An alias cannot point to an IP address, or to a name that the cluster does not have.
+        if _is_number(name) or name.endswith(f".{ZONE}"):
+            return None
+        alias = found.aliases[0]
+        return ExternalName(name, _alias(alias, name, port), alias)
     for key, (_, server) in EVERYWHERE.items():
-        if f"{key[1]}.{key[0]}.svc.{ZONE}" in search(found.host, namespace=namespace):
-            return ExternalName(f"{key[1]}.{key[0]}.svc.{ZONE}", _everywhere(key, server))
-    return (
-        ExternalName(name, _passed_on(name))
-        if is_forwarded(name, {space for space, _ in services})
-        else None
-    )
+        service_namespace, service_name = key
+        full_name = f"{service_name}.{service_namespace}.svc.{ZONE}"
+        if full_name in search(found.host, namespace=namespace):
+            return ExternalName(full_name, _everywhere(key, server))
+    if is_forwarded(name, {space for space, _ in services}):
+        return ExternalName(name, _passed_on(name))
+    return None
 
 
 def at_usual_address(ip: str, service_cidr: str) -> Words | None:
@@ -108,14 +106,10 @@ def at_usual_address(ip: str, service_cidr: str) -> Words | None:
     manifests do not contain. Return None for any other address.
     """
     first = int(ip_network(service_cidr).network_address)
-    return next(
-        (
-            _everywhere(key, server)
-            for key, (place, server) in EVERYWHERE.items()
-            if int(ip_address(ip)) == first + place
-        ),
-        None,
-    )
+    for key, (offset, server) in EVERYWHERE.items():
+        if int(ip_address(ip)) == first + offset:
+            return _everywhere(key, server)
+    return None
 
 
 def _is_number(name: str) -> bool:
@@ -144,7 +138,8 @@ def _passed_on(name: str) -> Words:
 
 def _everywhere(key: Name, who: Words) -> Words:
     service = "/".join(key)
-    command = f"`kubectl get services,endpointslices -n {key[0]} -o yaml`"
+    namespace, _ = key
+    command = f"`kubectl get services,endpointslices -n {namespace} -o yaml`"
     return Words(
         f"every cluster has the Service {service}, served by {who.en}, but these manifests do not"
         f" contain it; to print it, run {command}",

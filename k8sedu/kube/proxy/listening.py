@@ -32,14 +32,10 @@ class Door(NamedTuple):
 
 def containers_of(pod: Pod) -> tuple[Container, ...]:
     """Return the containers that run as long as the Pod does: the app containers and sidecars."""
-    return (
-        *pod.spec.containers,
-        *(
-            container
-            for container in pod.spec.init_containers
-            if container.restart_policy == "Always"
-        ),
+    sidecars = (
+        container for container in pod.spec.init_containers if container.restart_policy == "Always"
     )
+    return (*pod.spec.containers, *sidecars)
 
 
 def declared(pod: Pod, protocol: str = "") -> tuple[int, ...]:
@@ -60,7 +56,9 @@ def _ports(container: Container) -> Iterator[tuple[int, str]]:
     for port in container.ports:
         yield port.container_port, port.protocol
     for probe in (container.readiness_probe, container.liveness_probe, container.startup_probe):
-        for asked in (probe.http_get, probe.tcp_socket, probe.grpc) if probe is not None else ():
+        if probe is None:
+            continue
+        for asked in (probe.http_get, probe.tcp_socket, probe.grpc):
             if asked is not None and isinstance(asked.port, int):
                 yield asked.port, "TCP"
 
@@ -100,6 +98,7 @@ def at_node(machine: Machine, port: int, protocol: str, cluster: ProxyCluster) -
 
 
 ONLY = {"is ready": "is not ready", "is running": "is not running"}
+"""What none of several Pods is → the same statement about a single Pod."""
 
 
 def why_nobody(service: Service, cluster: ProxyCluster) -> Words:

@@ -18,7 +18,16 @@ from random import Random
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.conntrack import Connection, Conntrack
-from k8sedu.kube.proxy.packet import Hook, Outcome, Packet, Step, Verdict, Walk, socket_text
+from k8sedu.kube.proxy.packet import (
+    Hook,
+    Outcome,
+    Packet,
+    Step,
+    Verdict,
+    Walk,
+    socket_text,
+    strip_kernel_fields,
+)
 from k8sedu.kube.proxy.reasons import answer_lost, delivered, unanswered, unserved
 from k8sedu.kube.proxy.rule_texts import KNOWN_CONNECTION
 from k8sedu.kube.proxy.settings import ProxySettings, family_of
@@ -26,6 +35,9 @@ from k8sedu.language import Words
 
 KNOWN = Verdict("known")
 """Conntrack knows the connection and does not rewrite the packet."""
+_PORT_COUNT = 65_536
+_FIRST_NAT_PORT = 1024
+"""Masquerading chooses among the unprivileged source ports."""
 
 
 class Ended(NamedTuple):
@@ -57,6 +69,7 @@ class NetfilterPath:
         self.with_misses = with_misses
         self.steps: list[Step] = []
         self.asked = 0
+        """The number of rules and lookups that were checked so far."""
         self.sent: Packet | None = None
         """If the packet belongs to a known connection: the packet after all rewrites. None for a
         new connection.
@@ -102,9 +115,9 @@ class NetfilterPath:
         if ended.verdict in {"DROP", "REJECT"}:
             outcome: Outcome = "dropped" if ended.verdict == "DROP" else "rejected"
             return walk._replace(outcome=outcome, reason=self.refused(packet, service, ended))
-        arrived = Packet(*ended.packet[:5])
+        arrived = strip_kernel_fields(ended.packet)
         if known is None:
-            known = self.remember(Packet(*packet[:5]), arrived, service)
+            known = self.remember(strip_kernel_fields(packet), arrived, service)
         return self._with_answer(walk._replace(arrived=arrived), arrived, known)
 
     def remember(self, asked: Packet, arrived: Packet, service: str) -> Connection:
@@ -113,9 +126,9 @@ class NetfilterPath:
 
     def _with_answer(self, walk: Walk, arrived: Packet, known: Connection) -> Walk:
         asked = walk.packet
-        is_served = (asked.destination, asked.destination_port) != (
-            arrived.destination,
-            arrived.destination_port,
+        is_served = (
+            asked.destination != arrived.destination
+            or asked.destination_port != arrived.destination_port
         )
         endpoint = socket_text(arrived.destination, arrived.destination_port) if is_served else ""
         outcome: Outcome = "delivered" if is_served else "unserved"
@@ -129,13 +142,13 @@ class NetfilterPath:
                 return walk._replace(
                     outcome=outcome, back=back, endpoint=endpoint, reason=answer_lost(back[-1])
                 )
-            answer = Packet(*ended.packet[:5])
+            answer = strip_kernel_fields(ended.packet)
         reason = (
             delivered(walk.service_port or "the address", endpoint, asked, arrived)
             if is_served
             else unserved(asked)
         )
-        if answer != Packet(*asked[:5]).answer():
+        if answer != asked.answer():
             reason = unanswered(asked, answer)
         return walk._replace(
             outcome=outcome, back=back, answer=answer, endpoint=endpoint, reason=reason
@@ -164,12 +177,8 @@ class NetfilterPath:
             ended = self.hook("OUTPUT", self.routed(packet))
             ended = self._after(ended)
         else:
-            ended = self.hook(
-                "PREROUTING",
-                packet._replace(
-                    in_interface=packet.in_interface or self.settings.interface_of(packet.source)
-                ),
-            )
+            interface = packet.in_interface or self.settings.interface_of(packet.source)
+            ended = self.hook("PREROUTING", packet._replace(in_interface=interface))
             if ended.verdict:
                 return ended
             if self.is_local(ended.packet.destination):
@@ -194,7 +203,10 @@ class NetfilterPath:
         return self.ask(hook, packet)
 
     def routed(self, packet: Packet, tell: Hook = "") -> Packet:
-        """Return the packet with the interface through which it leaves the node."""
+        """Return the packet with the interface through which it leaves the node.
+
+        If `tell` names a hook, record the routing decision as a step at that hook.
+        """
         rerouted = packet._replace(out_interface=self.settings.interface_of(packet.destination))
         if tell:
             where = f"to {rerouted.destination}"
@@ -223,15 +235,13 @@ class NetfilterPath:
         after = packet._replace(
             destination=self.sent.destination, destination_port=self.sent.destination_port
         )
-        self._tell(
-            hook,
-            after,
-            (
-                Verdict("rewritten to", socket_text(after.destination, after.destination_port))
-                if after != packet
-                else KNOWN
-            ),
-        )
+        if after == packet:
+            verdict = KNOWN
+        else:
+            verdict = Verdict(
+                "rewritten to", socket_text(after.destination, after.destination_port)
+            )
+        self._tell(hook, after, verdict)
         return after
 
     def _from(self, ended: Ended, hook: Hook) -> Ended:
@@ -275,7 +285,7 @@ class NetfilterPath:
         """
         changed = packet._replace(source=node_address(self.settings, packet.out_interface))
         if is_random:
-            changed = changed._replace(source_port=self.rng.randrange(1024, 65_536))
+            changed = changed._replace(source_port=self.rng.randrange(_FIRST_NAT_PORT, _PORT_COUNT))
         return freed(changed, self.is_free)
 
 
@@ -289,10 +299,12 @@ def normal(packet: Packet) -> Packet:
 
 def freed(packet: Packet, is_free: Callable[[Packet], bool]) -> Packet:
     """Return the packet with the next source port that makes its replies distinguishable."""
-    for _ in range(65_536 - 1024):
+    range_size = _PORT_COUNT - _FIRST_NAT_PORT
+    for _ in range(range_size):
         if is_free(packet):
             break
-        packet = packet._replace(source_port=1024 + (packet.source_port - 1023) % (65_536 - 1024))
+        next_offset = (packet.source_port + 1 - _FIRST_NAT_PORT) % range_size
+        packet = packet._replace(source_port=_FIRST_NAT_PORT + next_offset)
     return packet
 
 

@@ -83,6 +83,11 @@ class Packet(NamedTuple):
         return self.protocol, self.source, self.source_port, self.destination, self.destination_port
 
 
+def strip_kernel_fields(packet: Packet) -> Packet:
+    """Return the packet as it is on the wire: only its addresses, ports and protocol."""
+    return Packet(*packet[:5])
+
+
 def socket_text(ip: str, port: int) -> str:
     """Return address and port as a string.
 
@@ -148,10 +153,10 @@ class Reason(str):
         return reason
 
 
-PASSED_BY, NO_REASON = Verdict(), Reason()
-"""The empty verdict of a rule that does not match, and the empty reason of a step that needs no
-explanation.
-"""
+PASSED_BY = Verdict()
+"""The empty verdict of a rule that does not match."""
+NO_REASON = Reason()
+"""The empty reason of a step that needs no explanation."""
 
 
 class Step(NamedTuple):
@@ -216,7 +221,7 @@ class Walk(NamedTuple):
     @property
     def is_answered(self) -> bool:
         """Whether the client gets a reply from the address to which it sent the request."""
-        return self.answer is not None and self.answer == Packet(*self.packet[:5]).answer()
+        return self.answer is not None and self.answer == self.packet.answer()
 
     @property
     def chains(self) -> tuple[str, ...]:

@@ -114,8 +114,8 @@ def service_ports(service: Service, settings: ProxySettings) -> dict[ServicePort
     ...     }
     ... )
     >>> [
-    ...     (found.text, found.cluster_ip, found.port)
-    ...     for found in service_ports(with_defaults(web), ProxySettings()).values()
+    ...     (port.text, port.cluster_ip, port.port)
+    ...     for port in service_ports(with_defaults(web), ProxySettings()).values()
     ... ]
     [('default/web:http', '10.96.0.7', 80)]
     """
@@ -141,11 +141,8 @@ def cluster_ip_of(service: Service, family: IpFamily) -> str:
     """Return the Service's cluster IP of a family; empty if it has none."""
     spec = service.spec
     if not spec.ip_families:
-        return (
-            spec.cluster_ip
-            if spec.cluster_ip not in {"", "None"} and family_of(spec.cluster_ip) == family
-            else ""
-        )
+        has_ip = spec.cluster_ip not in {"", "None"}
+        return spec.cluster_ip if has_ip and family_of(spec.cluster_ip) == family else ""
     ips = spec.cluster_ips or ((spec.cluster_ip,) if spec.cluster_ip else ())
     return next((ip for ip, has in zip(ips, spec.ip_families, strict=False) if has == family), "")
 
@@ -159,24 +156,21 @@ def _of_the_service(service: Service, family: IpFamily) -> dict[str, Any]:
     spec = service.spec
     is_outside = spec.type in {"NodePort", "LoadBalancer"} or bool(spec.external_ips)
     external_local = spec.external_traffic_policy == "Local" and is_outside
+    external_ips = tuple(ip for ip in spec.external_ips if family_of(ip) == family)
+    vips = tuple(_vips(service, family))
+    source_ranges = tuple(_networks(spec.load_balancer_source_ranges, family))
+    has_health_check = spec.type == "LoadBalancer" and external_local
+    annotations = service.metadata.annotations
+    hints = next((annotations[name] for name in HINTS if name in annotations), "")
     return {
-        "external_ips": tuple(ip for ip in spec.external_ips if family_of(ip) == family),
-        "load_balancer_vips": tuple(_vips(service, family)),
-        "load_balancer_source_ranges": tuple(_networks(spec.load_balancer_source_ranges, family)),
-        "health_check_node_port": (
-            spec.health_check_node_port if spec.type == "LoadBalancer" and external_local else 0
-        ),
+        "external_ips": external_ips,
+        "load_balancer_vips": vips,
+        "load_balancer_source_ranges": source_ranges,
+        "health_check_node_port": spec.health_check_node_port if has_health_check else 0,
         "affinity_seconds": affinity_seconds_of(service),
         "is_external_local": external_local,
         "is_internal_local": spec.internal_traffic_policy == "Local",
-        "hints": next(
-            (
-                service.metadata.annotations[name]
-                for name in HINTS
-                if name in service.metadata.annotations
-            ),
-            "",
-        ),
+        "hints": hints,
     }
 
 

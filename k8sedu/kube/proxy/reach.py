@@ -27,7 +27,7 @@ from k8sedu.kube.proxy.addressing import Client, Target
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.external_names import ExternalName
 from k8sedu.kube.proxy.listening import is_listening
-from k8sedu.kube.proxy.seen import Asked, Seen, Sight
+from k8sedu.kube.proxy.seen import Asked, Seen
 from k8sedu.kube.proxy.seen_reasons import (
     asks_itself,
     denied,
@@ -45,6 +45,8 @@ from k8sedu.language import Words
 
 NODE_LOCAL_DNS = "169.254.20.10"
 """The usual address of NodeLocal DNSCache, which also knows the names of Services."""
+_DNS_IP_OFFSET = 10
+"""By convention, the DNS Service has the tenth cluster IP."""
 
 
 def is_outside(client: Client, cluster: ProxyCluster) -> bool:
@@ -56,12 +58,9 @@ def only_namespace(text: str, cluster: ProxyCluster) -> str:
     """If only one Service has this name, return its namespace, otherwise `default`. A client
     outside the cluster has no namespace of its own, so this namespace is used for its lookups.
     """
-    name = text.partition("://")[2] or text
-    spaces = [
-        space
-        for space, service in cluster.services
-        if service == name.partition(":")[0].partition("/")[0]
-    ]
+    without_scheme = text.partition("://")[2] or text
+    host = without_scheme.partition(":")[0].partition("/")[0]
+    spaces = [space for space, service in cluster.services if service == host]
     return spaces[0] if len(spaces) == 1 else "default"
 
 
@@ -167,12 +166,12 @@ def _asks_itself(asked: Asked) -> Seen:
     if pod is None:
         return Seen("not known", "unserved", own_machine(asked.client.name))
     is_open = is_listening(pod, asked.target.port, asked.target.protocol)
-    sight: Sight = "not known" if is_open is None else "answered" if is_open else "refused"
-    return Seen(
-        sight,
-        "refused" if is_open is False else "unserved",
-        asks_itself(pod.key, port, is_open=is_open),
-    )
+    reason = asks_itself(pod.key, port, is_open=is_open)
+    if is_open is None:
+        return Seen("not known", "unserved", reason)
+    if is_open:
+        return Seen("answered", "unserved", reason)
+    return Seen("refused", "refused", reason)
 
 
 def _doors(service: Service, cluster: ProxyCluster) -> Words:
@@ -217,7 +216,7 @@ def _without_dns(asked: Asked, *, is_cluster_name: bool) -> Seen | None:
         client,
         _enforced(asked),
         shown or [assumed_server(cluster.pod_network)],
-        addresses={NODE_LOCAL_DNS, str(ip_network(cluster.service_cidr)[10])},
+        addresses={NODE_LOCAL_DNS, str(ip_network(cluster.service_cidr)[_DNS_IP_OFFSET])},
     )
     if resolver.knows_cluster or (resolver.is_answered and not is_cluster_name):
         return None
@@ -248,11 +247,9 @@ def is_pending(service: Service) -> bool:
 
 def _ingress(service: Service) -> tuple[Mapping[str, str], ...]:
     """Return the load balancer's addresses and names."""
-    return (
-        tuple((service.status or {}).get("loadBalancer", {}).get("ingress") or ())
-        if service.status
-        else ()
-    )
+    if not service.status:
+        return ()
+    return tuple(service.status.get("loadBalancer", {}).get("ingress") or ())
 
 
 def through_the_load_balancer(client: Client, target: Target, cluster: ProxyCluster) -> Target:

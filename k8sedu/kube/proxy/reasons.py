@@ -49,18 +49,16 @@ def unserved(packet: Packet) -> Words:
 
 def rejected(service: str, step: Step) -> Words:
     """Explain why a packet was rejected: the client gets an error immediately."""
-    return (
-        NoEndpoints(
+    if has_comment(step.rule, NO_ENDPOINTS):
+        return NoEndpoints(
             f"{service} has no endpoints: chain {step.chain} rejects the packet, and the client"
             " gets an error immediately",
             f"{service} 没有端点（endpoint）：链 {step.chain} 拒绝该数据包，客户端立即得知",
         )
-        if has_comment(step.rule, NO_ENDPOINTS)
-        else Words(
-            f"chain {step.chain} of table {step.table} rejects the packet, and the client gets"
-            " an error immediately",
-            f"{step.table} 表的链 {step.chain} 拒绝该数据包，客户端立即得知",
-        )
+    return Words(
+        f"chain {step.chain} of table {step.table} rejects the packet, and the client gets"
+        " an error immediately",
+        f"{step.table} 表的链 {step.chain} 拒绝该数据包，客户端立即得知",
     )
 
 

@@ -162,21 +162,24 @@ def task(random: Random) -> Task:
     )
 
 
-def _valid_specs(most: int) -> dict[str, str]:
+def _valid_specs(max_keep: int) -> dict[str, str]:
     """Return the specs that must be accepted, each with the start of what kubectl prints."""
-    return {
-        **{f"spec: {{database: a, keep: {keep}}}": f"a/{keep}" for keep in range(1, most + 1)},
-        **{f"spec: {{database: {name}}}": f"{name}/" for name in ("c", LONG_NAME)},
+    with_keep = {
+        f"spec: {{database: a, keep: {keep}}}": f"a/{keep}" for keep in range(1, max_keep + 1)
     }
+    without_keep = {f"spec: {{database: {name}}}": f"{name}/" for name in ("c", LONG_NAME)}
+    return with_keep | without_keep
 
 
-def _invalid_specs(most: int) -> tuple[str, ...]:
+def _invalid_specs(max_keep: int) -> tuple[str, ...]:
     """Return the specs that must be rejected."""
-    amounts = (0, -1, most + 1, 1000, 1.5, "all")
+    amounts = (0, -1, max_keep + 1, 1000, 1.5, "all")
     return (*INVALID, *(f"spec: {{database: a, keep: {keep}}}" for keep in amounts))
 
 
 def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...]:
+    """Return the checks. The judge has tried to create the valid Backups, then the invalid ones."""
+
     def accepts(attempt: Attempt) -> Words | None:
         for (body, fields), result in zip(valid.items(), attempt.printed, strict=False):
             if not "".join(result.lines).startswith(fields):

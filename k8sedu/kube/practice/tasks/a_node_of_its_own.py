@@ -20,7 +20,7 @@ from k8sedu.language import Words
 
 
 def _runs_inside(guest: str, node: str, attempt: Attempt) -> Words | None:
-    """Return why the guest is not on its node, now or after a rollout, or None."""
+    """Return why the node's tenant is not on it, now or after a rollout, or None."""
     for state in (attempt.end, attempt.after):
         places = state.nodes(f"{guest}-")
         if not places:
@@ -70,6 +70,7 @@ def task(random: Random) -> Task:
     toleration = {"key": "only", "operator": "Equal", "value": guest, "effect": "NoSchedule"}
     selector = {"nodeSelector": {"only": guest}}
     move = patch_pods(f"deployment {guest}", {**selector, "tolerations": [toleration]})
+    add_selector = patch_pods(f"deployment {guest}", selector)
     return Task(
         title=Words("A node of its own", "独占一个节点"),
         group="cluster",
@@ -158,7 +159,7 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 10s label node {node} only={guest}
-                at 15s {patch_pods(f"deployment {guest}", selector)}""",
+                at 15s {add_selector}""",
                 (f"{app} does not run there",),
             ),
         ),

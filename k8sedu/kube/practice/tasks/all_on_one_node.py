@@ -91,6 +91,7 @@ def task(random: Random) -> Task:
         "labelSelector": {"matchLabels": {"app": app}},
         "matchLabelKeys": ["pod-template-hash"],
     }
+    add_spread = patch_pods(f"deployment {app}", {"topologySpreadConstraints": [spread]})
     return Task(
         title=Words("All eggs in one basket", "鸡蛋都在一个篮子里"),
         group="workloads",
@@ -160,7 +161,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods -o wide
             at 10s describe nodes
-            at 40s {patch_pods(f"deployment {app}", {"topologySpreadConstraints": [spread]})}
+            at 40s {add_spread}
             at 42s rollout status deployment/{app}
             at 60s get pods -o wide""",
         mistakes=(

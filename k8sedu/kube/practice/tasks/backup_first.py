@@ -108,6 +108,7 @@ def task(random: Random) -> Task:
     app = random.choice(("importer", "mailer", "crawler"))
     table = random.choice(("old-prices", "old-routes", "old-quotas"))
     file = random.choice(("before-cleanup.db", "etcd-backup.db"))
+    checksum = f"{random.getrandbits(48):012x}"
     stop = f"kubectl scale deployment/{app} --replicas=0"
     save = f"{ETCDCTL} snapshot save {file}"
     delete = f"kubectl delete configmap {table}"
@@ -141,7 +142,7 @@ def task(random: Random) -> Task:
         programs=("etcdctl",),
         hidden_files={
             "app.yaml": deployment(app, f"{app}:1", replicas=2),
-            "table.yaml": config_map(table, {"checksum": f"{random.getrandbits(48):012x}"}),
+            "table.yaml": config_map(table, {"checksum": checksum}),
         },
         prepare="at 0s apply -f app.yaml\nat 0s apply -f table.yaml",
         begin_s=20,

@@ -29,10 +29,11 @@ def task(random: Random) -> Task:
         if reached == ready and ready:
             # The right Pods are not enough: the Service may send requests to the wrong port.
             return nothing_is_lost(app, since="end").problem(attempt)
+        new_count = len(ready & reached)
         return Words(
             f"Pods behind the Service {app}: {len(reached)}; ready Pods of {new} among them:"
-            f" {len(ready & reached)}.",
-            f"Service {app} 后面有 {len(reached)} 个 Pod，其中 {len(ready & reached)} 个是 {new} 就绪的 Pod。",
+            f" {new_count}.",
+            f"Service {app} 后面有 {len(reached)} 个 Pod，其中 {new_count} 个是 {new} 就绪的 Pod。",
         )
 
     def version(name: str, tag: int, port: int, count: int, probe: str = "") -> str:

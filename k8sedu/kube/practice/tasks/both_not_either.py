@@ -73,6 +73,7 @@ def task(random: Random) -> Task:
     other_ports, other_pods, outside = _nothing_else(wanted.client, port)
 
     def policy(dash: str, ports: str) -> str:
+        # A dash makes `podSelector` a separate item of `from`; a space keeps it in the first item.
         spec = (SPEC + ports).format(space=space, app=app, port=port, dash=dash)
         return manifest("NetworkPolicy", "db", spec, namespace="data")
 

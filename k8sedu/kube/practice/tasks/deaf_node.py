@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from random import Random
+from typing import Any
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import admits, pods_are_ready
@@ -30,6 +31,11 @@ spec:
 """
 
 
+def _belongs_to_daemon_set(agent_pod: dict[str, Any]) -> bool:
+    owners = agent_pod["metadata"].get("ownerReferences", ())
+    return any(owner["kind"] == "DaemonSet" for owner in owners)
+
+
 def task(random: Random) -> Task:
     """Return the task: the agent must run on every node, the shop must not."""
     agent = random.choice(("logs", "metrics", "backup"))
@@ -40,10 +46,7 @@ def task(random: Random) -> Task:
         own = {
             each["spec"]["nodeName"]
             for each in attempt.after.ready(f"{agent}-")
-            if any(
-                owner["kind"] == "DaemonSet"
-                for owner in each["metadata"].get("ownerReferences", ())
-            )
+            if _belongs_to_daemon_set(each)
         }
         for name in attempt.after.frame.nodes:
             if name not in own:
@@ -75,6 +78,7 @@ def task(random: Random) -> Task:
         )
 
     toleration = {"key": key, "operator": "Equal", "value": value, "effect": "NoSchedule"}
+    tolerate = patch_pods(f"daemonset {agent}", {"tolerations": [toleration]})
     return Task(
         title=Words("The deaf node", "听不见的节点"),
         group="workloads",
@@ -138,7 +142,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods -o wide
             at 15s describe node {node}
-            at 40s {patch_pods(f"daemonset {agent}", {"tolerations": [toleration]})}
+            at 40s {tolerate}
             at 60s get pods -o wide""",
         mistakes=(
             Mistake(

@@ -41,13 +41,14 @@ def task(random: Random) -> Task:
     drain = f"drain {node} --ignore-daemonsets"
 
     def empty(attempt: Attempt) -> Words | None:
+        pods_on_node = {
+            key: each for key, each in attempt.after.frame.pods.items() if each.node == node
+        }
         # A drain leaves the Pods of DaemonSets on the node.
         left = [
             key.partition("/")[2]
-            for key, each in attempt.after.frame.pods.items()
-            if each.node == node
-            and each.phase != "Completed"
-            and not each.owner.endswith("/kube-proxy")
+            for key, each in pods_on_node.items()
+            if each.phase != "Completed" and not each.owner.endswith("/kube-proxy")
         ]
         if left:
             return Words(f"{left[0]} is still on {node}.", f"{left[0]} 还在 {node} 上。")

@@ -78,6 +78,9 @@ def task(random: Random) -> Task:
     page = {"path": "/", "port": 8080}
     startup = {"httpGet": page, "periodSeconds": 5, "failureThreshold": 24}
     live = "/spec/template/spec/containers/0/livenessProbe"
+    remove_probe = patch(f"deployment {app}", [{"op": "remove", "path": live}], "--type=json")
+    threshold_change = {"op": "replace", "path": f"{live}/failureThreshold", "value": 16}
+    raise_threshold = patch(f"deployment {app}", [threshold_change], "--type=json")
     return Task(
         title=Words("Exit code 137", "退出码 137"),
         group="troubleshooting",
@@ -147,8 +150,7 @@ def task(random: Random) -> Task:
                     "Remove the liveness probe. All is well, until a container hangs.",
                     "去掉存活探针。一切正常，直到有容器卡死。",
                 ),
-                "at 20s "
-                + patch(f"deployment {app}", [{"op": "remove", "path": live}], "--type=json"),
+                f"at 20s {remove_probe}",
                 ("a hung container is restarted quickly",),
             ),
             Mistake(
@@ -157,12 +159,7 @@ def task(random: Random) -> Task:
                     " container.",
                     "调高失败阈值。启动的时间够了，卡死的容器也要等这么久。",
                 ),
-                "at 20s "
-                + patch(
-                    f"deployment {app}",
-                    [{"op": "replace", "path": f"{live}/failureThreshold", "value": 16}],
-                    "--type=json",
-                ),
+                f"at 20s {raise_threshold}",
                 ("a hung container is restarted quickly",),
             ),
         ),

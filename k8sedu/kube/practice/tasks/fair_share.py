@@ -19,17 +19,17 @@ WEB_CPUS = 3
 CPU = ("cpu", "requests.cpu", "limits.cpu")
 COUNTS = ("pods", "count/pods")
 UNSET = ("limits.cpu", "memory", "requests.memory", "limits.memory")
-"""What the Pods of the task leave out, but must state if it has a quota."""
+"""Resources that the task's Pods do not specify. A quota for one of them rejects these Pods."""
 WHOLE_SHARE = Words("the quota allows the whole share", "配额允许用满份额")
 
 
 def quotas(state: State, namespace: str) -> list[tuple[str, float]]:
     """Return the quotas for all Pods in a namespace, as resource names and amounts."""
     specs = (state.get(name, "spec") for name in state.named(f"ResourceQuota {namespace}/"))
+    unscoped = (spec for spec in specs if spec and not spec.keys() & {"scopes", "scopeSelector"})
     return [
         (name, Quantity(amount).milli_value / 1000)
-        for spec in specs
-        if spec and not spec.keys() & {"scopes", "scopeSelector"}
+        for spec in unscoped
         for name, amount in spec.get("hard", {}).items()
     ]
 
@@ -55,10 +55,11 @@ def allows_share(namespace: str) -> Check:
                     f"`{name}` 的配额会拒绝所有没有设置它的 Pod，包括 web 的 Pod。",
                 )
             if name in {*CPU, *COUNTS} and amount < MOST:
+                limit = f"{amount:g}"
                 return Words(
-                    f"The quota for `{name}` is {amount:g}, but the share of {namespace} is {MOST}"
+                    f"The quota for `{name}` is {limit}, but the share of {namespace} is {MOST}"
                     " Pods with one CPU each.",
-                    f"`{name}` 的配额是 {amount:g}，而 {namespace} 的份额是 {MOST} 个各用一个 CPU 的 Pod。",
+                    f"`{name}` 的配额是 {limit}，而 {namespace} 的份额是 {MOST} 个各用一个 CPU 的 Pod。",
                 )
         return None
 
@@ -73,9 +74,9 @@ def task(random: Random) -> Task:
     def limited(attempt: Attempt) -> Words | None:
         used = max(requested_cpus(state, big) for state in (attempt.end, attempt.after))
         if used > MOST:
+            amount = f"{used:g} {inflected(used, 'CPU')}"
             return Words(
-                f"The Pods in {big} request {used:g} {inflected(used, 'CPU')}, now or this"
-                f" evening; its share is {MOST}.",
+                f"The Pods in {big} request {amount}, now or this evening; its share is {MOST}.",
                 f"{big} 的 Pod 现在或今晚请求了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
             )
         if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big)):

@@ -24,6 +24,7 @@ def task(random: Random) -> Task:
     def create(name: str, where: str, backend: str) -> str:
         return f"create ingress {name} -n {where} --class=edge --rule='{host}/*={backend}'"
 
+    # The Ingress has one of three faults: a wrong port, namespace, or Service name.
     home, backend = random.choice(
         ((space, f"{app}:8000"), ("default", f"{app}:80"), (space, f"{app}-service:80"))
     )
@@ -31,8 +32,9 @@ def task(random: Random) -> Task:
     right = create(app, space, f"{app}:80")
     second = create("second", space, f"{app}:80")
     to_container = create(app, space, f"{app}:{port}")
+    check_name = Words(f"{host} goes to the Service {app}", f"{host} 转发到 Service {app}")
     arrives = goes_to(
-        Words(f"{host} goes to the Service {app}", f"{host} 转发到 Service {app}"),
+        check_name,
         partial(ingress_router, "edge"),
         for_host(Request(host, "/")),
         {f"{space}/{app}:80": 100},

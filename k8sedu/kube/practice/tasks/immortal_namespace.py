@@ -34,9 +34,11 @@ def task(random: Random) -> Task:
     def ended(attempt: Attempt) -> Words | None:
         left = [name for name in (first, second) if attempt.after.get(f"ConfigMap {space}/{name}")]
         if attempt.after.get(f"Namespace {space}") is not None:
+            contents_en = " and ".join(left) or "nothing in it"
+            contents_zh = "有 " + "、".join(left) if left else "是空的"
             return Words(
-                f"The namespace {space} still exists, with {' and '.join(left) or 'nothing in it'}.",
-                f"命名空间 {space} 还在，里面{'有 ' + '、'.join(left) if left else '是空的'}。",
+                f"The namespace {space} still exists, with {contents_en}.",
+                f"命名空间 {space} 还在，里面{contents_zh}。",
             )
         if not left:
             return None

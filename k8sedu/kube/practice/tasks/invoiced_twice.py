@@ -16,12 +16,10 @@ KEPT_JOBS = 12
 
 def _new_pods(attempt: Attempt, name: str) -> list[str]:
     """Return the Pods that the Jobs have started since the student finished."""
-    pods = {
-        key.partition("/")[2]
-        for step in attempt.trace
-        if step.frame and step.time_us > round(attempt.end.now_s * 1e6)
-        for key in step.frame.pods.keys() - attempt.end.frame.pods.keys()
-    }
+    end_us = round(attempt.end.now_s * 1e6)
+    old_keys = attempt.end.frame.pods.keys()
+    frames = (step.frame for step in attempt.trace if step.frame and step.time_us > end_us)
+    pods = {key.partition("/")[2] for frame in frames for key in frame.pods.keys() - old_keys}
     return sorted(pod for pod in pods if pod.startswith(name))
 
 
@@ -120,6 +118,7 @@ def task(random: Random) -> Task:
 
     spec = {"failedJobsHistoryLimit": KEPT_JOBS, "jobTemplate": {"spec": {"backoffLimit": 0}}}
     template = patch(f"cronjob {name}", {"spec": spec})
+    suspend_cron_job = patch(f"cronjob {name}", {"spec": {"suspend": True}})
 
     def solution(state: State) -> str:
         return f"""
@@ -192,7 +191,7 @@ def task(random: Random) -> Task:
                     "Suspend the CronJob. Now no emails go out at all.",
                     "暂停 CronJob。谁也收不到邮件了。",
                 ),
-                f"at 10s {patch(f'cronjob {name}', {'spec': {'suspend': True}})}",
+                f"at 10s {suspend_cron_job}",
                 ("it still runs every five minutes",),
             ),
         ),

@@ -33,6 +33,7 @@ def task(random: Random) -> Task:
         )
 
     pause = {"preStop": {"sleep": {"seconds": 5}}}
+    extend_grace = patch_pods(f"deployment {app}", {"terminationGracePeriodSeconds": 120})
     return Task(
         title=Words("The last goodbye", "最后的告别"),
         group="services",
@@ -103,7 +104,7 @@ def task(random: Random) -> Task:
                     " once.",
                     "调大宽限期。它只是一个上限，这个程序根本用不到。",
                 ),
-                f"at 10s {patch_pods(f'deployment {app}', {'terminationGracePeriodSeconds': 120})}",
+                f"at 10s {extend_grace}",
                 (f"{app} answers every request",),
             ),
             Mistake(

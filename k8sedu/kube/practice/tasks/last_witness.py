@@ -46,6 +46,9 @@ def task(random: Random) -> Task:
                 )
         return None
 
+    def set_key(text: str) -> str:
+        return patch(f"configmap {app}", {"data": {key: text}})
+
     env = "".join(
         f"- name: {name}\n  valueFrom: {{configMapKeyRef: {{name: {app}, key: {name}}}}}\n"
         for name in ("CURRENCY", key)
@@ -121,7 +124,7 @@ def task(random: Random) -> Task:
             at 5s get pods
             at 15s get events --field-selector=type=Warning
             at 30s exec deploy/{app} -- env
-            at 50s {patch(f"configmap {app}", {"data": {key: value}})}
+            at 50s {set_key(value)}
             at 70s get pods""",
         mistakes=(
             Mistake(
@@ -132,7 +135,7 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 5s delete pods -l app={app}
-                at 40s {patch(f"configmap {app}", {"data": {key: guess}})}""",
+                at 40s {set_key(guess)}""",
                 (f"{key} has its old value", f"{app} loses no requests"),
             ),
             Mistake(
@@ -140,7 +143,7 @@ def task(random: Random) -> Task:
                     "Set the key to an empty string. All Pods start, but sign with an empty value.",
                     "把这个键设成空字符串。Pod 全都启动了，签名用的却是空值。",
                 ),
-                f"at 5s {patch(f'configmap {app}', {'data': {key: ''}})}",
+                f"at 5s {set_key('')}",
                 (f"{key} has its old value",),
             ),
         ),

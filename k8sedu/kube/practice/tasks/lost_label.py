@@ -27,6 +27,7 @@ def task(random: Random) -> Task:
         return Words(f"{slow[0]} writes to a slow disk.", f"{slow[0]} 用的是慢盘。")
 
     selector = [{"op": "remove", "path": "/spec/template/spec/nodeSelector"}]
+    remove_selector = patch(f"deployment {app}", selector, "--type=json")
     return Task(
         title=Words("The lost label", "丢了的标签"),
         group="cluster",
@@ -86,7 +87,7 @@ def task(random: Random) -> Task:
                     "Remove the `nodeSelector`. The database starts, but maybe on a slow disk.",
                     "去掉 `nodeSelector`。数据库启动了，用的是随便哪块盘。",
                 ),
-                f"at 10s {patch(f'deployment {app}', selector, '--type=json')}",
+                f"at 10s {remove_selector}",
                 ("both replicas use the fast disk",),
             ),
             Mistake(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
-from k8sedu.kube.practice.attempt import Attempt
+from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.conditions import keeps_files, runs_image
 from k8sedu.kube.practice.releases import (
     CHART_IS_KEPT,
@@ -50,15 +50,14 @@ def rolled_back(app: str, namespace: str, good: int) -> Check:
 def is_not_replaced(app: str, namespace: str) -> Check:
     """Check that a release was not installed again, and that its Deployment was never deleted."""
 
+    def identify(state: State) -> tuple[object, object]:
+        """Return the Deployment's UID, and when the release was installed, if it exists."""
+        uid = state.get(f"Deployment {namespace}/{app}", "metadata", "uid")
+        revisions = history(state, app, namespace)
+        return uid, revisions[-1].first_deployed if revisions else None
+
     def problem(attempt: Attempt) -> Words | None:
-        old, new = (
-            (
-                state.get(f"Deployment {namespace}/{app}", "metadata", "uid"),
-                [revision.first_deployed for revision in history(state, app, namespace)][-1:],
-            )
-            for state in (attempt.begin, attempt.after)
-        )
-        if old == new:
+        if identify(attempt.begin) == identify(attempt.after):
             return None
         return Words(
             f"The release {app} was uninstalled, or its Deployment was deleted.",
@@ -129,7 +128,7 @@ def task(random: Random) -> Task:
             [f"currency={currency}", f"replicaCount={count}"],
         )
     )
-    good = len(changes) + 1
+    good = len(changes) + 1  # revision 1 is the installation
     files = chart(app)
     upgrade = f"helm upgrade {app} ./chart -n {space}"
     good_upgrades = "\n".join(f"{upgrade} --reuse-values --set {change}" for change in changes)

@@ -40,8 +40,8 @@ def task(random: Random) -> Task:
     edge = random.choice(("edge", "outer", "standard"))
     router = partial(gateway_api.router, "public")
 
-    def answer(parent: str, kind: str) -> str:
-        rules = RULES.format(host=host, path=path, port=port, kind=kind)
+    def answer(parent: str, path_type: str) -> str:
+        rules = RULES.format(host=host, path=path, port=port, kind=path_type)
         site = gateway_api.resource("HTTPRoute", "site", parent + rules)
         return together(gateway_api.gateway("public", edge), site)
 

@@ -162,27 +162,20 @@ def _has_no_other_way(wanted: Connection) -> tuple[Check, ...]:
         but = (*ports, *isolation.DNS)
         return isolation.is_closed(name, wanted.client, "Egress", peers, but=but)
 
+    other_ports = Words(
+        f"{app} cannot reach other ports of {store}, except for DNS",
+        f"除 DNS 外，{app} 连不上 {store} 的其他端口",
+    )
+    other_pods = Words(
+        f"{app} cannot reach other Pods, except for DNS",
+        f"除 DNS 外，{app} 连不上其他 Pod",
+    )
+    outside = Words(
+        f"{app} cannot reach outside addresses, except for DNS",
+        f"除 DNS 外，{app} 连不上外部地址",
+    )
     return (
-        is_closed(
-            Words(
-                f"{app} cannot reach other ports of {store}, except for DNS",
-                f"除 DNS 外，{app} 连不上 {store} 的其他端口",
-            ),
-            wanted.server,
-            Port(wanted.port),
-        ),
-        is_closed(
-            Words(
-                f"{app} cannot reach other Pods, except for DNS",
-                f"除 DNS 外，{app} 连不上其他 Pod",
-            ),
-            isolation.pods_except(wanted.server),
-        ),
-        is_closed(
-            Words(
-                f"{app} cannot reach outside addresses, except for DNS",
-                f"除 DNS 外，{app} 连不上外部地址",
-            ),
-            Traffic.hosts,
-        ),
+        is_closed(other_ports, wanted.server, Port(wanted.port)),
+        is_closed(other_pods, isolation.pods_except(wanted.server)),
+        is_closed(outside, Traffic.hosts),
     )

@@ -18,6 +18,8 @@ from k8sedu.language import Words
 SCRIPT = 'command: [sh, -c, "while true; do date > /tmp/heartbeat || exit 1; sleep 5; done"]'
 ASKED = ("id -u", "touch /etc/test", "grep CapBnd /proc/1/status", "cat /tmp/heartbeat")
 """The commands that the checks run in the container."""
+_ID, _TOUCH, _CAPABILITIES, _HEARTBEAT = range(4)
+"""The positions of these commands, and of their output in `Attempt.printed`."""
 READ_ONLY = Words("the root filesystem is read-only", "根文件系统是只读的")
 POWERLESS = Words("no capabilities and no privilege escalation", "没有任何权能，也不能提升权限")
 WORKS = Words("the same script still writes its heartbeat", "原来的脚本仍然在写心跳文件")
@@ -120,7 +122,7 @@ def _checks(app: str, user: int) -> tuple[Check, ...]:
     """Return the checks, which read the output of the commands in `ASKED`."""
 
     def identity(attempt: Attempt) -> Words | None:
-        if attempt.printed[0].lines != (str(user),):
+        if attempt.printed[_ID].lines != (str(user),):
             return Words(
                 f"`id -u` in {app} does not print {user}.", f"{app} 里 `id -u` 的输出不是 {user}。"
             )
@@ -133,7 +135,7 @@ def _checks(app: str, user: int) -> tuple[Check, ...]:
 
     def read_only(attempt: Attempt) -> Words | None:
         is_set = all(each.get("readOnlyRootFilesystem") for each in _contexts(attempt, app))
-        if is_set and "Read-only file system" in attempt.printed[1].problem:
+        if is_set and "Read-only file system" in attempt.printed[_TOUCH].problem:
             return None
         return Words(
             f"{app} is not running with a read-only root filesystem.",
@@ -141,7 +143,8 @@ def _checks(app: str, user: int) -> tuple[Check, ...]:
         )
 
     def powerless(attempt: Attempt) -> Words | None:
-        has_none = "".join(attempt.printed[2].lines).endswith("0" * 16)
+        # The bounding set of capabilities is a bit mask of 16 hexadecimal digits.
+        has_none = "".join(attempt.printed[_CAPABILITIES].lines).endswith("0" * 16)
         if not has_none or any(map(_has_capabilities, _contexts(attempt, app))):
             return Words(
                 f"{app} is not running with all capabilities dropped.",
@@ -151,8 +154,9 @@ def _checks(app: str, user: int) -> tuple[Check, ...]:
             return None
         return Words(f"{app} still allows privilege escalation.", f"{app} 仍然允许提升权限。")
 
+    runs_as_user = Words(f"{app} runs as user {user}", f"{app} 以用户 {user} 运行")
     return (
-        Check(Words(f"{app} runs as user {user}", f"{app} 以用户 {user} 运行"), identity),
+        Check(runs_as_user, identity),
         Check(READ_ONLY, read_only),
         Check(POWERLESS, powerless),
         Check(WORKS, partial(_works, app)),
@@ -166,7 +170,8 @@ def _works(app: str, attempt: Attempt) -> Words | None:
         return Words(f"The image or script of {app} has changed.", f"{app} 的镜像或脚本变了。")
     status = attempt.after.get(f"Deployment {app}", "status", default={})
     # A crashing new Pod may leave the old one running, and `exec` would choose the old one.
-    if attempt.printed[3].lines and status.get("replicas") == status.get("updatedReplicas"):
+    is_rolled_out = status.get("replicas") == status.get("updatedReplicas")
+    if attempt.printed[_HEARTBEAT].lines and is_rolled_out:
         return None
     return Words(
         f"The newest Pod of {app} does not write /tmp/heartbeat.",
@@ -182,8 +187,9 @@ def _contexts(attempt: Attempt, app: str) -> list[dict[str, Any]]:
     """Return the securityContext of every container and init container in the ready Pods, with
     the fields that it inherits from its Pod.
     """
+    specs = (pod["spec"] for pod in attempt.after.ready(f"{app}-"))
     return [
-        {**pod["spec"].get("securityContext", {}), **container.get("securityContext", {})}
-        for pod in attempt.after.ready(f"{app}-")
-        for container in (*pod["spec"].get("initContainers", ()), *pod["spec"]["containers"])
+        {**spec.get("securityContext", {}), **container.get("securityContext", {})}
+        for spec in specs
+        for container in (*spec.get("initContainers", ()), *spec["containers"])
     ]

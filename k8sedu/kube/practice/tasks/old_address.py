@@ -49,7 +49,8 @@ def task(random: Random) -> Task:
     def by_hand(state: State) -> str:
         ip = state.ready("server-")[0]["status"]["podIP"]
         change = [{"op": "replace", "path": "/endpoints/0/addresses", "value": [ip]}]
-        return f"at 10s {patch(f'endpointslice {app}-by-hand', change, '--type=json')}"
+        command = patch(f"endpointslice {app}-by-hand", change, "--type=json")
+        return f"at 10s {command}"
 
     return Task(
         title=Words("The old address", "写死的旧地址"),

@@ -122,6 +122,7 @@ def _answers_on_every_node(app: str, outer: int) -> Check:
         homes = attempt.after.nodes(f"{app}-").values()
         for node in NODES:
             is_dropped = is_local and f"node-{node}" not in homes
+            # Output 0 is from creating the visitor Pod, so output n is from the request to node n.
             if is_dropped or not _is_from(app, attempt.printed[node].lines):
                 return Words(
                     f"A request from outside to node-{node}:{outer} does not reach {app}.",

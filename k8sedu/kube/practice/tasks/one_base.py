@@ -74,7 +74,9 @@ def has_settings(app: str, wanted: Mapping[str, str]) -> Check:
                     f"overlay 没有生成位于命名空间 production 的 {name}。",
                 )
         wrong = wrong_setting(settings_of(objects, app, "LOG_LEVEL"), wanted)
-        return wrong and Words(
+        if wrong is None:
+            return None
+        return Words(
             f"The overlay's Deployment has {wrong.en}", f"overlay 生成的 Deployment 中，{wrong.zh}"
         )
 
@@ -85,7 +87,7 @@ def changed(manifest: str) -> str:
     """Return a manifest of the base with the `CHANGES`. The new variable comes last, so that a
     patch can still address `LOG_LEVEL` by its index.
     """
-    annotation, folder, variable, _ = (change[-1] for change in CHANGES)
+    annotation, folder, variable, _ = (marker for *_, marker in CHANGES)
     last = "          value: debug\n"
     more = f"        - name: {variable}\n          value: x\n        workingDir: {folder}\n"
     annotated = f"metadata:\n  annotations:\n    {annotation}: 'true'\n"
@@ -122,7 +124,9 @@ def runs(attempt: Attempt) -> Words | None:
             "还没有可用的 overlay，无法与集群比较。",
         )
     found = drift(attempt.after, objects, "default")
-    return found and Words(
+    if found is None:
+        return None
+    return Words(
         f"The cluster does not match the overlay: {found.en}", f"集群与 overlay 不一致：{found.zh}"
     )
 

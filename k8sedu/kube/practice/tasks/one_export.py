@@ -67,9 +67,8 @@ def _goes_on(export: str) -> Check:
         spec = attempt.after.get(f"CronJob {export}", "spec", default={})
         if spec.get("schedule") not in {"* * * * *", "*/1 * * * *"} or spec.get("suspend"):
             return Words(f"{export} no longer starts every minute.", f"{export} 不再每分钟启动了。")
-        if program_of(attempt.after, f"CronJob {export}") != program_of(
-            attempt.begin, f"CronJob {export}"
-        ):
+        workload = f"CronJob {export}"
+        if program_of(attempt.after, workload) != program_of(attempt.begin, workload):
             return Words(
                 f"{export} no longer does the same work.", f"{export} 做的不再是原来的工作。"
             )
@@ -97,10 +96,11 @@ def task(random: Random) -> Task:
     app, export = random.choice((("web", "export"), ("shop", "sync"), ("forum", "index")))
     bills = random.choice(("invoices", "salaries"))
     minutes = random.choice((4, 5))
+    forbid = patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})
+    suspend = patch(f"cronjob {export}", {"spec": {"suspend": True}})
 
     def solution(state: State) -> str:
         late = " ".join(name.removeprefix("Job ") for name in _active(state, export)[1:])
-        forbid = patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})
         return f"""
             at 5s get pods
             at 10s get cronjobs,jobs
@@ -181,7 +181,7 @@ def task(random: Random) -> Task:
                     f"Suspend the CronJob. Now {export} never runs again.",
                     f"暂停 CronJob。{export} 从此不再运行。",
                 ),
-                f"at 10s {patch(f'cronjob {export}', {'spec': {'suspend': True}})}",
+                f"at 10s {suspend}",
                 ("later runs start and complete",),
             ),
             Mistake(
@@ -191,7 +191,7 @@ def task(random: Random) -> Task:
                     f"删掉所有 Job。最早的那个前功尽弃，{bills} 也没了。",
                 ),
                 f"""
-                at 10s {patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})}
+                at 10s {forbid}
                 at 15s delete jobs --all""",
                 ("the oldest run finishes", "no harm to finance"),
             ),

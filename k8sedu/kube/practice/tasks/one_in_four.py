@@ -16,6 +16,7 @@ from k8sedu.kube.practice.task import Mistake, Task
 from k8sedu.language import Words
 
 PARTS = {2: ("three", "三"), 3: ("four", "四"), 4: ("five", "五")}
+"""The number of the shop's Pods → the number of endpoints, including the stray one, in words."""
 
 
 def task(random: Random) -> Task:

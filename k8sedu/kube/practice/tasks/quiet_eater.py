@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from random import Random
 
-from k8sedu.kube.practice.attempt import Attempt
+from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import deployment, priority_class, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -21,6 +21,11 @@ def share_ready(attempt: Attempt, image: str) -> float:
     return ready_s / (attempt.after.now_s - attempt.end.now_s)
 
 
+def _find_evicted_pods(state: State) -> set[str]:
+    pods = state.frame.pods
+    return {key.partition("/")[2] for key, pod in pods.items() if pod.phase == "Evicted"}
+
+
 def task(random: Random) -> Task:
     """Return the task: set a memory limit for the program that leaks."""
     app = random.choice(("web", "shop"))
@@ -33,15 +38,7 @@ def task(random: Random) -> Task:
         return Words(f"{eater}:1 is down most of the time.", f"{eater}:1 大部分时间都没有在运行。")
 
     def evicted(attempt: Attempt) -> Words | None:
-        before, now = (
-            {
-                key.partition("/")[2]
-                for key, pod in state.frame.pods.items()
-                if pod.phase == "Evicted"
-            }
-            for state in (attempt.end, attempt.after)
-        )
-        gone = sorted(now - before)
+        gone = sorted(_find_evicted_pods(attempt.after) - _find_evicted_pods(attempt.end))
         if not gone:
             return None
         return Words(f"{gone[0]} was evicted.", f"{gone[0]} 被驱逐了。")

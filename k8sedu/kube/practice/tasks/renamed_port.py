@@ -25,7 +25,7 @@ def task(random: Random) -> Task:
             container=f"ports: [{{name: {name}, containerPort: {port}}}]",
         )
 
-    target = {"spec": {"ports": [{"port": 80, "targetPort": new}]}}
+    fix_port = patch(f"service {app}", {"spec": {"ports": [{"port": 80, "targetPort": new}]}})
     return Task(
         title=Words("The renamed port", "改了名字的端口"),
         group="services",
@@ -83,7 +83,7 @@ def task(random: Random) -> Task:
             at 5s get endpointslices
             at 10s describe service {app}
             at 15s get deployment {app} -o yaml
-            at 40s {patch(f"service {app}", target)}
+            at 40s {fix_port}
             at 45s get endpointslices""",
         mistakes=(
             Mistake(

@@ -17,7 +17,7 @@ HAS_VALUES = Words(
 
 
 def _objects_of(app: str) -> tuple[str, ...]:
-    """Return how the names of the first release's objects begin."""
+    """Return the name prefixes of the first release's objects."""
     records = f"Secret sh.helm.release.v1.{app}."
     return f"Deployment {app}", f"Pod {app}-", f"Service {app}", records
 

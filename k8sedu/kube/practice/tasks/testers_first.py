@@ -47,11 +47,12 @@ def task(random: Random) -> Task:
         for_host(example, lambda each: header in each.headers),
         {"canary:80": 100},
     )
+    weights = {"stable:80": 100 - share, "canary:80": share}
     visitors = goes_to(
         Words(f"canary gets {share}% of the other requests", f"其他请求有 {share}% 发往 canary"),
         router,
         for_host(example, lambda each: header not in each.headers),
-        {"stable:80": 100 - share, "canary:80": share},
+        weights,
     )
     return Task(
         title=Words("Testers first", "测试人员先用"),

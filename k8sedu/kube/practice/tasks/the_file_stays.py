@@ -42,6 +42,7 @@ def task(random: Random) -> Task:
     mount = f"volumeMounts: [{{name: texts, mountPath: /texts/{file}, subPath: {file}}}]"
     path = "/spec/template/spec/containers/0/volumeMounts"
     whole = [{"op": "replace", "path": path, "value": [{"name": "texts", "mountPath": "/texts"}]}]
+    mount_directory = patch(f"deployment {app}", whole, "--type=json")
     return Task(
         title=Words("The file that never changes", "怎么改都不变的文件"),
         group="configuration",
@@ -103,7 +104,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s exec deploy/{app} -- cat /texts/{file}
             at 10s get deployment {app} -o yaml
-            at 40s {patch(f"deployment {app}", whole, "--type=json")}
+            at 40s {mount_directory}
             at 42s rollout status deployment/{app}""",
         mistakes=(
             Mistake(

@@ -36,9 +36,10 @@ def task(random: Random) -> Task:
                 f"{app} still has no ready Pod a minute after you have finished.",
                 f"你做完一分钟之后，{app} 仍然没有就绪的 Pod。",
             )
+        spans = attempt.spans(attempt.begin, attempt.end)
         down_s = sum(
             seconds
-            for seconds, frame in attempt.spans(attempt.begin, attempt.end)
+            for seconds, frame in spans
             if not any(pod.ready for key, pod in frame.pods.items() if f"/{app}-" in key)
         )
         if down_s <= 60:

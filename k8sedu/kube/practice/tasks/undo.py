@@ -16,6 +16,7 @@ def task(random: Random) -> Task:
     app = random.choice(("web", "shop", "search", "cart"))
     good = random.choice((2, 3))
     minor = random.randint(2, 6)
+    # The last good revision is followed by two that crash.
     tags = []
     for _ in range(good + 2):
         tags.append(f"1.{minor}")
@@ -24,9 +25,10 @@ def task(random: Random) -> Task:
     quick = tags[-1]
     best = tags[good - 1]
     times_s = range(15, 1000, 20)
+    # The manifest has the first tag, and the last one is rolled out later.
+    schedule = zip(times_s, tags[1:-1], strict=False)
     rollouts = "\n".join(
-        f"at {at_s}s set image deployment/{app} {app}={app}:{tag}"
-        for at_s, tag in zip(times_s, tags[1:-1], strict=False)
+        f"at {at_s}s set image deployment/{app} {app}={app}:{tag}" for at_s, tag in schedule
     )
     last_s = times_s[good - 1] + 40
 

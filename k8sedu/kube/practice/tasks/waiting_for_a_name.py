@@ -72,6 +72,7 @@ def task(random: Random) -> Task:
     once = {"name": "wait", "command": ["sh", "-c", f"wget -T 2 -q -O- http://{real} || true"]}
     try_once = patch_pods(f"deployment {app}", {"initContainers": [once]})
     remove = [{"op": "remove", "path": "/spec/template/spec/initContainers"}]
+    remove_init = patch(f"deployment {app}", remove, "--type=json")
     return Task(
         title=Words("Waiting for a name", "等一个名字"),
         group="troubleshooting",
@@ -140,7 +141,7 @@ def task(random: Random) -> Task:
                     f"Remove the init container. Now the app starts even if {real} is down.",
                     f"去掉 Init 容器。{real} 没有响应，程序也会启动。",
                 ),
-                f"at 10s {patch(f'deployment {app}', remove, '--type=json')}",
+                f"at 10s {remove_init}",
                 (waits.name.en,),
             ),
             Mistake(

@@ -14,11 +14,16 @@ from k8sedu.language import Words
 CHANGED_S = 40
 
 
+def _draw_password(random: Random) -> str:
+    return f"{random.choice(('oak', 'elm', 'ash'))}-{random.randint(100, 999)}"
+
+
 def task(random: Random) -> Task:
     """Return the task: make every Pod use the new password."""
     app = random.choice(("mail", "shop", "wiki"))
     pods = random.choice((3, 4))
-    old, new = (f"{random.choice(('oak', 'elm', 'ash'))}-{random.randint(100, 999)}" for _ in "ab")
+    old = _draw_password(random)
+    new = _draw_password(random)
     number = random.randint(10, 99)
 
     def current(attempt: Attempt) -> Words | None:
