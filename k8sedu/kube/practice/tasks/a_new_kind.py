@@ -54,18 +54,18 @@ NAMED = Words("backups are namespaced, with the short name bk", "backups 属于�
 def task(random: Random) -> Task:
     """Return the task: teach the API server a new kind, and its rules."""
     group = random.choice(("shop.example", "campus.example", "clinic.example"))
-    most = random.choice((7, 14, 30))
-    valid = _valid_specs(most)
-    invalid = _invalid_specs(most)
-    start = f"apiVersion: {group}/v1\nkind: Backup\nmetadata:\n  name: "
-    tried = {
-        f"tried-{number}.yaml": f"{start}tried-{number}\n{body}\n"
+    max_keep = random.choice((7, 14, 30))
+    valid = _list_valid_specs(max_keep)
+    invalid = _list_invalid_specs(max_keep)
+    header = f"apiVersion: {group}/v1\nkind: Backup\nmetadata:\n  name: "
+    test_files = {
+        f"tried-{number}.yaml": f"{header}tried-{number}\n{body}\n"
         for number, body in enumerate((*valid, *invalid))
     }
-    shown = "--dry-run=server -o jsonpath={.spec.database}/{.spec.keep}"
+    dry_run_flags = "--dry-run=server -o jsonpath={.spec.database}/{.spec.keep}"
 
-    def definition(scope: str, schema: str) -> str:
-        return (DEFINITION + schema).format(group=group, scope=scope, most=most)
+    def write_crd(scope: str, schema: str) -> str:
+        return (DEFINITION + schema).format(group=group, scope=scope, most=max_keep)
 
     return Task(
         title=Words("A new kind", "一种新的资源"),
@@ -82,27 +82,27 @@ def task(random: Random) -> Task:
         goal=Words(
             f"Define the namespaced kind `Backup` in `{group}/v1`, with the plural `backups` and"
             " the short name `bk`. Every Backup must have a string `spec.database`. `spec.keep` is"
-            f" an optional integer from 1 to {most}. The API server must reject Backups that break"
+            f" an optional integer from 1 to {max_keep}. The API server must reject Backups that break"
             " these rules.",
             f"在 `{group}/v1` 里定义属于命名空间的类别 `Backup`，复数形式是 `backups`，简称是 `bk`。每个 "
-            f"Backup 都必须有字符串 `spec.database`。`spec.keep` 可以不写，是 1 到 {most} 的整数。违反这些"
+            f"Backup 都必须有字符串 `spec.database`。`spec.keep` 可以不写，是 1 到 {max_keep} 的整数。违反这些"
             "规则的 Backup 必须被 API 服务器拒绝。",
         ),
-        files={"nightly.yaml": f"{start}nightly\nspec:\n  database: orders\n  keep: 3\n"},
+        files={"nightly.yaml": f"{header}nightly\nspec:\n  database: orders\n  keep: 3\n"},
         hidden_files={
-            "backups-crd.yaml": definition("Namespaced", SCHEMA),
-            "no-schema.yaml": definition("Namespaced", NO_SCHEMA),
-            "optional-spec.yaml": definition("Namespaced", SCHEMA.partition("\n")[2]),
-            "cluster-wide.yaml": definition("Cluster", SCHEMA),
-            **tried,
+            "backups-crd.yaml": write_crd("Namespaced", SCHEMA),
+            "no-schema.yaml": write_crd("Namespaced", NO_SCHEMA),
+            "optional-spec.yaml": write_crd("Namespaced", SCHEMA.partition("\n")[2]),
+            "cluster-wide.yaml": write_crd("Cluster", SCHEMA),
+            **test_files,
         },
         prepare="at 0s apply -f nightly.yaml",
         begin_s=5,
         settle_s=5,
-        afterwards="".join(f"at 1s create -f {file} {shown}\n" for file in tried)
+        afterwards="".join(f"at 1s create -f {file} {dry_run_flags}\n" for file in test_files)
         + f"at 1s get crd backups.{group} -o jsonpath={{.spec.scope}}/{{.spec.names.shortNames}}",
         watch_s=2,
-        checks=_checks(valid, invalid),
+        checks=_build_checks(valid, invalid),
         hints=(
             Words(
                 "Which object adds a kind to the API server? `kubectl api-resources"
@@ -162,7 +162,7 @@ def task(random: Random) -> Task:
     )
 
 
-def _valid_specs(max_keep: int) -> dict[str, str]:
+def _list_valid_specs(max_keep: int) -> dict[str, str]:
     """Return the specs that must be accepted, each with the start of what kubectl prints."""
     with_keep = {
         f"spec: {{database: a, keep: {keep}}}": f"a/{keep}" for keep in range(1, max_keep + 1)
@@ -171,16 +171,16 @@ def _valid_specs(max_keep: int) -> dict[str, str]:
     return with_keep | without_keep
 
 
-def _invalid_specs(max_keep: int) -> tuple[str, ...]:
+def _list_invalid_specs(max_keep: int) -> tuple[str, ...]:
     """Return the specs that must be rejected."""
     amounts = (0, -1, max_keep + 1, 1000, 1.5, "all")
     return (*INVALID, *(f"spec: {{database: a, keep: {keep}}}" for keep in amounts))
 
 
-def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...]:
+def _build_checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...]:
     """Return the checks. The judge has tried to create the valid Backups, then the invalid ones."""
 
-    def accepts(attempt: Attempt) -> Words | None:
+    def check_accepts_valid(attempt: Attempt) -> Words | None:
         for (body, fields), result in zip(valid.items(), attempt.printed, strict=False):
             if not "".join(result.lines).startswith(fields):
                 return Words(
@@ -189,7 +189,7 @@ def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...
                 )
         return None
 
-    def rejects(attempt: Attempt) -> Words | None:
+    def check_rejects_invalid(attempt: Attempt) -> Words | None:
         for body, result in zip(invalid, attempt.printed[len(valid) :], strict=False):
             if "is invalid" in result.problem:
                 continue
@@ -202,7 +202,7 @@ def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...
             )
         return None
 
-    def named(attempt: Attempt) -> Words | None:
+    def check_scope_and_short_name(attempt: Attempt) -> Words | None:
         if attempt.answer.startswith("Namespaced/") and '"bk"' in attempt.answer:
             return None
         return Words(
@@ -210,4 +210,8 @@ def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...
             "这个 API 组里没有属于命名空间、简称为 bk 的资源 backups。",
         )
 
-    return Check(NAMED, named), Check(ACCEPTS, accepts), Check(REJECTS, rejects)
+    return (
+        Check(NAMED, check_scope_and_short_name),
+        Check(ACCEPTS, check_accepts_valid),
+        Check(REJECTS, check_rejects_invalid),
+    )

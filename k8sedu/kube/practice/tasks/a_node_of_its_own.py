@@ -19,23 +19,23 @@ from k8sedu.kube.proxy.daemon_set import KUBE_PROXY
 from k8sedu.language import Words
 
 
-def _runs_inside(guest: str, node: str, attempt: Attempt) -> Words | None:
+def _check_runs_on_node(tenant: str, node: str, attempt: Attempt) -> Words | None:
     """Return why the node's tenant is not on it, now or after a rollout, or None."""
     for state in (attempt.end, attempt.after):
-        places = state.nodes(f"{guest}-")
-        if not places:
-            return Words(f"{guest} has no ready Pod.", f"{guest} 没有就绪的 Pod。")
-        for pod, at in places.items():
-            if at != node:
+        nodes_by_pod = state.nodes(f"{tenant}-")
+        if not nodes_by_pod:
+            return Words(f"{tenant} has no ready Pod.", f"{tenant} 没有就绪的 Pod。")
+        for pod, pod_node in nodes_by_pod.items():
+            if pod_node != node:
                 return Words(f"{pod} is not running on {node}.", f"{pod} 没有在 {node} 上运行。")
-    return may_miss_node(attempt.after, guest, node)
+    return may_miss_node(attempt.after, tenant, node)
 
 
-def _stays_away(app: str, node: str, attempt: Attempt) -> Words | None:
+def _check_stays_off_node(app: str, node: str, attempt: Attempt) -> Words | None:
     """Return why the other application is on the node, or could get there, or None."""
     for state in (attempt.end, attempt.after):
-        for pod, at in state.nodes(f"{app}-").items():
-            if at == node:
+        for pod, pod_node in state.nodes(f"{app}-").items():
+            if pod_node == node:
                 return Words(f"{pod} is also running on {node}.", f"{pod} 也在 {node} 上运行。")
     if not admits(attempt.after, node, f"Deployment {app}"):
         return None
@@ -47,14 +47,14 @@ def _stays_away(app: str, node: str, attempt: Attempt) -> Words | None:
 
 def task(random: Random) -> Task:
     """Return the task: run one app on the node, and keep all others away from it."""
-    guest, app = random.choice((("film", "web"), ("model", "shop"), ("maps", "mail")))
+    tenant, app = random.choice((("film", "web"), ("model", "shop"), ("maps", "mail")))
     node = random.choice(("node-2", "node-3", "node-4"))
     pods = random.choice((6, 8))
 
-    inside = partial(_runs_inside, guest, node)
-    alone = partial(_stays_away, app, node)
+    check_tenant_on_node = partial(_check_runs_on_node, tenant, node)
+    check_app_off_node = partial(_check_stays_off_node, app, node)
 
-    def reserved(attempt: Attempt) -> Words | None:
+    def check_node_reserved(attempt: Attempt) -> Words | None:
         if node in attempt.after.cordoned:
             return Words(
                 f"{node} is cordoned. The next `uncordon` would open it to every Pod.",
@@ -67,27 +67,27 @@ def task(random: Random) -> Task:
             f"新应用的 Pod 仍然可以调度到 {node} 上。",
         )
 
-    toleration = {"key": "only", "operator": "Equal", "value": guest, "effect": "NoSchedule"}
-    selector = {"nodeSelector": {"only": guest}}
-    move = patch_pods(f"deployment {guest}", {**selector, "tolerations": [toleration]})
-    add_selector = patch_pods(f"deployment {guest}", selector)
+    toleration = {"key": "only", "operator": "Equal", "value": tenant, "effect": "NoSchedule"}
+    selector = {"nodeSelector": {"only": tenant}}
+    move_tenant = patch_pods(f"deployment {tenant}", {**selector, "tolerations": [toleration]})
+    add_selector = patch_pods(f"deployment {tenant}", selector)
     return Task(
         title=Words("A node of its own", "独占一个节点"),
         group="cluster",
         level="medium",
         minutes=8,
         story=Words(
-            f"Starting today, `{node}` belongs to `{guest}`: it has the big GPU, and the contract"
+            f"Starting today, `{node}` belongs to `{tenant}`: it has the big GPU, and the contract"
             f" says that nothing else may run there. Right now, Pods of `{app}` run there, and"
-            f" `{guest}` runs wherever there was room.",
-            f"从今天起，`{node}` 归 `{guest}` 专用：大显卡就在这台机器上，合同里写着上面不能跑别的。眼下 `{app}` "
-            f"的 Pod 也在上面，而 `{guest}` 则是哪里有空就在哪里。",
+            f" `{tenant}` runs wherever there was room.",
+            f"从今天起，`{node}` 归 `{tenant}` 专用：大显卡就在这台机器上，合同里写着上面不能跑别的。眼下 `{app}` "
+            f"的 Pod 也在上面，而 `{tenant}` 则是哪里有空就在哪里。",
         ),
         goal=Words(
-            f"Run both Pods of `{guest}` on `{node}`, and keep `{app}` off it, now and after the next"
+            f"Run both Pods of `{tenant}` on `{node}`, and keep `{app}` off it, now and after the next"
             " rollout of each. Reserve the node against future applications, too, without leaving"
             f" it cordoned. `{app}` must keep its {pods} Pods and lose no requests.",
-            f"让 `{guest}` 的两个 Pod 都在 `{node}` 上运行，`{app}` 的一个也不能在那里；两者下次发布之后也是如"
+            f"让 `{tenant}` 的两个 Pod 都在 `{node}` 上运行，`{app}` 的一个也不能在那里；两者下次发布之后也是如"
             "此。以后的新应用也不能调度过去，但不要让节点停留在不可调度状态。"
             f"`{app}` 仍有 {pods} 个 Pod，一个请求也不丢。",
         ),
@@ -95,7 +95,7 @@ def task(random: Random) -> Task:
             "all.yaml": together(
                 deployment(app, f"{app}:1", replicas=pods),
                 service(app),
-                deployment(guest, f"{guest}:1", replicas=2),
+                deployment(tenant, f"{tenant}:1", replicas=2),
             )
         },
         hidden_files={"kube-proxy.yaml": KUBE_PROXY},
@@ -103,15 +103,18 @@ def task(random: Random) -> Task:
         begin_s=30,
         afterwards=f"""
             at 1s rollout restart deployment/{app}
-            at 2s rollout restart deployment/{guest}""",
+            at 2s rollout restart deployment/{tenant}""",
         nodes=4,
         checks=(
-            Check(Words(f"{guest} runs on {node}", f"{guest} 在 {node} 上"), inside),
-            Check(Words(f"{app} does not run there", f"{app} 不在那里"), alone),
             Check(
-                Words(f"{node} is reserved, not cordoned", f"{node} 已预留，且仍可调度"), reserved
+                Words(f"{tenant} runs on {node}", f"{tenant} 在 {node} 上"), check_tenant_on_node
             ),
-            pods_are_ready(guest, 2),
+            Check(Words(f"{app} does not run there", f"{app} 不在那里"), check_app_off_node),
+            Check(
+                Words(f"{node} is reserved, not cordoned", f"{node} 已预留，且仍可调度"),
+                check_node_reserved,
+            ),
+            pods_are_ready(tenant, 2),
             pods_are_ready(app, pods),
             nothing_is_lost(app),
         ),
@@ -124,9 +127,9 @@ def task(random: Random) -> Task:
             ),
             Words(
                 f"A taint keeps out every Pod that does not tolerate it: `kubectl taint nodes {node}"
-                f" only={guest}:NoSchedule`. A label with a `nodeSelector` brings `{guest}` in.",
-                f"污点会挡住所有不容忍它的 Pod：`kubectl taint nodes {node} only={guest}:NoSchedule`。标签加 "
-                f"`nodeSelector` 会把 `{guest}` 带进来。",
+                f" only={tenant}:NoSchedule`. A label with a `nodeSelector` brings `{tenant}` in.",
+                f"污点会挡住所有不容忍它的 Pod：`kubectl taint nodes {node} only={tenant}:NoSchedule`。标签加 "
+                f"`nodeSelector` 会把 `{tenant}` 带进来。",
             ),
             Words(
                 "`NoSchedule` does not move Pods that are already running. `kubectl rollout"
@@ -136,9 +139,9 @@ def task(random: Random) -> Task:
         ),
         solution=f"""
             at 5s get pods -o wide
-            at 20s taint nodes {node} only={guest}:NoSchedule
-            at 21s label node {node} only={guest}
-            at 30s {move}
+            at 20s taint nodes {node} only={tenant}:NoSchedule
+            at 21s label node {node} only={tenant}
+            at 30s {move_tenant}
             at 35s rollout restart deployment/{app}
             at 60s get pods -o wide""",
         mistakes=(
@@ -148,17 +151,17 @@ def task(random: Random) -> Task:
                     "只打污点。现在那里一个 Pod 也没有，昂贵的显卡闲着。",
                 ),
                 f"""
-                at 10s taint nodes {node} only={guest}:NoSchedule
+                at 10s taint nodes {node} only={tenant}:NoSchedule
                 at 15s rollout restart deployment/{app}""",
-                (f"{guest} runs on {node}",),
+                (f"{tenant} runs on {node}",),
             ),
             Mistake(
                 Words(
-                    f"Add only the label. {guest} moves there, but {app} does not leave.",
-                    f"只打标签。{guest} 来了，{app} 却没走。",
+                    f"Add only the label. {tenant} moves there, but {app} does not leave.",
+                    f"只打标签。{tenant} 来了，{app} 却没走。",
                 ),
                 f"""
-                at 10s label node {node} only={guest}
+                at 10s label node {node} only={tenant}
                 at 15s {add_selector}""",
                 (f"{app} does not run there",),
             ),

@@ -28,28 +28,30 @@ affinity:
 """
 
 
-def _may_gather(state: State, app: str) -> Words | None:
+def _check_spread_is_enforced(state: State, app: str) -> Words | None:
     """Return why a later rollout could put all but one Pod on the same node, or None. The present
     Pods may be apart by chance, or because of a mere preference.
     """
     spec = state.get(f"Deployment {app}", "spec")
     if spec is None:
         return Words(f"There is no Deployment {app}.", f"没有 Deployment {app}。")
-    pod = spec["template"]["spec"]
+    pod_spec = spec["template"]["spec"]
 
-    def separates(rule: dict[str, Any]) -> bool:
+    def separates_pods(rule: dict[str, Any]) -> bool:
         if rule["topologyKey"] != HOSTNAME or "labelSelector" not in rule:
             return False
         selector = selectors.of(LabelSelector.of(rule["labelSelector"]))
         return selector.matches(spec["template"]["metadata"]["labels"])
 
-    apart = pod.get("affinity", {}).get("podAntiAffinity", {})
-    if any(map(separates, apart.get("requiredDuringSchedulingIgnoredDuringExecution", ()))):
+    anti_affinity = pod_spec.get("affinity", {}).get("podAntiAffinity", {})
+    if any(
+        map(separates_pods, anti_affinity.get("requiredDuringSchedulingIgnoredDuringExecution", ()))
+    ):
         return None
     spreads = [
         rule
-        for rule in pod.get("topologySpreadConstraints", ())
-        if separates(rule)
+        for rule in pod_spec.get("topologySpreadConstraints", ())
+        if separates_pods(rule)
         and rule["whenUnsatisfiable"] == "DoNotSchedule"
         and rule["maxSkew"] < spec["replicas"] - 1
     ]
@@ -70,19 +72,19 @@ def _may_gather(state: State, app: str) -> Words | None:
 
 def task(random: Random) -> Task:
     """Return the task: spread the replicas, because any node may fail at any time."""
-    app, other = random.choice((("login", "reports"), ("pay", "films"), ("door", "music")))
+    app, customer_app = random.choice((("login", "reports"), ("pay", "films"), ("door", "music")))
     node = random.choice(("node-1", "node-2", "node-3"))
-    rest = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
+    other_nodes = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
 
-    def survives(attempt: Attempt) -> Words | None:
-        for state, failed in product((attempt.after, attempt.end), attempt.begin.frame.nodes):
-            left = sum(at != failed for at in state.nodes(f"{app}-").values())
-            if left < 2:
+    def check_pods_survive(attempt: Attempt) -> Words | None:
+        for state, failed_node in product((attempt.after, attempt.end), attempt.begin.frame.nodes):
+            survivors = sum(pod_node != failed_node for pod_node in state.nodes(f"{app}-").values())
+            if survivors < 2:
                 return Words(
-                    f"Ready Pods of {app} if {failed} fails: {left}, expected at least 2.",
-                    f"如果 {failed} 故障，{app} 就绪的 Pod 只剩 {left} 个，至少应有 2 个。",
+                    f"Ready Pods of {app} if {failed_node} fails: {survivors}, expected at least 2.",
+                    f"如果 {failed_node} 故障，{app} 就绪的 Pod 只剩 {survivors} 个，至少应有 2 个。",
                 )
-        return _may_gather(attempt.after, app)
+        return _check_spread_is_enforced(attempt.after, app)
 
     spread = {
         "maxSkew": 1,
@@ -99,22 +101,25 @@ def task(random: Random) -> Task:
         minutes=6,
         story=Words(
             f'"We have three replicas, so we can lose a node," says the plan for `{app}`. Last'
-            f" night one node failed, and users could not log in. `{other}`, which belongs to a"
+            f" night one node failed, and users could not log in. `{customer_app}`, which belongs to a"
             " customer, fills most of the other nodes.",
             f"`{app}` 的方案里写着：“我们有三个副本，坏一台机器没关系。”昨晚坏了一台机器，结果谁也登录不了。"
-            f"`{other}` 占了其他机器的大部分资源，它是客户的。",
+            f"`{customer_app}` 占了其他机器的大部分资源，它是客户的。",
         ),
         goal=Words(
             f"Keep 2 Pods of `{app}` ready whichever node fails, today and after every rollout."
-            f" Rollouts must still finish. Leave `{other}` alone. A node will fail as soon as you"
+            f" Rollouts must still finish. Leave `{customer_app}` alone. A node will fail as soon as you"
             " have finished.",
             f"无论坏哪台机器，`{app}` 都还有 2 个就绪的 Pod；今天如此，以后每次发布也如此。"
-            f"发布仍然要能完成。`{other}` 不要动。等你做"
+            f"发布仍然要能完成。`{customer_app}` 不要动。等你做"
             "完，就会有一台机器坏掉。",
         ),
         files={
             "customer.yaml": deployment(
-                other, f"{other}:1", replicas=2, container='resources: {requests: {cpu: "3"}}'
+                customer_app,
+                f"{customer_app}:1",
+                replicas=2,
+                container='resources: {requests: {cpu: "3"}}',
             ),
             f"{app}.yaml": together(
                 deployment(app, f"{app}:1", pod=TOGETHER.format(app=app)),
@@ -125,18 +130,21 @@ def task(random: Random) -> Task:
             at 0s cordon {node}
             at 1s apply -f customer.yaml
             at 10s uncordon {node}
-            at 10s cordon {rest}
+            at 10s cordon {other_nodes}
             at 11s apply -f {app}.yaml
-            at 30s uncordon {rest}""",
+            at 30s uncordon {other_nodes}""",
         begin_s=60,
         afterwards=f"""
             at 1s rollout restart deployment/{app}
             at 30s crash {node}""",
         watch_s=35,
         checks=(
-            Check(Words("two Pods survive", "有两个 Pod 幸存"), survives),
+            Check(Words("two Pods survive", "有两个 Pod 幸存"), check_pods_survive),
             next_rollout_finishes(app),
-            is_unharmed(Words("the customer", "客户"), (f"Deployment {other}", f"Pod {other}-")),
+            is_unharmed(
+                Words("the customer", "客户"),
+                (f"Deployment {customer_app}", f"Pod {customer_app}-"),
+            ),
         ),
         hints=(
             Words(
@@ -175,10 +183,10 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Scale {other} down to make room. But it belongs to a customer.",
-                    f"把 {other} 缩容来腾地方。可那是客户的。",
+                    f"Scale {customer_app} down to make room. But it belongs to a customer.",
+                    f"把 {customer_app} 缩容来腾地方。可那是客户的。",
                 ),
-                f"at 10s scale deployment/{other} --replicas=0\nat 30s rollout restart deployment/{app}",
+                f"at 10s scale deployment/{customer_app} --replicas=0\nat 30s rollout restart deployment/{app}",
                 ("no harm to the customer",),
             ),
         ),

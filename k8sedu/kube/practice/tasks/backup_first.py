@@ -38,8 +38,8 @@ def snapshot(attempt: Attempt, file: str) -> dict[str, Any] | Words:
             f"{file} is not an etcd snapshot with a valid checksum.",
             f"{file} 不是校验和正确的 etcd 快照。",
         )
-    own = attempt.begin.get(f"ConfigMap {AUTHORITY}", "data")
-    if stored(objects, "configmaps", AUTHORITY).get("data") != own:
+    cluster_certificate = attempt.begin.get(f"ConfigMap {AUTHORITY}", "data")
+    if stored(objects, "configmaps", AUTHORITY).get("data") != cluster_certificate:
         return Words(
             f"{file} is a snapshot of a different cluster. `again` also creates a new cluster.",
             f"{file} 是另一个集群的快照。`again` 也会新建一个集群。",
@@ -91,8 +91,8 @@ def is_only_in_snapshot(table: str, file: str) -> Check:
         if f"ConfigMap {table}" in attempt.after.objects:
             return Words(f"The ConfigMap {table} still exists.", f"ConfigMap {table} 还在。")
         objects = snapshot(attempt, file)
-        saved = {} if isinstance(objects, Words) else stored(objects, "configmaps", table)
-        if saved.get("data") != attempt.begin.get(f"ConfigMap {table}", "data"):
+        saved_table = {} if isinstance(objects, Words) else stored(objects, "configmaps", table)
+        if saved_table.get("data") != attempt.begin.get(f"ConfigMap {table}", "data"):
             return Words(
                 f"{table} is deleted, and no valid snapshot has its data. `again` starts over.",
                 f"{table} 已经删除，却没有有效的快照保存它的数据。用 `again` 可以重新开始。",
@@ -112,9 +112,9 @@ def task(random: Random) -> Task:
     stop = f"kubectl scale deployment/{app} --replicas=0"
     save = f"{ETCDCTL} snapshot save {file}"
     delete = f"kubectl delete configmap {table}"
-    valid = is_valid(file)
-    stopped = is_stopped(app, file)
-    deleted = is_only_in_snapshot(table, file)
+    snapshot_valid = is_valid(file)
+    app_stopped = is_stopped(app, file)
+    table_deleted = is_only_in_snapshot(table, file)
     return Task(
         title=Words("Back up first", "先备份"),
         group="cluster",
@@ -148,7 +148,7 @@ def task(random: Random) -> Task:
         begin_s=20,
         settle_s=10,
         watch_s=5,
-        checks=(valid, stopped, deleted),
+        checks=(snapshot_valid, app_stopped, table_deleted),
         hints=(
             Words(
                 f"Where does etcd listen, and which certificates does it trust? Read `{MANIFEST}`.",
@@ -175,7 +175,7 @@ def task(random: Random) -> Task:
                     f"还没缩容就保存快照。恢复之后 {app} 又会启动。",
                 ),
                 Script(f"{save}\n{stop}\n{delete}"),
-                (stopped.name.en,),
+                (app_stopped.name.en,),
             ),
             Mistake(
                 Words(
@@ -183,7 +183,7 @@ def task(random: Random) -> Task:
                     f"最后才保存快照。恢复之后 {table} 也回不来。",
                 ),
                 Script(f"{stop}\n{delete}\n{save}"),
-                (deleted.name.en,),
+                (table_deleted.name.en,),
             ),
             Mistake(
                 Words(
@@ -191,7 +191,7 @@ def task(random: Random) -> Task:
                     "把对象导出成 YAML。这样的文件不能用来恢复 etcd。",
                 ),
                 Script(f"{stop}\n{delete}", {file: config_map(table, {"checksum": "0"})}),
-                (valid.name.en,),
+                (snapshot_valid.name.en,),
             ),
         ),
         lesson=Words(

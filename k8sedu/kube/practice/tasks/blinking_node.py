@@ -19,22 +19,22 @@ def task(random: Random) -> Task:
     pods = random.choice((4, 6))
     node = random.choice(("node-1", "node-2", "node-3"))
 
-    def waits(attempt: Attempt) -> Words | None:
-        closed = attempt.after.closed
-        if closed != [node]:
+    def check_only_faulty_node_closed(attempt: Attempt) -> Words | None:
+        closed_nodes = attempt.after.closed
+        if closed_nodes != [node]:
             return Words(
-                f"Nodes that accept no new Pods: {', '.join(closed) or 'none'}. It must be the"
+                f"Nodes that accept no new Pods: {', '.join(closed_nodes) or 'none'}. It must be the"
                 " faulty node, and no other.",
-                f"不可调度的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
+                f"不可调度的节点：{'、'.join(closed_nodes) or '没有'}；应当只有出问题的那台。",
             )
         # Use `end`: during the outage, the node has more taints.
         if problem := ignores_taints(attempt.end, app, node):
             return problem
-        for other in attempt.end.frame.nodes:
-            if other != node and not admits(attempt.end, other, f"Deployment {app}"):
+        for other_node in attempt.end.frame.nodes:
+            if other_node != node and not admits(attempt.end, other_node, f"Deployment {app}"):
                 return Words(
-                    f"{other} is healthy, but the Pods of {app} can no longer be scheduled there.",
-                    f"{other} 没有问题，{app} 的 Pod 却不能再调度到它上面了。",
+                    f"{other_node} is healthy, but the Pods of {app} can no longer be scheduled there.",
+                    f"{other_node} 没有问题，{app} 的 Pod 却不能再调度到它上面了。",
                 )
         return None
 
@@ -73,7 +73,10 @@ def task(random: Random) -> Task:
         checks=(
             nothing_is_lost(app, since="end"),
             pods_are_ready(app, pods),
-            Check(Words("only the faulty node accepts no Pods", "只有出问题的节点不可调度"), waits),
+            Check(
+                Words("only the faulty node accepts no Pods", "只有出问题的节点不可调度"),
+                check_only_faulty_node_closed,
+            ),
         ),
         rules=ground_rules(nodes=(node,)),
         hints=(

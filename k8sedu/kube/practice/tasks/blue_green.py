@@ -17,26 +17,26 @@ def task(random: Random) -> Task:
     old, new = random.choice((("blue", "green"), ("green", "blue"), ("amber", "violet")))
     old_port, new_port = random.choice(((8080, 9000), (8000, 8800), (3000, 5000)))
     pods = random.choice((2, 3, 4))
-    starts_s = random.choice((15, 20, 25))
+    startup_s = random.choice((15, 20, 25))
     switch = patch(
         f"service {app}",
         {"spec": {"selector": {"colour": new}, "ports": [{"port": 80, "targetPort": new_port}]}},
     )
 
-    def switched(attempt: Attempt) -> Words | None:
-        reached = attempt.after.behind(app)
+    def check_traffic_switched(attempt: Attempt) -> Words | None:
+        endpoints = attempt.after.behind(app)
         ready = {pod["metadata"]["name"] for pod in attempt.after.ready(f"{new}-")}
-        if reached == ready and ready:
+        if endpoints == ready and ready:
             # The right Pods are not enough: the Service may send requests to the wrong port.
             return nothing_is_lost(app, since="end").problem(attempt)
-        new_count = len(ready & reached)
+        new_count = len(ready & endpoints)
         return Words(
-            f"Pods behind the Service {app}: {len(reached)}; ready Pods of {new} among them:"
+            f"Pods behind the Service {app}: {len(endpoints)}; ready Pods of {new} among them:"
             f" {new_count}.",
-            f"Service {app} 后面有 {len(reached)} 个 Pod，其中 {new_count} 个是 {new} 就绪的 Pod。",
+            f"Service {app} 后面有 {len(endpoints)} 个 Pod，其中 {new_count} 个是 {new} 就绪的 Pod。",
         )
 
-    def version(name: str, tag: int, port: int, count: int, probe: str = "") -> str:
+    def write_deployment(name: str, tag: int, port: int, count: int, probe: str = "") -> str:
         ports = f"ports: [{{name: http, containerPort: {port}}}]"
         return deployment(
             name,
@@ -53,10 +53,10 @@ def task(random: Random) -> Task:
         minutes=5,
         story=Words(
             f"The Deployment `{old}` runs version 20 of `{app}`. Version 21 is already set up as"
-            f" `{new}`, with no Pods yet. It takes {starts_s} seconds to start, and listens on"
+            f" `{new}`, with no Pods yet. It takes {startup_s} seconds to start, and listens on"
             f" port {new_port} instead of {old_port}.",
             f"Deployment `{old}` 运行着 `{app}` 的第 20 版。第 21 版已经备好，叫 `{new}`，目前没有 "
-            f"Pod。它启动需要 {starts_s} 秒，监听的端口是 {new_port}，不再是 {old_port}。",
+            f"Pod。它启动需要 {startup_s} 秒，监听的端口是 {new_port}，不再是 {old_port}。",
         ),
         goal=Words(
             f"Send all traffic for the Service `{app}` to `{new}`, with {pods} ready Pods and"
@@ -67,18 +67,20 @@ def task(random: Random) -> Task:
         ),
         files={
             f"{app}.yaml": together(
-                version(old, 20, old_port, pods),
-                version(new, 21, new_port, 0, readiness("http")),
+                write_deployment(old, 20, old_port, pods),
+                write_deployment(new, 21, new_port, 0, readiness("http")),
                 service(app, target=old_port, selector={"app": app, "colour": old}),
             )
         },
         prepare=f"""
             at 0s image {app}:20 listens on {old_port}
-            at 0s image {app}:21 listens on {new_port}, serves after {starts_s}s
+            at 0s image {app}:21 listens on {new_port}, serves after {startup_s}s
             at 0s apply -f {app}.yaml""",
         begin_s=20,
         checks=(
-            Check(Words(f"all requests reach {new}", f"请求全部到达 {new}"), switched),
+            Check(
+                Words(f"all requests reach {new}", f"请求全部到达 {new}"), check_traffic_switched
+            ),
             runs_image(new, f"{app}:21", pods),
             nothing_is_lost(app),
             runs_image(old, f"{app}:20", pods),

@@ -36,22 +36,23 @@ DB = App("db", "data")
 CACHE = App("cache", "data")
 
 
-def _nothing_else(allowed: App, port: int) -> tuple[Check, Check, Check]:
+def _build_isolation_checks(allowed_client: App, port: int) -> tuple[Check, Check, Check]:
     """Return the checks that db is closed on other ports, to other Pods, and to the outside."""
     other_ports = is_closed(
         Words(
-            f"{allowed.name} cannot reach other ports of db", f"{allowed.name} 连不上 db 的其他端口"
+            f"{allowed_client.name} cannot reach other ports of db",
+            f"{allowed_client.name} 连不上 db 的其他端口",
         ),
         DB,
         "Ingress",
-        allowed,
+        allowed_client,
         but=[Port(port)],
     )
     other_pods = is_closed(
         Words("other Pods cannot reach db", "别的 Pod 连不上 db"),
         DB,
         "Ingress",
-        pods_except(allowed),
+        pods_except(allowed_client),
     )
     outside = is_closed(
         Words("outside addresses cannot reach db", "外部地址连不上 db"),
@@ -64,17 +65,17 @@ def _nothing_else(allowed: App, port: int) -> tuple[Check, Check, Check]:
 
 def task(random: Random) -> Task:
     """Return the task: allow one application of one namespace to use one port."""
-    space = random.choice(("shop", "press", "campus"))
-    app, guest = random.choice((("orders", "ads"), ("billing", "survey")))
+    namespace = random.choice(("shop", "press", "campus"))
+    app, other_app = random.choice((("orders", "ads"), ("billing", "survey")))
     port = random.choice((5432, 3306, 27017))
-    wanted = Connection(App(app, space), DB, port)
-    unwanted = Connection(App(guest, space), DB, port)
-    tried = (wanted, Connection(unwanted.client, CACHE, 6379))
-    other_ports, other_pods, outside = _nothing_else(wanted.client, port)
+    allowed_connection = Connection(App(app, namespace), DB, port)
+    forbidden_connection = Connection(App(other_app, namespace), DB, port)
+    test_connections = (allowed_connection, Connection(forbidden_connection.client, CACHE, 6379))
+    other_ports, other_pods, outside = _build_isolation_checks(allowed_connection.client, port)
 
-    def policy(dash: str, ports: str) -> str:
+    def write_policy(dash: str, ports: str) -> str:
         # A dash makes `podSelector` a separate item of `from`; a space keeps it in the first item.
-        spec = (SPEC + ports).format(space=space, app=app, port=port, dash=dash)
+        spec = (SPEC + ports).format(space=namespace, app=app, port=port, dash=dash)
         return manifest("NetworkPolicy", "db", spec, namespace="data")
 
     return Task(
@@ -85,45 +86,47 @@ def task(random: Random) -> Task:
         story=Words(
             "The cluster has no NetworkPolicy yet, so every Pod can connect to `db` in the"
             f" namespace `data`, even to its admin port {ADMIN}. Only `{app}` in the namespace"
-            f" `{space}` needs the database. Other teams use the label `app={app}`, too.",
+            f" `{namespace}` needs the database. Other teams use the label `app={app}`, too.",
             "集群里还没有任何 NetworkPolicy，所以每个 Pod 都能连接命名空间 `data` 里的 `db`，连它的管理端口 "
-            f"{ADMIN} 也不例外。真正需要数据库的只有命名空间 `{space}` 里的 `{app}`。别的团队也在用 "
+            f"{ADMIN} 也不例外。真正需要数据库的只有命名空间 `{namespace}` 里的 `{app}`。别的团队也在用 "
             f"`app={app}` 这个标签。",
         ),
         goal=Words(
-            f"Allow connections to `db` only from the Pods of `{app}` in `{space}`, and only on TCP"
+            f"Allow connections to `db` only from the Pods of `{app}` in `{namespace}`, and only on TCP"
             f" port {port}. This must also hold for Pods and namespaces that are created later."
             " Restrict nothing else: `cache` must stay reachable, and the database may still open"
             " connections. Do not change any Deployment or Service.",
-            f"只允许 `{space}` 里 `{app}` 的 Pod 连接 `db`，而且只能连 TCP {port} 端口；对以后新建的 Pod 和"
+            f"只允许 `{namespace}` 里 `{app}` 的 Pod 连接 `db`，而且只能连 TCP {port} 端口；对以后新建的 Pod 和"
             "命名空间也要如此。不要限制其他流量：`cache` 要照常可以访问，数据库也仍能向外发起连接。"
             "不要改动任何 Deployment 或 Service。",
         ),
         files={
             "all.yaml": together(
-                namespaces(space, "data"),
+                namespaces(namespace, "data"),
                 server("db", port, ADMIN, namespace="data"),
                 server("cache", 6379, namespace="data"),
-                client(app, space),
-                client(guest, space),
+                client(app, namespace),
+                client(other_app, namespace),
             )
         },
         hidden_files={
-            "db-policy.yaml": policy(" ", PORTS),
-            "either.yaml": policy("-", PORTS),
-            "any-port.yaml": policy(" ", ""),
+            "db-policy.yaml": write_policy(" ", PORTS),
+            "either.yaml": write_policy("-", PORTS),
+            "any-port.yaml": write_policy(" ", ""),
         },
         prepare="at 0s apply -f all.yaml",
         begin_s=20,
         settle_s=5,
-        afterwards=connections.lines_for(tried),
-        watch_s=connections.seconds_for(tried),
+        afterwards=connections.lines_for(test_connections),
+        watch_s=connections.seconds_for(test_connections),
         checks=(
-            *connections.checks_for(tried),
+            *connections.checks_for(test_connections),
             other_ports,
             other_pods,
             outside,
-            are_not_restricted(CACHE, wanted.client, unwanted.client, servers=(DB,)),
+            are_not_restricted(
+                CACHE, allowed_connection.client, forbidden_connection.client, servers=(DB,)
+            ),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
         rules=ground_rules(policies=True),
@@ -135,9 +138,9 @@ def task(random: Random) -> Task:
             ),
             Words(
                 "Every namespace has a label with its name: `kubectl get namespaces"
-                f" --show-labels`. Test with `kubectl {wanted.command}`.",
+                f" --show-labels`. Test with `kubectl {allowed_connection.command}`.",
                 "每个命名空间都有一个写着自己名字的标签：`kubectl get namespaces --show-labels`。可以用 "
-                f"`kubectl {wanted.command}` 测试。",
+                f"`kubectl {allowed_connection.command}` 测试。",
             ),
             Words(
                 "Put `namespaceSelector` and `podSelector` into the same item of `from`, and add"
@@ -148,14 +151,14 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods -A --show-labels
             at 90s apply -f db-policy.yaml
-            at 95s {wanted.command}
-            at 100s {unwanted.command}""",
+            at 95s {allowed_connection.command}
+            at 100s {forbidden_connection.command}""",
         mistakes=(
             Mistake(
                 Words(
                     "Write the two selectors as two items of `from`. Then either one is enough, so"
-                    f" every Pod in `{space}` can connect.",
-                    f"把两个选择算符写成 `from` 的两项。这样满足其中一个就行，`{space}` 里的每个 Pod 都能连上。",
+                    f" every Pod in `{namespace}` can connect.",
+                    f"把两个选择算符写成 `from` 的两项。这样满足其中一个就行，`{namespace}` 里的每个 Pod 都能连上。",
                 ),
                 "at 10s apply -f either.yaml",
                 (other_pods.name.en,),

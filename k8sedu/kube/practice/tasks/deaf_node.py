@@ -42,14 +42,14 @@ def task(random: Random) -> Task:
     node = random.choice(("node-2", "node-3", "node-4"))
     key, value = random.choice((("hardware", "gpu"), ("team", "research"), ("disk", "fast")))
 
-    def everywhere(attempt: Attempt) -> Words | None:
-        own = {
-            each["spec"]["nodeName"]
-            for each in attempt.after.ready(f"{agent}-")
-            if _belongs_to_daemon_set(each)
+    def check_agent_on_every_node(attempt: Attempt) -> Words | None:
+        covered_nodes = {
+            agent_pod["spec"]["nodeName"]
+            for agent_pod in attempt.after.ready(f"{agent}-")
+            if _belongs_to_daemon_set(agent_pod)
         }
         for name in attempt.after.frame.nodes:
-            if name not in own:
+            if name not in covered_nodes:
                 return Words(
                     f"The DaemonSet {agent} has no ready Pod on {name}.",
                     f"DaemonSet {agent} 在 {name} 上没有就绪的 Pod。",
@@ -61,7 +61,7 @@ def task(random: Random) -> Task:
                 )
         return None
 
-    def reserved(attempt: Attempt) -> Words | None:
+    def check_node_reserved(attempt: Attempt) -> Words | None:
         taints = attempt.after.get(f"Node {node}", "spec", "taints", default=[])
         if {"key": key, "value": value, "effect": "NoSchedule"} not in taints:
             return Words(
@@ -119,8 +119,11 @@ def task(random: Random) -> Task:
         afterwards="at 1s scale deployment/shop --replicas=12",
         nodes=4,
         checks=(
-            Check(Words(f"{agent} runs on every node", f"每个节点上都有 {agent}"), everywhere),
-            Check(Words(f"{node} stays reserved", f"{node} 仍然是预留的"), reserved),
+            Check(
+                Words(f"{agent} runs on every node", f"每个节点上都有 {agent}"),
+                check_agent_on_every_node,
+            ),
+            Check(Words(f"{node} stays reserved", f"{node} 仍然是预留的"), check_node_reserved),
             pods_are_ready("shop", 12),
         ),
         hints=(

@@ -36,22 +36,24 @@ def task(random: Random) -> Task:
     app = random.choice(("cart", "login", "chat"))
     pods = random.choice((2, 3))
     node = random.choice(("node-1", "node-2", "node-3"))
-    rest = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
+    other_nodes = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
     job = f"import-{random.randint(1000, 9999)}"
     drain = f"drain {node} --ignore-daemonsets"
 
-    def empty(attempt: Attempt) -> Words | None:
+    def check_node_drained(attempt: Attempt) -> Words | None:
         pods_on_node = {
-            key: each for key, each in attempt.after.frame.pods.items() if each.node == node
+            key: pod_state
+            for key, pod_state in attempt.after.frame.pods.items()
+            if pod_state.node == node
         }
         # A drain leaves the Pods of DaemonSets on the node.
-        left = [
+        remaining = [
             key.partition("/")[2]
-            for key, each in pods_on_node.items()
-            if each.phase != "Completed" and not each.owner.endswith("/kube-proxy")
+            for key, pod_state in pods_on_node.items()
+            if pod_state.phase != "Completed" and not pod_state.owner.endswith("/kube-proxy")
         ]
-        if left:
-            return Words(f"{left[0]} is still on {node}.", f"{left[0]} 还在 {node} 上。")
+        if remaining:
+            return Words(f"{remaining[0]} is still on {node}.", f"{remaining[0]} 还在 {node} 上。")
         if attempt.after.cordoned == [node]:
             return ignores_taints(attempt.after, app, node)
         return Words(
@@ -59,23 +61,25 @@ def task(random: Random) -> Task:
             f"不可调度的节点应该只有 {node}。",
         )
 
-    def movable(attempt: Attempt) -> Words | None:
-        for other in rest.split():
-            if not admits(attempt.after, other, f"Deployment {app}"):
+    def check_app_can_move(attempt: Attempt) -> Words | None:
+        for other_node in other_nodes.split():
+            if not admits(attempt.after, other_node, f"Deployment {app}"):
                 return Words(
-                    f"The next Pod of {app} could not run on {other}.",
-                    f"{app} 的下一个 Pod 无法运行在 {other} 上。",
+                    f"The next Pod of {app} could not run on {other_node}.",
+                    f"{app} 的下一个 Pod 无法运行在 {other_node} 上。",
                 )
         return None
 
-    def imported(attempt: Attempt) -> Words | None:
+    def check_import_finished(attempt: Attempt) -> Words | None:
         # A new Pod with the same name is a rerun, so only the first ending counts.
         pods = [
             step.frame.pods.get(f"default/{job}")
             for step in attempt.trace
             if step.frame and step.time_us >= attempt.begin.now_s * SECOND_US
         ]
-        endings = [each for each in pods if each is None or each.phase != "Running"]
+        endings = [
+            pod_state for pod_state in pods if pod_state is None or pod_state.phase != "Running"
+        ]
         if not endings:
             return Words("The finance team's import is still running.", "财务组的导入还在运行。")
         if endings[0] is not None and endings[0].phase == "Completed":
@@ -122,17 +126,23 @@ def task(random: Random) -> Task:
             at 0s apply -f kube-proxy.yaml
             at 0s image {app}:12 listens on 8080, is ready after 15s
             at 0s image import:4 completes after 240s
-            at 0s cordon {rest}
+            at 0s cordon {other_nodes}
             at 1s apply -f {app}.yaml
             at 2s apply -f import.yaml
-            at 30s uncordon {rest}""",
+            at 30s uncordon {other_nodes}""",
         begin_s=60,
         checks=(
-            Check(Words(f"{node} is drained and cordoned", f"{node} 已腾空，不可调度"), empty),
+            Check(
+                Words(f"{node} is drained and cordoned", f"{node} 已腾空，不可调度"),
+                check_node_drained,
+            ),
             pods_are_ready(app, pods),
-            Check(Words(f"{app} may use both other nodes", f"{app} 可以使用另外两个节点"), movable),
+            Check(
+                Words(f"{app} may use both other nodes", f"{app} 可以使用另外两个节点"),
+                check_app_can_move,
+            ),
             nothing_is_lost(app),
-            Check(Words("the import has finished", "导入已跑完"), imported),
+            Check(Words("the import has finished", "导入已跑完"), check_import_finished),
             is_unharmed(Words("the shop team", "商店组"), (f"PodDisruptionBudget {app}",)),
         ),
         rules=ground_rules(nodes=(node,)),

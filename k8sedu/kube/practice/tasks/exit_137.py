@@ -22,29 +22,29 @@ LONGEST_DELAY_S = 180
 """How long the liveness probe may wait after a container has started."""
 
 
-def _failing_s(probe: dict[str, Any]) -> int:
+def _seconds_until_restart(probe: dict[str, Any]) -> int:
     """Return how long a probe must fail before the kubelet restarts the container."""
-    each_s = max(probe.get("periodSeconds", 10), probe.get("timeoutSeconds", 1))
-    return int(each_s * probe.get("failureThreshold", 3))
+    attempt_s = max(probe.get("periodSeconds", 10), probe.get("timeoutSeconds", 1))
+    return int(attempt_s * probe.get("failureThreshold", 3))
 
 
-def _startup_s(container: dict[str, Any]) -> int:
+def _max_startup_seconds(container: dict[str, Any]) -> int:
     """Return how long the startup probe waits for a container, or 0 if there is none."""
     probe = container.get("startupProbe")
-    return int(probe.get("initialDelaySeconds", 0)) + _failing_s(probe) if probe else 0
+    return int(probe.get("initialDelaySeconds", 0)) + _seconds_until_restart(probe) if probe else 0
 
 
 def task(random: Random) -> Task:
     """Return the task: let a slow program start, and keep its liveness probe."""
     app = random.choice(("search", "catalogue", "maps"))
     period_s, threshold = random.choice(((5, 3), (5, 4), (10, 2)))
-    starts_s = random.choice((40, 50, 60))
-    most_s = period_s * threshold
+    startup_s = random.choice((40, 50, 60))
+    max_hang_s = period_s * threshold
 
-    def guarded(attempt: Attempt) -> Words | None:
+    def check_hang_is_detected(attempt: Attempt) -> Words | None:
         container = attempt.after.container(f"Deployment {app}")
         probe = container.get("livenessProbe", {})
-        seconds = _failing_s(probe)
+        seconds = _seconds_until_restart(probe)
         if not probe:
             return Words(
                 "There is no liveness probe, so a hung container is never restarted.",
@@ -55,18 +55,18 @@ def task(random: Random) -> Task:
                 "The liveness probe no longer sends a request, so a hung container passes it.",
                 "存活探针不再发送请求，卡住的容器也能通过。",
             )
-        delay_s = max(probe.get("initialDelaySeconds", 0), _startup_s(container))
+        delay_s = max(probe.get("initialDelaySeconds", 0), _max_startup_seconds(container))
         if delay_s > LONGEST_DELAY_S:
             return Words(
                 f"The probes wait up to {delay_s} seconds for a container to start; the limit is"
                 f" {LONGEST_DELAY_S}.",
                 f"探针最多会等容器启动 {delay_s} 秒，上限是 {LONGEST_DELAY_S} 秒。",
             )
-        if seconds <= most_s:
+        if seconds <= max_hang_s:
             return None
         return Words(
-            f"A hung container is restarted after {seconds} seconds; the limit is {most_s}.",
-            f"容器卡死后 {seconds} 秒才重启，最多应为 {most_s} 秒。",
+            f"A hung container is restarted after {seconds} seconds; the limit is {max_hang_s}.",
+            f"容器卡死后 {seconds} 秒才重启，最多应为 {max_hang_s} 秒。",
         )
 
     probe = f"httpGet: {{path: /, port: 8080}}, periodSeconds: {period_s}"
@@ -75,11 +75,11 @@ def task(random: Random) -> Task:
         {readiness(8080)}
         livenessProbe: {{{probe}, failureThreshold: {threshold}}}
     """
-    page = {"path": "/", "port": 8080}
-    startup = {"httpGet": page, "periodSeconds": 5, "failureThreshold": 24}
-    live = "/spec/template/spec/containers/0/livenessProbe"
-    remove_probe = patch(f"deployment {app}", [{"op": "remove", "path": live}], "--type=json")
-    threshold_change = {"op": "replace", "path": f"{live}/failureThreshold", "value": 16}
+    http_get = {"path": "/", "port": 8080}
+    startup_probe = {"httpGet": http_get, "periodSeconds": 5, "failureThreshold": 24}
+    probe_path = "/spec/template/spec/containers/0/livenessProbe"
+    remove_probe = patch(f"deployment {app}", [{"op": "remove", "path": probe_path}], "--type=json")
+    threshold_change = {"op": "replace", "path": f"{probe_path}/failureThreshold", "value": 16}
     raise_threshold = patch(f"deployment {app}", [threshold_change], "--type=json")
     return Task(
         title=Words("Exit code 137", "退出码 137"),
@@ -89,17 +89,17 @@ def task(random: Random) -> Task:
         story=Words(
             f"`{app}:9` never comes up: its first Pod restarts over and over, with exit code 137."
             ' "Out of memory," a colleague wrote, and doubled the limit, but that did not help.'
-            f" The new version loads all its data at startup; on a laptop that takes {starts_s}"
+            f" The new version loads all its data at startup; on a laptop that takes {startup_s}"
             " seconds.",
             f"`{app}:9` 一直上不了线：第一个 Pod 反复重启，退出码是 137。有同事说“内存不够”，把限制翻了"
-            f"一倍，没有用。新版本启动时会载入全部数据，在笔记本电脑上要 {starts_s} 秒。",
+            f"一倍，没有用。新版本启动时会载入全部数据，在笔记本电脑上要 {startup_s} 秒。",
         ),
         goal=Words(
             f"Run `{app}:9` in three ready Pods without losing a request. An HTTP liveness probe"
-            f" must still detect a hung container within {most_s} seconds, as it does today. Probes"
+            f" must still detect a hung container within {max_hang_s} seconds, as it does today. Probes"
             f" may wait up to {LONGEST_DELAY_S} seconds for a container to start.",
             f"让 `{app}:9` 的三个 Pod 就绪，一个请求也不丢。以后容器卡死，HTTP 存活探针仍然要像今天一样在 "
-            f"{most_s} 秒内发现。容器启动时，探针最多可以先等 {LONGEST_DELAY_S} 秒。",
+            f"{max_hang_s} 秒内发现。容器启动时，探针最多可以先等 {LONGEST_DELAY_S} 秒。",
         ),
         files={
             f"{app}.yaml": together(
@@ -111,7 +111,7 @@ def task(random: Random) -> Task:
         },
         prepare=f"""
             at 0s image {app}:8 listens on 8080, uses 180Mi
-            at 0s image {app}:9 listens on 8080, uses 210Mi, serves after {starts_s}s, ignores SIGTERM, says "loading" at 1s
+            at 0s image {app}:9 listens on 8080, uses 210Mi, serves after {startup_s}s, ignores SIGTERM, says "loading" at 1s
             at 0s apply -f {app}.yaml
             at 20s set image deployment/{app} {app}={app}:9
             at 70s set resources deployment/{app} --limits=memory=1Gi""",
@@ -120,7 +120,10 @@ def task(random: Random) -> Task:
         checks=(
             runs_image(app, f"{app}:9", 3),
             nothing_is_lost(app),
-            Check(Words("a hung container is restarted quickly", "卡死的容器很快重启"), guarded),
+            Check(
+                Words("a hung container is restarted quickly", "卡死的容器很快重启"),
+                check_hang_is_detected,
+            ),
         ),
         hints=(
             Words(
@@ -142,7 +145,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods
             at 15s get events --field-selector=reason=Killing
-            at 70s {patch_container(app, startupProbe=startup)}
+            at 70s {patch_container(app, startupProbe=startup_probe)}
             at 75s rollout status deployment/{app}""",
         mistakes=(
             Mistake(

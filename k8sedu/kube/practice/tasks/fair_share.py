@@ -40,7 +40,7 @@ def requested_cpus(state: State, namespace: str) -> float:
     """
     pods = [Pod.of(state.objects[name]) for name in state.named(f"Pod {namespace}/")]
     requests = [pod_requests(pod) for pod in pods if pod.status.phase not in FINISHED]
-    return sum(each.get("cpu", Quantity(0)).milli_value for each in requests) / 1000
+    return sum(request.get("cpu", Quantity(0)).milli_value for request in requests) / 1000
 
 
 def allows_share(namespace: str) -> Check:
@@ -68,70 +68,73 @@ def allows_share(namespace: str) -> Check:
 
 def task(random: Random) -> Task:
     """Return the task: limit one namespace, so that the other one has enough resources."""
-    big, small = random.choice((("red", "blue"), ("north", "south"), ("lab", "press")))
+    big_team, small_team = random.choice((("red", "blue"), ("north", "south"), ("lab", "press")))
     batch = random.choice(("render", "train", "crawl"))
 
-    def limited(attempt: Attempt) -> Words | None:
-        used = max(requested_cpus(state, big) for state in (attempt.end, attempt.after))
-        if used > MOST:
-            amount = f"{used:g} {inflected(used, 'CPU')}"
+    def check_cpus_limited(attempt: Attempt) -> Words | None:
+        used_cpus = max(requested_cpus(state, big_team) for state in (attempt.end, attempt.after))
+        if used_cpus > MOST:
+            amount = f"{used_cpus:g} {inflected(used_cpus, 'CPU')}"
             return Words(
-                f"The Pods in {big} request {amount}, now or this evening; its share is {MOST}.",
-                f"{big} 的 Pod 现在或今晚请求了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
+                f"The Pods in {big_team} request {amount}, now or this evening; its share is {MOST}.",
+                f"{big_team} 的 Pod 现在或今晚请求了 {used_cpus:g} 个 CPU，它的份额是 {MOST} 个。",
             )
-        if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big)):
+        if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big_team)):
             return None
         return Words(
-            f"Nothing stops {big} from requesting more than {MOST} CPUs.",
-            f"没有什么能阻止 {big} 请求超过 {MOST} 个 CPU。",
+            f"Nothing stops {big_team} from requesting more than {MOST} CPUs.",
+            f"没有什么能阻止 {big_team} 请求超过 {MOST} 个 CPU。",
         )
 
-    quota = f"create quota share -n {big} --hard=requests.cpu={MOST}"
+    create_quota = f"create quota share -n {big_team} --hard=requests.cpu={MOST}"
     return Task(
         title=Words("A fair share", "公平的份额"),
         group="cluster",
         level="medium",
         minutes=6,
         story=Words(
-            f"Two teams share twelve CPUs. `{big}` scaled up its `{batch}` until no CPU was left,"
-            f" and the four Pods in `{small}` have been `Pending` since noon. `{big}` has agreed"
+            f"Two teams share twelve CPUs. `{big_team}` scaled up its `{batch}` until no CPU was left,"
+            f" and the four Pods in `{small_team}` have been `Pending` since noon. `{big_team}` has agreed"
             f" to {MOST} CPUs: its `web` needs 3, and `{batch}` works with any number of Pods. But"
             " every evening a script scales it up again, and no one knows where that script runs.",
-            f"两个组共用十二个 CPU。`{big}` 的 `{batch}` 越扩越大，什么也没剩下；`{small}` 的四个 Pod 从"
-            f"中午起一直是 `Pending`。`{big}` 同意只用 {MOST} 个 CPU：它的 `web` 要 3 个，`{batch}` 多几个"
+            f"两个组共用十二个 CPU。`{big_team}` 的 `{batch}` 越扩越大，什么也没剩下；`{small_team}` 的四个 Pod 从"
+            f"中午起一直是 `Pending`。`{big_team}` 同意只用 {MOST} 个 CPU：它的 `web` 要 3 个，`{batch}` 多几个"
             "少几个 Pod 都能干活。可是每天晚上都有个脚本把它再扩上去，谁也不知道脚本在哪里运行。",
         ),
         goal=Words(
-            f"Get the four Pods in `{small}` ready with their CPU requests, both now and after the"
-            f" script has run. `{big}`"
+            f"Get the four Pods in `{small_team}` ready with their CPU requests, both now and after the"
+            f" script has run. `{big_team}`"
             f" must be able to request its {MOST} CPUs, but never more. Leave its `web` alone.",
-            f"让 `{small}` 的四个 Pod 就绪，请求的 CPU 不变；"
-            f"现在如此，脚本运行之后也如此。`{big}` 要能请求到它的 {MOST} 个 "
+            f"让 `{small_team}` 的四个 Pod 就绪，请求的 CPU 不变；"
+            f"现在如此，脚本运行之后也如此。`{big_team}` 要能请求到它的 {MOST} 个 "
             "CPU，但绝不能更多。它的 `web` 不要动。",
         ),
         files={
             "teams.yaml": together(
-                namespaces(big, small),
-                deployment("web", "web:1", container=ONE_CPU, namespace=big),
-                deployment(batch, f"{batch}:1", replicas=9, container=ONE_CPU, namespace=big),
+                namespaces(big_team, small_team),
+                deployment("web", "web:1", container=ONE_CPU, namespace=big_team),
+                deployment(batch, f"{batch}:1", replicas=9, container=ONE_CPU, namespace=big_team),
             ),
             "late.yaml": deployment(
-                "shop", "shop:1", replicas=4, container=ONE_CPU, namespace=small
+                "shop", "shop:1", replicas=4, container=ONE_CPU, namespace=small_team
             ),
         },
         prepare="""
             at 0s apply -f teams.yaml
             at 20s apply -f late.yaml""",
         begin_s=40,
-        afterwards=f"at 1s scale deployment/{batch} -n {big} --replicas=12",
+        afterwards=f"at 1s scale deployment/{batch} -n {big_team} --replicas=12",
         checks=(
-            pods_are_ready("shop", 4, small),
-            Check(Words(f"{big} has at most {MOST} CPUs", f"{big} 最多 {MOST} 个 CPU"), limited),
-            allows_share(big),
-            keeps_cpu_requests("shop", namespace=small),
+            pods_are_ready("shop", 4, small_team),
+            Check(
+                Words(f"{big_team} has at most {MOST} CPUs", f"{big_team} 最多 {MOST} 个 CPU"),
+                check_cpus_limited,
+            ),
+            allows_share(big_team),
+            keeps_cpu_requests("shop", namespace=small_team),
             is_unharmed(
-                Words(f"web in {big}", f"{big} 的 web"),
-                (f"Deployment {big}/web", f"Pod {big}/web-"),
+                Words(f"web in {big_team}", f"{big_team} 的 web"),
+                (f"Deployment {big_team}/web", f"Pod {big_team}/web-"),
             ),
         ),
         hints=(
@@ -146,13 +149,13 @@ def task(random: Random) -> Task:
                 f"所以要两步：给以后设配额，给现在腾地方。{MOST} 个 CPU 里，除了 `web`，还放得下几"
                 f"个 `{batch}` 的 Pod？",
             ),
-            Words(f"`kubectl {quota}`", f"`kubectl {quota}`"),
+            Words(f"`kubectl {create_quota}`", f"`kubectl {create_quota}`"),
         ),
         solution=f"""
             at 5s get pods -A
             at 10s describe nodes
-            at 40s {quota}
-            at 45s scale deployment/{batch} -n {big} --replicas={MOST - WEB_CPUS}
+            at 40s {create_quota}
+            at 45s scale deployment/{batch} -n {big_team} --replicas={MOST - WEB_CPUS}
             at 60s get pods -A""",
         mistakes=(
             Mistake(
@@ -160,15 +163,15 @@ def task(random: Random) -> Task:
                     "Scale down and go home. The script scales up again.",
                     "缩容就下班。晚上脚本又把它扩上去了。",
                 ),
-                f"at 10s scale deployment/{batch} -n {big} --replicas={MOST - WEB_CPUS}",
-                (f"{big} has at most {MOST} CPUs",),
+                f"at 10s scale deployment/{batch} -n {big_team} --replicas={MOST - WEB_CPUS}",
+                (f"{big_team} has at most {MOST} CPUs",),
             ),
             Mistake(
                 Words(
                     "Only set the quota. The running Pods keep their CPUs.",
                     "只设配额。正在运行的 Pod 不会让位。",
                 ),
-                f"at 10s {quota}",
+                f"at 10s {create_quota}",
                 ("4 Pods of shop are ready",),
             ),
         ),

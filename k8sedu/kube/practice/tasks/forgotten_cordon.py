@@ -16,28 +16,28 @@ def task(random: Random) -> Task:
     """Return the task: uncordon the right node."""
     app = random.choice(("web", "cinema", "radio"))
     pods = random.choice((6, 7))
-    broken, forgotten = random.sample(("node-1", "node-2", "node-3"), 2)
-    what = random.choice(("fan broken", "disk errors", "loose cable"))
+    broken_node, forgotten_node = random.sample(("node-1", "node-2", "node-3"), 2)
+    defect = random.choice(("fan broken", "disk errors", "loose cable"))
 
-    def closed(attempt: Attempt) -> Words | None:
+    def check_broken_node_closed(attempt: Attempt) -> Words | None:
         frames = (frame for _, frame in attempt.spans(attempt.begin, attempt.after))
-        if any(pod.node == broken for frame in frames for pod in frame.pods.values()):
+        if any(pod.node == broken_node for frame in frames for pod in frame.pods.values()):
             return Words(
-                f"{broken} got new Pods, but it has not been repaired.",
-                f"{broken} 还没修好，却接收了新的 Pod。",
+                f"{broken_node} got new Pods, but it has not been repaired.",
+                f"{broken_node} 还没修好，却接收了新的 Pod。",
             )
-        if f"Node {broken}" not in attempt.after.objects:
-            return Words(f"{broken} was deleted.", f"{broken} 被删掉了。")
-        if broken in attempt.after.closed:
-            return ignores_taints(attempt.after, app, broken)
+        if f"Node {broken_node}" not in attempt.after.objects:
+            return Words(f"{broken_node} was deleted.", f"{broken_node} 被删掉了。")
+        if broken_node in attempt.after.closed:
+            return ignores_taints(attempt.after, app, broken_node)
         return Words(
-            f"{broken} is schedulable again, but it has not been repaired.",
-            f"{broken} 又能接收 Pod 了，可它还没修好。",
+            f"{broken_node} is schedulable again, but it has not been repaired.",
+            f"{broken_node} 又能接收 Pod 了，可它还没修好。",
         )
 
-    def reopened(attempt: Attempt) -> Words | None:
+    def check_healthy_nodes_open(attempt: Attempt) -> Words | None:
         for node in attempt.after.closed:
-            if node != broken:
+            if node != broken_node:
                 return Words(
                     f"{node} is healthy, but accepts no new Pods.",
                     f"{node} 没有问题，却不接收新的 Pod。",
@@ -66,18 +66,24 @@ def task(random: Random) -> Task:
             f"{app}.yaml": deployment(app, f"{app}:1", replicas=2, container=ONE_CPU),
         },
         prepare=f"""
-            at 0s cordon {broken} {forgotten}
-            at 0s annotate node {broken} note="{what}, ordered a new one, do not use"
+            at 0s cordon {broken_node} {forgotten_node}
+            at 0s annotate node {broken_node} note="{defect}, ordered a new one, do not use"
             at 1s apply -f {app}.yaml
             at 20s scale deployment/{app} --replicas={pods}""",
         begin_s=40,
         checks=(
             pods_are_ready(app, pods),
-            Check(Words(f"{broken} accepts no new Pods", f"{broken} 不接收 Pod"), closed),
-            Check(Words("the healthy nodes accept new Pods", "正常的节点接收 Pod"), reopened),
+            Check(
+                Words(f"{broken_node} accepts no new Pods", f"{broken_node} 不接收 Pod"),
+                check_broken_node_closed,
+            ),
+            Check(
+                Words("the healthy nodes accept new Pods", "正常的节点接收 Pod"),
+                check_healthy_nodes_open,
+            ),
             keeps_cpu_requests(app),
         ),
-        rules=ground_rules(nodes=(broken,)),
+        rules=ground_rules(nodes=(broken_node,)),
         hints=(
             Words(
                 "`kubectl get nodes` shows which nodes are cordoned: `SchedulingDisabled`.",
@@ -94,9 +100,9 @@ def task(random: Random) -> Task:
         ),
         solution=f"""
             at 5s get nodes
-            at 10s describe node {broken}
-            at 15s describe node {forgotten}
-            at 25s uncordon {forgotten}
+            at 10s describe node {broken_node}
+            at 15s describe node {forgotten_node}
+            at 25s uncordon {forgotten_node}
             at 35s get pods -o wide""",
         mistakes=(
             Mistake(
@@ -104,8 +110,8 @@ def task(random: Random) -> Task:
                     "Uncordon both. New Pods land on the node that needs repair.",
                     "两台都恢复调度。新的 Pod 跑到了需要维修的节点上。",
                 ),
-                f"at 5s uncordon {broken} {forgotten}",
-                (f"{broken} accepts no new Pods",),
+                f"at 5s uncordon {broken_node} {forgotten_node}",
+                (f"{broken_node} accepts no new Pods",),
             ),
             Mistake(
                 Words(

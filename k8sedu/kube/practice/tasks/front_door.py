@@ -16,42 +16,44 @@ CLASS = manifest("IngressClass", "edge", "spec: {controller: example.com/ingress
 
 def task(random: Random) -> Task:
     """Return the task: find out why an Ingress does not lead to its Service."""
-    space = random.choice(("shop", "press", "campus"))
+    namespace = random.choice(("shop", "press", "campus"))
     app = random.choice(("web", "site"))
     port = random.choice((8080, 3000, 9000))
-    host = f"{space}.example"
+    host = f"{namespace}.example"
 
-    def create(name: str, where: str, backend: str) -> str:
-        return f"create ingress {name} -n {where} --class=edge --rule='{host}/*={backend}'"
+    def create_ingress(name: str, ingress_namespace: str, backend: str) -> str:
+        return (
+            f"create ingress {name} -n {ingress_namespace} --class=edge --rule='{host}/*={backend}'"
+        )
 
     # The Ingress has one of three faults: a wrong port, namespace, or Service name.
-    home, backend = random.choice(
-        ((space, f"{app}:8000"), ("default", f"{app}:80"), (space, f"{app}-service:80"))
+    ingress_namespace, backend = random.choice(
+        ((namespace, f"{app}:8000"), ("default", f"{app}:80"), (namespace, f"{app}-service:80"))
     )
-    delete = f"delete ingress {app} -n {home}"
-    right = create(app, space, f"{app}:80")
-    second = create("second", space, f"{app}:80")
-    to_container = create(app, space, f"{app}:{port}")
+    delete = f"delete ingress {app} -n {ingress_namespace}"
+    create_correct = create_ingress(app, namespace, f"{app}:80")
+    create_second = create_ingress("second", namespace, f"{app}:80")
+    create_with_container_port = create_ingress(app, namespace, f"{app}:{port}")
     check_name = Words(f"{host} goes to the Service {app}", f"{host} 转发到 Service {app}")
-    arrives = goes_to(
+    host_is_routed = goes_to(
         check_name,
         partial(ingress_router, "edge"),
         for_host(Request(host, "/")),
-        {f"{space}/{app}:80": 100},
+        {f"{namespace}/{app}:80": 100},
     )
-    declared = f"ports: [{{containerPort: {port}}}]"
+    container_ports = f"ports: [{{containerPort: {port}}}]"
     # If the port has no name, `describe ingress` shows its endpoints for a wrong port, too.
-    published = service(app, target=port, namespace=space) + "    name: http\n"
+    service_manifest = service(app, target=port, namespace=namespace) + "    name: http\n"
     return Task(
         title=Words("The front door", "正门走不通"),
         group="troubleshooting",
         level="easy",
         minutes=5,
         story=Words(
-            f"A colleague has published `{app}` from the namespace `{space}` as `{host}`, but"
+            f"A colleague has published `{app}` from the namespace `{namespace}` as `{host}`, but"
             " visitors only see an error page. Inside the cluster, the Service works. Look at the"
             f" Ingresses.{NO_CONTROLLER.en}",
-            f"同事把命名空间 `{space}` 里的 `{app}` 发布为 `{host}`，可访问者只能看到错误页面。在集群内部，"
+            f"同事把命名空间 `{namespace}` 里的 `{app}` 发布为 `{host}`，可访问者只能看到错误页面。在集群内部，"
             f"Service 是正常的。请检查 Ingress。{NO_CONTROLLER.zh}",
         ),
         goal=Words(
@@ -63,21 +65,23 @@ def task(random: Random) -> Task:
         ),
         files={
             f"{app}.yaml": together(
-                namespaces(space),
-                deployment(app, f"{app}:1", replicas=2, container=declared, namespace=space),
-                published,
+                namespaces(namespace),
+                deployment(
+                    app, f"{app}:1", replicas=2, container=container_ports, namespace=namespace
+                ),
+                service_manifest,
             )
         },
         hidden_files={"class.yaml": CLASS},
         prepare=f"""
             at 0s apply -f {app}.yaml
             at 0s apply -f class.yaml
-            at 1s {create(app, home, backend)}""",
+            at 1s {create_ingress(app, ingress_namespace, backend)}""",
         begin_s=10,
         settle_s=1,
         watch_s=1,
         checks=(
-            arrives,
+            host_is_routed,
             is_unharmed(
                 Words("the application and the class", "应用和 IngressClass"),
                 ("Deployment ", "Service ", "IngressClass "),
@@ -89,21 +93,21 @@ def task(random: Random) -> Task:
                 "Ingress 的后端有端点吗？`kubectl describe ingress -A`",
             ),
             Words(
-                f"Compare its namespace, name and port with `kubectl get services -n {space}`.",
-                f"把它的命名空间、名字和端口与 `kubectl get services -n {space}` 对一对。",
+                f"Compare its namespace, name and port with `kubectl get services -n {namespace}`.",
+                f"把它的命名空间、名字和端口与 `kubectl get services -n {namespace}` 对一对。",
             ),
             Words(
                 "An Ingress must be in the namespace of its Service, and uses the Service's name"
-                f" and `port`, not its `targetPort`. It needs `{app}:80` in `{space}`.",
+                f" and `port`, not its `targetPort`. It needs `{app}:80` in `{namespace}`.",
                 "Ingress 必须和 Service 在同一个命名空间，引用的是 Service 的名字和 `port`，而不是 "
-                f"`targetPort`。这里应该是 `{space}` 里的 `{app}:80`。",
+                f"`targetPort`。这里应该是 `{namespace}` 里的 `{app}:80`。",
             ),
         ),
         solution=f"""
             at 5s describe ingress -A
-            at 15s get services -n {space}
+            at 15s get services -n {namespace}
             at 40s {delete}
-            at 50s {right}""",
+            at 50s {create_correct}""",
         mistakes=(
             Mistake(
                 Words(
@@ -111,8 +115,8 @@ def task(random: Random) -> Task:
                     " path, and the controller may choose either.",
                     "再加一个 Ingress，坏的那个留着。两者声明了相同的主机名和路径，控制器可能选用任何一个。",
                 ),
-                f"at 5s {second}",
-                (arrives.name.en,),
+                f"at 5s {create_second}",
+                (host_is_routed.name.en,),
             ),
             Mistake(
                 Words(
@@ -120,8 +124,8 @@ def task(random: Random) -> Task:
                     " only some controllers forgive this mistake.",
                     "填容器的端口。Ingress 引用的是 Service 的端口，只有部分控制器能容忍这个错误。",
                 ),
-                f"at 5s {delete}\nat 9s {to_container}",
-                (arrives.name.en,),
+                f"at 5s {delete}\nat 9s {create_with_container_port}",
+                (host_is_routed.name.en,),
             ),
         ),
         lesson=Words(

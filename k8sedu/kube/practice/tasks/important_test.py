@@ -22,10 +22,10 @@ def task(random: Random) -> Task:
     """Return the task: let the load test wait, not the customers."""
     app = random.choice(("shop", "news"))
     test = random.choice(("loadtest", "nightly", "crashtest"))
-    name = random.choice(("urgent", "top", "first"))
-    places = random.choice((8, 9))
+    class_name = random.choice(("urgent", "top", "first"))
+    pods = random.choice((8, 9))
 
-    def may_run(attempt: Attempt) -> Words | None:
+    def check_test_runs(attempt: Attempt) -> Words | None:
         if attempt.after.ready(f"{test}-"):
             return None
         return Words(
@@ -33,7 +33,7 @@ def task(random: Random) -> Task:
             f"还有空位，{test} 却一个 Pod 也没有运行。",
         )
 
-    lower = patch_pods(f"deployment {test}", {"priorityClassName": "whatever-is-free"})
+    lower_priority = patch_pods(f"deployment {test}", {"priorityClassName": "whatever-is-free"})
     return Task(
         title=Words("A very important test", "非常重要的测试"),
         group="troubleshooting",
@@ -48,23 +48,23 @@ def task(random: Random) -> Task:
             f"有问题。昨天、前天都是这样。中午启动的只有 `{test}`，它的作者说：“只是个测试，有空位才用。”",
         ),
         goal=Words(
-            f"`{app}` must keep its {places} Pods at noon, and lose no requests. `{test}` must still"
+            f"`{app}` must keep its {pods} Pods at noon, and lose no requests. `{test}` must still"
             " run, on spare capacity. Do not change the CPU requests of either. It will be noon as"
             " soon as you have finished.",
-            f"中午 `{app}` 的 {places} 个 Pod 一个也不能少，请求一个也不丢。`{test}` 照常运行，用剩下的空位。"
+            f"中午 `{app}` 的 {pods} 个 Pod 一个也不能少，请求一个也不丢。`{test}` 照常运行，用剩下的空位。"
             "两者请求的 CPU 都不能改。等你做完，中午就到。",
         ),
         files={
             "all.yaml": together(
-                priority_class(name, 1000),
-                deployment(app, f"{app}:1", replicas=places, container=ONE_CPU),
+                priority_class(class_name, 1000),
+                deployment(app, f"{app}:1", replicas=pods, container=ONE_CPU),
                 service(app),
                 deployment(
                     test,
                     f"{test}:1",
                     replicas=0,
                     container=ONE_CPU,
-                    pod=f"priorityClassName: {name}",
+                    pod=f"priorityClassName: {class_name}",
                 ),
             ),
         },
@@ -76,10 +76,10 @@ def task(random: Random) -> Task:
         begin_s=100,
         afterwards=f"at 1s scale deployment/{test} --replicas=8",
         checks=(
-            pods_are_ready(app, places),
+            pods_are_ready(app, pods),
             keeps_cpu_requests(app, test),
             nothing_is_lost(app, since="end"),
-            Check(Words(f"{test} uses spare capacity", f"{test} 用上了空位"), may_run),
+            Check(Words(f"{test} uses spare capacity", f"{test} 用上了空位"), check_test_runs),
         ),
         hints=(
             Words(
@@ -103,7 +103,7 @@ def task(random: Random) -> Task:
             at 10s get priorityclasses
             at 15s get deployment {test} -o yaml
             at 40s apply -f low.yaml
-            at 45s {lower}""",
+            at 45s {lower_priority}""",
         mistakes=(
             Mistake(
                 Words(
@@ -119,8 +119,8 @@ def task(random: Random) -> Task:
                     " but evicts the Pods anyway.",
                     f"用 PodDisruptionBudget 保护 {app}。抢占会尽量遵守它，但还是会驱逐 Pod。",
                 ),
-                f"at 10s create poddisruptionbudget {app} --selector=app={app} --min-available={places}",
-                (f"{places} Pods of {app} are ready",),
+                f"at 10s create poddisruptionbudget {app} --selector=app={app} --min-available={pods}",
+                (f"{pods} Pods of {app} are ready",),
             ),
         ),
         lesson=Words(

@@ -14,7 +14,7 @@ KEPT_JOBS = 12
 """The number of runs in one hour."""
 
 
-def _new_pods(attempt: Attempt, name: str) -> list[str]:
+def _list_new_pods(attempt: Attempt, name: str) -> list[str]:
     """Return the Pods that the Jobs have started since the student finished."""
     end_us = round(attempt.end.now_s * 1e6)
     old_keys = attempt.end.frame.pods.keys()
@@ -25,7 +25,7 @@ def _new_pods(attempt: Attempt, name: str) -> list[str]:
 
 def started(attempt: Attempt, name: str) -> dict[str, int]:
     """Return the number of Pods that each Job has started since the student finished."""
-    jobs = [pod.rpartition("-")[0] for pod in _new_pods(attempt, name)]
+    jobs = [pod.rpartition("-")[0] for pod in _list_new_pods(attempt, name)]
     return {job: jobs.count(job) for job in sorted(set(jobs))}
 
 
@@ -33,7 +33,7 @@ def sends_once(name: str) -> Check:
     """Check that no Job starts a second Pod, and no Pod restarts its container."""
 
     def problem(attempt: Attempt) -> Words | None:
-        restarted = {
+        restarted_jobs = {
             pod.owner.rpartition("/")[2]
             for step in attempt.trace
             if step.frame
@@ -41,7 +41,7 @@ def sends_once(name: str) -> Check:
             if pod.restarts
         }
         for job, count in started(attempt, name).items():
-            if count > 1 or job in restarted or f"Job {job}" in attempt.end.objects:
+            if count > 1 or job in restarted_jobs or f"Job {job}" in attempt.end.objects:
                 return Words(
                     f"{job} was retried and sent everything twice.",
                     f"{job} 又启动了一次，所有东西都发了两遍。",
@@ -51,10 +51,10 @@ def sends_once(name: str) -> Check:
     return Check(Words("nothing is sent twice", "没有发两遍"), problem)
 
 
-def _work(state: State, name: str) -> list[object]:
+def _read_schedule_and_command(state: State, name: str) -> list[object]:
     """Return the schedule of the CronJob, and what it runs."""
-    container = ("jobTemplate", "spec", "template", "spec", "containers", 0)
-    paths = [("schedule",), *((*container, field) for field in ("image", "command", "args"))]
+    container_path = ("jobTemplate", "spec", "template", "spec", "containers", 0)
+    paths = [("schedule",), *((*container_path, field) for field in ("image", "command", "args"))]
     return [state.get(f"CronJob {name}", "spec", *path) for path in paths]
 
 
@@ -62,7 +62,9 @@ def goes_on(name: str) -> Check:
     """Check that the CronJob still starts the same Jobs, on the same schedule."""
 
     def problem(attempt: Attempt) -> Words | None:
-        old, new = (_work(state, name) for state in (attempt.begin, attempt.after))
+        old, new = (
+            _read_schedule_and_command(state, name) for state in (attempt.begin, attempt.after)
+        )
         if old == new and any(
             f"Job {job}" not in attempt.end.objects for job in started(attempt, name)
         ):
@@ -75,13 +77,13 @@ def goes_on(name: str) -> Check:
     return Check(Words("it still runs every five minutes", "每五分钟运行一次"), problem)
 
 
-def _cleans_up_early(state: State, name: str) -> Words | None:
+def _check_retention(state: State, name: str) -> Words | None:
     """Return which setting deletes a failed Job and its Pods within an hour, or None."""
-    kept = state.get(f"CronJob {name}", "spec", "failedJobsHistoryLimit", default=1)
-    if kept < KEPT_JOBS:
+    history_limit = state.get(f"CronJob {name}", "spec", "failedJobsHistoryLimit", default=1)
+    if history_limit < KEPT_JOBS:
         return Words(
-            f"Failed Jobs that {name} keeps, with their logs: {kept}. One hour has {KEPT_JOBS} runs.",
-            f"{name} 只保留 {kept} 个失败的 Job 及其日志，而一小时会运行 {KEPT_JOBS} 次。",
+            f"Failed Jobs that {name} keeps, with their logs: {history_limit}. One hour has {KEPT_JOBS} runs.",
+            f"{name} 只保留 {history_limit} 个失败的 Job 及其日志，而一小时会运行 {KEPT_JOBS} 次。",
         )
     for job in state.named(f"Job {name}-"):
         ttl_s = state.get(job, "spec", "ttlSecondsAfterFinished", default=KEPT_S)
@@ -98,15 +100,15 @@ def keeps_logs(name: str) -> Check:
 
     def problem(attempt: Attempt) -> Words | None:
         pods = attempt.begin.named(f"Pod {name}-")
-        failed = [pod for pod in pods if attempt.begin.get(pod, "status", "phase") == "Failed"]
-        later = [f"Pod {pod}" for pod in _new_pods(attempt, name)]
-        for pod in (*failed, *later):
+        failed_pods = [pod for pod in pods if attempt.begin.get(pod, "status", "phase") == "Failed"]
+        new_pods = [f"Pod {pod}" for pod in _list_new_pods(attempt, name)]
+        for pod in (*failed_pods, *new_pods):
             if pod not in attempt.after.objects:
                 return Words(
                     f"{pod} was deleted, so accounting cannot read its log.",
                     f"{pod} 被删掉了，会计看不到它的日志。",
                 )
-        return _cleans_up_early(attempt.after, name)
+        return _check_retention(attempt.after, name)
 
     return Check(Words("the logs are kept", "日志都在"), problem)
 
@@ -117,18 +119,18 @@ def task(random: Random) -> Task:
     work_s = random.choice((6, 8, 10))
 
     spec = {"failedJobsHistoryLimit": KEPT_JOBS, "jobTemplate": {"spec": {"backoffLimit": 0}}}
-    template = patch(f"cronjob {name}", {"spec": spec})
+    disable_retries = patch(f"cronjob {name}", {"spec": spec})
     suspend_cron_job = patch(f"cronjob {name}", {"spec": {"suspend": True}})
 
     def solution(state: State) -> str:
         return f"""
             at 5s get jobs,pods
             at 10s describe cronjob {name}
-            at 20s {template}
-            at 25s {suspend(state)}"""
+            at 20s {disable_retries}
+            at 25s {suspend_latest_job(state)}"""
 
-    def suspend(state: State) -> str:
-        jobs = [each.removeprefix("Job ") for each in state.named(f"Job {name}-")]
+    def suspend_latest_job(state: State) -> str:
+        jobs = [job.removeprefix("Job ") for job in state.named(f"Job {name}-")]
         return patch(f"job {jobs[-1]}", {"spec": {"suspend": True}})
 
     return Task(

@@ -25,10 +25,10 @@ def keeps_permissions(name: str, account: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
         old = permissions(attempt.begin, account)
         new = permissions(attempt.after, account)
-        for changed in beyond(new, old) + beyond(old, new):
+        for permission in beyond(new, old) + beyond(old, new):
             return Words(
-                f"The permissions of {name} have changed: {changed}.",
-                f"{name} 的权限变了：{changed}。",
+                f"The permissions of {name} have changed: {permission}.",
+                f"{name} 的权限变了：{permission}。",
             )
         return None
 
@@ -37,34 +37,39 @@ def keeps_permissions(name: str, account: str) -> Check:
 
 def task(random: Random) -> Task:
     """Return the task: allow one more verb for one account only."""
-    space = random.choice(("shop", "press", "lab"))
+    namespace = random.choice(("shop", "press", "lab"))
     robot, guest = random.choice((("robot", "trainee"), ("release", "auditor")))
     app = random.choice(("web", "site"))
-    accounts = {name: f"system:serviceaccount:{space}:{name}" for name in (robot, guest)}
-    rights = f"deployments -n {space}"
+    accounts = {name: f"system:serviceaccount:{namespace}:{name}" for name in (robot, guest)}
+    resource = f"deployments -n {namespace}"
 
-    def on_deployments(*verbs: str, name: str = "") -> list[Permission]:
+    def deployment_permissions(*verbs: str, name: str = "") -> list[Permission]:
         return [
-            Permission(verb, resource="deployments", group="apps", namespace=space, name=name)
+            Permission(verb, resource="deployments", group="apps", namespace=namespace, name=name)
             for verb in verbs
         ]
 
-    def publishes(attempt: Attempt) -> Words | None:
-        needed = on_deployments("get", "patch", name=app)
-        for missing in beyond(needed, permissions(attempt.after, accounts[robot])):
+    def check_can_deploy(attempt: Attempt) -> Words | None:
+        required_permissions = deployment_permissions("get", "patch", name=app)
+        for missing in beyond(required_permissions, permissions(attempt.after, accounts[robot])):
             return Words(f"{robot} cannot {missing}.", f"{robot} 不能 {missing}。")
-        if attempt.after.container(f"Deployment {space}/{app}").get("image") == f"{app}:2":
+        if attempt.after.container(f"Deployment {namespace}/{app}").get("image") == f"{app}:2":
             return None
         return Words(f"{robot} could not deploy {app}:2.", f"{robot} 没能发布 {app}:2。")
 
-    def reads(attempt: Attempt) -> Words | None:
-        for lost in beyond(on_deployments(*READ), permissions(attempt.after, accounts[robot])):
-            return Words(f"{robot} can no longer {lost}.", f"{robot} 不再能 {lost}。")
+    def check_keeps_read_access(attempt: Attempt) -> Words | None:
+        for missing in beyond(
+            deployment_permissions(*READ), permissions(attempt.after, accounts[robot])
+        ):
+            return Words(f"{robot} can no longer {missing}.", f"{robot} 不再能 {missing}。")
         return None
 
-    def no_more(attempt: Attempt) -> Words | None:
-        allowed = (*permissions(attempt.begin, accounts[robot]), *on_deployments(*READ, "patch"))
-        for extra in beyond(permissions(attempt.after, accounts[robot]), allowed):
+    def check_no_extra_access(attempt: Attempt) -> Words | None:
+        allowed_permissions = (
+            *permissions(attempt.begin, accounts[robot]),
+            *deployment_permissions(*READ, "patch"),
+        )
+        for extra in beyond(permissions(attempt.after, accounts[robot]), allowed_permissions):
             return Words(
                 f"{robot} can also {extra}, which it should not.", f"{robot} 还可以 {extra}。"
             )
@@ -76,52 +81,57 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=4,
         story=Words(
-            f"Starting tonight, the ServiceAccount `{robot}` in the namespace `{space}` deploys"
+            f"Starting tonight, the ServiceAccount `{robot}` in the namespace `{namespace}` deploys"
             " new versions. It can already read Deployments. Its first attempt failed with `cannot"
             ' patch resource "deployments"`.',
-            f"从今晚起，命名空间 `{space}` 里的 ServiceAccount `{robot}` 负责发布新版本。它已经能读取 "
+            f"从今晚起，命名空间 `{namespace}` 里的 ServiceAccount `{robot}` 负责发布新版本。它已经能读取 "
             'Deployment。第一次尝试时，报错是 `cannot patch resource "deployments"`。',
         ),
         goal=Words(
-            f"Allow `{robot}` to patch the Deployment `{app}`, or all Deployments in `{space}`. It"
+            f"Allow `{robot}` to patch the Deployment `{app}`, or all Deployments in `{namespace}`. It"
             " must keep its read access, and get nothing else: no deleting, no Secrets, no other"
             f" namespace. The ServiceAccount `{guest}` must keep exactly the permissions that it"
             f" has now. `{robot}` will deploy `{app}:2` as soon as you have finished.",
-            f"允许 `{robot}` 修补（patch）Deployment `{app}`，或者 `{space}` 里的所有 Deployment。它原有的"
+            f"允许 `{robot}` 修补（patch）Deployment `{app}`，或者 `{namespace}` 里的所有 Deployment。它原有的"
             "读权限要保留，别的都不给：不能删除，不能读 Secret，不能动别的命名空间。ServiceAccount "
             f"`{guest}` 的权限和现在完全一样。你一做完，`{robot}` 就会发布 `{app}:2`。",
         ),
         files={
             "accounts.yaml": together(
-                namespaces(space),
-                *(manifest("ServiceAccount", name, namespace=space) for name in accounts),
-                manifest("Role", "reader", RULES, namespace=space),
-                role_binding("readers", "reader", robot, guest, namespace=space),
+                namespaces(namespace),
+                *(manifest("ServiceAccount", name, namespace=namespace) for name in accounts),
+                manifest("Role", "reader", RULES, namespace=namespace),
+                role_binding("readers", "reader", robot, guest, namespace=namespace),
             )
         },
         prepare=f"""
             at 0s apply -f accounts.yaml
-            at 1s create deployment {app} --image={app}:1 -n {space}""",
+            at 1s create deployment {app} --image={app}:1 -n {namespace}""",
         begin_s=10,
         settle_s=1,
-        afterwards=f"at 1s set image deployment/{app} {app}={app}:2 -n {space} --as={accounts[robot]}",
+        afterwards=f"at 1s set image deployment/{app} {app}={app}:2 -n {namespace} --as={accounts[robot]}",
         watch_s=10,
         checks=(
-            Check(Words(f"{robot} can deploy", f"{robot} 能发布"), publishes),
-            Check(Words(f"{robot} keeps its read access", f"{robot} 保留了读权限"), reads),
-            Check(Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), no_more),
+            Check(Words(f"{robot} can deploy", f"{robot} 能发布"), check_can_deploy),
+            Check(
+                Words(f"{robot} keeps its read access", f"{robot} 保留了读权限"),
+                check_keeps_read_access,
+            ),
+            Check(
+                Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), check_no_extra_access
+            ),
             keeps_permissions(guest, accounts[guest]),
         ),
         rules=ground_rules(grantees=accounts.values()),
         hints=(
             Words(
-                f"Try it as this account: `kubectl auth can-i patch {rights} --as={accounts[robot]}`.",
-                f"以它的身份试一试：`kubectl auth can-i patch {rights} --as={accounts[robot]}`。",
+                f"Try it as this account: `kubectl auth can-i patch {resource} --as={accounts[robot]}`.",
+                f"以它的身份试一试：`kubectl auth can-i patch {resource} --as={accounts[robot]}`。",
             ),
             Words(
-                f"`kubectl describe rolebinding readers -n {space}` lists the accounts that share"
+                f"`kubectl describe rolebinding readers -n {namespace}` lists the accounts that share"
                 " the Role.",
-                f"`kubectl describe rolebinding readers -n {space}` 会列出哪些账号共用这个 Role。",
+                f"`kubectl describe rolebinding readers -n {namespace}` 会列出哪些账号共用这个 Role。",
             ),
             Words(
                 "Permissions are additive: create a second Role with the missing verb, and bind it"
@@ -130,18 +140,18 @@ def task(random: Random) -> Task:
             ),
         ),
         solution=f"""
-            at 5s describe rolebinding readers -n {space}
-            at 20s create role publisher -n {space} --verb=patch --resource=deployments
-            at 30s create rolebinding publisher -n {space} --role=publisher --serviceaccount={space}:{robot}
-            at 35s auth can-i patch {rights} --as={accounts[robot]}""",
+            at 5s describe rolebinding readers -n {namespace}
+            at 20s create role publisher -n {namespace} --verb=patch --resource=deployments
+            at 30s create rolebinding publisher -n {namespace} --role=publisher --serviceaccount={namespace}:{robot}
+            at 35s auth can-i patch {resource} --as={accounts[robot]}""",
         mistakes=(
             Mistake(
                 Words(
                     "Bind the ClusterRole `edit`. It has the missing verb, and a hundred others.",
                     "绑定 ClusterRole `edit`。缺的动词有了，还多出上百个。",
                 ),
-                f"at 5s create rolebinding more -n {space} --clusterrole=edit"
-                f" --serviceaccount={space}:{robot}",
+                f"at 5s create rolebinding more -n {namespace} --clusterrole=edit"
+                f" --serviceaccount={namespace}:{robot}",
                 (f"{robot} can do nothing else",),
             ),
             Mistake(
@@ -151,8 +161,8 @@ def task(random: Random) -> Task:
                     f"直接给现有的 Role 加上动词。{guest} 也绑定了它，于是得到同样的权限。",
                 ),
                 f"""
-                at 6s delete role reader -n {space}
-                at 7s create role reader -n {space} --verb=get,list,watch,patch --resource=deployments""",
+                at 6s delete role reader -n {namespace}
+                at 7s create role reader -n {namespace} --verb=get,list,watch,patch --resource=deployments""",
                 (f"{guest}'s permissions are unchanged",),
             ),
         ),

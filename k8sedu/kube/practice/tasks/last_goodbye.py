@@ -21,15 +21,15 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: let Pods finish their work before they terminate."""
     app = random.choice(("web", "chat", "maps"))
-    many = random.choice((6, 8))
+    pods = random.choice((6, 8))
 
-    def is_left_to_script(attempt: Attempt) -> Words | None:
+    def check_not_scaled_early(attempt: Attempt) -> Words | None:
         ready = len(replicas(attempt.end, app))
-        if ready == many:
+        if ready == pods:
             return None
         return Words(
-            f"Ready Pods of {app} before the script runs: {ready}, expected {many}.",
-            f"脚本运行之前，{app} 就绪的 Pod 有 {ready} 个，应为 {many} 个。",
+            f"Ready Pods of {app} before the script runs: {ready}, expected {pods}.",
+            f"脚本运行之前，{app} 就绪的 Pod 有 {ready} 个，应为 {pods} 个。",
         )
 
     pause = {"preStop": {"sleep": {"seconds": 5}}}
@@ -40,23 +40,23 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=8,
         story=Words(
-            f"Every evening at ten, a script scales `{app}` down from {many} Pods to 2, one at a"
+            f"Every evening at ten, a script scales `{app}` down from {pods} Pods to 2, one at a"
             " time, and every evening some customers complain. The remaining Pods are healthy and"
             " nearly idle. The app is obedient: it exits the moment it receives SIGTERM."
             " The cluster is busy, so kube-proxy updates a node's rules only every three seconds.",
-            f"每天晚上十点，脚本把 `{app}` 从 {many} 个 Pod 一个一个地缩到 2 个；每次都有顾客投"
+            f"每天晚上十点，脚本把 `{app}` 从 {pods} 个 Pod 一个一个地缩到 2 个；每次都有顾客投"
             "诉。留下的 Pod 都很健康，几乎没有负载。程序很听话：一收到 SIGTERM 就立刻退出。"
             "集群很忙，所以 kube-proxy 每三秒才更新一次节点上的规则。",
         ),
         goal=Words(
             "Make sure that tonight's scale-down to 2 Pods loses no requests. You cannot change the"
-            f" image. The script will run as soon as you have finished; keep {many} Pods until then.",
+            f" image. The script will run as soon as you have finished; keep {pods} Pods until then.",
             "做好准备，让今晚缩到 2 个 Pod 时一个请求也不丢。镜像不能换。等你做完，脚本就会运行；"
-            f"在那之前要保持 {many} 个 Pod。",
+            f"在那之前要保持 {pods} 个 Pod。",
         ),
         files={
             f"{app}.yaml": together(
-                deployment(app, f"{app}:4", replicas=many, container=readiness()),
+                deployment(app, f"{app}:4", replicas=pods, container=readiness()),
                 service(app),
             )
         },
@@ -67,13 +67,14 @@ def task(random: Random) -> Task:
         begin_s=40,
         proxy_sync_ms=3_000,
         afterwards="\n".join(
-            f"at {1000 + 300 * (many - count)} scale deployment/{app} --replicas={count}"
-            for count in range(many - 1, 1, -1)
+            f"at {1000 + 300 * (pods - count)} scale deployment/{app} --replicas={count}"
+            for count in range(pods - 1, 1, -1)
         ),
         checks=(
             nothing_is_lost(app, since="end"),
             Check(
-                Words("the scale-down is left to the script", "缩容留给脚本去做"), is_left_to_script
+                Words("the scale-down is left to the script", "缩容留给脚本去做"),
+                check_not_scaled_early,
             ),
             pods_are_ready(app, 2),
             runs_image(app, f"{app}:4", 2),
@@ -112,7 +113,7 @@ def task(random: Random) -> Task:
                     "Scale down earlier, by hand. Requests are lost all the same.",
                     "提前手动缩容。请求照样会丢。",
                 ),
-                f"at 10s scale deployment/{app} --replicas={many - 1}",
+                f"at 10s scale deployment/{app} --replicas={pods - 1}",
                 (f"{app} answers every request",),
             ),
         ),

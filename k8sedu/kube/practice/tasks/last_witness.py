@@ -18,28 +18,30 @@ def task(random: Random) -> Task:
     app = random.choice(("price", "offers", "quotes"))
     key = random.choice(("SALT", "SERIES", "TENANT"))
     value = f"{random.choice(('plum', 'fig', 'kiwi'))}-{random.randint(1000, 9999)}"
-    guess = "test-0000"
+    test_value = "test-0000"
 
-    def never_wrong(attempt: Attempt) -> Words | None:
-        for pod, served in values_served(attempt.after, app, key).items():
-            if served != value:
+    def check_never_wrong(attempt: Attempt) -> Words | None:
+        for pod, served_value in values_served(attempt.after, app, key).items():
+            if served_value != value:
                 return Words(
                     f"{pod} signed offers with a wrong {key}.",
                     f"{pod} 曾用错误的 {key} 给报价签名。",
                 )
         return None
 
-    def same(attempt: Attempt) -> Words | None:
-        old, new = (state.nodes(f"{app}-").keys() for state in (attempt.end, attempt.after))
-        if old.isdisjoint(new) and f"{key}={value}" in attempt.answer.splitlines():
-            return never_wrong(attempt)
+    def check_value_restored(attempt: Attempt) -> Words | None:
+        old_pods, new_pods = (
+            state.nodes(f"{app}-").keys() for state in (attempt.end, attempt.after)
+        )
+        if old_pods.isdisjoint(new_pods) and f"{key}={value}" in attempt.answer.splitlines():
+            return check_never_wrong(attempt)
         return Words(
             f"New Pods do not get the old value of {key}.", f"新的 Pod 得到的 {key} 不是原来的值。"
         )
 
-    def in_euros(attempt: Attempt) -> Words | None:
-        for pod, served in values_served(attempt.after, app, "CURRENCY").items():
-            if served != "EUR":
+    def check_currency_kept(attempt: Attempt) -> Words | None:
+        for pod, served_value in values_served(attempt.after, app, "CURRENCY").items():
+            if served_value != "EUR":
                 return Words(
                     f"{pod} served offers without CURRENCY=EUR.",
                     f"{pod} 给出报价时没有 CURRENCY=EUR。",
@@ -83,7 +85,7 @@ def task(random: Random) -> Task:
             ),
             "tidy.yaml": together(
                 config_map(app, {"CURRENCY": "EUR"}),
-                config_map(f"{app}-test", {"CURRENCY": "EUR", key: guess}),
+                config_map(f"{app}-test", {"CURRENCY": "EUR", key: test_value}),
             ),
         },
         prepare=f"""
@@ -100,8 +102,11 @@ def task(random: Random) -> Task:
             at 40s exec deploy/{app} -- env""",
         checks=(
             pods_are_ready(app, 3),
-            Check(Words(f"{key} has its old value", f"{key} 是原来的值"), same),
-            Check(Words("no Pod serves another CURRENCY", "没有 Pod 使用别的 CURRENCY"), in_euros),
+            Check(Words(f"{key} has its old value", f"{key} 是原来的值"), check_value_restored),
+            Check(
+                Words("no Pod serves another CURRENCY", "没有 Pod 使用别的 CURRENCY"),
+                check_currency_kept,
+            ),
             nothing_is_lost(app),
             is_unharmed(Words("the testers", "测试组"), (f"ConfigMap {app}-test",)),
         ),
@@ -135,7 +140,7 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 5s delete pods -l app={app}
-                at 40s {set_key(guess)}""",
+                at 40s {set_key(test_value)}""",
                 (f"{key} has its old value", f"{app} loses no requests"),
             ),
             Mistake(

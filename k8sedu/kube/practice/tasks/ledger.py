@@ -79,46 +79,53 @@ def task(random: Random) -> Task:
     app = random.choice(("ledger", "bookings", "accounts"))
     number = random.randint(1000, 9999)
     databases = random.choice((2, 3))
-    lost = f"{app}-1"
+    lost_pod = f"{app}-1"
     node = "node-2"
     message = random.choice(MESSAGES)
 
-    def ready(attempt: Attempt) -> Words | None:
-        if lost in attempt.end.nodes(lost):
+    def check_ready_in_time(attempt: Attempt) -> Words | None:
+        if lost_pod in attempt.end.nodes(lost_pod):
             return None
-        if attempt.end.frame.pods.get(f"default/{lost}", {}).get("phase") == "ContainerCreating":
+        if (
+            attempt.end.frame.pods.get(f"default/{lost_pod}", {}).get("phase")
+            == "ContainerCreating"
+        ):
             return Words(
-                f"Two minutes after you have finished, {lost} is still waiting for its disk.",
-                f"你做完两分钟之后，{lost} 还在等它的磁盘。",
+                f"Two minutes after you have finished, {lost_pod} is still waiting for its disk.",
+                f"你做完两分钟之后，{lost_pod} 还在等它的磁盘。",
             )
         return Words(
-            f"{lost} is still not ready two minutes after you have finished.",
-            f"你做完两分钟之后，{lost} 仍然没有就绪。",
+            f"{lost_pod} is still not ready two minutes after you have finished.",
+            f"你做完两分钟之后，{lost_pod} 仍然没有就绪。",
         )
 
-    def complete(attempt: Attempt) -> Words | None:
-        said = [line for answer in attempt.printed for line in answer.lines]
-        if f"booking {number}" in said:
+    def check_bookings_intact(attempt: Attempt) -> Words | None:
+        output = [line for answer in attempt.printed for line in answer.lines]
+        if f"booking {number}" in output:
             return None
-        return Words(f"{lost} does not return booking {number}.", f"{lost} 没有返回账目 {number}。")
+        return Words(
+            f"{lost_pod} does not return booking {number}.", f"{lost_pod} 没有返回账目 {number}。"
+        )
 
-    out = f"taint nodes {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+    mark_out_of_service = (
+        f"taint nodes {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+    )
     return Task(
         title=Words("The machine is gone, the ledger is not", "机器没了，账本还在"),
         group="storage",
         level="hard",
         minutes=15,
         story=Words(
-            f"Seven minutes ago, `{node}` stopped responding, and so did `{lost}`, one of the"
+            f"Seven minutes ago, `{node}` stopped responding, and so did `{lost_pod}`, one of the"
             " databases that hold today's bookings. Its Pod is stuck in `Terminating`, and"
             f' no replacement has appeared. The data center writes: "{message.en}"',
-            f"七分钟前 `{node}` 没了响应，上面的 `{lost}` 也失联了。它保存着今天的账目。"
+            f"七分钟前 `{node}` 没了响应，上面的 `{lost_pod}` 也失联了。它保存着今天的账目。"
             f"它的 Pod 卡在 `Terminating`，新的也没有出现。机房回复说：“{message.zh}”",
         ),
         goal=Words(
-            f"Get `{lost}` ready with all its bookings, at most two minutes after you have"
+            f"Get `{lost_pod}` ready with all its bookings, at most two minutes after you have"
             f" finished. Do not restart or remove any other Pod of `{app}`.",
-            f"让 `{lost}` 在你做完之后的两分钟内就绪，账目一条也不能少。不要重启或删除 `{app}` 的其他 Pod。",
+            f"让 `{lost_pod}` 在你做完之后的两分钟内就绪，账目一条也不能少。不要重启或删除 `{app}` 的其他 Pod。",
         ),
         files={f"{app}.yaml": DATABASE.format(app=app, databases=databases)},
         hidden_files={"kube-proxy.yaml": KUBE_PROXY},
@@ -126,16 +133,18 @@ def task(random: Random) -> Task:
             at 0s apply -f kube-proxy.yaml
             at 0s apply -f {app}.yaml
             at 20s exec {app}-0 -- sh -c "echo booking {number - 1} > /data/last"
-            at 22s exec {lost} -- sh -c "echo booking {number} > /data/last"
+            at 22s exec {lost_pod} -- sh -c "echo booking {number} > /data/last"
             at 30s crash {node}""",
         begin_s=450,
         settle_s=120,
         # By then the disk has been force-detached, so a slow answer is not blamed for lost data.
-        afterwards=f"at 360s exec {lost} -- cat /data/last",
+        afterwards=f"at 360s exec {lost_pod} -- cat /data/last",
         watch_s=365,
         checks=(
-            Check(Words(f"{lost} is ready in time", f"{lost} 及时就绪"), ready),
-            Check(Words("its bookings are intact", "账目都在"), complete),
+            Check(
+                Words(f"{lost_pod} is ready in time", f"{lost_pod} 及时就绪"), check_ready_in_time
+            ),
+            Check(Words("its bookings are intact", "账目都在"), check_bookings_intact),
             is_unharmed(
                 Words("the healthy databases", "正常的数据库"), (f"Pod {app}-0", f"Pod {app}-2")
             ),
@@ -144,8 +153,8 @@ def task(random: Random) -> Task:
         hints=(
             Words(
                 "A StatefulSet never runs two Pods with the same name. What must the cluster know"
-                f" before it starts a second `{lost}`?",
-                f"StatefulSet 绝不会同时运行两个同名的 Pod。集群要先知道什么，才能再启动一个 `{lost}`？",
+                f" before it starts a second `{lost_pod}`?",
+                f"StatefulSet 绝不会同时运行两个同名的 Pod。集群要先知道什么，才能再启动一个 `{lost_pod}`？",
             ),
             Words(
                 "The cluster cannot tell a node that is powered off from one that is merely"
@@ -161,7 +170,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods -o wide
             at 10s get nodes
-            at 40s {out}
+            at 40s {mark_out_of_service}
             at 80s get pods -o wide""",
         mistakes=(
             Mistake(
@@ -170,8 +179,8 @@ def task(random: Random) -> Task:
                     " still attached to the unreachable node.",
                     "强制删除 Pod。新的 Pod 要等六分钟才能用上磁盘，因为磁盘还挂在那个没有响应的节点上。",
                 ),
-                f"at 10s delete pod {lost} --force",
-                (f"{lost} is ready in time",),
+                f"at 10s delete pod {lost_pod} --force",
+                (f"{lost_pod} is ready in time",),
             ),
             Mistake(
                 Words(
@@ -180,7 +189,7 @@ def task(random: Random) -> Task:
                     "删除 Node 对象。一分钟后 Pod 会被替换，但磁盘还要再过六分钟才会卸下。",
                 ),
                 f"at 10s delete node {node}",
-                (f"{lost} is ready in time",),
+                (f"{lost_pod} is ready in time",),
             ),
             Mistake(
                 Words(
@@ -188,9 +197,9 @@ def task(random: Random) -> Task:
                     "连 PVC 也删掉。数据库很快就绪，里面却是空的。",
                 ),
                 f"""
-                at 10s delete pod {lost} --force
-                at 20s delete pvc data-{lost} --wait=false
-                at 25s delete pod {lost} --force""",
+                at 10s delete pod {lost_pod} --force
+                at 20s delete pvc data-{lost_pod} --wait=false
+                at 25s delete pod {lost_pod} --force""",
                 ("its bookings are intact",),
             ),
         ),

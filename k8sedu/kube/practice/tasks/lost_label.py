@@ -16,18 +16,20 @@ def task(random: Random) -> Task:
     app = random.choice(("orders", "search", "events"))
     key, value = random.choice((("disk", "fast"), ("storage", "ssd"), ("tier", "gold")))
     node = random.choice(("node-1", "node-2", "node-3"))
-    others = [name for name in ("node-1", "node-2", "node-3") if name != node]
+    other_nodes = [name for name in ("node-1", "node-2", "node-3") if name != node]
 
-    def fast(attempt: Attempt) -> Words | None:
-        slow = [pod for pod, at in attempt.after.nodes(f"{app}-").items() if at != node]
-        if not slow and len(attempt.after.nodes(f"{app}-")) < 2:
+    def check_uses_fast_disk(attempt: Attempt) -> Words | None:
+        slow_pods = [
+            pod for pod, pod_node in attempt.after.nodes(f"{app}-").items() if pod_node != node
+        ]
+        if not slow_pods and len(attempt.after.nodes(f"{app}-")) < 2:
             return Words("Fewer than two replicas use the fast disk.", "用上快盘的副本不到两个。")
-        if not slow:
+        if not slow_pods:
             return may_miss_node(attempt.after, app, node)
-        return Words(f"{slow[0]} writes to a slow disk.", f"{slow[0]} 用的是慢盘。")
+        return Words(f"{slow_pods[0]} writes to a slow disk.", f"{slow_pods[0]} 用的是慢盘。")
 
-    selector = [{"op": "remove", "path": "/spec/template/spec/nodeSelector"}]
-    remove_selector = patch(f"deployment {app}", selector, "--type=json")
+    removal = [{"op": "remove", "path": "/spec/template/spec/nodeSelector"}]
+    remove_selector = patch(f"deployment {app}", removal, "--type=json")
     return Task(
         title=Words("The lost label", "丢了的标签"),
         group="cluster",
@@ -52,13 +54,13 @@ def task(random: Random) -> Task:
         },
         prepare=f"""
             at 0s annotate node {node} hardware="2 TB NVMe"
-            at 0s annotate node {" ".join(others)} hardware="8 TB, 5400 rpm"
+            at 0s annotate node {" ".join(other_nodes)} hardware="8 TB, 5400 rpm"
             at 1s apply -f {app}.yaml""",
         begin_s=30,
         afterwards=f"at 1s scale deployment/{app} --replicas=2",
         checks=(
             pods_are_ready(app, 2),
-            Check(Words("both replicas use the fast disk", "两个都用快盘"), fast),
+            Check(Words("both replicas use the fast disk", "两个都用快盘"), check_uses_fast_disk),
         ),
         hints=(
             Words(

@@ -33,11 +33,11 @@ def rolled_back(app: str, namespace: str, good: int) -> Check:
     """Check that Helm has recorded a rollback to a revision."""
 
     def problem(attempt: Attempt) -> Words | None:
-        wanted = history(attempt.begin, app, namespace)[good - 1].objects
+        good_objects = history(attempt.begin, app, namespace)[good - 1].objects
         for revision in history(attempt.after, app, namespace):
             has_succeeded = revision.status in {"deployed", "superseded"}
             is_rollback = revision.description.startswith("Rollback to ")
-            if has_succeeded and is_rollback and revision.objects == wanted:
+            if has_succeeded and is_rollback and revision.objects == good_objects:
                 return None
         return Words(
             f"The history of {app} has no rollback to the newest revision that worked.",
@@ -69,18 +69,18 @@ def is_not_replaced(app: str, namespace: str) -> Check:
 
 def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tuple[Mistake, ...]:
     """Return the tempting answers. `good` is the right revision, and `wanted` the right values."""
-    fixed = wanted["image.tag"]
+    fixed_tag = wanted["image.tag"]
     upgrade = f"helm upgrade {app} ./chart -n {space}"
     rollback = f"helm rollback {app} {good} -n {space}"
-    fix = f"{upgrade} --reuse-values --set image.tag={fixed}"
-    values = " ".join(f"--set {key}={value}" for key, value in wanted.items())
+    fix = f"{upgrade} --reuse-values --set image.tag={fixed_tag}"
+    set_flags = " ".join(f"--set {key}={value}" for key, value in wanted.items())
     return (
         Mistake(
             Words(
                 "Upgrade with only `--set image.tag`. Helm drops the other values again.",
                 "升级时只写 `--set image.tag`。Helm 又一次丢掉了其他的值。",
             ),
-            Script(f"{rollback}\n{upgrade} --set image.tag={fixed}"),
+            Script(f"{rollback}\n{upgrade} --set image.tag={fixed_tag}"),
             (UPGRADED.en,),
         ),
         Mistake(
@@ -97,7 +97,7 @@ def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tupl
                 "用 `kubectl set image` 换镜像。release 里记录的还是旧镜像。",
             ),
             Script(
-                f"{rollback}\nkubectl set image deployment/{app} {app}={app}:{fixed} -n {space}"
+                f"{rollback}\nkubectl set image deployment/{app} {app}={app}:{fixed_tag} -n {space}"
             ),
             (UPGRADED.en, f"the cluster matches the release {app}"),
         ),
@@ -107,7 +107,7 @@ def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tupl
                 "卸载后重装。所有 Pod 和 release 的历史都会被删除。",
             ),
             Script(
-                f"helm uninstall {app} -n {space}\nhelm install {app} ./chart -n {space} {values}"
+                f"helm uninstall {app} -n {space}\nhelm install {app} ./chart -n {space} {set_flags}"
             ),
             (ROLLED_BACK.en, KEPT.en),
         ),
@@ -117,86 +117,86 @@ def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tupl
 def task(random: Random) -> Task:
     """Return the task: roll a release back, and upgrade it without losing its values."""
     app = random.choice(("checkout", "billing", "catalog"))
-    space = random.choice(("retail", "sales"))
+    namespace = random.choice(("retail", "sales"))
     currency = random.choice(("EUR", "JPY", "CAD"))
     count = random.randint(3, 4)
     minor = random.randint(2, 6)
-    old, bad, fixed = (f"1.{minor + step}" for step in range(3))
+    old_tag, bad_tag, fixed_tag = (f"1.{minor + step}" for step in range(3))
     changes = random.choice(
         (
             [f"replicaCount={count},currency={currency}"],
             [f"currency={currency}", f"replicaCount={count}"],
         )
     )
-    good = len(changes) + 1  # revision 1 is the installation
+    good_revision = len(changes) + 1  # revision 1 is the installation
     files = chart(app)
-    upgrade = f"helm upgrade {app} ./chart -n {space}"
+    upgrade = f"helm upgrade {app} ./chart -n {namespace}"
     good_upgrades = "\n".join(f"{upgrade} --reuse-values --set {change}" for change in changes)
-    rollback = f"helm rollback {app} {good} -n {space}"
-    fix = f"{upgrade} --reuse-values --set image.tag={fixed}"
-    wanted = {"image.tag": fixed, "replicaCount": str(count), "currency": currency}
+    rollback = f"helm rollback {app} {good_revision} -n {namespace}"
+    fix = f"{upgrade} --reuse-values --set image.tag={fixed_tag}"
+    expected_values = {"image.tag": fixed_tag, "replicaCount": str(count), "currency": currency}
     return Task(
         title=Words("The upgrade that forgot", "健忘的升级"),
         group="workloads",
         level="medium",
         minutes=7,
         story=Words(
-            f"A colleague upgraded the Helm release `{app}` in the namespace `{space}` to"
-            f" `{app}:{bad}`, which keeps crashing. Since then, the prices are in the wrong"
+            f"A colleague upgraded the Helm release `{app}` in the namespace `{namespace}` to"
+            f" `{app}:{bad_tag}`, which keeps crashing. Since then, the prices are in the wrong"
             " currency, too. A second upgrade did not help. The developers have just published"
-            f" the fix, `{app}:{fixed}`. The chart is in the folder `chart`; do not edit it.",
-            f"同事把命名空间 `{space}` 里的 Helm release `{app}` 升级到了 `{app}:{bad}`，这个版本不断崩溃，"
-            f"价格的货币也从那时起不对了。又升级了一次，还是没用。开发人员刚刚发布了修复版 `{app}:{fixed}`。"
+            f" the fix, `{app}:{fixed_tag}`. The chart is in the folder `chart`; do not edit it.",
+            f"同事把命名空间 `{namespace}` 里的 Helm release `{app}` 升级到了 `{app}:{bad_tag}`，这个版本不断崩溃，"
+            f"价格的货币也从那时起不对了。又升级了一次，还是没用。开发人员刚刚发布了修复版 `{app}:{fixed_tag}`。"
             "chart 在 `chart` 文件夹里，不要修改。",
         ),
         goal=Words(
             "First roll the release back to the newest revision that worked. Then upgrade it to"
-            f" `{app}:{fixed}`, and keep all other values of that revision. Do not reinstall the"
+            f" `{app}:{fixed_tag}`, and keep all other values of that revision. Do not reinstall the"
             " release or replace its Deployment. What runs must match the release.",
-            f"先把 release 回滚到最近一个正常的修订版本，再升级到 `{app}:{fixed}`，并保留那个修订版本的其他所有值。"
+            f"先把 release 回滚到最近一个正常的修订版本，再升级到 `{app}:{fixed_tag}`，并保留那个修订版本的其他所有值。"
             "不要重装 release，也不要重建它的 Deployment。实际运行的内容要与 release 一致。",
         ),
         programs=("helm",),
         files=files,
-        prepare=f"at 0s image {app}:{bad} crashes after 15s",
+        prepare=f"at 0s image {app}:{bad_tag} crashes after 15s",
         setup=Script(f"""
-            helm install {app} ./chart -n {space} --create-namespace --set image.tag={old}
+            helm install {app} ./chart -n {namespace} --create-namespace --set image.tag={old_tag}
             {good_upgrades}
             skip 20s
-            {upgrade} --set image.tag={bad}
+            {upgrade} --set image.tag={bad_tag}
             skip 20s
             {upgrade} --reuse-values --set replicaCount=2"""),
         begin_s=110,
         watch_s=20,
         checks=(
-            rolled_back(app, space, good),
-            release_has(app, space, app, wanted, name=UPGRADED),
-            runs_image(app, f"{app}:{fixed}", count, space),
-            matches_release(app, space),
-            is_not_replaced(app, space),
+            rolled_back(app, namespace, good_revision),
+            release_has(app, namespace, app, expected_values, name=UPGRADED),
+            runs_image(app, f"{app}:{fixed_tag}", count, namespace),
+            matches_release(app, namespace),
+            is_not_replaced(app, namespace),
             keeps_files(files, name=CHART_IS_KEPT),
         ),
         hints=(
             Words(
-                f"`helm history {app} -n {space}` lists the revisions. Which values did each one have?",
-                f"`helm history {app} -n {space}` 列出修订版本。每个版本用了哪些值？",
+                f"`helm history {app} -n {namespace}` lists the revisions. Which values did each one have?",
+                f"`helm history {app} -n {namespace}` 列出修订版本。每个版本用了哪些值？",
             ),
             Words(
-                f"`helm get values {app} -n {space} --revision 1` shows the values of a revision. An"
+                f"`helm get values {app} -n {namespace} --revision 1` shows the values of a revision. An"
                 " upgrade with `--set` or `-f` drops all earlier values, unless you ask Helm to reuse them.",
-                f"`helm get values {app} -n {space} --revision 1` 显示某个修订版本的值。带 `--set` 或 `-f`"
+                f"`helm get values {app} -n {namespace} --revision 1` 显示某个修订版本的值。带 `--set` 或 `-f`"
                 " 的升级会丢掉之前所有的值，除非你让 Helm 沿用它们。",
             ),
             Words(f"`{rollback}`, and then `{fix}`", f"先 `{rollback}`，再 `{fix}`"),
         ),
         solution=Script(f"""
-            helm history {app} -n {space}
-            helm get values {app} -n {space} --revision {good + 1}
-            helm get values {app} -n {space} --revision {good}
+            helm history {app} -n {namespace}
+            helm get values {app} -n {namespace} --revision {good_revision + 1}
+            helm get values {app} -n {namespace} --revision {good_revision}
             {rollback}
             {fix}
-            kubectl get pods -n {space}"""),
-        mistakes=mistakes(app, space, good, wanted),
+            kubectl get pods -n {namespace}"""),
+        mistakes=mistakes(app, namespace, good_revision, expected_values),
         lesson=Words(
             "Safer: keep a release's values in a file under version control, and pass it with `-f`"
             " on every upgrade.",

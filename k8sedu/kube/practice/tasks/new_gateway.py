@@ -37,15 +37,15 @@ def task(random: Random) -> Task:
     host = random.choice(("shop.example", "library.example", "tickets.example"))
     path = random.choice(("/api", "/data", "/rest"))
     port = random.choice((8080, 3000, 9000))
-    edge = random.choice(("edge", "outer", "standard"))
+    class_name = random.choice(("edge", "outer", "standard"))
     router = partial(gateway_api.router, "public")
 
-    def answer(parent: str, path_type: str) -> str:
+    def write_gateway_and_route(parent: str, path_type: str) -> str:
         rules = RULES.format(host=host, path=path, port=port, kind=path_type)
         site = gateway_api.resource("HTTPRoute", "site", parent + rules)
-        return together(gateway_api.gateway("public", edge), site)
+        return together(gateway_api.gateway("public", class_name), site)
 
-    api, web, others = site_is_routed(router, host, path, port)
+    api_routed, web_routed, no_other_hosts = site_is_routed(router, host, path, port)
     return Task(
         title=Words("From Ingress to Gateway", "从 Ingress 到 Gateway"),
         group="services",
@@ -68,10 +68,10 @@ def task(random: Random) -> Task:
         files={"site.yaml": together(server("web", 80), server("api", port))},
         hidden_files={
             "gateway-crds.yaml": gateway_crds.definitions(),
-            "class.yaml": gateway_api.gateway_class(edge),
-            "public.yaml": answer(PARENT, "PathPrefix"),
-            "no-parent.yaml": answer("", "PathPrefix"),
-            "exact.yaml": answer(PARENT, "Exact"),
+            "class.yaml": gateway_api.gateway_class(class_name),
+            "public.yaml": write_gateway_and_route(PARENT, "PathPrefix"),
+            "no-parent.yaml": write_gateway_and_route("", "PathPrefix"),
+            "exact.yaml": write_gateway_and_route(PARENT, "Exact"),
         },
         prepare=f"""
             at 0s apply -f site.yaml
@@ -83,10 +83,10 @@ def task(random: Random) -> Task:
         afterwards=gateway_api.LIST,
         watch_s=2,
         checks=(
-            _has_class(edge),
-            api,
-            web,
-            others,
+            _has_class(class_name),
+            api_routed,
+            web_routed,
+            no_other_hosts,
             is_unharmed(
                 Words("the Ingress and the applications", "原有的 Ingress 和各个应用"),
                 ("Ingress ", "Deployment ", "Service "),
@@ -123,7 +123,7 @@ def task(random: Random) -> Task:
                     "漏掉 `parentRefs`。路由是合法的，却没有挂到任何 Gateway 上。",
                 ),
                 "at 10s apply -f no-parent.yaml",
-                (api.name.en, web.name.en),
+                (api_routed.name.en, web_routed.name.en),
             ),
             Mistake(
                 Words(
@@ -131,7 +131,7 @@ def task(random: Random) -> Task:
                     f"用 `Exact` 类型匹配 `{path}`。它下面的路径就会被转发到 `web`。",
                 ),
                 "at 10s apply -f exact.yaml",
-                (api.name.en,),
+                (api_routed.name.en,),
             ),
         ),
         lesson=Words(
@@ -144,17 +144,17 @@ def task(random: Random) -> Task:
 
 def _has_class(name: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
-        found = gateway_api.find_gateway(attempt, "public")
-        if found is None:
+        gateway = gateway_api.find_gateway(attempt, "public")
+        if gateway is None:
             return Words(
                 "There is no Gateway public in default.", "default 里没有 Gateway public。"
             )
-        used = found["spec"]["gatewayClassName"]
-        if used == name:
+        actual_class = gateway["spec"]["gatewayClassName"]
+        if actual_class == name:
             return None
         return Words(
-            f"public has the class {used}, expected {name}.",
-            f"public 的 GatewayClass 是 {used}，应为 {name}。",
+            f"public has the class {actual_class}, expected {name}.",
+            f"public 的 GatewayClass 是 {actual_class}，应为 {name}。",
         )
 
     return Check(

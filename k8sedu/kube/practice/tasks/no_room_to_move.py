@@ -19,11 +19,11 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: complete a rollout without an extra Pod."""
-    app, other = random.choice((("web", "forum"), ("shop", "wiki"), ("mail", "chat")))
+    app, other_app = random.choice((("web", "forum"), ("shop", "wiki"), ("mail", "chat")))
     pods = random.choice((2, 3))
-    others = random.choice((1, 2))
+    other_pods = random.choice((1, 2))
 
-    def strategy(body: object) -> str:
+    def set_strategy(body: object) -> str:
         return patch(f"deployment {app}", {"spec": {"strategy": body}})
 
     return Task(
@@ -33,26 +33,26 @@ def task(random: Random) -> Task:
         minutes=5,
         story=Words(
             f"`{app}:2` has been released, but customers still see version 1. Nothing is"
-            f" crashing; `rollout status` just hangs. You share the namespace with `{other}`,"
+            f" crashing; `rollout status` just hangs. You share the namespace with `{other_app}`,"
             " whose team pays for it.",
             f"`{app}:2` 已经发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
-            f"等。你们和 `{other}` 共用一个命名空间，费用由他们组出。",
+            f"等。你们和 `{other_app}` 共用一个命名空间，费用由他们组出。",
         ),
         goal=Words(
             f"Run `{app}:2` in {pods} ready Pods, without losing a request. Do not change the"
-            f" quota or `{other}`, not even for a moment. The rollout may take up to an hour.",
-            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样，暂时改动也不行。"
+            f" quota or `{other_app}`, not even for a moment. The rollout may take up to an hour.",
+            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other_app}` 保持原样，暂时改动也不行。"
             "发布最多可以用一小时。",
         ),
         files={
             "all.yaml": together(
                 deployment(app, f"{app}:1", replicas=pods, container=readiness()),
                 service(app),
-                deployment(other, f"{other}:1", replicas=others),
-                service(other),
+                deployment(other_app, f"{other_app}:1", replicas=other_pods),
+                service(other_app),
             ),
             "quota.yaml": manifest(
-                "ResourceQuota", "room", f"spec: {{hard: {{pods: '{pods + others}'}}}}"
+                "ResourceQuota", "room", f"spec: {{hard: {{pods: '{pods + other_pods}'}}}}"
             ),
         },
         prepare=f"""
@@ -70,7 +70,7 @@ def task(random: Random) -> Task:
             nothing_is_lost(app),
             is_unharmed(
                 Words("the other team", "另一组"),
-                ("ResourceQuota room", f"Deployment {other}", f"Pod {other}-"),
+                ("ResourceQuota room", f"Deployment {other_app}", f"Pod {other_app}-"),
             ),
         ),
         hints=(
@@ -93,7 +93,7 @@ def task(random: Random) -> Task:
             at 5s describe deployment {app}
             at 10s get events --field-selector=reason=FailedCreate
             at 20s get resourcequota
-            at 40s {strategy({"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}})}
+            at 40s {set_strategy({"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}})}
             at 42s rollout status deployment/{app}""",
         mistakes=(
             Mistake(
@@ -109,7 +109,7 @@ def task(random: Random) -> Task:
                     "Use the `Recreate` strategy. All old Pods terminate before a new one starts.",
                     "改用 `Recreate` 策略。旧 Pod 全部终止之后，新 Pod 才启动。",
                 ),
-                f"at 10s {strategy({'type': 'Recreate', 'rollingUpdate': None})}",
+                f"at 10s {set_strategy({'type': 'Recreate', 'rollingUpdate': None})}",
                 (f"{app} loses no requests",),
             ),
         ),

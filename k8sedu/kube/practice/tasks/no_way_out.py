@@ -46,14 +46,14 @@ def task(random: Random) -> Task:
     app = random.choice(("converter", "plugins", "preview"))
     store = random.choice(("files", "queue"))
     port = random.choice((8080, 9000, 5672))
-    wanted = Connection(App(app), App(store), port)
-    secret = Connection(App(app), App("payroll"), port)
-    office = Connection(App("office"), App("payroll"), port)
-    tried = (wanted, office)
-    own = f"{{matchLabels: {{app: {app}}}}}"
+    to_store = Connection(App(app), App(store), port)
+    to_payroll = Connection(App(app), App("payroll"), port)
+    from_office = Connection(App("office"), App("payroll"), port)
+    test_connections = (to_store, from_office)
+    app_selector = f"{{matchLabels: {{app: {app}}}}}"
 
-    def policy(selector: str, more: str) -> str:
-        spec = (SPEC + more).format(selector=selector, store=store, port=port)
+    def write_policy(selector: str, extra_rules: str) -> str:
+        spec = (SPEC + extra_rules).format(selector=selector, store=store, port=port)
         return manifest("NetworkPolicy", app, spec)
 
     return Task(
@@ -85,28 +85,28 @@ def task(random: Random) -> Task:
             )
         },
         hidden_files={
-            "egress-policy.yaml": policy(own, DNS),
-            "no-dns.yaml": policy(own, ""),
-            "every-pod.yaml": policy("{}", DNS),
+            "egress-policy.yaml": write_policy(app_selector, DNS),
+            "no-dns.yaml": write_policy(app_selector, ""),
+            "every-pod.yaml": write_policy("{}", DNS),
         },
         prepare="at 0s apply -f all.yaml",
         begin_s=20,
         settle_s=5,
-        afterwards=connections.lines_for(tried),
-        watch_s=connections.seconds_for(tried),
+        afterwards=connections.lines_for(test_connections),
+        watch_s=connections.seconds_for(test_connections),
         checks=(
-            *connections.checks_for(tried),
-            isolation.resolves_over_tcp(wanted.client),
-            *_has_no_other_way(wanted),
-            isolation.are_not_restricted(App(store), office.client, office.server),
+            *connections.checks_for(test_connections),
+            isolation.resolves_over_tcp(to_store.client),
+            *_build_isolation_checks(to_store),
+            isolation.are_not_restricted(App(store), from_office.client, from_office.server),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
         rules=ground_rules(policies=True),
         hints=(
             Words(
                 "Which Pods should the policy select, and in which direction? Test with `kubectl"
-                f" {wanted.command}`.",
-                f"策略应该选中哪些 Pod，限制哪个方向？可以用 `kubectl {wanted.command}` 测试。",
+                f" {to_store.command}`.",
+                f"策略应该选中哪些 Pod，限制哪个方向？可以用 `kubectl {to_store.command}` 测试。",
             ),
             Words(
                 "`bad address` means that the name could not be resolved. DNS queries are egress"
@@ -125,8 +125,8 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get pods -A --show-labels
             at 90s apply -f egress-policy.yaml
-            at 95s {wanted.command}
-            at 100s {secret.command}""",
+            at 95s {to_store.command}
+            at 100s {to_payroll.command}""",
         mistakes=(
             Mistake(
                 Words(
@@ -134,7 +134,7 @@ def task(random: Random) -> Task:
                     f"只允许 `{store}`。DNS 也被挡住了，`{app}` 找不到它。",
                 ),
                 "at 10s apply -f no-dns.yaml",
-                (wanted.name.en,),
+                (to_store.name.en,),
             ),
             Mistake(
                 Words(
@@ -142,7 +142,7 @@ def task(random: Random) -> Task:
                     "使用空的 `podSelector`。它会选中命名空间里的所有 Pod。",
                 ),
                 "at 10s apply -f every-pod.yaml",
-                (office.name.en,),
+                (from_office.name.en,),
             ),
         ),
         lesson=Words(
@@ -153,14 +153,14 @@ def task(random: Random) -> Task:
     )
 
 
-def _has_no_other_way(wanted: Connection) -> tuple[Check, ...]:
+def _build_isolation_checks(connection: Connection) -> tuple[Check, ...]:
     """Check that the client can open no other connection, except to port 53."""
-    app = wanted.client.name
-    store = wanted.server.name
+    app = connection.client.name
+    store = connection.server.name
 
     def is_closed(name: Words, peers: App | isolation.Peers, *ports: Port) -> Check:
-        but = (*ports, *isolation.DNS)
-        return isolation.is_closed(name, wanted.client, "Egress", peers, but=but)
+        open_ports = (*ports, *isolation.DNS)
+        return isolation.is_closed(name, connection.client, "Egress", peers, but=open_ports)
 
     other_ports = Words(
         f"{app} cannot reach other ports of {store}, except for DNS",
@@ -175,7 +175,7 @@ def _has_no_other_way(wanted: Connection) -> tuple[Check, ...]:
         f"除 DNS 外，{app} 连不上外部地址",
     )
     return (
-        is_closed(other_ports, wanted.server, Port(wanted.port)),
-        is_closed(other_pods, isolation.pods_except(wanted.server)),
+        is_closed(other_ports, connection.server, Port(connection.port)),
+        is_closed(other_pods, isolation.pods_except(connection.server)),
         is_closed(outside, Traffic.hosts),
     )

@@ -36,25 +36,25 @@ MOST_LOST = 100
 def task(random: Random) -> Task:
     """Return the task: get the autoscaler working before the rush."""
     app = random.choice(("booking", "tickets", "checkout"))
-    side, what = random.choice(
+    sidecar, purpose = random.choice(
         (
             ("logs", Words("ships the logs", "传送日志")),
             ("certs", Words("renews certificates", "更新证书")),
         )
     )
-    rush = random.choice((220, 260, 300))
+    peak_rate = random.choice((220, 260, 300))
 
-    def served(attempt: Attempt) -> Words | None:
-        lost = attempt.after.lost(app) - attempt.begin.lost(app)
-        if lost <= MOST_LOST:
+    def check_customers_served(attempt: Attempt) -> Words | None:
+        lost_count = attempt.after.lost(app) - attempt.begin.lost(app)
+        if lost_count <= MOST_LOST:
             return out_of_service(attempt, attempt.begin, app)
         return Words(
-            f"{plural(lost, 'request was', 'requests were')} lost in the rush; the limit is"
+            f"{plural(lost_count, 'request was', 'requests were')} lost in the rush; the limit is"
             f" {MOST_LOST}.",
-            f"高峰期丢了 {lost} 个请求，最多应为 {MOST_LOST} 个。",
+            f"高峰期丢了 {lost_count} 个请求，最多应为 {MOST_LOST} 个。",
         )
 
-    def scaled(attempt: Attempt) -> Words | None:
+    def check_scaled_up(attempt: Attempt) -> Words | None:
         pods = len(attempt.after.ready(f"{app}-"))
         status = attempt.after.get(f"HorizontalPodAutoscaler {app}", "status", default={})
         before = len(attempt.end.ready(f"{app}-"))
@@ -65,39 +65,45 @@ def task(random: Random) -> Task:
             f"自动扩缩器没有增加 Pod。就绪的 Pod 在高峰前有 {before} 个，高峰后有 {pods} 个。",
         )
 
-    def complete(attempt: Attempt) -> Words | None:
+    def check_sidecar_kept(attempt: Attempt) -> Words | None:
         spec = attempt.after.get(f"Deployment {app}", "spec", "template", "spec", default={})
-        sidecars = [each for each in spec.get("initContainers", ()) if each.get("restartPolicy")]
-        if f"{side}:1" in [each["image"] for each in (*spec.get("containers", ()), *sidecars)]:
+        sidecars = [
+            container
+            for container in spec.get("initContainers", ())
+            if container.get("restartPolicy")
+        ]
+        if f"{sidecar}:1" in [
+            container["image"] for container in (*spec.get("containers", ()), *sidecars)
+        ]:
             return None
-        return Words(f"The Pods no longer run {side}:1.", f"Pod 里不再运行 {side}:1 了。")
+        return Words(f"The Pods no longer run {sidecar}:1.", f"Pod 里不再运行 {sidecar}:1 了。")
 
-    def agreed(attempt: Attempt) -> Words | None:
-        before, now = (
+    def check_range_unchanged(attempt: Attempt) -> Words | None:
+        before, after = (
             state.get(f"HorizontalPodAutoscaler {app}", "spec", default={})
             for state in (attempt.begin, attempt.after)
         )
-        if all(now.get(limit) == before[limit] for limit in ("minReplicas", "maxReplicas")):
+        if all(after.get(limit) == before[limit] for limit in ("minReplicas", "maxReplicas")):
             return None
         return Words(
             "The autoscaler is gone, or its minimum or maximum has changed.",
             "自动扩缩器不见了，或者它的上下限被改动了。",
         )
 
-    half = "resources: {requests: {cpu: 500m}, limits: {cpu: 500m}}"
-    manifest = deployment(app, f"{app}:6", replicas=2, container=half)
+    half_cpu = "resources: {requests: {cpu: 500m}, limits: {cpu: 500m}}"
+    manifest = deployment(app, f"{app}:6", replicas=2, container=half_cpu)
     return Task(
         title=Words("The sale begins at noon", "中午开售"),
         group="workloads",
         level="medium",
         minutes=8,
         story=Words(
-            f"Concert tickets go on sale at noon: {rush} requests a second instead of 30. `{app}`"
+            f"Concert tickets go on sale at noon: {peak_rate} requests a second instead of 30. `{app}`"
             " has an autoscaler, and last year it did its job. Since then, each Pod has gained a"
-            f' second container, which {what.en}. `kubectl get hpa` prints `<unknown>`; "give it a'
+            f' second container, which {purpose.en}. `kubectl get hpa` prints `<unknown>`; "give it a'
             ' minute," a colleague said an hour ago.',
-            f"演唱会门票中午开售：每秒的请求会从 30 个涨到 {rush} 个。`{app}` 有自动扩缩器，去年一切"
-            f"顺利。后来每个 Pod 里多了一个容器，用来{what.zh}。现在 `kubectl get hpa` 显示 "
+            f"演唱会门票中午开售：每秒的请求会从 30 个涨到 {peak_rate} 个。`{app}` 有自动扩缩器，去年一切"
+            f"顺利。后来每个 Pod 里多了一个容器，用来{purpose.zh}。现在 `kubectl get hpa` 显示 "
             "`<unknown>`；群里说“等一分钟就好”，那是一小时前的事。",
         ),
         goal=Words(
@@ -109,7 +115,7 @@ def task(random: Random) -> Task:
         ),
         files={
             f"{app}.yaml": together(
-                f"{manifest}      - name: {side}\n        image: {side}:1\n",
+                f"{manifest}      - name: {sidecar}\n        image: {sidecar}:1\n",
                 service(app),
                 AUTOSCALER.format(app=app),
             )
@@ -118,13 +124,13 @@ def task(random: Random) -> Task:
             at 0s apply -f {app}.yaml
             at 30s requests to {app}: 30/s""",
         begin_s=90,
-        afterwards=f"at 1s requests to {app}: 30/s rising to {rush}/s in 3 min, then {rush}/s",
+        afterwards=f"at 1s requests to {app}: 30/s rising to {peak_rate}/s in 3 min, then {peak_rate}/s",
         watch_s=420,
         checks=(
-            Check(Words("the customers get their tickets", "顾客买到了票"), served),
-            Check(Words("the autoscaler adds Pods", "自动扩缩器增加了 Pod"), scaled),
-            Check(Words("its replica range is unchanged", "上下限没有变"), agreed),
-            Check(Words("the second container is kept", "第二个容器还在"), complete),
+            Check(Words("the customers get their tickets", "顾客买到了票"), check_customers_served),
+            Check(Words("the autoscaler adds Pods", "自动扩缩器增加了 Pod"), check_scaled_up),
+            Check(Words("its replica range is unchanged", "上下限没有变"), check_range_unchanged),
+            Check(Words("the second container is kept", "第二个容器还在"), check_sidecar_kept),
         ),
         hints=(
             Words(
@@ -137,14 +143,14 @@ def task(random: Random) -> Task:
                 "60% 是相对什么？它拿 Pod 用掉的 CPU 和各容器请求的 CPU 相比。",
             ),
             Words(
-                f"`kubectl set resources deployment/{app} -c {side} --requests=cpu=20m`",
-                f"`kubectl set resources deployment/{app} -c {side} --requests=cpu=20m`",
+                f"`kubectl set resources deployment/{app} -c {sidecar} --requests=cpu=20m`",
+                f"`kubectl set resources deployment/{app} -c {sidecar} --requests=cpu=20m`",
             ),
         ),
         solution=f"""
             at 5s get hpa
             at 10s describe hpa {app}
-            at 30s set resources deployment/{app} -c {side} --requests=cpu=20m
+            at 30s set resources deployment/{app} -c {sidecar} --requests=cpu=20m
             at 80s get hpa""",
         mistakes=(
             Mistake(

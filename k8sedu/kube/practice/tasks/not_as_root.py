@@ -29,7 +29,7 @@ def task(random: Random) -> Task:
     """Return the task: take all privileges from a container, and keep it working."""
     app = random.choice(("sensor", "meter", "clock"))
     user = random.choice((1000, 2000, 10001))
-    rules = {
+    security_context = {
         "runAsUser": user,
         "readOnlyRootFilesystem": True,
         "allowPrivilegeEscalation": False,
@@ -41,7 +41,7 @@ def task(random: Random) -> Task:
         "containers": [{"name": app, "volumeMounts": [mount]}],
     }
     target = f"deployment {app}"
-    only_user = patch_pods(target, {"securityContext": {"runAsUser": user}})
+    set_only_user = patch_pods(target, {"securityContext": {"runAsUser": user}})
     return Task(
         title=Words("Not as root", "不要用 root"),
         group="configuration",
@@ -63,9 +63,9 @@ def task(random: Random) -> Task:
         files={f"{app}.yaml": deployment(app, BUSYBOX, replicas=1, container=SCRIPT)},
         prepare=f"at 0s apply -f {app}.yaml",
         begin_s=15,
-        afterwards="\n".join(f"at 1s exec deploy/{app} -c {app} -- {each}" for each in ASKED),
+        afterwards="\n".join(f"at 1s exec deploy/{app} -c {app} -- {command}" for command in ASKED),
         watch_s=5,
-        checks=(pods_are_ready(app, 1), *_checks(app, user)),
+        checks=(pods_are_ready(app, 1), *_build_checks(app, user)),
         hints=(
             Words(
                 "Which fields belong to the Pod, and which to the container? Compare `kubectl"
@@ -87,7 +87,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s exec deploy/{app} -- id
             at 30s {patch_pods(target, volume)}
-            at 60s {patch_container(app, securityContext=rules)}
+            at 60s {patch_container(app, securityContext=security_context)}
             at 110s exec deploy/{app} -- id""",
         mistakes=(
             Mistake(
@@ -96,7 +96,7 @@ def task(random: Random) -> Task:
                     " crashes.",
                     "只设置 securityContext。`/tmp` 也变成了只读的，脚本随即崩溃。",
                 ),
-                f"at 5s {patch_container(app, securityContext=rules)}",
+                f"at 5s {patch_container(app, securityContext=security_context)}",
                 (WORKS.en,),
             ),
             Mistake(
@@ -105,7 +105,7 @@ def task(random: Random) -> Task:
                     " capabilities.",
                     "只设置 `runAsUser`。setuid 程序仍然可以获得 root 身份和它的权能。",
                 ),
-                f"at 5s {only_user}",
+                f"at 5s {set_only_user}",
                 (READ_ONLY.en, POWERLESS.en),
             ),
         ),
@@ -118,23 +118,28 @@ def task(random: Random) -> Task:
     )
 
 
-def _checks(app: str, user: int) -> tuple[Check, ...]:
+def _build_checks(app: str, user: int) -> tuple[Check, ...]:
     """Return the checks, which read the output of the commands in `ASKED`."""
 
-    def identity(attempt: Attempt) -> Words | None:
+    def check_user(attempt: Attempt) -> Words | None:
         if attempt.printed[_ID].lines != (str(user),):
             return Words(
                 f"`id -u` in {app} does not print {user}.", f"{app} 里 `id -u` 的输出不是 {user}。"
             )
-        if all(each.get("runAsUser") == user for each in _contexts(attempt, app)):
+        if all(
+            context.get("runAsUser") == user for context in _list_security_contexts(attempt, app)
+        ):
             return None
         return Words(
             f"A container of {app} does not run as user {user}.",
             f"{app} 有一个容器没有以用户 {user} 运行。",
         )
 
-    def read_only(attempt: Attempt) -> Words | None:
-        is_set = all(each.get("readOnlyRootFilesystem") for each in _contexts(attempt, app))
+    def check_read_only(attempt: Attempt) -> Words | None:
+        is_set = all(
+            context.get("readOnlyRootFilesystem")
+            for context in _list_security_contexts(attempt, app)
+        )
         if is_set and "Read-only file system" in attempt.printed[_TOUCH].problem:
             return None
         return Words(
@@ -142,28 +147,31 @@ def _checks(app: str, user: int) -> tuple[Check, ...]:
             f"{app} 没有以只读的根文件系统运行。",
         )
 
-    def powerless(attempt: Attempt) -> Words | None:
+    def check_unprivileged(attempt: Attempt) -> Words | None:
         # The bounding set of capabilities is a bit mask of 16 hexadecimal digits.
-        has_none = "".join(attempt.printed[_CAPABILITIES].lines).endswith("0" * 16)
-        if not has_none or any(map(_has_capabilities, _contexts(attempt, app))):
+        is_mask_empty = "".join(attempt.printed[_CAPABILITIES].lines).endswith("0" * 16)
+        if not is_mask_empty or any(map(_has_capabilities, _list_security_contexts(attempt, app))):
             return Words(
                 f"{app} is not running with all capabilities dropped.",
                 f"{app} 没有在去掉全部权能的情况下运行。",
             )
-        if all(each.get("allowPrivilegeEscalation") is False for each in _contexts(attempt, app)):
+        if all(
+            context.get("allowPrivilegeEscalation") is False
+            for context in _list_security_contexts(attempt, app)
+        ):
             return None
         return Words(f"{app} still allows privilege escalation.", f"{app} 仍然允许提升权限。")
 
     runs_as_user = Words(f"{app} runs as user {user}", f"{app} 以用户 {user} 运行")
     return (
-        Check(runs_as_user, identity),
-        Check(READ_ONLY, read_only),
-        Check(POWERLESS, powerless),
-        Check(WORKS, partial(_works, app)),
+        Check(runs_as_user, check_user),
+        Check(READ_ONLY, check_read_only),
+        Check(POWERLESS, check_unprivileged),
+        Check(WORKS, partial(_check_heartbeat, app)),
     )
 
 
-def _works(app: str, attempt: Attempt) -> Words | None:
+def _check_heartbeat(app: str, attempt: Attempt) -> Words | None:
     old = attempt.begin.container(f"Deployment {app}")
     new = attempt.after.container(f"Deployment {app}")
     if any(old.get(field) != new.get(field) for field in ("image", "command")):
@@ -183,7 +191,7 @@ def _has_capabilities(context: dict[str, Any]) -> bool:
     return capabilities(Container(security_context=context)) != 0
 
 
-def _contexts(attempt: Attempt, app: str) -> list[dict[str, Any]]:
+def _list_security_contexts(attempt: Attempt, app: str) -> list[dict[str, Any]]:
     """Return the securityContext of every container and init container in the ready Pods, with
     the fields that it inherits from its Pod.
     """

@@ -46,7 +46,7 @@ def task(random: Random) -> Task:
     node = random.choice((0, 1, 2))
     pods = random.choice((2, 3))
 
-    def by_hand(state: State) -> str:
+    def enter_pod_address(state: State) -> str:
         ip = state.ready("server-")[0]["status"]["podIP"]
         change = [{"op": "replace", "path": "/endpoints/0/addresses", "value": [ip]}]
         command = patch(f"endpointslice {app}-by-hand", change, "--type=json")
@@ -114,7 +114,7 @@ def task(random: Random) -> Task:
                     "Enter a Pod's address by hand. That works until tonight.",
                     "手写一个 Pod 的地址。撑不过今晚。",
                 ),
-                by_hand,
+                enter_pod_address,
                 (f"{app} answers every request",),
             ),
             Mistake(

@@ -19,13 +19,15 @@ def task(random: Random) -> Task:
     """Return the task: open a given port on every node, and keep the clients inside working."""
     app = random.choice(("menu", "board", "map"))
     port = random.choice((8080, 3000, 9000))
-    outer = random.randrange(30100, 32700, 10)
-    pods = deployment(app, f"{app}:1", replicas=2, container=f"ports: [{{containerPort: {port}}}]")
-    opened = {"type": "NodePort", "ports": [{"port": 80, "nodePort": outer}]}
-    reached = _answers_on_every_node(app, outer)
-    calls = (f"exec visitor -- wget -qO- -T 2 http://{node_ip(node)}:{outer}" for node in NODES)
+    node_port = random.randrange(30100, 32700, 10)
+    workload = deployment(
+        app, f"{app}:1", replicas=2, container=f"ports: [{{containerPort: {port}}}]"
+    )
+    node_port_spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": node_port}]}
+    nodes_answer = _answers_on_every_node(app, node_port)
+    calls = (f"exec visitor -- wget -qO- -T 2 http://{node_ip(node)}:{node_port}" for node in NODES)
 
-    def change(**spec: object) -> str:
+    def patch_service(**spec: object) -> str:
         return patch(f"service {app}", {"spec": spec})
 
     return Task(
@@ -36,18 +38,18 @@ def task(random: Random) -> Task:
         story=Words(
             f"The screens in the lobby are outside the cluster, and have to show `{app}`. There is"
             f" no load balancer. Each screen picks one of the three nodes and connects to port"
-            f" {outer}, the only port that the firewall allows.",
+            f" {node_port}, the only port that the firewall allows.",
             f"大厅里的显示屏在集群之外，现在要显示 `{app}`。这里没有负载均衡器。每块屏幕从三个节点里任选一个，"
-            f"连接它的 {outer} 端口，防火墙只放行这个端口。",
+            f"连接它的 {node_port} 端口，防火墙只放行这个端口。",
         ),
         goal=Words(
-            f"Make `{app}` answer on port {outer} of every node, without changing its Deployment."
+            f"Make `{app}` answer on port {node_port} of every node, without changing its Deployment."
             f" Clients inside the cluster use the Service `{app}`: it must keep its IP address and"
             " its port 80, and lose no requests.",
-            f"让每个节点的 {outer} 端口都由 `{app}` 回应，不要改动它的 Deployment。集群内的客户端在使用 "
+            f"让每个节点的 {node_port} 端口都由 `{app}` 回应，不要改动它的 Deployment。集群内的客户端在使用 "
             f"Service `{app}`：它的 IP 地址和 80 端口不能变，也不能丢请求。",
         ),
-        files={f"{app}.yaml": together(pods, service(app, target=port))},
+        files={f"{app}.yaml": together(workload, service(app, target=port))},
         prepare=f"at 0s image {app}:1 listens on {port}\nat 0s apply -f {app}.yaml",
         begin_s=20,
         settle_s=10,
@@ -56,7 +58,7 @@ def task(random: Random) -> Task:
         + f"at {FIRST_S}s exec visitor -- wget -qO- -T 2 http://{app}",
         watch_s=FIRST_S + 5,
         checks=(
-            reached,
+            nodes_answer,
             _answers_inside(app),
             keeps_ip_address(app),
             nothing_is_lost(app),
@@ -74,19 +76,19 @@ def task(random: Random) -> Task:
                 "`port` 是 Service 的端口，`targetPort` 是 Pod 的端口，`nodePort` 是节点的端口。",
             ),
             Words(
-                f"In the Service, set `type: NodePort`, and add `nodePort: {outer}` to its port.",
-                f"把 Service 设为 `type: NodePort`，再给它的端口加上 `nodePort: {outer}`。",
+                f"In the Service, set `type: NodePort`, and add `nodePort: {node_port}` to its port.",
+                f"把 Service 设为 `type: NodePort`，再给它的端口加上 `nodePort: {node_port}`。",
             ),
         ),
-        solution=f"at 5s describe service {app}\nat 30s {change(**opened)}\nat 35s get service {app}",
+        solution=f"at 5s describe service {app}\nat 30s {patch_service(**node_port_spec)}\nat 35s get service {app}",
         mistakes=(
             Mistake(
                 Words(
                     "Change only the type. The API server then picks a random node port.",
                     "只改类型。API 服务器会随机选一个节点端口。",
                 ),
-                f"at 5s {change(type='NodePort')}",
-                (reached.name.en,),
+                f"at 5s {patch_service(type='NodePort')}",
+                (nodes_answer.name.en,),
             ),
             Mistake(
                 Words(
@@ -94,7 +96,7 @@ def task(random: Random) -> Task:
                     "删掉 Service 再新建一个。它的 IP 地址就变了。",
                 ),
                 f"at 5s delete service {app}\n"
-                f"at 9s create service nodeport {app} --tcp=80:{port} --node-port={outer}",
+                f"at 9s create service nodeport {app} --tcp=80:{port} --node-port={node_port}",
                 (f"{app} keeps its IP address",),
             ),
             Mistake(
@@ -103,8 +105,8 @@ def task(random: Random) -> Task:
                     " application then drops requests from outside.",
                     "同时设置 `externalTrafficPolicy: Local`。没有这个应用的 Pod 的节点会丢弃外部请求。",
                 ),
-                f"at 5s {change(**opened, externalTrafficPolicy='Local')}",
-                (reached.name.en,),
+                f"at 5s {patch_service(**node_port_spec, externalTrafficPolicy='Local')}",
+                (nodes_answer.name.en,),
             ),
         ),
         lesson=Words(
@@ -115,36 +117,37 @@ def task(random: Random) -> Task:
     )
 
 
-def _answers_on_every_node(app: str, outer: int) -> Check:
+def _answers_on_every_node(app: str, node_port: int) -> Check:
     def problem(attempt: Attempt) -> Words | None:
         # The requests come from a Pod, and `Local` applies only to clients outside the cluster.
-        is_local = _is_local(attempt.after, outer)
-        homes = attempt.after.nodes(f"{app}-").values()
+        is_local = _is_local(attempt.after, node_port)
+        app_nodes = attempt.after.nodes(f"{app}-").values()
         for node in NODES:
-            is_dropped = is_local and f"node-{node}" not in homes
+            is_dropped = is_local and f"node-{node}" not in app_nodes
             # Output 0 is from creating the visitor Pod, so output n is from the request to node n.
-            if is_dropped or not _is_from(app, attempt.printed[node].lines):
+            if is_dropped or not _is_response_from(app, attempt.printed[node].lines):
                 return Words(
-                    f"A request from outside to node-{node}:{outer} does not reach {app}.",
-                    f"从外部发往 node-{node}:{outer} 的请求到不了 {app}。",
+                    f"A request from outside to node-{node}:{node_port} does not reach {app}.",
+                    f"从外部发往 node-{node}:{node_port} 的请求到不了 {app}。",
                 )
         return None
 
     name = Words(
-        f"{app} answers on port {outer} of every node", f"每个节点的 {outer} 端口都通向 {app}"
+        f"{app} answers on port {node_port} of every node",
+        f"每个节点的 {node_port} 端口都通向 {app}",
     )
     return Check(name, problem)
 
 
 def _answers_inside(app: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
-        if not _is_from(app, attempt.printed[-1].lines):
+        if not _is_response_from(app, attempt.printed[-1].lines):
             return Words(f"A Pod gets no answer from {app}:80.", f"Pod 访问 {app}:80 得不到回应。")
         # With `Local`, the answer depends on the node from which a Pod asks.
         policy = attempt.after.get(f"Service {app}", "spec", "internalTrafficPolicy")
-        homes = attempt.after.nodes(f"{app}-").values()
+        app_nodes = attempt.after.nodes(f"{app}-").values()
         for node in NODES:
-            if policy == "Local" and f"node-{node}" not in homes:
+            if policy == "Local" and f"node-{node}" not in app_nodes:
                 return Words(
                     f"A Pod on node-{node} gets no answer from {app}:80.",
                     f"node-{node} 上的 Pod 访问 {app}:80 得不到回应。",
@@ -154,14 +157,14 @@ def _answers_inside(app: str) -> Check:
     return Check(Words(f"Pods can still reach {app}:80", f"Pod 仍然能访问 {app}:80"), problem)
 
 
-def _is_from(app: str, lines: tuple[str, ...]) -> bool:
+def _is_response_from(app: str, lines: tuple[str, ...]) -> bool:
     return any(f"answers ({app}:1)" in line for line in lines)
 
 
-def _is_local(state: State, outer: int) -> bool:
+def _is_local(state: State, node_port: int) -> bool:
     """Return whether the Service with a node port forwards only to Pods on the same node."""
     return any(
-        port.get("nodePort") == outer
+        port.get("nodePort") == node_port
         for name in state.named("Service ")
         if state.get(name, "spec", "externalTrafficPolicy") == "Local"
         for port in state.get(name, "spec", "ports", default=())

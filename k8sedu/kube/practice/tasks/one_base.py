@@ -73,11 +73,12 @@ def has_settings(app: str, wanted: Mapping[str, str]) -> Check:
                     f"The overlay produces no {name} in the namespace production.",
                     f"overlay 没有生成位于命名空间 production 的 {name}。",
                 )
-        wrong = wrong_setting(settings_of(objects, app, "LOG_LEVEL"), wanted)
-        if wrong is None:
+        mismatch = wrong_setting(settings_of(objects, app, "LOG_LEVEL"), wanted)
+        if mismatch is None:
             return None
         return Words(
-            f"The overlay's Deployment has {wrong.en}", f"overlay 生成的 Deployment 中，{wrong.zh}"
+            f"The overlay's Deployment has {mismatch.en}",
+            f"overlay 生成的 Deployment 中，{mismatch.zh}",
         )
 
     return Check(HAS_SETTINGS, problem)
@@ -88,10 +89,12 @@ def changed(manifest: str) -> str:
     patch can still address `LOG_LEVEL` by its index.
     """
     annotation, folder, variable, _ = (marker for *_, marker in CHANGES)
-    last = "          value: debug\n"
-    more = f"        - name: {variable}\n          value: x\n        workingDir: {folder}\n"
-    annotated = f"metadata:\n  annotations:\n    {annotation}: 'true'\n"
-    return manifest.replace("metadata:\n", annotated, 1).replace(last, last + more)
+    last_line = "          value: debug\n"
+    extra_lines = f"        - name: {variable}\n          value: x\n        workingDir: {folder}\n"
+    annotated_metadata = f"metadata:\n  annotations:\n    {annotation}: 'true'\n"
+    return manifest.replace("metadata:\n", annotated_metadata, 1).replace(
+        last_line, last_line + extra_lines
+    )
 
 
 def inherits(app: str) -> Check:
@@ -104,8 +107,8 @@ def inherits(app: str) -> Check:
                 "还没有可用的 overlay，base 的改动无从继承。",
             )
         objects = objects_in(attempt.folder.outputs[1].text)
-        for kind, en, zh, mark in CHANGES:
-            if mark not in str(objects.get(f"{kind} {app}")):
+        for kind, en, zh, marker in CHANGES:
+            if marker not in str(objects.get(f"{kind} {app}")):
                 return Words(
                     f"If {kind} {app} gets {en} in the base, the overlay does not inherit it.",
                     f"base 里 {kind} {app} {zh}不会出现在 overlay 的输出里。",
@@ -123,11 +126,12 @@ def runs(attempt: Attempt) -> Words | None:
             "There is no working overlay to compare with the cluster.",
             "还没有可用的 overlay，无法与集群比较。",
         )
-    found = drift(attempt.after, objects, "default")
-    if found is None:
+    difference = drift(attempt.after, objects, "default")
+    if difference is None:
         return None
     return Words(
-        f"The cluster does not match the overlay: {found.en}", f"集群与 overlay 不一致：{found.zh}"
+        f"The cluster does not match the overlay: {difference.en}",
+        f"集群与 overlay 不一致：{difference.zh}",
     )
 
 
@@ -140,10 +144,10 @@ def workload(app: str, tag: str, level: str, replicas: int) -> str:
 def mistakes(app: str, tag: str, level: str, count: int) -> tuple[Mistake, ...]:
     """Return the tempting answers."""
     image = f"{app}:{tag}"
-    finished = workload(app, tag, level, count)
+    production_manifest = workload(app, tag, level, count)
     copies = {
         KUSTOMIZATION: PRODUCTION + RESOURCES,
-        f"{OVERLAY}/deployment.yaml": finished,
+        f"{OVERLAY}/deployment.yaml": production_manifest,
         f"{OVERLAY}/service.yaml": service(app),
     }
     target = f"deployment/{app} -n production"
@@ -153,7 +157,10 @@ def mistakes(app: str, tag: str, level: str, count: int) -> tuple[Mistake, ...]:
                 "Edit the base. Staging gets the production settings the next time it is applied.",
                 "直接修改 base。下次应用 staging 时，它也会用上生产环境的设置。",
             ),
-            Script(APPLY, {KUSTOMIZATION: PRODUCTION + ON_BASE, "base/deployment.yaml": finished}),
+            Script(
+                APPLY,
+                {KUSTOMIZATION: PRODUCTION + ON_BASE, "base/deployment.yaml": production_manifest},
+            ),
             (BASE_IS_KEPT.en,),
         ),
         Mistake(
@@ -194,7 +201,7 @@ def task(random: Random) -> Task:
         "base/service.yaml": service(app),
     }
     base = {"base/kustomization.yaml": HEAD + RESOURCES, **manifests}
-    marked = {path: changed(text) for path, text in manifests.items()}
+    changed_base = {path: changed(text) for path, text in manifests.items()}
     overlay = {
         KUSTOMIZATION: (
             f"{PRODUCTION}{ON_BASE}replicas:\n- name: {app}\n  count: {count}\n"
@@ -234,7 +241,7 @@ def task(random: Random) -> Task:
         begin_s=30,
         settle_s=30,
         watch_s=5,
-        inspections=(Inspection(BUILD), Inspection(BUILD, marked)),
+        inspections=(Inspection(BUILD), Inspection(BUILD, changed_base)),
         checks=(
             has_settings(app, {"replicas": str(count), "image": image, "LOG_LEVEL": level}),
             inherits(app),

@@ -74,10 +74,10 @@ def task(random: Random) -> Task:
     app, guest = random.choice((("shop", "ads"), ("forum", "survey"), ("desk", "test")))
     db = random.choice(("db", "store", "vault"))
 
-    def call(client: str) -> str:
+    def request_from(client: str) -> str:
         return f"exec deploy/{client} -- wget -qO- -T 2 http://{db}"
 
-    def is_kept_out(name: Words, peers: App | Peers) -> Check:
+    def is_blocked(name: Words, peers: App | Peers) -> Check:
         return is_closed(name, App(db), "Ingress", peers)
 
     return Task(
@@ -119,16 +119,16 @@ def task(random: Random) -> Task:
             at 20s apply -f wall.yaml""",
         begin_s=30,
         settle_s=5,
-        afterwards=f"at 15s {call(app)}",
+        afterwards=f"at 15s {request_from(app)}",
         watch_s=20,
         checks=(
             is_let_in(app, db),
-            is_kept_out(Words(f"{guest} cannot reach {db}", f"{guest} 连不上 {db}"), App(guest)),
-            is_kept_out(
+            is_blocked(Words(f"{guest} cannot reach {db}", f"{guest} 连不上 {db}"), App(guest)),
+            is_blocked(
                 Words(f"other Pods cannot reach {db}", f"别的 Pod 连不上 {db}"),
                 pods_except(App(app)),
             ),
-            is_kept_out(
+            is_blocked(
                 Words(f"outside addresses cannot reach {db}", f"外部地址连不上 {db}"), Traffic.hosts
             ),
             are_not_restricted(App(app), App(guest)),
@@ -154,10 +154,10 @@ def task(random: Random) -> Task:
             ),
         ),
         solution=f"""
-            at 5s {call(app)}
+            at 5s {request_from(app)}
             at 10s describe networkpolicy wall
             at 60s apply -f door.yaml
-            at 65s {call(app)}""",
+            at 65s {request_from(app)}""",
         mistakes=(
             Mistake(
                 Words(

@@ -21,7 +21,7 @@ from k8sedu.language import Words
 RUN_S = 20 * 60
 
 
-def _active(state: State, export: str) -> list[str]:
+def _list_active_jobs(state: State, export: str) -> list[str]:
     """Return the Jobs of the CronJob that have a Pod, oldest first."""
     jobs = state.named(f"Job {export}-")
     return sorted(name for name in jobs if state.get(name, "status", "active"))
@@ -49,8 +49,8 @@ def _runs_alone(export: str) -> Check:
 
 def _oldest_finishes(export: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
-        first = _active(attempt.begin, export)[0].removeprefix("Job ")
-        pod = attempt.begin.named(f"Pod {first}-")[0]
+        oldest_job = _list_active_jobs(attempt.begin, export)[0].removeprefix("Job ")
+        pod = attempt.begin.named(f"Pod {oldest_job}-")[0]
         if attempt.was(pod.removeprefix("Pod "), "Completed"):
             return None
         return Words(
@@ -60,7 +60,7 @@ def _oldest_finishes(export: str) -> Check:
     return Check(Words("the oldest run finishes", "最早的那个能做完"), problem)
 
 
-def _goes_on(export: str) -> Check:
+def _keeps_schedule(export: str) -> Check:
     """Check that the schedule is unchanged, and that a later run does the whole work."""
 
     def problem(attempt: Attempt) -> Words | None:
@@ -72,17 +72,17 @@ def _goes_on(export: str) -> Check:
             return Words(
                 f"{export} no longer does the same work.", f"{export} 做的不再是原来的工作。"
             )
-        later = [
+        later_jobs = [
             job
             for name, job in attempt.after.history("Job")
             if job and name.startswith(f"Job {export}-") and name not in attempt.end.objects
         ]
-        if not later:
+        if not later_jobs:
             return Words(
                 f"{export} starts no new run, because an earlier Job never finishes.",
                 f"{export} 不再启动新的任务，因为之前有一个 Job 一直没有结束。",
             )
-        if any(job.get("status", {}).get("succeeded") for job in later):
+        if any(job.get("status", {}).get("succeeded") for job in later_jobs):
             return None
         return Words(
             f"The later runs of {export} do not complete.", f"{export} 之后的任务都做不完。"
@@ -94,18 +94,20 @@ def _goes_on(export: str) -> Check:
 def task(random: Random) -> Task:
     """Return the task: one run at a time, and the oldest one finishes."""
     app, export = random.choice((("web", "export"), ("shop", "sync"), ("forum", "index")))
-    bills = random.choice(("invoices", "salaries"))
+    finance_job = random.choice(("invoices", "salaries"))
     minutes = random.choice((4, 5))
     forbid = patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})
     suspend = patch(f"cronjob {export}", {"spec": {"suspend": True}})
 
     def solution(state: State) -> str:
-        late = " ".join(name.removeprefix("Job ") for name in _active(state, export)[1:])
+        newer_jobs = " ".join(
+            name.removeprefix("Job ") for name in _list_active_jobs(state, export)[1:]
+        )
         return f"""
             at 5s get pods
             at 10s get cronjobs,jobs
             at 15s {forbid}
-            at 25s delete job {late}
+            at 25s delete job {newer_jobs}
             at 40s get pods"""
 
     return Task(
@@ -116,24 +118,24 @@ def task(random: Random) -> Task:
         story=Words(
             f"`{export}` starts every minute. A run used to take ten seconds; since pictures were"
             f" added, it takes twenty minutes. `{app}` was scaled to 8 Pods for the evening, and"
-            f" some of them are stuck in `Pending`. `{bills}` belongs to finance and has been"
+            f" some of them are stuck in `Pending`. `{finance_job}` belongs to finance and has been"
             " running since this morning.",
             f"`{export}` 每分钟启动一次。原来十秒就能做完，后来有人把图片也加了进去，现在一次要二十分钟。"
-            f"为了应付晚高峰，`{app}` 扩到了 8 个 Pod，其中几个一直是 `Pending`。`{bills}` 是财务组的，从"
+            f"为了应付晚高峰，`{app}` 扩到了 8 个 Pod，其中几个一直是 `Pending`。`{finance_job}` 是财务组的，从"
             "早上算到现在。",
         ),
         goal=Words(
             f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` may run at a time;"
             f" the oldest run is furthest along, so let it finish. `{export}` must stay scheduled"
-            f" every minute, and its later runs must complete. Leave `{bills}` alone.",
+            f" every minute, and its later runs must complete. Leave `{finance_job}` alone.",
             f"让 `{app}` 的 8 个 Pod 全部就绪。以后同一时间只有一个 `{export}` 在运行；最早的那个进度最快，"
-            f"让它做完。定时任务保持开启，仍然每分钟一次，之后的任务也要能做完；`{bills}` 不要动。",
+            f"让它做完。定时任务保持开启，仍然每分钟一次，之后的任务也要能做完；`{finance_job}` 不要动。",
         ),
         files={
             "shop.yaml": together(
                 deployment(app, f"{app}:5", replicas=4, container=ONE_CPU),
                 service(app),
-                job(bills, f"{bills}:1", container=ONE_CPU),
+                job(finance_job, f"{finance_job}:1", container=ONE_CPU),
             ),
             f"{export}.yaml": cron_job(
                 export,
@@ -144,7 +146,7 @@ def task(random: Random) -> Task:
         },
         prepare=f"""
             at 0s image {export}:3 completes after {RUN_S}s
-            at 0s image {bills}:1 completes after 60m
+            at 0s image {finance_job}:1 completes after 60m
             at 0s apply -f shop.yaml
             at 5s apply -f {export}.yaml
             at {60 * minutes + 10}s scale deployment/{app} --replicas=8""",
@@ -154,8 +156,8 @@ def task(random: Random) -> Task:
             pods_are_ready(app, 8),
             _runs_alone(export),
             _oldest_finishes(export),
-            _goes_on(export),
-            is_unharmed(Words("finance", "财务组"), (f"Job {bills}", f"Pod {bills}-")),
+            _keeps_schedule(export),
+            is_unharmed(Words("finance", "财务组"), (f"Job {finance_job}", f"Pod {finance_job}-")),
         ),
         hints=(
             Words(
@@ -186,9 +188,9 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Delete all Jobs. The oldest run's progress is lost, and {bills} is gone,"
+                    f"Delete all Jobs. The oldest run's progress is lost, and {finance_job} is gone,"
                     " too.",
-                    f"删掉所有 Job。最早的那个前功尽弃，{bills} 也没了。",
+                    f"删掉所有 Job。最早的那个前功尽弃，{finance_job} 也没了。",
                 ),
                 f"""
                 at 10s {forbid}

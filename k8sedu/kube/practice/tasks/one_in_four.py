@@ -22,24 +22,24 @@ PARTS = {2: ("three", "三"), 3: ("four", "四"), 4: ("five", "五")}
 def task(random: Random) -> Task:
     """Return the task: every request should reach a Pod of the shop."""
     shop, report = random.choice((("web", "report"), ("store", "ledger"), ("search", "billing")))
-    shared = random.choice(("app", "tier", "component"))
+    label = random.choice(("app", "tier", "component"))
     value = random.choice(("web", "public", "frontend"))
-    own, other = random.choice(((8080, 9090), (3000, 5000), (8000, 7070)))
+    shop_port, report_port = random.choice(((8080, 9090), (3000, 5000), (8000, 7070)))
     pods = random.choice((2, 3, 4))
-    part = Words(*PARTS[pods])
-    ours = {shared: value, "team": "shop"}
-    theirs = {shared: value, "team": "finance"}
+    denominator = Words(*PARTS[pods])
+    shop_labels = {label: value, "team": "shop"}
+    finance_labels = {label: value, "team": "finance"}
 
     return Task(
-        title=Words(f"One in {part.en}", f"{part.zh}分之一"),
+        title=Words(f"One in {denominator.en}", f"{denominator.zh}分之一"),
         group="services",
         level="medium",
         minutes=6,
         story=Words(
-            f"Since lunch, one in {part.en} requests to `{shop}` has been failing. All of its Pods"
+            f"Since lunch, one in {denominator.en} requests to `{shop}` has been failing. All of its Pods"
             " are `Running` and ready. A colleague has restarted them twice, but the errors"
             f" persist. Finance uses the same namespace, and its `{report}` has to finish today.",
-            f"午饭后，发给 `{shop}` 的请求每{part.zh}个就有一个失败。它的 Pod 全都是 `Running`，"
+            f"午饭后，发给 `{shop}` 的请求每{denominator.zh}个就有一个失败。它的 Pod 全都是 `Running`，"
             f"也都就绪；同事已经重启过两遍，错误还在。财务组用的是同一个命名空间，他们的 `{report}` "
             "今天必须完成。",
         ),
@@ -53,17 +53,17 @@ def task(random: Random) -> Task:
         ),
         files={
             "shop.yaml": together(
-                deployment(shop, f"{shop}:7", replicas=pods, labels=ours),
-                service(shop, target=own, selector={shared: value}),
+                deployment(shop, f"{shop}:7", replicas=pods, labels=shop_labels),
+                service(shop, target=shop_port, selector={label: value}),
             ),
             "finance.yaml": together(
-                deployment(report, f"{report}:2", replicas=1, labels=theirs),
-                service(report, target=other, selector={"team": "finance"}),
+                deployment(report, f"{report}:2", replicas=1, labels=finance_labels),
+                service(report, target=report_port, selector={"team": "finance"}),
             ),
         },
         prepare=f"""
-            at 0s image {shop}:7 listens on {own}
-            at 0s image {report}:2 listens on {other}
+            at 0s image {shop}:7 listens on {shop_port}
+            at 0s image {report}:2 listens on {report_port}
             at 0s apply -f shop.yaml
             at 20s apply -f finance.yaml
             at 30s rollout restart deployment/{shop}
@@ -90,16 +90,16 @@ def task(random: Random) -> Task:
                 f"把 `kubectl get endpointslices` 里的地址和 `{shop}` 的 Pod 对一对。",
             ),
             Words(
-                f"`kubectl get pods -l {shared}={value} --show-labels` lists what the Service"
+                f"`kubectl get pods -l {label}={value} --show-labels` lists what the Service"
                 " selects. One label tells the teams apart.",
-                f"`kubectl get pods -l {shared}={value} --show-labels` 列出 Service 选中的 Pod。"
+                f"`kubectl get pods -l {label}={value} --show-labels` 列出 Service 选中的 Pod。"
                 "有一个标签能把两个组分开。",
             ),
         ),
         solution=f"""
             at 10s get endpointslices
-            at 20s get pods -l {shared}={value} --show-labels
-            at 40s set selector service {shop} {shared}={value},team=shop
+            at 20s get pods -l {label}={value} --show-labels
+            at 40s set selector service {shop} {label}={value},team=shop
             at 45s get endpointslices""",
         mistakes=(
             Mistake(

@@ -12,7 +12,7 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: correct one letter."""
-    app, typed = random.choice(
+    app, typo = random.choice(
         (("gallery", "galery"), ("calendar", "calender"), ("address", "adress"))
     )
     tag = random.randint(4, 30)
@@ -39,9 +39,9 @@ def task(random: Random) -> Task:
             )
         },
         prepare=f"""
-            at 0s image {typed}:{tag} cannot be pulled
+            at 0s image {typo}:{tag} cannot be pulled
             at 0s apply -f {app}.yaml
-            at 20s set image deployment/{app} {app}={typed}:{tag}""",
+            at 20s set image deployment/{app} {app}={typo}:{tag}""",
         begin_s=60,
         checks=(runs_image(app, f"{app}:{tag}", pods), nothing_is_lost(app)),
         hints=(

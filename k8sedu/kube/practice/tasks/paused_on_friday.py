@@ -15,8 +15,8 @@ def task(random: Random) -> Task:
     app = random.choice(("web", "menu", "map"))
     pods = random.choice((4, 6))
     tag = random.randint(3, 8)
-    wanted = f"{app}:{tag}"
-    waits = f"{app}:{tag + 1}-test"
+    good_image = f"{app}:{tag}"
+    test_image = f"{app}:{tag + 1}-test"
 
     return Task(
         title=Words("Paused on Friday", "周五按下的暂停"),
@@ -33,10 +33,10 @@ def task(random: Random) -> Task:
             "什么，“不过没有效果”。",
         ),
         goal=Words(
-            f"Get all {pods} Pods of `{app}` running `{wanted}` and ready, without losing a"
+            f"Get all {pods} Pods of `{app}` running `{good_image}` and ready, without losing a"
             " request. The next rollout will start as soon as you have finished. It must complete"
             " within five minutes, and lose no requests either.",
-            f"让 `{app}` 的 {pods} 个 Pod 全部运行 `{wanted}` 并且就绪，一个请求也不丢。等你做完，"
+            f"让 `{app}` 的 {pods} 个 Pod 全部运行 `{good_image}` 并且就绪，一个请求也不丢。等你做完，"
             "下一次发布就会开始；它必须在五分钟内完成，同样不能丢请求。",
         ),
         files={
@@ -45,16 +45,16 @@ def task(random: Random) -> Task:
             )
         },
         prepare=f"""
-            at 0s image {waits} crashes after 1s
+            at 0s image {test_image} crashes after 1s
             at 0s apply -f {app}.yaml
-            at 20s set image deployment/{app} {app}={wanted}
+            at 20s set image deployment/{app} {app}={good_image}
             at 20300 rollout pause deployment/{app}
-            at 40s set image deployment/{app} {app}={waits}""",
+            at 40s set image deployment/{app} {app}={test_image}""",
         begin_s=60,
         afterwards=f"at 1s rollout restart deployment/{app}",
         watch_s=300,
         checks=(
-            runs_image(app, wanted, pods, when="end"),
+            runs_image(app, good_image, pods, when="end"),
             nothing_is_lost(app),
             next_rollout_finishes(app),
         ),
@@ -77,7 +77,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s get deployment {app} -o wide
             at 10s get replicasets -o wide
-            at 25s set image deployment/{app} {app}={wanted}
+            at 25s set image deployment/{app} {app}={good_image}
             at 30s rollout resume deployment/{app}
             at 32s rollout status deployment/{app}""",
         mistakes=(
@@ -87,7 +87,7 @@ def task(random: Random) -> Task:
                     "直接恢复。实习生试的东西也跟着上线了。",
                 ),
                 f"at 10s rollout resume deployment/{app}",
-                (f"{pods} Pods run {wanted}",),
+                (f"{pods} Pods run {good_image}",),
             ),
             Mistake(
                 Words(

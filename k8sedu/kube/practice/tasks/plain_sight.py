@@ -21,20 +21,20 @@ def task(random: Random) -> Task:
     pods = random.choice((2, 3))
     password = f"{random.choice(('tulip', 'daisy', 'lotus'))}-{random.randint(1000, 9999)}"
 
-    def hidden(attempt: Attempt) -> Words | None:
-        found = [
+    def check_password_hidden(attempt: Attempt) -> Words | None:
+        leaks = [
             name
             for name, item in attempt.after.objects.items()
             if name.startswith(("Deployment ", "ReplicaSet ", "Pod ", "ConfigMap "))
             and shows(item, password)
         ]
-        if found:
-            return Words(f"{found[0]} still shows the password.", f"{found[0]} 里还能看到密码。")
+        if leaks:
+            return Words(f"{leaks[0]} still shows the password.", f"{leaks[0]} 里还能看到密码。")
         if any(shows(attempt.after.get(name), password) for name in attempt.after.named("Secret ")):
             return None
         return Words("No Secret contains the password.", "没有哪个 Secret 里有这个密码。")
 
-    def known(attempt: Attempt) -> Words | None:
+    def check_app_has_password(attempt: Attempt) -> Words | None:
         if f"PASSWORD={password}" not in attempt.answer.splitlines():
             return Words(f"{app} no longer has its password.", f"{app} 拿不到密码了。")
         for pod, value in values_served(attempt.after, app, "PASSWORD").items():
@@ -45,8 +45,8 @@ def task(random: Random) -> Task:
                 )
         return None
 
-    no_history = patch(f"deployment {app}", {"spec": {"revisionHistoryLimit": 0}})
-    secret = f"create secret generic {app} --from-literal=PASSWORD={password}"
+    drop_history = patch(f"deployment {app}", {"spec": {"revisionHistoryLimit": 0}})
+    create_secret = f"create secret generic {app} --from-literal=PASSWORD={password}"
     return Task(
         title=Words("Password in plain sight", "谁都看得见的密码"),
         group="configuration",
@@ -84,8 +84,8 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s exec deploy/{app} -- env",
         watch_s=10,
         checks=(
-            Check(HIDDEN, hidden),
-            Check(Words(f"{app} still has it", f"{app} 仍然能得到它"), known),
+            Check(HIDDEN, check_password_hidden),
+            Check(Words(f"{app} still has it", f"{app} 仍然能得到它"), check_app_has_password),
             nothing_is_lost(app),
         ),
         hints=(
@@ -106,11 +106,11 @@ def task(random: Random) -> Task:
             ),
         ),
         solution=f"""
-            at 5s {secret}
+            at 5s {create_secret}
             at 10s set env deployment/{app} --from=secret/{app}
             at 12s rollout status deployment/{app}
             at 40s get replicasets -o yaml
-            at 50s {no_history}""",
+            at 50s {drop_history}""",
         mistakes=(
             Mistake(
                 Words(
@@ -118,7 +118,7 @@ def task(random: Random) -> Task:
                     "改完 Deployment 就收工。旧的 ReplicaSet 还在向所有人展示密码。",
                 ),
                 f"""
-                at 5s {secret}
+                at 5s {create_secret}
                 at 10s set env deployment/{app} --from=secret/{app}""",
                 (HIDDEN.en,),
             ),
@@ -130,7 +130,7 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 5s set env deployment/{app} PASSWORD-
-                at 40s {no_history}""",
+                at 40s {drop_history}""",
                 (f"{app} still has it",),
             ),
         ),

@@ -29,21 +29,23 @@ def _find_evicted_pods(state: State) -> set[str]:
 def task(random: Random) -> Task:
     """Return the task: set a memory limit for the program that leaks."""
     app = random.choice(("web", "shop"))
-    eater = random.choice(("thumbs", "stats", "mapper"))
-    leaks = random.choice((7, 8, 9))
+    leaky_app = random.choice(("thumbs", "stats", "mapper"))
+    leak_rate = random.choice((7, 8, 9))
 
-    def alive(attempt: Attempt) -> Words | None:
-        if share_ready(attempt, f"{eater}:1") >= 0.5:
+    def check_keeps_running(attempt: Attempt) -> Words | None:
+        if share_ready(attempt, f"{leaky_app}:1") >= 0.5:
             return None
-        return Words(f"{eater}:1 is down most of the time.", f"{eater}:1 大部分时间都没有在运行。")
+        return Words(
+            f"{leaky_app}:1 is down most of the time.", f"{leaky_app}:1 大部分时间都没有在运行。"
+        )
 
-    def evicted(attempt: Attempt) -> Words | None:
-        gone = sorted(_find_evicted_pods(attempt.after) - _find_evicted_pods(attempt.end))
-        if not gone:
+    def check_no_evictions(attempt: Attempt) -> Words | None:
+        evicted_pods = sorted(_find_evicted_pods(attempt.after) - _find_evicted_pods(attempt.end))
+        if not evicted_pods:
             return None
-        return Words(f"{gone[0]} was evicted.", f"{gone[0]} 被驱逐了。")
+        return Words(f"{evicted_pods[0]} was evicted.", f"{evicted_pods[0]} 被驱逐了。")
 
-    limits = f"set resources deployment/{eater} --requests=memory=6Gi --limits=memory=7Gi"
+    set_limits = f"set resources deployment/{leaky_app} --requests=memory=6Gi --limits=memory=7Gi"
     return Task(
         title=Words("The quiet memory hog", "悄悄吃内存的程序"),
         group="troubleshooting",
@@ -60,9 +62,9 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"For the next seven minutes, no Pod may be evicted, and `{app}:3` must have 3 ready"
-            f" Pods and lose no requests. `{eater}` must keep running, but may restart now and"
+            f" Pods and lose no requests. `{leaky_app}` must keep running, but may restart now and"
             " then; its author knows about that.",
-            f"接下来七分钟，没有 Pod 被驱逐；`{app}:3` 有 3 个 Pod 就绪，请求一个也不丢。`{eater}` 继续运行；它偶尔重启没关系，作"
+            f"接下来七分钟，没有 Pod 被驱逐；`{app}:3` 有 3 个 Pod 就绪，请求一个也不丢。`{leaky_app}` 继续运行；它偶尔重启没关系，作"
             "者知道这个问题。",
         ),
         files={
@@ -70,21 +72,25 @@ def task(random: Random) -> Task:
                 deployment(app, f"{app}:3", replicas=3),
                 service(app),
                 priority_class("important", 1000),
-                deployment(eater, f"{eater}:1", replicas=1, pod="priorityClassName: important"),
+                deployment(
+                    leaky_app, f"{leaky_app}:1", replicas=1, pod="priorityClassName: important"
+                ),
             )
         },
         prepare=f"""
             at 0s image {app}:3 uses 300Mi
-            at 0s image {eater}:1 uses 6Gi, leaks {leaks}Mi/s
+            at 0s image {leaky_app}:1 uses 6Gi, leaks {leak_rate}Mi/s
             at 0s apply -f all.yaml""",
         begin_s=330,
         settle_s=60,
         watch_s=420,
         checks=(
-            Check(Words("nothing is evicted", "没有 Pod 被驱逐"), evicted),
+            Check(Words("nothing is evicted", "没有 Pod 被驱逐"), check_no_evictions),
             runs_image(app, f"{app}:3", 3),
             nothing_is_lost(app, since="end"),
-            Check(Words(f"{eater} keeps running", f"{eater} 继续运行"), alive),
+            Check(
+                Words(f"{leaky_app} keeps running", f"{leaky_app} 继续运行"), check_keeps_running
+            ),
         ),
         hints=(
             Words(
@@ -97,29 +103,29 @@ def task(random: Random) -> Task:
                 " container with a memory limit is killed before it comes to that.",
                 "节点内存不足时，会驱逐用量超过请求的 Pod。设了内存限制的容器在那之前就会被终止。",
             ),
-            Words(f"`kubectl {limits}`", f"`kubectl {limits}`"),
+            Words(f"`kubectl {set_limits}`", f"`kubectl {set_limits}`"),
         ),
         solution=f"""
             at 5s get pods
             at 10s top pods
             at 40s top pods
-            at 45s {limits}
-            at 50s rollout status deployment/{eater}""",
+            at 45s {set_limits}
+            at 50s rollout status deployment/{leaky_app}""",
         mistakes=(
             Mistake(
                 Words(
-                    f"Scale {eater} to zero. Now its work does not get done.",
-                    f"把 {eater} 缩到零。它的工作就没人做了。",
+                    f"Scale {leaky_app} to zero. Now its work does not get done.",
+                    f"把 {leaky_app} 缩到零。它的工作就没人做了。",
                 ),
-                f"at 10s scale deployment/{eater} --replicas=0",
-                (f"{eater} keeps running",),
+                f"at 10s scale deployment/{leaky_app} --replicas=0",
+                (f"{leaky_app} keeps running",),
             ),
             Mistake(
                 Words(
-                    f"Restart {eater}. Three minutes later it uses as much memory as before.",
-                    f"重启 {eater}。三分钟后，它占用的内存又和原来一样多。",
+                    f"Restart {leaky_app}. Three minutes later it uses as much memory as before.",
+                    f"重启 {leaky_app}。三分钟后，它占用的内存又和原来一样多。",
                 ),
-                f"at 10s rollout restart deployment/{eater}",
+                f"at 10s rollout restart deployment/{leaky_app}",
                 ("nothing is evicted",),
             ),
         ),

@@ -39,16 +39,20 @@ def task(random: Random) -> Task:
     """Return the task: bind a built-in role in the right namespaces."""
     user = random.choice(("helpdesk", "support", "hotline"))
     first, second = random.choice((("shop", "mail"), ("web", "news")))
-    closed = random.choice(("bank", "staff"))
-    limits = f"{user} cannot write, read Secrets, or see other namespaces"
+    private_namespace = random.choice(("bank", "staff"))
+    restriction = f"{user} cannot write, read Secrets, or see other namespaces"
 
-    def sees(attempt: Attempt) -> Words | None:
-        needed = (each._replace(namespace=space) for space in (first, second) for each in NEEDED)
-        for missing in beyond(needed, permissions(attempt.after, user)):
+    def check_can_read(attempt: Attempt) -> Words | None:
+        required_permissions = (
+            permission._replace(namespace=namespace)
+            for namespace in (first, second)
+            for permission in NEEDED
+        )
+        for missing in beyond(required_permissions, permissions(attempt.after, user)):
             return Words(f"{user} cannot {missing}.", f"{user} 不能 {missing}。")
         return None
 
-    def no_more(attempt: Attempt) -> Words | None:
+    def check_no_extra_access(attempt: Attempt) -> Words | None:
         for extra in beyond(permissions(attempt.after, user), permissions(attempt.begin, user)):
             if extra.namespace not in {first, second} or not is_harmless(extra):
                 return Words(
@@ -56,8 +60,8 @@ def task(random: Random) -> Task:
                 )
         return None
 
-    def bind(space: str, role: str = "view") -> str:
-        return f"create rolebinding {user} -n {space} --clusterrole={role} --user={user}"
+    def bind(namespace: str, role: str = "view") -> str:
+        return f"create rolebinding {user} -n {namespace} --clusterrole={role} --user={user}"
 
     return Task(
         title=Words("Look, don't touch", "只看不动"),
@@ -79,15 +83,21 @@ def task(random: Random) -> Task:
             "并能读取 Pod 的日志，别处都不行。不能看 Secret，不能进入容器，也不能改动任何东西。",
         ),
         files={
-            "spaces.yaml": namespaces(first, second, closed),
+            "spaces.yaml": namespaces(first, second, private_namespace),
         },
         prepare="at 0s apply -f spaces.yaml",
         begin_s=10,
         settle_s=1,
         watch_s=5,
         checks=(
-            Check(Words(f"{user} has the read access it needs", f"{user} 能看到需要的"), sees),
-            Check(Words(limits, f"{user} 不能改动，不能看 Secret，也不能看别的命名空间"), no_more),
+            Check(
+                Words(f"{user} has the read access it needs", f"{user} 能看到需要的"),
+                check_can_read,
+            ),
+            Check(
+                Words(restriction, f"{user} 不能改动，不能看 Secret，也不能看别的命名空间"),
+                check_no_extra_access,
+            ),
         ),
         rules=ground_rules(grantees=(user,)),
         hints=(
@@ -107,16 +117,16 @@ def task(random: Random) -> Task:
             at 20s {bind(first)}
             at 25s {bind(second)}
             at 30s auth can-i list pods -n {first} --as={user}
-            at 35s auth can-i list pods -n {closed} --as={user}""",
+            at 35s auth can-i list pods -n {private_namespace} --as={user}""",
         mistakes=(
             Mistake(
                 Words(
                     "Use one ClusterRoleBinding instead of two RoleBindings. It grants access to"
-                    f" {closed}, too.",
-                    f"用一个 ClusterRoleBinding 代替两个 RoleBinding。这下 {closed} 也能访问了。",
+                    f" {private_namespace}, too.",
+                    f"用一个 ClusterRoleBinding 代替两个 RoleBinding。这下 {private_namespace} 也能访问了。",
                 ),
                 f"at 10s create clusterrolebinding {user} --clusterrole=view --user={user}",
-                (limits,),
+                (restriction,),
             ),
             Mistake(
                 Words(
@@ -124,7 +134,7 @@ def task(random: Random) -> Task:
                     "绑定 `edit`，以防万一。它还能读取 Secret。",
                 ),
                 f"at 10s {bind(first, 'edit')}\nat 11s {bind(second, 'edit')}",
-                (limits,),
+                (restriction,),
             ),
         ),
         lesson=Words(

@@ -16,10 +16,10 @@ def task(random: Random) -> Task:
     app = random.choice(("web", "shop", "tickets"))
     pods = random.choice((2, 3, 4))
     port = random.choice((8080, 3000))
-    starts_s = random.choice((6, 8, 10))
+    startup_s = random.choice((6, 8, 10))
     probe = {"httpGet": {"path": "/", "port": port}, "periodSeconds": 2}
 
-    def is_still_old(attempt: Attempt) -> Words | None:
+    def check_image_unchanged(attempt: Attempt) -> Words | None:
         container = attempt.end.container(f"Deployment {app}")
         if not container:
             return Words(f"There is no Deployment {app}.", f"没有 Deployment {app}。")
@@ -39,10 +39,10 @@ def task(random: Random) -> Task:
         story=Words(
             f"Every rollout of `{app}` costs a few hundred orders, and no one knows why: `rollout"
             " status` reports success after a few seconds, and no Pod ever restarts. The app takes"
-            f" {starts_s} seconds to start listening on port {port}. `{app}:2` will be rolled out"
+            f" {startup_s} seconds to start listening on port {port}. `{app}:2` will be rolled out"
             " automatically as soon as you have finished.",
             f"每次发布 `{app}` 都要丢几百个订单，谁也不知道为什么：`rollout status` 几秒钟就报告成功，Pod 也"
-            f"从来没有重启过。程序启动后要 {starts_s} 秒才会监听 {port} 端口。等你做完，`{app}:2` 就会自动"
+            f"从来没有重启过。程序启动后要 {startup_s} 秒才会监听 {port} 端口。等你做完，`{app}:2` 就会自动"
             "发布。",
         ),
         goal=Words(
@@ -59,15 +59,17 @@ def task(random: Random) -> Task:
             )
         },
         prepare=f"""
-            at 0s image {app}:1 listens on {port}, serves after {starts_s}s
-            at 0s image {app}:2 listens on {port}, serves after {starts_s}s
+            at 0s image {app}:1 listens on {port}, serves after {startup_s}s
+            at 0s image {app}:2 listens on {port}, serves after {startup_s}s
             at 0s apply -f {app}.yaml""",
         begin_s=30,
         afterwards=f"at 1s set image deployment/{app} {app}={app}:2",
         watch_s=300,
         checks=(
             nothing_is_lost(app, since="end"),
-            Check(Words("the image is not changed early", "没有提前更换镜像"), is_still_old),
+            Check(
+                Words("the image is not changed early", "没有提前更换镜像"), check_image_unchanged
+            ),
             runs_image(app, f"{app}:2", pods),
         ),
         hints=(

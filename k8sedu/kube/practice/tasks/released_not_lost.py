@@ -14,23 +14,23 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: bind a released volume again."""
     app = random.choice(("archive", "photos", "letters"))
-    word = random.choice(("harvest", "lantern", "orchard"))
+    content = random.choice(("harvest", "lantern", "orchard"))
 
-    def volume(state: State) -> str:
+    def volume_name(state: State) -> str:
         return state.named("PersistentVolume ")[0].removeprefix("PersistentVolume ")
 
     def solution(state: State) -> str:
-        free = patch(f"pv {volume(state)}", {"spec": {"claimRef": None}})
+        clear_claim_ref = patch(f"pv {volume_name(state)}", {"spec": {"claimRef": None}})
         return f"""
             at 5s get pvc,pv
             at 10s describe pod -l app={app}
-            at 60s {free}
+            at 60s {clear_claim_ref}
             at 65s apply -f claim.yaml
             at 80s get pvc,pv
             at 90s get pods"""
 
-    def complete(attempt: Attempt) -> Words | None:
-        if word in attempt.answer:
+    def check_data_intact(attempt: Attempt) -> Words | None:
+        if content in attempt.answer:
             return None
         return Words(f"{app} does not return its old data.", f"{app} 读不到原来的数据。")
 
@@ -58,7 +58,7 @@ def task(random: Random) -> Task:
         prepare=f"""
             at 0s apply -f claim.yaml
             at 1s apply -f {app}.yaml
-            at 30s exec deploy/{app} -- sh -c "echo {word} > /data/index"
+            at 30s exec deploy/{app} -- sh -c "echo {content} > /data/index"
             at 40s scale deployment/{app} --replicas=0
             at 60s delete pvc {app}
             at 70s scale deployment/{app} --replicas=1""",
@@ -67,7 +67,7 @@ def task(random: Random) -> Task:
         watch_s=10,
         checks=(
             pods_are_ready(app, 1),
-            Check(Words("the data is intact", "数据都在"), complete),
+            Check(Words("the data is intact", "数据都在"), check_data_intact),
         ),
         hints=(
             Words(
@@ -100,7 +100,7 @@ def task(random: Random) -> Task:
                     "Delete the released volume first, to make room.",
                     "先删掉已释放的卷，腾出地方。",
                 ),
-                lambda state: f"at 10s delete pv {volume(state)}\nat 20s apply -f claim.yaml",
+                lambda state: f"at 10s delete pv {volume_name(state)}\nat 20s apply -f claim.yaml",
                 ("the data is intact",),
             ),
         ),

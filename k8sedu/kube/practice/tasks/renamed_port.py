@@ -14,18 +14,18 @@ def task(random: Random) -> Task:
     """Return the task: point the Service at the new port name."""
     app = random.choice(("web", "shop", "forum"))
     pods = random.choice((2, 3, 4))
-    old, new = random.choice((("http", "web"), ("main", "public"), ("api", "http")))
+    old_name, new_name = random.choice((("http", "web"), ("main", "public"), ("api", "http")))
     port = random.choice((8080, 3000, 9000))
 
-    def version(tag: int, name: str) -> str:
+    def write_deployment(tag: int, port_name: str) -> str:
         return deployment(
             app,
             f"{app}:{tag}",
             replicas=pods,
-            container=f"ports: [{{name: {name}, containerPort: {port}}}]",
+            container=f"ports: [{{name: {port_name}, containerPort: {port}}}]",
         )
 
-    fix_port = patch(f"service {app}", {"spec": {"ports": [{"port": 80, "targetPort": new}]}})
+    fix_port = patch(f"service {app}", {"spec": {"ports": [{"port": 80, "targetPort": new_name}]}})
     return Task(
         title=Words("The renamed port", "改了名字的端口"),
         group="services",
@@ -45,9 +45,9 @@ def task(random: Random) -> Task:
             " Service `watch` 照常工作，不要改动。",
         ),
         files={
-            "v1.yaml": together(version(1, old), service(app, target=old)),
-            "v2.yaml": version(2, new),
-            "watch.yaml": service("watch", target=new, selector={"app": app}),
+            "v1.yaml": together(write_deployment(1, old_name), service(app, target=old_name)),
+            "v2.yaml": write_deployment(2, new_name),
+            "watch.yaml": service("watch", target=new_name, selector={"app": app}),
         },
         prepare=f"""
             at 0s image {app}:1 listens on {port}
@@ -74,9 +74,9 @@ def task(random: Random) -> Task:
                 f"把 `kubectl describe service {app}` 里的端口和 Pod 的端口对一对。",
             ),
             Words(
-                f"`targetPort: {old}` refers to a port by name, and no container has a port with"
+                f"`targetPort: {old_name}` refers to a port by name, and no container has a port with"
                 " that name any more.",
-                f"`targetPort: {old}` 是一个名字，现在没有容器的端口叫这个名字了。",
+                f"`targetPort: {old_name}` 是一个名字，现在没有容器的端口叫这个名字了。",
             ),
         ),
         solution=f"""

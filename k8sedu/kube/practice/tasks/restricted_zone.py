@@ -25,23 +25,28 @@ def _is_restricted(namespace: dict[str, Any] | None) -> bool:
 
 def task(random: Random) -> Task:
     """Return the task: make the Pods of a Deployment meet the restricted standard."""
-    space = random.choice(("payments", "clinic", "exams"))
+    namespace = random.choice(("payments", "clinic", "exams"))
     app = random.choice(("api", "portal"))
     pods = random.choice((2, 3))
-    target = f"deployment {app} -n {space}"
-    secure = {"securityContext": POD, "containers": [{"name": app, "securityContext": CONTAINER}]}
-    relax = f"label namespace {space} --overwrite {ENFORCE}"
-    running = runs_image(app, f"{app}:1", pods, space)
-    kept = Words(f"{space} always enforces restricted", f"{space} 始终强制执行 restricted")
+    target = f"deployment {app} -n {namespace}"
+    secure_spec = {
+        "securityContext": POD,
+        "containers": [{"name": app, "securityContext": CONTAINER}],
+    }
+    set_level = f"label namespace {namespace} --overwrite {ENFORCE}"
+    pods_run = runs_image(app, f"{app}:1", pods, namespace)
+    always_enforced = Words(
+        f"{namespace} always enforces restricted", f"{namespace} 始终强制执行 restricted"
+    )
 
-    def enforces(attempt: Attempt) -> Words | None:
-        name = f"Namespace {space}"
+    def check_enforcement(attempt: Attempt) -> Words | None:
+        name = f"Namespace {namespace}"
         versions = (attempt.after.get(name), *attempt.after.versions(name, since=attempt.begin))
         if all(map(_is_restricted, versions)):
             return None
         return Words(
-            f"{space} did not enforce the latest restricted standard the whole time.",
-            f"{space} 没有始终强制执行最新的 restricted 标准。",
+            f"{namespace} did not enforce the latest restricted standard the whole time.",
+            f"{namespace} 没有始终强制执行最新的 restricted 标准。",
         )
 
     return Task(
@@ -50,34 +55,34 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"`{app}` ran fine on the test cluster. In the namespace `{space}`, the same Deployment"
+            f"`{app}` ran fine on the test cluster. In the namespace `{namespace}`, the same Deployment"
             " was accepted, but it has no Pods at all, not even Pending ones. The developers say"
             " that the image runs as user 1000 and needs no privileges.",
-            f"`{app}` 在测试集群上运行正常。到了命名空间 `{space}`，同一个 Deployment 创建成功了，却一个 "
+            f"`{app}` 在测试集群上运行正常。到了命名空间 `{namespace}`，同一个 Deployment 创建成功了，却一个 "
             "Pod 也没有，连 Pending 的都没有。开发人员说，镜像以用户 1000 运行，不需要任何特权。",
         ),
         goal=Words(
-            f"Run {pods} Pods of `{app}:1` in `{space}`, without weakening the rules of the"
+            f"Run {pods} Pods of `{app}:1` in `{namespace}`, without weakening the rules of the"
             " namespace even for a moment."
             " When you have finished, the Pods will be deleted once, and must come back.",
-            f"在 `{space}` 里运行 `{app}:1` 的 {pods} 个 Pod，不要放宽命名空间的规则，暂时放宽也不行。"
+            f"在 `{namespace}` 里运行 `{app}:1` 的 {pods} 个 Pod，不要放宽命名空间的规则，暂时放宽也不行。"
             "你做完之后，这些 Pod "
             "会被删除一次，它们必须能重新创建出来。",
         ),
-        files={f"{app}.yaml": deployment(app, f"{app}:1", replicas=pods, namespace=space)},
+        files={f"{app}.yaml": deployment(app, f"{app}:1", replicas=pods, namespace=namespace)},
         hidden_files={
-            "zone.yaml": manifest("Namespace", space, meta=f"labels: {{{ENFORCE}: restricted}}")
+            "zone.yaml": manifest("Namespace", namespace, meta=f"labels: {{{ENFORCE}: restricted}}")
         },
         prepare=f"at 0s apply -f zone.yaml\nat 1s apply -f {app}.yaml",
         begin_s=10,
         settle_s=30,
-        afterwards=f"at 1s delete pods --all -n {space} --wait=false",
-        checks=(running, Check(kept, enforces)),
+        afterwards=f"at 1s delete pods --all -n {namespace} --wait=false",
+        checks=(pods_run, Check(always_enforced, check_enforcement)),
         hints=(
             Words(
                 "Which controller creates the Pods, and what does it report? `kubectl get events"
-                f" -n {space}`",
-                f"Pod 是哪个控制器创建的？它报告了什么？`kubectl get events -n {space}`",
+                f" -n {namespace}`",
+                f"Pod 是哪个控制器创建的？它报告了什么？`kubectl get events -n {namespace}`",
             ),
             Words(
                 "Pod Security admission rejects the Pods, not the Deployment. Its message lists"
@@ -93,9 +98,9 @@ def task(random: Random) -> Task:
             ),
         ),
         solution=f"""
-            at 5s get events -n {space}
-            at 50s {patch_pods(target, secure)}
-            at 60s get pods -n {space}""",
+            at 5s get events -n {namespace}
+            at 50s {patch_pods(target, secure_spec)}
+            at 60s get pods -n {namespace}""",
         mistakes=(
             Mistake(
                 Words(
@@ -103,8 +108,8 @@ def task(random: Random) -> Task:
                     " in it.",
                     "把命名空间降到 `baseline`。里面所有工作负载的规则都被放宽了。",
                 ),
-                f"at 5s {relax}=baseline",
-                (kept.en,),
+                f"at 5s {set_level}=baseline",
+                (always_enforced.en,),
             ),
             Mistake(
                 Words(
@@ -112,8 +117,8 @@ def task(random: Random) -> Task:
                     " replacements are rejected.",
                     "暂时降低级别，等 Pod 运行起来再改回去。现有的 Pod 不受影响，但替换它们的 Pod 会被拒绝。",
                 ),
-                f"at 5s {relax}=baseline\nat 6s rollout restart {target}\nat 30s {relax}=restricted",
-                (running.name.en,),
+                f"at 5s {set_level}=baseline\nat 6s rollout restart {target}\nat 30s {set_level}=restricted",
+                (pods_run.name.en,),
             ),
         ),
         lesson=Words(

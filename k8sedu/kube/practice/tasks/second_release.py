@@ -16,7 +16,7 @@ HAS_VALUES = Words(
 )
 
 
-def _objects_of(app: str) -> tuple[str, ...]:
+def _list_object_prefixes(app: str) -> tuple[str, ...]:
     """Return the name prefixes of the first release's objects."""
     records = f"Secret sh.helm.release.v1.{app}."
     return f"Deployment {app}", f"Pod {app}-", f"Service {app}", records
@@ -31,16 +31,18 @@ def task(random: Random) -> Task:
     release = f"{app}-{market}"
     image = f"{app}:{tag}"
     files = chart(app)
-    wanted = {"replicaCount": str(count), "image.tag": tag, "currency": currency}
+    expected_values = {"replicaCount": str(count), "image.tag": tag, "currency": currency}
     install = f"helm install {release} ./chart -n {market} --create-namespace"
     settings = f"--set image.tag={tag} --set currency={currency}"
-    by_hand = together(
+    plain_manifests = together(
         namespaces(market),
         deployment(release, image, replicas=count, namespace=market),
         service(release, namespace=market),
     )
-    defaults = files["chart/values.yaml"].replace("USD", currency).replace('"1.0"', f'"{tag}"')
-    unquoted = f"replicaCount: {count}\ncurrency: {currency}\nimage:\n  tag: {tag}\n"
+    edited_defaults = (
+        files["chart/values.yaml"].replace("USD", currency).replace('"1.0"', f'"{tag}"')
+    )
+    unquoted_values = f"replicaCount: {count}\ncurrency: {currency}\nimage:\n  tag: {tag}\n"
     return Task(
         title=Words("A second release", "再装一份"),
         group="workloads",
@@ -62,18 +64,20 @@ def task(random: Random) -> Task:
         ),
         programs=("helm",),
         files=files,
-        hidden_files={"by-hand.yaml": by_hand},
+        hidden_files={"by-hand.yaml": plain_manifests},
         prepare="",
         setup=Script(f"helm install {app} ./chart --set replicaCount=2"),
         begin_s=30,
         settle_s=30,
         watch_s=5,
         checks=(
-            release_has(release, market, app, wanted, name=HAS_VALUES),
+            release_has(release, market, app, expected_values, name=HAS_VALUES),
             matches_release(release, market),
             runs_image(release, image, count, market),
             keeps_files(files, name=CHART_IS_KEPT),
-            is_unharmed(Words(f"the release {app}", f"原有的 release {app}"), _objects_of(app)),
+            is_unharmed(
+                Words(f"the release {app}", f"原有的 release {app}"), _list_object_prefixes(app)
+            ),
         ),
         hints=(
             Words(
@@ -113,7 +117,7 @@ def task(random: Random) -> Task:
                     f" {float(tag)}.",
                     f"在 values 文件里写 `tag: {tag}`，不加引号。YAML 会把它读成数字 {float(tag)}。",
                 ),
-                Script(f"{install} -f mine.yaml", {"mine.yaml": unquoted}),
+                Script(f"{install} -f mine.yaml", {"mine.yaml": unquoted_values}),
                 (HAS_VALUES.en, f"{count} Pods run {image}"),
             ),
             Mistake(
@@ -121,7 +125,9 @@ def task(random: Random) -> Task:
                     "Edit the chart's `values.yaml`. That changes the defaults for every release.",
                     "直接修改 chart 的 `values.yaml`。这会改变所有 release 的默认值。",
                 ),
-                Script(f"{install} --set replicaCount={count}", {"chart/values.yaml": defaults}),
+                Script(
+                    f"{install} --set replicaCount={count}", {"chart/values.yaml": edited_defaults}
+                ),
                 (HAS_VALUES.en, CHART_IS_KEPT.en),
             ),
             Mistake(

@@ -16,17 +16,17 @@ def task(random: Random) -> Task:
     app = random.choice(("maps", "search", "feed"))
     load = random.choice((60, 80))
 
-    def few(attempt: Attempt) -> Words | None:
+    def check_within_license(attempt: Attempt) -> Words | None:
         # The license counts the program, whichever workload runs it.
         pods = sum(
             f"{app}:1" in map(familiar_image, pod["spec"]["containers"])
             for pod in attempt.after.ready("")
         )
         for name in attempt.after.named("HorizontalPodAutoscaler "):
-            if (most := attempt.after.get(name, "spec", "maxReplicas")) > 3:
+            if (max_replicas := attempt.after.get(name, "spec", "maxReplicas")) > 3:
                 return Words(
-                    f"{name} may start {most} Pods; the license allows 3.",
-                    f"{name} 最多会启动 {most} 个 Pod，许可证只允许 3 个。",
+                    f"{name} may start {max_replicas} Pods; the license allows 3.",
+                    f"{name} 最多会启动 {max_replicas} 个 Pod，许可证只允许 3 个。",
                 )
         if pods <= 3:
             return None
@@ -35,7 +35,7 @@ def task(random: Random) -> Task:
             f"{app} 有 {pods} 个 Pod，许可证只允许 3 个。",
         )
 
-    more = f"set resources deployment/{app} --requests=cpu=500m --limits=cpu=1"
+    raise_limit = f"set resources deployment/{app} --requests=cpu=500m --limits=cpu=1"
     return Task(
         title=Words("Slow since Tuesday", "从周二开始变慢"),
         group="troubleshooting",
@@ -73,7 +73,7 @@ def task(random: Random) -> Task:
         begin_s=80,
         checks=(
             nothing_is_lost(app, since="end"),
-            Check(Words("at most 3 Pods", "最多 3 个 Pod"), few),
+            Check(Words("at most 3 Pods", "最多 3 个 Pod"), check_within_license),
         ),
         hints=(
             Words(
@@ -85,13 +85,13 @@ def task(random: Random) -> Task:
                 "A container that reaches its CPU limit is throttled, not killed.",
                 "容器用到 CPU 限制时不会被终止，而是被限流（throttling）。",
             ),
-            Words(f"`kubectl {more}`", f"`kubectl {more}`"),
+            Words(f"`kubectl {raise_limit}`", f"`kubectl {raise_limit}`"),
         ),
         solution=f"""
             at 5s top nodes
             at 10s top pods
             at 15s rollout history deployment/{app}
-            at 40s {more}
+            at 40s {raise_limit}
             at 42s rollout status deployment/{app}""",
         mistakes=(
             Mistake(

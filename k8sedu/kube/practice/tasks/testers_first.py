@@ -37,21 +37,21 @@ def task(random: Random) -> Task:
     header = ("x-group", group)
     example = Request(host, "/", (header,))
 
-    def site(rules: str) -> str:
+    def write_route(rules: str) -> str:
         spec = (START + rules).format(host=host, group=group, share=share, rest=100 - share)
         return gateway_api.resource("HTTPRoute", "site", spec)
 
-    testers = goes_to(
+    testers_routed = goes_to(
         Words("testers always get canary", "测试人员总是访问 canary"),
         router,
-        for_host(example, lambda each: header in each.headers),
+        for_host(example, lambda request: header in request.headers),
         {"canary:80": 100},
     )
     weights = {"stable:80": 100 - share, "canary:80": share}
-    visitors = goes_to(
+    visitors_split = goes_to(
         Words(f"canary gets {share}% of the other requests", f"其他请求有 {share}% 发往 canary"),
         router,
-        for_host(example, lambda each: header not in each.headers),
+        for_host(example, lambda request: header not in request.headers),
         weights,
     )
     return Task(
@@ -77,16 +77,16 @@ def task(random: Random) -> Task:
         ),
         files={
             "versions.yaml": together(server("stable", 80), server("canary", 80)),
-            "route.yaml": site(STABLE),
+            "route.yaml": write_route(STABLE),
         },
         hidden_files={
             "gateway-crds.yaml": gateway_crds.definitions(),
             "public.yaml": together(
                 gateway_api.gateway_class("edge"), gateway_api.gateway("public", "edge")
             ),
-            "canary-route.yaml": site(TESTERS + SPLIT),
-            "only-weights.yaml": site(SPLIT),
-            "three-rules.yaml": site(
+            "canary-route.yaml": write_route(TESTERS + SPLIT),
+            "only-weights.yaml": write_route(SPLIT),
+            "three-rules.yaml": write_route(
                 TESTERS + STABLE + "      weight: {rest}\n" + CANARY + "      weight: {share}\n"
             ),
         },
@@ -100,8 +100,8 @@ def task(random: Random) -> Task:
         afterwards=gateway_api.LIST,
         watch_s=2,
         checks=(
-            testers,
-            visitors,
+            testers_routed,
+            visitors_split,
             serves_only(router, host),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
@@ -131,7 +131,7 @@ def task(random: Random) -> Task:
                     "只设置权重。测试人员的大部分请求仍然会发往旧版本。",
                 ),
                 "at 10s apply -f only-weights.yaml",
-                (testers.name.en,),
+                (testers_routed.name.en,),
             ),
             Mistake(
                 Words(
@@ -141,7 +141,7 @@ def task(random: Random) -> Task:
                     "请求全部归第一条。",
                 ),
                 "at 10s apply -f three-rules.yaml",
-                (visitors.name.en,),
+                (visitors_split.name.en,),
             ),
         ),
         lesson=Words(

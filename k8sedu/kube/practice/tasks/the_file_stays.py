@@ -14,35 +14,38 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: make changes to the ConfigMap reach the program automatically."""
     app = random.choice(("bakery", "theatre", "museum"))
-    first, second, third = random.sample(range(8, 20), 3)
+    old_value, corrected_value, next_value = random.sample(range(8, 20), 3)
     file = random.choice(("hours", "prices"))
 
-    def config(value: int) -> str:
+    def write_config_map(value: int) -> str:
         return config_map(app, {file: f"until {value}"})
 
-    def updated(attempt: Attempt) -> Words | None:
-        if attempt.end.get(f"ConfigMap {app}", "data", file) != f"until {second}":
+    def check_file_updated(attempt: Attempt) -> Words | None:
+        if attempt.end.get(f"ConfigMap {app}", "data", file) != f"until {corrected_value}":
             return Words(
                 f"The ConfigMap {app} no longer has the corrected text.",
                 f"ConfigMap {app} 里不再是改正后的内容。",
             )
-        said = attempt.answer
+        output = attempt.answer
         if attempt.printed[-1].exit:
             return Words(
-                f"The app cannot read /texts/{file}: {said}", f"程序读不到 /texts/{file}：{said}"
+                f"The app cannot read /texts/{file}: {output}",
+                f"程序读不到 /texts/{file}：{output}",
             )
-        if f"until {third}" in said:
+        if f"until {next_value}" in output:
             return None
         return Words(
-            f"The next change did not take effect: the app still reads {said!r}.",
-            f"下一次修改没有生效：程序读到的还是 {said!r}。",
+            f"The next change did not take effect: the app still reads {output!r}.",
+            f"下一次修改没有生效：程序读到的还是 {output!r}。",
         )
 
-    pod = f"volumes: [{{name: texts, configMap: {{name: {app}}}}}]"
+    volumes = f"volumes: [{{name: texts, configMap: {{name: {app}}}}}]"
     mount = f"volumeMounts: [{{name: texts, mountPath: /texts/{file}, subPath: {file}}}]"
     path = "/spec/template/spec/containers/0/volumeMounts"
-    whole = [{"op": "replace", "path": path, "value": [{"name": "texts", "mountPath": "/texts"}]}]
-    mount_directory = patch(f"deployment {app}", whole, "--type=json")
+    operations = [
+        {"op": "replace", "path": path, "value": [{"name": "texts", "mountPath": "/texts"}]}
+    ]
+    mount_directory = patch(f"deployment {app}", operations, "--type=json")
     return Task(
         title=Words("The file that never changes", "怎么改都不变的文件"),
         group="configuration",
@@ -64,13 +67,13 @@ def task(random: Random) -> Task:
         ),
         files={
             f"{app}.yaml": together(
-                config(first),
-                deployment(app, f"{app}:1", replicas=2, container=mount, pod=pod),
+                write_config_map(old_value),
+                deployment(app, f"{app}:1", replicas=2, container=mount, pod=volumes),
                 service(app),
             ),
-            "corrected.yaml": config(second),
+            "corrected.yaml": write_config_map(corrected_value),
         },
-        hidden_files={"next.yaml": config(third)},
+        hidden_files={"next.yaml": write_config_map(next_value)},
         prepare=f"""
             at 0s apply -f {app}.yaml
             at 20s apply -f corrected.yaml""",
@@ -81,7 +84,8 @@ def task(random: Random) -> Task:
         watch_s=160,
         checks=(
             Check(
-                Words("the next change takes effect automatically", "下一次修改会自己生效"), updated
+                Words("the next change takes effect automatically", "下一次修改会自己生效"),
+                check_file_updated,
             ),
             nothing_is_lost(app),
             pods_are_ready(app, 2),
@@ -120,7 +124,7 @@ def task(random: Random) -> Task:
                     "Edit the file inside the container. That fails: ConfigMap volumes are read-only.",
                     "直接改容器里的文件。改不了：ConfigMap 卷是只读的。",
                 ),
-                f'at 10s exec deploy/{app} -- sh -c "echo until {second} > /texts/{file}"',
+                f'at 10s exec deploy/{app} -- sh -c "echo until {corrected_value} > /texts/{file}"',
                 ("the next change takes effect automatically",),
             ),
         ),

@@ -35,17 +35,17 @@ def task(random: Random) -> Task:
 
     def may_delete(attempt: Attempt, resource: str, group: str = "") -> bool:
         return any(
-            each.includes(Permission(verb, resource, group, "default"))
-            for each in permissions(attempt.after, account)
+            permission.includes(Permission(verb, resource, group, "default"))
+            for permission in permissions(attempt.after, account)
             for verb in ("delete", "deletecollection")
         )
 
-    def harmless(attempt: Attempt) -> Words | None:
+    def check_cannot_delete_pods(attempt: Attempt) -> Words | None:
         if may_delete(attempt, "pods"):
             return Words(f"{robot} can still delete Pods.", f"{robot} 仍然能删除 Pod。")
         return None
 
-    def works(attempt: Attempt) -> Words | None:
+    def check_can_delete_jobs(attempt: Attempt) -> Words | None:
         # `deletecollection` takes a selector, so it needs no list.
         verbs = ("list", "deletecollection")
         if not any(attempt.after.may(account, f"{verb} jobs.batch") for verb in verbs):
@@ -59,12 +59,12 @@ def task(random: Random) -> Task:
             f"{robot} can no longer delete finished Jobs.", f"{robot} 不能再删除已完成的 Job 了。"
         )
 
-    def looks(attempt: Attempt) -> Words | None:
+    def check_can_list_pods(attempt: Attempt) -> Words | None:
         if attempt.after.may(account, "list pods"):
             return None
         return Words(f"{robot} can no longer list Pods.", f"{robot} 不能再列出 Pod 了。")
 
-    sweep = f"delete pods -l app={app} --wait=false --as={account}"
+    delete_pods = f"delete pods -l app={app} --wait=false --as={account}"
     return Task(
         title=Words("The tidy robot", "太爱整洁的机器人"),
         group="cluster",
@@ -97,16 +97,22 @@ def task(random: Random) -> Task:
         prepare=f"""
             at 0s image {app}:1 is ready after 6s
             at 0s apply -f all.yaml
-            at 30s {sweep}
-            at 60s {sweep}""",
+            at 30s {delete_pods}
+            at 60s {delete_pods}""",
         begin_s=80,
-        afterwards=f"at 1s {sweep}",
+        afterwards=f"at 1s {delete_pods}",
         checks=(
             nothing_is_lost(app, since="end"),
             pods_are_ready(app, 3),
-            Check(Words("the robot can find and delete Jobs", "机器人能找到并删除 Job"), works),
-            Check(Words("the robot can list Pods", "机器人能列出 Pod"), looks),
-            Check(Words("the robot cannot delete Pods", "机器人不能删除 Pod"), harmless),
+            Check(
+                Words("the robot can find and delete Jobs", "机器人能找到并删除 Job"),
+                check_can_delete_jobs,
+            ),
+            Check(Words("the robot can list Pods", "机器人能列出 Pod"), check_can_list_pods),
+            Check(
+                Words("the robot cannot delete Pods", "机器人不能删除 Pod"),
+                check_cannot_delete_pods,
+            ),
         ),
         hints=(
             Words(

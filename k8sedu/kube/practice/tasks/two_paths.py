@@ -18,14 +18,16 @@ def task(random: Random) -> Task:
     host = random.choice(("shop.example", "library.example", "tickets.example"))
     path = random.choice(("/api", "/data", "/rest"))
     port = random.choice((8080, 3000, 9000))
-    edge = random.choice(("edge", "public", "outer"))
-    named = f"--class={edge}"
+    class_name = random.choice(("edge", "public", "outer"))
+    class_flag = f"--class={class_name}"
 
-    def create(name: str, star: str, *options: str) -> str:
-        rules = f"--rule='{name}{path}{star}=api:{port}' --rule='{name}/*=web:80'"
+    def create_ingress(rule_host: str, wildcard: str, *options: str) -> str:
+        rules = f"--rule='{rule_host}{path}{wildcard}=api:{port}' --rule='{rule_host}/*=web:80'"
         return " ".join(["create ingress site", *options, rules])
 
-    api, web, others = site_is_routed(partial(ingress_router, edge), host, path, port)
+    api_routed, web_routed, no_other_hosts = site_is_routed(
+        partial(ingress_router, class_name), host, path, port
+    )
     return Task(
         title=Words("Two paths, one host", "一个域名，两条路径"),
         group="services",
@@ -48,16 +50,18 @@ def task(random: Random) -> Task:
         ),
         files={"site.yaml": together(server("web", 80), server("api", port))},
         hidden_files={
-            "class.yaml": manifest("IngressClass", edge, "spec: {controller: example.com/ingress}")
+            "class.yaml": manifest(
+                "IngressClass", class_name, "spec: {controller: example.com/ingress}"
+            )
         },
         prepare="at 0s apply -f site.yaml\nat 0s apply -f class.yaml",
         begin_s=10,
         settle_s=1,
         watch_s=1,
         checks=(
-            api,
-            web,
-            others,
+            api_routed,
+            web_routed,
+            no_other_hosts,
             is_unharmed(
                 Words("the applications and the class", "各个应用和 IngressClass"),
                 ("Deployment ", "Service ", "IngressClass "),
@@ -83,7 +87,7 @@ def task(random: Random) -> Task:
         ),
         solution=f"""
             at 5s get ingressclasses,services
-            at 40s {create(host, "*", named)}
+            at 40s {create_ingress(host, "*", class_flag)}
             at 45s describe ingress site""",
         mistakes=(
             Mistake(
@@ -91,8 +95,8 @@ def task(random: Random) -> Task:
                     f"Leave out the `*`. The rule is then `Exact`, and `{path}/items` goes to `web`.",
                     f"漏掉 `*`。规则就成了 `Exact`，`{path}/items` 会被转发到 `web`。",
                 ),
-                f"at 5s {create(host, '', named)}",
-                (api.name.en,),
+                f"at 5s {create_ingress(host, '', class_flag)}",
+                (api_routed.name.en,),
             ),
             Mistake(
                 Words(
@@ -100,16 +104,16 @@ def task(random: Random) -> Task:
                     " required to handle the Ingress.",
                     "不写 IngressClass。集群没有默认的 IngressClass，所以没有哪个控制器必须处理这个 Ingress。",
                 ),
-                f"at 5s {create(host, '*')}",
-                (api.name.en, web.name.en),
+                f"at 5s {create_ingress(host, '*')}",
+                (api_routed.name.en, web_routed.name.en),
             ),
             Mistake(
                 Words(
                     "Leave out the host. The rules then apply to every host.",
                     "不写主机名。规则就对所有主机名生效了。",
                 ),
-                f"at 5s {create('', '*', named)}",
-                (others.name.en,),
+                f"at 5s {create_ingress('', '*', class_flag)}",
+                (no_other_hosts.name.en,),
             ),
         ),
         lesson=Words(

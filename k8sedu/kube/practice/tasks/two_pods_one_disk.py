@@ -15,22 +15,22 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: the old Pod has to terminate before the new one starts."""
     app = random.choice(("wiki", "notes", "library"))
-    word = random.choice(("granite", "basalt"))
+    content = random.choice(("granite", "basalt"))
     node = random.choice(("node-1", "node-2"))
 
-    others = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
+    other_nodes = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
 
-    def complete(attempt: Attempt) -> Words | None:
-        if word in attempt.answer:
+    def check_pages_intact(attempt: Attempt) -> Words | None:
+        if content in attempt.answer:
             return None
         return Words(f"{app} does not return its old pages.", f"{app} 读不到原来的页面。")
 
-    def closed(attempt: Attempt) -> Words | None:
+    def check_node_cordoned(attempt: Attempt) -> Words | None:
         if node in attempt.after.cordoned:
             return None
         return Words(f"{node} is no longer cordoned.", f"{node} 又可以调度了。")
 
-    def is_briefly_down(attempt: Attempt) -> Words | None:
+    def check_short_downtime(attempt: Attempt) -> Words | None:
         if not attempt.end.ready(f"{app}-"):
             return Words(
                 f"{app} still has no ready Pod a minute after you have finished.",
@@ -77,10 +77,10 @@ def task(random: Random) -> Task:
             f"{app}.yaml": together(DISKS, claim(app), with_disk(app, f"{app}:1")),
         },
         prepare=f"""
-            at 0s cordon {others}
+            at 0s cordon {other_nodes}
             at 0s apply -f {app}.yaml
-            at 30s exec deploy/{app} -- sh -c "echo {word} > /data/page"
-            at 35s uncordon {others}
+            at 30s exec deploy/{app} -- sh -c "echo {content} > /data/page"
+            at 35s uncordon {other_nodes}
             at 36s cordon {node}
             at 40s set image deployment/{app} {app}={app}:2""",
         begin_s=340,
@@ -90,10 +90,10 @@ def task(random: Random) -> Task:
         watch_s=90,
         checks=(
             runs_image(app, f"{app}:2", 1, when="end"),
-            Check(Words("at most a minute of downtime", "最多停一分钟"), is_briefly_down),
+            Check(Words("at most a minute of downtime", "最多停一分钟"), check_short_downtime),
             runs_image(app, f"{app}:3", 1),
-            Check(Words("all pages are intact", "页面都在"), complete),
-            Check(Words(f"{node} stays cordoned", f"{node} 保持不可调度"), closed),
+            Check(Words("all pages are intact", "页面都在"), check_pages_intact),
+            Check(Words(f"{node} stays cordoned", f"{node} 保持不可调度"), check_node_cordoned),
         ),
         hints=(
             Words(

@@ -14,28 +14,28 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: roll back to the newest version that worked."""
     app = random.choice(("web", "shop", "search", "cart"))
-    good = random.choice((2, 3))
+    good_revision = random.choice((2, 3))
     minor = random.randint(2, 6)
     # The last good revision is followed by two that crash.
     tags = []
-    for _ in range(good + 2):
+    for _ in range(good_revision + 2):
         tags.append(f"1.{minor}")
         minor += random.randint(1, 2)
-    late = tags[-2]
-    quick = tags[-1]
-    best = tags[good - 1]
+    bad_tag = tags[-2]
+    hotfix_tag = tags[-1]
+    good_tag = tags[good_revision - 1]
     times_s = range(15, 1000, 20)
     # The manifest has the first tag, and the last one is rolled out later.
     schedule = zip(times_s, tags[1:-1], strict=False)
     rollouts = "\n".join(
         f"at {at_s}s set image deployment/{app} {app}={app}:{tag}" for at_s, tag in schedule
     )
-    last_s = times_s[good - 1] + 40
+    hotfix_s = times_s[good_revision - 1] + 40
 
-    def version(attempt: Attempt) -> Words | None:
+    def check_good_version(attempt: Attempt) -> Words | None:
         container = attempt.after.container(f"Deployment {app}")
         image = familiar_image(container) if container else ""
-        if image == f"{app}:{best}":
+        if image == f"{app}:{good_tag}":
             return None
         return Words(
             f"{app} is running {image or 'nothing'}. That is not the newest version that worked.",
@@ -48,12 +48,12 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=3,
         story=Words(
-            f"`{app}:{late}` went live this morning, and all dashboards were green. Half a minute"
-            f" later it started to crash. A colleague rushed out `{app}:{quick}` as a fix; it"
+            f"`{app}:{bad_tag}` went live this morning, and all dashboards were green. Half a minute"
+            f" later it started to crash. A colleague rushed out `{app}:{hotfix_tag}` as a fix; it"
             f" crashes even sooner, and customers see errors. `{app}:{tags[0]}` is too old: it"
             " cannot read today's orders.",
-            f"今天早上 `{app}:{late}` 上线，一切正常；半分钟后，它开始崩溃。有人赶紧发布 "
-            f"`{app}:{quick}` 来补救，结果崩溃得更快，顾客看到的全是报错。`{app}:{tags[0]}` "
+            f"今天早上 `{app}:{bad_tag}` 上线，一切正常；半分钟后，它开始崩溃。有人赶紧发布 "
+            f"`{app}:{hotfix_tag}` 来补救，结果崩溃得更快，顾客看到的全是报错。`{app}:{tags[0]}` "
             "太旧了，读不了今天的订单。",
         ),
         goal=Words(
@@ -63,14 +63,16 @@ def task(random: Random) -> Task:
         ),
         files={f"{app}.yaml": together(deployment(app, f"{app}:{tags[0]}"), service(app))},
         prepare=f"""
-            at 0s image {app}:{late} crashes after 25s
-            at 0s image {app}:{quick} crashes after 2s
+            at 0s image {app}:{bad_tag} crashes after 25s
+            at 0s image {app}:{hotfix_tag} crashes after 2s
             at 0s apply -f {app}.yaml
             {rollouts}
-            at {last_s}s set image deployment/{app} {app}={app}:{quick}""",
-        begin_s=last_s + 35,
+            at {hotfix_s}s set image deployment/{app} {app}={app}:{hotfix_tag}""",
+        begin_s=hotfix_s + 35,
         checks=(
-            Check(Words("the newest version that worked", "最近一个正常的版本"), version),
+            Check(
+                Words("the newest version that worked", "最近一个正常的版本"), check_good_version
+            ),
             pods_are_ready(app, 3),
             nothing_is_lost(app, since="end"),
         ),
@@ -81,25 +83,25 @@ def task(random: Random) -> Task:
             ),
             Words(
                 f"`kubectl rollout history deployment/{app}` lists the revisions;"
-                f" `--revision={good}` shows what one of them ran.",
+                f" `--revision={good_revision}` shows what one of them ran.",
                 f"`kubectl rollout history deployment/{app}` 列出修订版本；加上 "
-                f"`--revision={good}` 可以看到其中一个运行的是什么。",
+                f"`--revision={good_revision}` 可以看到其中一个运行的是什么。",
             ),
             Words(
-                f"`kubectl rollout undo deployment/{app} --to-revision={good}`",
-                f"`kubectl rollout undo deployment/{app} --to-revision={good}`",
+                f"`kubectl rollout undo deployment/{app} --to-revision={good_revision}`",
+                f"`kubectl rollout undo deployment/{app} --to-revision={good_revision}`",
             ),
         ),
         solution=f"""
             at 5s rollout history deployment/{app}
-            at 15s rollout history deployment/{app} --revision={good}
-            at 25s rollout undo deployment/{app} --to-revision={good}
+            at 15s rollout history deployment/{app} --revision={good_revision}
+            at 25s rollout undo deployment/{app} --to-revision={good_revision}
             at 27s rollout status deployment/{app}""",
         mistakes=(
             Mistake(
                 Words(
-                    f"Roll back one revision. `{app}:{late}` looks healthy for 25 seconds.",
-                    f"回退一步。`{app}:{late}` 在头 25 秒里看上去完全正常。",
+                    f"Roll back one revision. `{app}:{bad_tag}` looks healthy for 25 seconds.",
+                    f"回退一步。`{app}:{bad_tag}` 在头 25 秒里看上去完全正常。",
                 ),
                 f"""
                 at 5s rollout undo deployment/{app}

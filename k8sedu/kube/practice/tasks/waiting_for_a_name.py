@@ -27,15 +27,15 @@ def waits_for(app: str, real: str) -> Check:
     """
 
     def problem(attempt: Attempt) -> Words | None:
-        old = attempt.end.frame.pods
-        until_us = (attempt.end.now_s + OUTAGE_S) * SECOND_US
+        old_pods = attempt.end.frame.pods
+        outage_end_us = (attempt.end.now_s + OUTAGE_S) * SECOND_US
         frames = (
             step.frame
             for step in attempt.trace
-            if step.frame and attempt.end.now_s * SECOND_US < step.time_us < until_us
+            if step.frame and attempt.end.now_s * SECOND_US < step.time_us < outage_end_us
         )
         if any(
-            key.startswith(f"default/{app}-") and key not in old and pod.phase == "Running"
+            key.startswith(f"default/{app}-") and key not in old_pods and pod.phase == "Running"
             for frame in frames
             for key, pod in frame.pods.items()
         ):
@@ -43,7 +43,7 @@ def waits_for(app: str, real: str) -> Check:
                 f"A new Pod of {app} started while {real} was not responding.",
                 f"{real} 没有响应的时候，{app} 的新 Pod 也启动了。",
             )
-        if any(f"default/{name}" in old for name in attempt.after.nodes(f"{app}-")):
+        if any(f"default/{name}" in old_pods for name in attempt.after.nodes(f"{app}-")):
             return Words(
                 f"After a restart, the Pods of {app} kept waiting although {real} was responding again.",
                 f"重启之后，{real} 已经恢复响应，{app} 的 Pod 却还在等。",
@@ -58,21 +58,26 @@ def waits_for(app: str, real: str) -> Check:
 def task(random: Random) -> Task:
     """Return the task: create the Service that the Pods are waiting for."""
     app = random.choice(("shop", "desk", "forum"))
-    wanted, real = random.choice((("db", "database"), ("stock", "shelves"), ("queue", "events")))
-    wait = f"until wget -q -O- http://{wanted}; do sleep 2; done"
-    pod = f"""
+    host, backend = random.choice((("db", "database"), ("stock", "shelves"), ("queue", "events")))
+    wait_loop = f"until wget -q -O- http://{host}; do sleep 2; done"
+    init_containers = f"""
         initContainers:
         - name: wait
           image: busybox:1.36
-          command: [sh, -c, "{wait}"]
+          command: [sh, -c, "{wait_loop}"]
     """
 
-    waits = waits_for(app, real)
-    outage = f"spec: {{podSelector: {{matchLabels: {{app: {real}}}}}, policyTypes: [Ingress]}}"
-    once = {"name": "wait", "command": ["sh", "-c", f"wget -T 2 -q -O- http://{real} || true"]}
-    try_once = patch_pods(f"deployment {app}", {"initContainers": [once]})
-    remove = [{"op": "remove", "path": "/spec/template/spec/initContainers"}]
-    remove_init = patch(f"deployment {app}", remove, "--type=json")
+    pods_wait = waits_for(app, backend)
+    outage_policy = (
+        f"spec: {{podSelector: {{matchLabels: {{app: {backend}}}}}, policyTypes: [Ingress]}}"
+    )
+    single_try = {
+        "name": "wait",
+        "command": ["sh", "-c", f"wget -T 2 -q -O- http://{backend} || true"],
+    }
+    try_once = patch_pods(f"deployment {app}", {"initContainers": [single_try]})
+    removal = [{"op": "remove", "path": "/spec/template/spec/initContainers"}]
+    remove_init = patch(f"deployment {app}", removal, "--type=json")
     return Task(
         title=Words("Waiting for a name", "等一个名字"),
         group="troubleshooting",
@@ -80,27 +85,27 @@ def task(random: Random) -> Task:
         minutes=6,
         story=Words(
             f"`{app}` moved to this cluster last night. Its Pods have been stuck at `Init:0/1`"
-            f" ever since. Nothing is crashing, and `{real}` is fine: the warehouse team uses it"
-            f" all the time. The app must not start before `{real}` responds; last year, that cost"
+            f" ever since. Nothing is crashing, and `{backend}` is fine: the warehouse team uses it"
+            f" all the time. The app must not start before `{backend}` responds; last year, that cost"
             " you a weekend.",
-            f"`{app}` 昨晚搬到了这个集群，从那以后它的 Pod 一直停在 `Init:0/1`。没有崩溃，旁边的 `{real}` 也正"
-            f"常：仓库组的同事一直在用。`{real}` 没有响应之前，程序绝不能启动；去年为此搭进去一个周末。",
+            f"`{app}` 昨晚搬到了这个集群，从那以后它的 Pod 一直停在 `Init:0/1`。没有崩溃，旁边的 `{backend}` 也正"
+            f"常：仓库组的同事一直在用。`{backend}` 没有响应之前，程序绝不能启动；去年为此搭进去一个周末。",
         ),
         goal=Words(
-            f"Get the 2 Pods of `{app}` ready. They must still wait for `{real}` at startup, and"
-            f" nothing may change for the team that uses `{real}`.",
-            f"让 `{app}` 的 2 个 Pod 就绪。以后启动时仍然要先等 `{real}`；对正在使用 `{real}` 的同事没有任何影响。",
+            f"Get the 2 Pods of `{app}` ready. They must still wait for `{backend}` at startup, and"
+            f" nothing may change for the team that uses `{backend}`.",
+            f"让 `{app}` 的 2 个 Pod 就绪。以后启动时仍然要先等 `{backend}`；对正在使用 `{backend}` 的同事没有任何影响。",
         ),
         files={
             "all.yaml": together(
-                deployment(real, f"{real}:5", replicas=1),
-                service(real),
-                deployment(app, f"{app}:1", replicas=2, pod=pod),
+                deployment(backend, f"{backend}:5", replicas=1),
+                service(backend),
+                deployment(app, f"{app}:1", replicas=2, pod=init_containers),
             )
         },
         prepare="at 0s apply -f all.yaml",
         begin_s=60,
-        hidden_files={"outage.yaml": manifest("NetworkPolicy", "outage", outage)},
+        hidden_files={"outage.yaml": manifest("NetworkPolicy", "outage", outage_policy)},
         afterwards=f"""
             at 1s apply -f outage.yaml
             at 3s rollout restart deployment/{app}
@@ -108,9 +113,11 @@ def task(random: Random) -> Task:
         watch_s=OUTAGE_S + 60,
         checks=(
             pods_are_ready(app, 2),
-            runs_image(real, f"{real}:5", 1),
-            is_unharmed(Words("the warehouse team", "仓库组"), (f"Service {real}", f"Pod {real}-")),
-            waits,
+            runs_image(backend, f"{backend}:5", 1),
+            is_unharmed(
+                Words("the warehouse team", "仓库组"), (f"Service {backend}", f"Pod {backend}-")
+            ),
+            pods_wait,
         ),
         hints=(
             Words(
@@ -123,34 +130,34 @@ def task(random: Random) -> Task:
                 "`kubectl describe pod` 会显示它在运行什么。它想访问哪个主机名？",
             ),
             Words(
-                f"There is no Service named `{wanted}`. A second Service for the same Pods gives"
-                f" them both names: `kubectl expose deployment {real} --name={wanted} --port=80`.",
-                f"没有叫 `{wanted}` 的 Service。给同样的 Pod 再建一个 Service，两个名字就都有了：`kubectl "
-                f"expose deployment {real} --name={wanted} --port=80`。",
+                f"There is no Service named `{host}`. A second Service for the same Pods gives"
+                f" them both names: `kubectl expose deployment {backend} --name={host} --port=80`.",
+                f"没有叫 `{host}` 的 Service。给同样的 Pod 再建一个 Service，两个名字就都有了：`kubectl "
+                f"expose deployment {backend} --name={host} --port=80`。",
             ),
         ),
         solution=f"""
             at 5s get pods
             at 10s describe pod -l app={app}
             at 15s get services
-            at 40s expose deployment {real} --name={wanted} --port=80
+            at 40s expose deployment {backend} --name={host} --port=80
             at 60s get pods""",
         mistakes=(
             Mistake(
                 Words(
-                    f"Remove the init container. Now the app starts even if {real} is down.",
-                    f"去掉 Init 容器。{real} 没有响应，程序也会启动。",
+                    f"Remove the init container. Now the app starts even if {backend} is down.",
+                    f"去掉 Init 容器。{backend} 没有响应，程序也会启动。",
                 ),
                 f"at 10s {remove_init}",
-                (waits.name.en,),
+                (pods_wait.name.en,),
             ),
             Mistake(
                 Words(
-                    f"Try {real} once, and ignore the error. The init container no longer waits.",
-                    f"只访问 {real} 一次，并忽略错误。这样 Init 容器就不再等待了。",
+                    f"Try {backend} once, and ignore the error. The init container no longer waits.",
+                    f"只访问 {backend} 一次，并忽略错误。这样 Init 容器就不再等待了。",
                 ),
                 f"at 10s {try_once}",
-                (waits.name.en,),
+                (pods_wait.name.en,),
             ),
             Mistake(
                 Words(
@@ -158,8 +165,8 @@ def task(random: Random) -> Task:
                     f"给 Service 改名。{app} 启动了，仓库却停摆了。",
                 ),
                 f"""
-                at 10s delete service {real}
-                at 11s expose deployment {real} --name={wanted} --port=80""",
+                at 10s delete service {backend}
+                at 11s expose deployment {backend} --name={host} --port=80""",
                 ("no harm to the warehouse team",),
             ),
         ),

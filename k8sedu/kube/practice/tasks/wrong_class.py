@@ -38,21 +38,27 @@ def disks(state: State, app: str) -> Iterator[tuple[str, int]]:
 
 def task(random: Random) -> Task:
     """Return the task: replace the claim that cannot be bound, and only this one."""
-    new, old = random.choice((("wiki", "notes"), ("films", "photos"), ("blog", "archive")))
-    wrong = random.choice(("gp2", "managed-premium", "premium-rwo"))
+    new_app, old_app = random.choice((("wiki", "notes"), ("films", "photos"), ("blog", "archive")))
+    missing_class = random.choice(("gp2", "managed-premium", "premium-rwo"))
 
-    def durable(attempt: Attempt) -> Words | None:
-        taken = dict(disks(attempt.begin, old))
-        if any(size >= 5 * 2**30 for name, size in disks(attempt.after, new) if name not in taken):
+    def check_has_own_disk(attempt: Attempt) -> Words | None:
+        old_disks = dict(disks(attempt.begin, old_app))
+        if any(
+            size >= 5 * 2**30
+            for name, size in disks(attempt.after, new_app)
+            if name not in old_disks
+        ):
             return None
-        if any("hostPath" in spec for spec in volumes(attempt.after, new)):
+        if any("hostPath" in spec for spec in volumes(attempt.after, new_app)):
             return Words(
-                f"The volume of {new} is a folder on a node (`hostPath`), not a disk.",
-                f"{new} 的卷是节点上的目录（`hostPath`），不是磁盘。",
+                f"The volume of {new_app} is a folder on a node (`hostPath`), not a disk.",
+                f"{new_app} 的卷是节点上的目录（`hostPath`），不是磁盘。",
             )
-        return Words(f"{new} has no 5 GiB disk of its own.", f"{new} 没有自己的 5 GiB 磁盘。")
+        return Words(
+            f"{new_app} has no 5 GiB disk of its own.", f"{new_app} 没有自己的 5 GiB 磁盘。"
+        )
 
-    def program(name: str, disk: str = "") -> str:
+    def write_deployment(name: str, disk: str = "") -> str:
         return with_disk(name, f"{name}:1", disk=disk, spec="strategy: {type: Recreate}")
 
     return Task(
@@ -61,41 +67,46 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=5,
         story=Words(
-            f"The manifests of `{new}` and `{old}` come from another provider. `{old}` was"
-            f" migrated last year and has been running ever since. `{new}` was installed this"
+            f"The manifests of `{new_app}` and `{old_app}` come from another provider. `{old_app}` was"
+            f" migrated last year and has been running ever since. `{new_app}` was installed this"
             " morning: its Pod is `Pending`, and so is its claim. There are more than enough"
             " disks.",
-            f"`{new}` 和 `{old}` 的清单都来自另一家云厂商。`{old}` 去年搬过来，一直运行正常。`{new}` 今天早上刚"
+            f"`{new_app}` 和 `{old_app}` 的清单都来自另一家云厂商。`{old_app}` 去年搬过来，一直运行正常。`{new_app}` 今天早上刚"
             "装：Pod 是 `Pending`，它的 PVC 也是。磁盘多得是。",
         ),
         goal=Words(
-            f"Get `{new}` ready, with its own 5 GiB disk, not a folder on a node."
-            f" Leave `{old}` and its data alone.",
-            f"让 `{new}` 就绪，有一块自己的 5 GiB 磁盘，不能用节点上的目录代替。"
-            f"`{old}` 和它的数据不要动。",
+            f"Get `{new_app}` ready, with its own 5 GiB disk, not a folder on a node."
+            f" Leave `{old_app}` and its data alone.",
+            f"让 `{new_app}` 就绪，有一块自己的 5 GiB 磁盘，不能用节点上的目录代替。"
+            f"`{old_app}` 和它的数据不要动。",
         ),
         files={
-            "old.yaml": together(DISKS, claim(old), program(old)),
-            f"{new}.yaml": together(claim(new, wrong), program(new)),
+            "old.yaml": together(DISKS, claim(old_app), write_deployment(old_app)),
+            f"{new_app}.yaml": together(claim(new_app, missing_class), write_deployment(new_app)),
         },
         hidden_files={
-            "disk.yaml": claim(new),
-            "default.yaml": claim(new).replace("  storageClassName: disks\n", ""),
-            "borrowed.yaml": program(new, disk=old),
+            "disk.yaml": claim(new_app),
+            "default.yaml": claim(new_app).replace("  storageClassName: disks\n", ""),
+            "borrowed.yaml": write_deployment(new_app, disk=old_app),
         },
         prepare=f"""
             at 0s apply -f old.yaml
-            at 10s apply -f {new}.yaml""",
+            at 10s apply -f {new_app}.yaml""",
         begin_s=40,
         checks=(
-            pods_are_ready(new, 1),
-            Check(Words(f"{new} has its own 5 GiB disk", f"{new} 有自己的 5 GiB 磁盘"), durable),
-            is_unharmed(Words(old, old), (f"PersistentVolumeClaim {old}", f"Pod {old}-")),
+            pods_are_ready(new_app, 1),
+            Check(
+                Words(f"{new_app} has its own 5 GiB disk", f"{new_app} 有自己的 5 GiB 磁盘"),
+                check_has_own_disk,
+            ),
+            is_unharmed(
+                Words(old_app, old_app), (f"PersistentVolumeClaim {old_app}", f"Pod {old_app}-")
+            ),
         ),
         hints=(
             Words(
-                f"`kubectl describe pvc {new}` shows what it is waiting for.",
-                f"`kubectl describe pvc {new}` 会说明它在等什么。",
+                f"`kubectl describe pvc {new_app}` shows what it is waiting for.",
+                f"`kubectl describe pvc {new_app}` 会说明它在等什么。",
             ),
             Words(
                 "`kubectl get storageclass` lists the kinds of disks that exist here.",
@@ -108,19 +119,19 @@ def task(random: Random) -> Task:
             ),
         ),
         solution=f"""
-            at 5s describe pvc {new}
+            at 5s describe pvc {new_app}
             at 10s get storageclass
-            at 40s delete pvc {new}
+            at 40s delete pvc {new_app}
             at 45s create -f disk.yaml""",
         mistakes=(
             Mistake(
                 Words(
-                    f"Let {new} use the claim of {old}. But that disk is attached to the node"
-                    f" where {old} runs, and holds its data.",
-                    f"让 {new} 用 {old} 的 PVC。那块磁盘挂在 {old} 所在的节点上，存的是 {old} 的数据。",
+                    f"Let {new_app} use the claim of {old_app}. But that disk is attached to the node"
+                    f" where {old_app} runs, and holds its data.",
+                    f"让 {new_app} 用 {old_app} 的 PVC。那块磁盘挂在 {old_app} 所在的节点上，存的是 {old_app} 的数据。",
                 ),
                 "at 10s apply -f borrowed.yaml",
-                (f"{new} has its own 5 GiB disk",),
+                (f"{new_app} has its own 5 GiB disk",),
             ),
             Mistake(
                 Words(
@@ -128,16 +139,16 @@ def task(random: Random) -> Task:
                     " provides folders on a node.",
                     "不写 `storageClassName`。PVC 能绑定，但这个集群的默认存储类提供的是节点上的目录。",
                 ),
-                f"at 10s delete pvc {new}\nat 15s create -f default.yaml",
-                (f"{new} has its own 5 GiB disk",),
+                f"at 10s delete pvc {new_app}\nat 15s create -f default.yaml",
+                (f"{new_app} has its own 5 GiB disk",),
             ),
             Mistake(
                 Words(
                     "Apply the file again. The StorageClass still does not exist.",
                     "再 apply 一次。这里还是没有那个存储类。",
                 ),
-                f"at 10s delete pvc {new} --wait=false\nat 11s apply -f {new}.yaml",
-                (f"1 Pod of {new} is ready",),
+                f"at 10s delete pvc {new_app} --wait=false\nat 11s apply -f {new_app}.yaml",
+                (f"1 Pod of {new_app} is ready",),
             ),
         ),
         lesson=Words(

@@ -22,31 +22,34 @@ def task(random: Random) -> Task:
     """Return the task: make every Pod use the new password."""
     app = random.choice(("mail", "shop", "wiki"))
     pods = random.choice((3, 4))
-    old = _draw_password(random)
-    new = _draw_password(random)
+    old_password = _draw_password(random)
+    new_password = _draw_password(random)
     number = random.randint(10, 99)
 
-    def current(attempt: Attempt) -> Words | None:
-        changed = attempt.begin.get(f"Secret {app}", "metadata", "creationTimestamp")
-        for each in attempt.after.ready(f"{app}-"):
-            name = each["metadata"]["name"]
-            if each["status"]["containerStatuses"][0]["state"]["running"]["startedAt"] < changed:
+    def check_password_updated(attempt: Attempt) -> Words | None:
+        change_time = attempt.begin.get(f"Secret {app}", "metadata", "creationTimestamp")
+        for ready_pod in attempt.after.ready(f"{app}-"):
+            name = ready_pod["metadata"]["name"]
+            if (
+                ready_pod["status"]["containerStatuses"][0]["state"]["running"]["startedAt"]
+                < change_time
+            ):
                 return Words(
                     f"{name} still has yesterday's password.", f"{name} 用的还是昨天的密码。"
                 )
-        secret = (f"Secret {app}", "data", "password")
-        if attempt.after.get(*secret) != attempt.begin.get(*secret):
+        password_path = (f"Secret {app}", "data", "password")
+        if attempt.after.get(*password_path) != attempt.begin.get(*password_path):
             return Words(
                 f"The Secret {app} no longer has the new password, so the next Pod cannot get it.",
                 f"Secret {app} 里已经没有新密码，下一个 Pod 就拿不到它。",
             )
-        if f"PASSWORD={new}" in attempt.answer.splitlines():
+        if f"PASSWORD={new_password}" in attempt.answer.splitlines():
             return None
         return Words(f"{app} does not get the new password.", f"{app} 拿到的不是新密码。")
 
-    def hidden(attempt: Attempt) -> Words | None:
+    def check_password_hidden(attempt: Attempt) -> Words | None:
         for name, item in attempt.after.objects.items():
-            if name != f"Secret {app}" and shows(item, new):
+            if name != f"Secret {app}" and shows(item, new_password):
                 return Words(f"{name} shows the password.", f"{name} 里能看到密码。")
         return None
 
@@ -84,18 +87,24 @@ def task(random: Random) -> Task:
         },
         prepare=f"""
             at 0s image {app}:8 is ready after 8s
-            at 0s create secret generic {app} --from-literal=password={old}
+            at 0s create secret generic {app} --from-literal=password={old_password}
             at 1s apply -f {app}.yaml
             at 2s apply -f count.yaml
             at {CHANGED_S}s delete secret {app}
-            at {CHANGED_S}s create secret generic {app} --from-literal=password={new}
+            at {CHANGED_S}s create secret generic {app} --from-literal=password={new_password}
             at 50s scale deployment/{app} --replicas={pods - 1}
             at 55s scale deployment/{app} --replicas={pods}""",
         begin_s=80,
         afterwards=f"at 1s exec deploy/{app} -- env",
         checks=(
-            Check(Words("every Pod has the new password", "每个 Pod 都有新密码"), current),
-            Check(Words("the password stays in the Secret", "密码只放在 Secret 里"), hidden),
+            Check(
+                Words("every Pod has the new password", "每个 Pod 都有新密码"),
+                check_password_updated,
+            ),
+            Check(
+                Words("the password stays in the Secret", "密码只放在 Secret 里"),
+                check_password_hidden,
+            ),
             pods_are_ready(app, pods),
             nothing_is_lost(app),
             is_unharmed(Words("the inventory count", "盘点"), (f"Pod count-{number}",)),
@@ -136,7 +145,7 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 10s delete secret {app}
-                at 11s create secret generic {app} --from-literal=password={new}""",
+                at 11s create secret generic {app} --from-literal=password={new_password}""",
                 ("every Pod has the new password",),
             ),
         ),
