@@ -84,7 +84,7 @@ class ChangeTracker:
         self._slices: dict[ServiceName, dict[str, EndpointSlice]] = {}
         self._new_services: dict[ServiceName, dict[ServicePortName, ServicePort]] = {}
         self._new_slices: dict[ServiceName, dict[str, EndpointSlice | None]] = {}
-        self._named: dict[ServiceName, tuple[ServicePortName, ...]] = {}
+        self._port_names: dict[ServiceName, tuple[ServicePortName, ...]] = {}
         self._needs_full = True
 
     # -- receiving changes -------------------------------------------------------------------------
@@ -131,7 +131,7 @@ class ChangeTracker:
         stale, woken, endpoints = self._take_slices()
         touched = {**services, **endpoints}
         ports = dict.fromkeys(gone) | {
-            name: None for service in touched for name in self._named.get(service, ())
+            name: None for service in touched for name in self._port_names.get(service, ())
         }
         udp_ips = (port.cluster_ip for port in gone.values() if port.protocol == "UDP")
         update = Update(
@@ -160,9 +160,9 @@ class ChangeTracker:
             gone.update(left)
             self.ports.update(new)
             self._services[service] = new
-            self._named[service] = tuple(new)
+            self._port_names[service] = tuple(new)
             if not new:
-                del self._services[service], self._named[service]
+                del self._services[service], self._port_names[service]
         self._new_services = {}
         return gone, changed
 

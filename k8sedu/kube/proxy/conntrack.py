@@ -76,29 +76,29 @@ class Conntrack:
     timeouts: Mapping[tuple[str, str], int] = TIMEOUT_MS
 
     def __init__(self) -> None:
-        self._asked: dict[Flow, Connection] = {}
-        self._answers: dict[Flow, Flow] = {}
-        self._due: list[tuple[int, Flow]] = []
+        self._connections: dict[Flow, Connection] = {}
+        self._original_flow_by_reply: dict[Flow, Flow] = {}
+        self._deadlines: list[tuple[int, Flow]] = []
 
     def __len__(self) -> int:
-        return len(self._asked)
+        return len(self._connections)
 
     def __iter__(self) -> Iterator[Connection]:
-        return iter(tuple(self._asked.values()))
+        return iter(tuple(self._connections.values()))
 
     def check(self) -> None:
         """Assert that the table contains both directions of every connection, and nothing else."""
-        assert len(self._asked) == len(self._answers), (
+        assert len(self._connections) == len(self._original_flow_by_reply), (
             "each connection must have one entry for its replies"
         )
-        for flow, connection in self._asked.items():
+        for flow, connection in self._connections.items():
             assert connection.asked.flow == flow, (
                 "a connection must be stored under its original flow"
             )
-            assert self._answers[connection.sent.answer().flow] == flow, (
+            assert self._original_flow_by_reply[connection.sent.answer().flow] == flow, (
                 "the flow of the replies must belong to the same connection"
             )
-        assert set(self._asked) <= {flow for _, flow in self._due}, (
+        assert set(self._connections) <= {flow for _, flow in self._deadlines}, (
             "each connection must have a time at which its timeout is checked"
         )
 
@@ -106,7 +106,7 @@ class Conntrack:
 
     def add(self, asked: Packet, sent: Packet, *, now_ms: int, chosen_by: str = "") -> Connection:
         """Add a new connection."""
-        old = self._asked.get(asked.flow)
+        old = self._connections.get(asked.flow)
         if old is not None:
             self.remove(old)
         state = "UNREPLIED" if asked.protocol == "UDP" else "ESTABLISHED"
@@ -117,14 +117,16 @@ class Conntrack:
             chosen_by=chosen_by,
             state=state,
         )
-        self._asked[asked.flow] = made
-        self._answers[sent.answer().flow] = asked.flow
-        heappush(self._due, (made.expires_ms, asked.flow))
+        self._connections[asked.flow] = made
+        self._original_flow_by_reply[sent.answer().flow] = asked.flow
+        heappush(self._deadlines, (made.expires_ms, asked.flow))
         return made
 
     def find(self, packet: Packet, *, now_ms: int) -> Connection | None:
         """Return the connection of a packet in either direction."""
-        connection = self._asked.get(self._answers.get(packet.flow, packet.flow))
+        connection = self._connections.get(
+            self._original_flow_by_reply.get(packet.flow, packet.flow)
+        )
         if connection is not None and connection.expires_ms <= now_ms:
             self.remove(connection)
             return None
@@ -142,7 +144,7 @@ class Conntrack:
             "ASSURED" if connection.state == "UNREPLIED" and not is_question else connection.state
         )
         if state != "TIME_WAIT":
-            self._asked[connection.asked.flow] = connection._replace(
+            self._connections[connection.asked.flow] = connection._replace(
                 expires_ms=now_ms + self.timeouts[packet.protocol, state], state=state
             )
         return connection.sent if is_question else connection.asked.answer()
@@ -158,32 +160,34 @@ class Conntrack:
         closed = connection._replace(
             state=state, expires_ms=now_ms + self.timeouts[connection.asked.protocol, state]
         )
-        self._asked[connection.asked.flow] = closed
-        heappush(self._due, (closed.expires_ms, connection.asked.flow))
+        self._connections[connection.asked.flow] = closed
+        heappush(self._deadlines, (closed.expires_ms, connection.asked.flow))
 
     def remove(self, found: Connection) -> None:
         """Remove a connection."""
-        self._asked.pop(found.asked.flow, None)
-        self._answers.pop(found.sent.answer().flow, None)
-        if len(self._due) > 4 * len(self._asked) + SPARE_DEADLINES:
+        self._connections.pop(found.asked.flow, None)
+        self._original_flow_by_reply.pop(found.sent.answer().flow, None)
+        if len(self._deadlines) > 4 * len(self._connections) + SPARE_DEADLINES:
             # The deadline of a removed connection would stay in the heap for up to five days.
-            self._due = sorted((each.expires_ms, flow) for flow, each in self._asked.items())
+            self._deadlines = sorted(
+                (each.expires_ms, flow) for flow, each in self._connections.items()
+            )
 
     # -- cleaning ----------------------------------------------------------------------------------
 
     def expire(self, *, now_ms: int) -> int:
         """Remove expired connections. Return how many were removed."""
         gone = 0
-        while self._due and self._due[0][0] <= now_ms:
-            _, flow = heappop(self._due)
-            connection = self._asked.get(flow)
+        while self._deadlines and self._deadlines[0][0] <= now_ms:
+            _, flow = heappop(self._deadlines)
+            connection = self._connections.get(flow)
             if connection is None:
                 continue
             if connection.expires_ms <= now_ms:
                 self.remove(connection)
                 gone += 1
             else:
-                heappush(self._due, (connection.expires_ms, flow))
+                heappush(self._deadlines, (connection.expires_ms, flow))
         return gone
 
     def clean(self, told: Iterable[str]) -> int:

@@ -124,19 +124,23 @@ class NetfilterPath:
         """Add a new connection to conntrack."""
         return self.conntrack.add(asked, arrived, now_ms=self.now_ms, chosen_by=service)
 
-    def _with_answer(self, walk: Walk, arrived: Packet, known: Connection) -> Walk:
+    def _with_answer(self, walk: Walk, arrived_packet: Packet, connection: Connection) -> Walk:
         asked = walk.packet
         is_served = (
-            asked.destination != arrived.destination
-            or asked.destination_port != arrived.destination_port
+            asked.destination != arrived_packet.destination
+            or asked.destination_port != arrived_packet.destination_port
         )
-        endpoint = socket_text(arrived.destination, arrived.destination_port) if is_served else ""
+        endpoint = (
+            socket_text(arrived_packet.destination, arrived_packet.destination_port)
+            if is_served
+            else ""
+        )
         outcome: Outcome = "delivered" if is_served else "unserved"
         back: tuple[Step, ...] = ()
-        answer = arrived.answer()
-        if self.comes_back(asked, arrived):
+        answer = arrived_packet.answer()
+        if self.comes_back(asked, arrived_packet):
             self.steps = []
-            ended = self.go(arrived.answer(), known)
+            ended = self.go(arrived_packet.answer(), connection)
             back = tuple(self.steps)
             if ended.verdict:
                 return walk._replace(
@@ -144,7 +148,7 @@ class NetfilterPath:
                 )
             answer = strip_kernel_fields(ended.packet)
         reason = (
-            delivered(walk.service_port or "the address", endpoint, asked, arrived)
+            delivered(walk.service_port or "the address", endpoint, asked, arrived_packet)
             if is_served
             else unserved(asked)
         )

@@ -52,23 +52,23 @@ class Routes:
 
     def __init__(self) -> None:
         self.to: dict[Destination, Route] = {}
-        self._of_port: dict[ServicePortName, dict[Destination, Route]] = {}
+        self._routes_by_port: dict[ServicePortName, dict[Destination, Route]] = {}
         self._recent = Recent()
 
     def sync(self, tracker: ChangeTracker, update: Update) -> None:
         """Replace the routes of the Service ports that have changed."""
-        changed = [*self._of_port, *tracker.ports] if update.is_full else list(update.ports)
+        changed = [*self._routes_by_port, *tracker.ports] if update.is_full else list(update.ports)
         for name in changed:
             before = self._list_names(name)
-            self._of_port.pop(name, None)
+            self._routes_by_port.pop(name, None)
             if port := tracker.ports.get(name):
                 backends = tracker.backends.get(name, ())
-                self._of_port[name] = dict(routes_of(port, backends, tracker.settings))
+                self._routes_by_port[name] = dict(routes_of(port, backends, tracker.settings))
             # The kernel deletes a list with its last rule, so an endpoint that returns has lost its
             # clients.
             self._recent.drop(sorted(before - self._list_names(name)))
         self.to = {}
-        for routes in self._of_port.values():
+        for routes in self._routes_by_port.values():
             self.to |= routes
 
     def pick_endpoint(
@@ -97,9 +97,10 @@ class Routes:
         return endpoint, previous is not None
 
     def _list_names(self, name: ServicePortName) -> set[str]:
+        """Return the names of the session affinity lists that a Service port's routes use."""
         return {
             _list_name(route.port, backend)
-            for route in self._of_port.get(name, {}).values()
+            for route in self._routes_by_port.get(name, {}).values()
             if route.port.affinity_seconds
             for backend in (*route.inside, *route.outside)
         }

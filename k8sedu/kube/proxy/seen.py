@@ -97,10 +97,12 @@ def seen(walk: Walk, asked: Asked) -> Seen:
     pod = cluster.pod_at(arrived.destination)
     machine = _machine(arrived.destination, asked)
     server = Party(arrived.destination, pod, machine.name if machine is not None else "")
-    is_rewritten_before = pod is not None and pod.spec.node_name != asked.client.node
-    seen_as = _party(
-        arrived.source if is_rewritten_before else asked.client.sender or asked.client.ip, cluster
-    )
+    # The packet is masqueraded before it reaches the policies of a Pod on another node.
+    if pod is not None and pod.spec.node_name != asked.client.node:
+        apparent_source = arrived.source
+    else:
+        apparent_source = asked.client.sender or asked.client.ip
+    seen_as = _party(apparent_source, cluster)
     decision = asked.policies.ask(
         _party(asked.client.ip, cluster),
         server,
@@ -115,20 +117,16 @@ def seen(walk: Walk, asked: Asked) -> Seen:
             "timed out", "dropped", denied(decision.names, _way_barred(decision, asked, pod))
         )
     outcome = _at_the_end(walk, asked, pod, machine)
-    return (
-        outcome
-        if decision.is_allowed
-        else outcome._replace(reason=ignored(outcome.reason, decision.names))
-    )
+    if decision.is_allowed:
+        return outcome
+    return outcome._replace(reason=ignored(outcome.reason, decision.names))
 
 
 def _machine(ip: str, asked: Asked) -> Machine | None:
     """Return the node with an address. The loopback address refers to the client's node."""
-    return (
-        asked.cluster.machines.get(asked.client.node)
-        if ip_address(ip).is_loopback
-        else asked.cluster.machine_at(ip)
-    )
+    if ip_address(ip).is_loopback:
+        return asked.cluster.machines.get(asked.client.node)
+    return asked.cluster.machine_at(ip)
 
 
 def _at_the_end(walk: Walk, asked: Asked, pod: Pod | None, machine: Machine | None) -> Seen:
@@ -251,23 +249,17 @@ def nobody(packet: Packet, asked: Asked) -> Seen:
     cluster = asked.cluster
     place = socket_text(packet.destination, packet.destination_port)
     service = cluster.service_at(packet.destination)
-    if (
-        service is not None
-        and _listens(service, packet)
-        and packet.destination == service.spec.cluster_ip
-    ):
-        return Seen("not known", "unserved", unheard_of(service.key, packet.destination))
-    if service is not None and _listens(service, packet):
-        return Seen("not known", "unserved", at_load_balancer(service.key, packet.destination))
     if service is not None:
-        return Seen("timed out", "lost", _other_port(service, packet))
+        if not _listens(service, packet):
+            return Seen("timed out", "lost", _other_port(service, packet))
+        if packet.destination == service.spec.cluster_ip:
+            return Seen("not known", "unserved", unheard_of(service.key, packet.destination))
+        return Seen("not known", "unserved", at_load_balancer(service.key, packet.destination))
     if cluster.is_for_services(packet.destination):
         usual = at_usual_address(packet.destination, cluster.service_cidr)
-        return (
-            Seen("timed out", "lost", no_such_service(packet.destination))
-            if usual is None
-            else Seen("not known", "unserved", usual)
-        )
+        if usual is not None:
+            return Seen("not known", "unserved", usual)
+        return Seen("timed out", "lost", no_such_service(packet.destination))
     if cluster.is_inside(packet.destination):
         return Seen("timed out", "lost", no_such_pod(packet.destination))
     return Seen("not known", "unserved", outside_of_cluster(place))
@@ -287,16 +279,10 @@ def _other_port(service: Service, packet: Packet) -> Words:
     listed = ", ".join(
         f"{service_port.port}/{service_port.protocol or 'TCP'}" for service_port in ports
     )
-    behind = next(
-        (service_port for service_port in ports if service_port.target_port == port), None
-    )
-    at_nodes = next(
-        (service_port for service_port in ports if service_port.node_port == port), None
-    )
     hint = Words("", "")
-    if behind is not None:
+    if any(service_port.target_port == port for service_port in ports):
         hint = Words(f"; {port} is the port of its Pods", f"；{port} 是其 Pod 的端口")
-    elif at_nodes is not None:
+    elif any(service_port.node_port == port for service_port in ports):
         hint = Words(f"; {port} is its port on the nodes", f"；{port} 是它在节点上的端口")
     is_virtual = packet.destination in {service.spec.cluster_ip, *service.spec.cluster_ips}
     return wrong_port(service.key, f"{port}/{packet.protocol}", listed, hint, is_virtual=is_virtual)

@@ -26,7 +26,7 @@ from k8sedu.kube.proxy.iptables.dumped_node import (
 from k8sedu.kube.proxy.iptables.possible_paths import PossiblePath, PossiblePaths
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
-from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
+from k8sedu.kube.proxy.packet import Packet, Step, Walk, socket_text
 from k8sedu.kube.proxy.reasons import dropped
 from k8sedu.kube.proxy.seen import Seen, refusal
 from k8sedu.kube.proxy.seen_reasons import (
@@ -71,53 +71,56 @@ class Outcome(NamedTuple):
     branches: tuple[Branch, ...]
 
 
+class _Example(NamedTuple):
+    """A path that represents all paths with the same kind of outcome."""
+
+    path_index: int
+    needs: tuple[tuple[UnknownCondition, bool], ...]
+    """The assumptions that distinguish it from paths with other outcomes."""
+
+
 def outcome_of(found: PossiblePaths, see: Callable[[Walk], Seen]) -> Outcome:
     """Combine all possible paths of a packet into one result."""
-    sights = [see(way.walk) for way in found.tried]
-    parts = _parted(
-        found.tried,
-        [
-            (seen.client, seen.outcome, way.walk.endpoint)
-            for seen, way in zip(sights, found.tried, strict=True)
-        ],
-    )
-    branches = tuple(
-        Branch(sights[place], found.tried[place].walk, needs) for place, needs in parts
-    )
+    walks = [path.walk for path in found.tried]
+    results = [see(walk) for walk in walks]
+    kinds = [
+        (result.client, result.outcome, walk.endpoint)
+        for result, walk in zip(results, walks, strict=True)
+    ]
+    examples = _parted(found.tried, kinds)
+    branches = tuple(Branch(results[index], walks[index], needs) for index, needs in examples)
     if len(branches) > 1:
-        return Outcome(
-            Seen("not known", "unknown", hangs_on(branches[0].needs[0][0], is_all=found.is_all)),
-            branches,
-        )
-    senders = _parted(found.tried, [way.walk.is_masqueraded for way in found.tried])
-    first = branches[0].seen
-    if len(senders) > 1 and first.client == "answered":
-        first = first._replace(reason=sender_hangs_on(found.tried[0].walk, senders[0][1][0][0]))
-    return Outcome(first, branches)
+        condition, _ = branches[0].needs[0]
+        reason = hangs_on(condition, is_all=found.is_all)
+        return Outcome(Seen("not known", "unknown", reason), branches)
+    # All paths have the same outcome, but the endpoint may still see different senders.
+    sender_examples = _parted(found.tried, [walk.is_masqueraded for walk in walks])
+    result = branches[0].seen
+    if len(sender_examples) > 1 and result.client == "answered":
+        condition, _ = sender_examples[0].needs[0]
+        result = result._replace(reason=sender_hangs_on(walks[0], condition))
+    return Outcome(result, branches)
 
 
-def _parted(
-    paths: Sequence[PossiblePath], kinds: Sequence[Hashable]
-) -> list[tuple[int, tuple[tuple[UnknownCondition, bool], ...]]]:
-    """For each kind of outcome, return the path that depends on the fewest answers: its index, and
-    these answers.
-    """
+def _parted(paths: Sequence[PossiblePath], kinds: Sequence[Hashable]) -> list[_Example]:
+    """For each kind of outcome, return the path that depends on the fewest assumptions."""
     if len(set(kinds)) == 1:
-        return [(0, ())]
-    answers = [dict(path.assumed) for path in paths]
-    best = dict[Hashable, tuple[int, tuple[tuple[UnknownCondition, bool], ...]]]()
-    for place, (mine, kind) in enumerate(zip(answers, kinds, strict=True)):
-        others = (
-            _only_difference(mine, theirs)
-            for theirs, other in zip(answers, kinds, strict=True)
-            if other != kind
+        return [_Example(0, ())]
+    answers_by_path = [dict(path.assumed) for path in paths]
+    best: dict[Hashable, _Example] = {}
+    for index, (answers, kind) in enumerate(zip(answers_by_path, kinds, strict=True)):
+        # A condition is decisive if changing only its answer leads to another kind of outcome.
+        differences = (
+            _only_difference(answers, other_answers)
+            for other_answers, other_kind in zip(answers_by_path, kinds, strict=True)
+            if other_kind != kind
         )
-        deciding = {question for question in others if question is not None}
+        decisive = {question for question in differences if question is not None}
         needs = tuple(
-            assumption for assumption in paths[place].assumed if assumption[0] in deciding
+            (question, answer) for question, answer in paths[index].assumed if question in decisive
         )
-        if kind not in best or len(needs) < len(best[kind][1]):
-            best[kind] = (place, needs)
+        if kind not in best or len(needs) < len(best[kind].needs):
+            best[kind] = _Example(index, needs)
     return list(best.values())
 
 
@@ -132,6 +135,11 @@ def _only_difference(
 
 
 # -- one path --------------------------------------------------------------------------------------
+
+
+def _find_applied_rule(walk: Walk, pattern: re.Pattern[str]) -> Step | None:
+    """Return the first step whose rule matched the packet and contains the pattern."""
+    return next((step for step in walk.steps if step.is_match and pattern.search(step.rule)), None)
 
 
 class RulesView:
@@ -152,15 +160,15 @@ class RulesView:
         self.ruleset = ruleset
         self.settings = settings
         self.comes_in = comes_in
-        self._lost: dict[tuple[str, str], bool] = {}
+        self._is_unroutable_by_pair: dict[tuple[str, str], bool] = {}
 
     def see(self, walk: Walk) -> Seen:
         """Return what the client sees after a walk."""
         packet = walk.packet
         way = packet.source, packet.destination
-        if way not in self._lost:
-            self._lost[way] = not self.comes_in and self._is_lost_before(packet)
-        if self._lost[way]:
+        if way not in self._is_unroutable_by_pair:
+            self._is_unroutable_by_pair[way] = not self.comes_in and self._is_lost_before(packet)
+        if self._is_unroutable_by_pair[way]:
             is_neighbour = any(
                 ip_address(packet.source) in address.network
                 for address in self.settings.addresses.values()
@@ -168,16 +176,12 @@ class RulesView:
             reason = no_route_to_service(
                 packet.destination, packet.source, is_neighbour=is_neighbour
             )
-            return (
-                Seen("not known", "unknown", reason)
-                if is_neighbour
-                else Seen("timed out", "lost", reason)
-            )
+            if is_neighbour:
+                return Seen("not known", "unknown", reason)
+            return Seen("timed out", "lost", reason)
         if walk.arrived is None:
             return Seen(refusal(walk), walk.outcome, walk.reason)
-        garbled = next(
-            (step for step in walk.steps if step.is_match and GARBLED.search(step.rule)), None
-        )
+        garbled = _find_applied_rule(walk, GARBLED)
         if garbled is not None:
             return Seen(
                 "not known",
@@ -192,9 +196,9 @@ class RulesView:
         """Return whether a client outside the Pod network sends to a cluster IP, to which it has no
         route.
         """
-        if self.settings.is_local_address(packet.source) or not is_service_address(
-            self.ruleset, packet.destination
-        ):
+        if self.settings.is_local_address(packet.source):
+            return False
+        if not is_service_address(self.ruleset, packet.destination):
             return False
         return all(
             ip_address(packet.source) not in ip_network(cidr)
@@ -208,41 +212,30 @@ class RulesView:
         ports = ports_of(self.ruleset, packet.destination)
         place = socket_text(packet.destination, packet.destination_port)
         asked = f"{packet.destination_port}/{packet.protocol}"
-        marked = next(
-            (step for step in walk.steps if step.is_match and MARKED.search(step.rule)), None
-        )
-        is_looked_at = (
-            "KUBE-FIREWALL" in self.ruleset.tables.get("filter", {}) or self.ruleset.is_cut_off
-        )
-        if (
-            marked is not None and not is_looked_at
-        ):  # the dump lacks the chain that drops marked packets
-            return Seen("timed out", "dropped", dropped(walk.service_port or place, marked))
-        if ports and any(step.verdict == UNTRACKED for step in walk.steps):
-            return Seen(
-                "timed out",
-                "lost",
-                untranslated(next(step for step in walk.steps if step.verdict == UNTRACKED), place),
-            )
-        if ports and asked not in ports:
-            return Seen(
-                "timed out",
-                "lost",
-                wrong_port(
+        marking_step = _find_applied_rule(walk, MARKED)
+        has_firewall = "KUBE-FIREWALL" in self.ruleset.tables.get("filter", {})
+        if marking_step is not None and not has_firewall and not self.ruleset.is_cut_off:
+            # The dump lacks the chain that drops marked packets.
+            return Seen("timed out", "dropped", dropped(walk.service_port or place, marking_step))
+        if ports:
+            for step in walk.steps:
+                if step.verdict == UNTRACKED:
+                    return Seen("timed out", "lost", untranslated(step, place))
+            if asked not in ports:
+                reason = wrong_port(
                     packet.destination, asked, ", ".join(ports), Words("", ""), is_virtual=True
-                ),
-            )
-        if any(
-            f"{ENDPOINT}{place}" in line
-            for chain in self.ruleset.tables.get("nat", {}).values()
-            for line in chain
-        ):
+                )
+                return Seen("timed out", "lost", reason)
+        nat_chains = self.ruleset.tables.get("nat", {}).values()
+        if any(f"{ENDPOINT}{place}" in line for chain in nat_chains for line in chain):
             return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
-        why = (
-            why_no_services(self.ruleset)
-            if is_inside(packet.destination) or self.ruleset.is_cut_off
-            else None
-        )
+        return self._observe_unknown_address(walk, packet, place)
+
+    def _observe_unknown_address(self, walk: Walk, packet: Packet, place: str) -> Seen:
+        """Return the result for a destination that the rules do not account for."""
+        why = None
+        if is_inside(packet.destination) or self.ruleset.is_cut_off:
+            why = why_no_services(self.ruleset)
         if self.settings.is_local_address(packet.destination):
             if self.settings.interface_with(packet.destination) == NODE_CACHE:
                 return Seen("answered", walk.outcome, cached(place))
@@ -264,6 +257,8 @@ class RulesView:
         first = next(
             (match[1] for match in map(FIRST_SERVICE.match, lines) if match is not None), ""
         )
-        return bool(first) and ip_address(ip) in ip_network(
-            f"{first}/{108 if ':' in first else 16}", strict=False
-        )
+        if not first:
+            return False
+        # The rules do not contain the size of the range, so assume a common one.
+        prefix_length = 108 if ":" in first else 16
+        return ip_address(ip) in ip_network(f"{first}/{prefix_length}", strict=False)

@@ -166,10 +166,11 @@ def wrong_port(service: str, port: str, ports: str, hint: Words, *, is_virtual: 
         if is_virtual
         else Words("", "")
     )
+    mismatch_en = f"{service} listens on {ports}, not on {port}{hint.en}"
+    mismatch_zh = f"{service} 监听的是 {ports}，而不是 {port}{hint.zh}"
     return Words(
-        f"{service} listens on {ports}, not on {port}{hint.en}: no rule matches the"
-        f" packet{nobody.en}",
-        f"{service} 监听的是 {ports}，而不是 {port}{hint.zh}：没有规则匹配该数据包{nobody.zh}",
+        f"{mismatch_en}: no rule matches the packet{nobody.en}",
+        f"{mismatch_zh}：没有规则匹配该数据包{nobody.zh}",
     )
 
 
@@ -309,11 +310,13 @@ def sender_hangs_on(walk: Walk, question: UnknownCondition) -> Words:
     """
     client = walk.packet.source
     service = walk.service_port or "the address"
+    endpoint = walk.endpoint
+    condition = question.yes
     return Words(
-        f"{walk.endpoint} answers for {service}; whether it sees the client {client} or the node"
-        f" depends on whether {question.yes.en}, which this dump does not show",
-        f"{walk.endpoint} 代表 {service} 响应；它看到的是客户端 {client} 还是节点，"
-        f"该转储没有说明：取决于是否 {question.yes.zh}",
+        f"{endpoint} answers for {service}; whether it sees the client {client} or the node"
+        f" depends on whether {condition.en}, which this dump does not show",
+        f"{endpoint} 代表 {service} 响应；它看到的是客户端 {client} 还是节点，"
+        f"该转储没有说明：取决于是否 {condition.zh}",
     )
 
 

@@ -1,4 +1,4 @@
-"""A Service in a whole cluster over time, as values: what its picture needs beyond a trace."""
+"""Snapshots of a Service in a whole cluster: the data that its picture needs besides the trace."""
 
 from __future__ import annotations
 

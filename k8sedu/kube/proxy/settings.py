@@ -196,9 +196,8 @@ class ProxySettings:
         """
         known = self._interfaces_of.get(address)
         if known is None:
-            known = self._interfaces_of[address] = (
-                "lo" if self.is_local_address(address) else self._interface_towards(address)
-            )
+            known = "lo" if self.is_local_address(address) else self._interface_towards(address)
+            self._interfaces_of[address] = known
         return known
 
     def _interface_towards(self, address: str) -> str:
@@ -208,7 +207,10 @@ class ProxySettings:
             for name, interface in self._networks
             if ip in interface.network
         ]
-        return max(behind)[1] if behind else self._uplink
+        if not behind:
+            return self._uplink
+        _, most_specific = max(behind)
+        return most_specific
 
     @cached_property
     def _interfaces_of(self) -> dict[str, str]:
@@ -247,9 +249,9 @@ class ProxySettings:
         if not self.can_tell_local:
             return False
         if self.local_mode in {"ClusterCIDR", "NodeCIDR"}:
-            return family_of(self.local_value) == family_of(source) and ip_address(
-                source
-            ) in ip_network(self.local_value, strict=False)
+            if family_of(self.local_value) != family_of(source):
+                return False
+            return ip_address(source) in ip_network(self.local_value, strict=False)
         if self.local_mode == "BridgeInterface":
             return in_interface == self.local_value
         return in_interface.startswith(self.local_value)
@@ -259,9 +261,9 @@ class ProxySettings:
     @cached_property
     def nodeport_networks(self) -> tuple[Network, ...]:
         """The networks in which node ports are open."""
-        texts = [text for text in self.nodeport_addresses if family_of(text) == self.ip_family] or [
-            EVERYWHERE[self.ip_family]
-        ]
+        texts = [text for text in self.nodeport_addresses if family_of(text) == self.ip_family]
+        if not texts:
+            texts = [EVERYWHERE[self.ip_family]]
         return tuple(ip_network(text, strict=False) for text in texts)
 
     @property

@@ -314,9 +314,10 @@ def _plan_port(port: ServicePort, choice: Choice, *, counts_localhost: bool) -> 
 
 def _plan_route(port: ServicePort, choice: Choice, names: ChainNames, *, is_local: bool) -> _Route:
     why = NO_LOCAL_ENDPOINTS if choice.has_any else NO_ENDPOINTS
+    has_endpoints = choice.has_any and (bool(choice.local) or not is_local)
     return _Route(
         chain=names.local if is_local else names.cluster,
-        has_endpoints=choice.has_any and (bool(choice.local) or not is_local),
+        has_endpoints=has_endpoints,
         refusal="DROP" if choice.has_any else "REJECT",
         comment=f'"{why.format(port=port.text)}"',
     )

@@ -113,6 +113,7 @@ class ChainWalker:
         """
         self.steps: list[Step] = []
         self.asked = 0
+        """The number of rules that were checked so far."""
 
     def has_effect(self, table: str, hook: Hook) -> bool:
         """Return whether a built-in chain has a rule, or a policy that drops packets."""
@@ -210,10 +211,8 @@ class ChainWalker:
             return ChainResult(self._apply_non_terminating(rule, step), "")
         if target in HANDED_OVER:
             self._record_step(step, Verdict(target), packet)
-            return ChainResult(
-                packet,
-                "ACCEPT" if self.state.assume(_program_accepts(target), default=True) else "DROP",
-            )
+            is_accepted = self.state.assume(_program_accepts(target), default=True)
+            return ChainResult(packet, "ACCEPT" if is_accepted else "DROP")
         action = "goto" if rule.parts.is_goto else "jump"
         self._record_step(step, _verdict_of(action, target), packet)
         result = self.chain(step.table, target, packet, hook=step.hook, depth=depth + 1)
@@ -331,9 +330,9 @@ def _parse_nat_address(text: str, default_ip: str, port: int) -> tuple[str, int]
         port_text = ""
     else:
         ip, _, port_text = text.partition(":")
-    return ip.partition("-")[0] or default_ip, int(
-        port_text.partition("-")[0]
-    ) if port_text else port
+    first_ip = ip.partition("-")[0] or default_ip
+    first_port = int(port_text.partition("-")[0]) if port_text else port
+    return first_ip, first_port
 
 
 def _map_address(address: str, network: IPv4Network | IPv6Network) -> str:

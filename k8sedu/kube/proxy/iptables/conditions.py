@@ -84,7 +84,8 @@ def apply_negation(option: Option, test: Test) -> Test:
 
 def format_option(option: Option) -> str:
     """Return the option as text."""
-    return " ".join([*(["!"] if option.is_negated else []), option.name, *option.values])
+    negation = ["!"] if option.is_negated else []
+    return " ".join([*negation, option.name, *option.values])
 
 
 # -- the header ------------------------------------------------------------------------------------
@@ -101,7 +102,7 @@ def _single_address(text: str) -> str | None:
     Raises:
         ValueError: neither an address nor a network.
     """
-    ip_network(text, strict=False)
+    ip_network(text, strict=False)  # only to validate the text
     ip, _, length = text.partition("/")
     full_length = "128" if ":" in ip else "32"
     return str(ip_address(ip)) if length in {"", full_length} else None

@@ -137,11 +137,7 @@ def site_of(
     # A destination that is not a cluster IP may be the node itself, as for a node port.
     is_sure = bool(facts.addresses) or is_described or is_service_address(ruleset, destination)
     unsure = frozenset(() if is_sure else (destination,))
-    pod = (
-        client
-        if any(ip_address(client) in ip_network(cidr) for cidr in pod_networks(ruleset, client))
-        else ""
-    )
+    is_pod = any(ip_address(client) in ip_network(cidr) for cidr in pod_networks(ruleset, client))
     return Site(
         sets=facts.sets,
         interfaces=tuple(names),
@@ -149,7 +145,7 @@ def site_of(
         unsure=unsure,
         via=facts.routes,
         networks=_bridges(ruleset),
-        pod=pod,
+        pod=client if is_pod else "",
     )
 
 
@@ -161,17 +157,22 @@ def _lines(ruleset: Ruleset) -> Iterable[str]:
 
 def _bridges(ruleset: Ruleset) -> dict[str, tuple[str, ...]]:
     """Return the bridges whose networks the rules contain, with the node's address on each."""
-    matches = map(BRIDGE.match, ruleset.tables.get("nat", {}).get("POSTROUTING", ()))
-    named = [(match[2], match[1]) for match in matches if match is not None]
-    named += [
-        ("weave", match[1])
-        for match in map(WEAVE.match, ruleset.tables.get("nat", {}).get("WEAVE", ()))
-        if match is not None
-    ]
-    return {
-        name: (f"{next(ip_network(cidr).hosts())}/{cidr.partition('/')[2]}",)
-        for name, cidr in named
-    }
+    nat = ruleset.tables.get("nat", {})
+    bridges = {}
+    for line in nat.get("POSTROUTING", ()):
+        if match := BRIDGE.match(line):
+            cidr, name = match.groups()
+            bridges[name] = _first_host(cidr)
+    for line in nat.get("WEAVE", ()):
+        if match := WEAVE.match(line):
+            bridges["weave"] = _first_host(match[1])
+    return {name: (address,) for name, address in bridges.items()}
+
+
+def _first_host(cidr: str) -> str:
+    """Return the first address of a network, with the prefix length."""
+    prefix_length = cidr.partition("/")[2]
+    return f"{next(ip_network(cidr).hosts())}/{prefix_length}"
 
 
 def pod_networks(ruleset: Ruleset, client: str) -> tuple[str, ...]:
@@ -189,8 +190,13 @@ def pod_networks(ruleset: Ruleset, client: str) -> tuple[str, ...]:
     )
     if networks or not is_inside(client):
         return tuple(networks)
-    length = 128 if ":" in client else 32
-    return (f"{client}/{length}",)
+    return (_to_host_network(client),)
+
+
+def _to_host_network(ip: str) -> str:
+    """Return the network that contains only this address."""
+    prefix_length = 128 if ":" in ip else 32
+    return f"{ip}/{prefix_length}"
 
 
 def _dns_cache_addresses(ruleset: Ruleset) -> tuple[str, ...]:
@@ -198,11 +204,8 @@ def _dns_cache_addresses(ruleset: Ruleset) -> tuple[str, ...]:
     translated.
     """
     matches = map(CACHED.match, ruleset.tables.get("filter", {}).get("INPUT", ()))
-    return tuple(
-        dict.fromkeys(
-            f"{match[1]}/{128 if ':' in match[1] else 32}" for match in matches if match is not None
-        )
-    )
+    addresses = (_to_host_network(match[1]) for match in matches if match is not None)
+    return tuple(dict.fromkeys(addresses))
 
 
 def _guess_gateway(client: str) -> str:
@@ -211,7 +214,8 @@ def _guess_gateway(client: str) -> str:
     """
     length = 64 if ":" in client else 24
     network = ip_network(f"{client}/{length}", strict=False)
-    return f"{next(ip for ip in network.hosts() if str(ip) != client)}/{length}"
+    gateway = next(ip for ip in network.hosts() if str(ip) != client)
+    return f"{gateway}/{length}"
 
 
 # -- Services in a dump ----------------------------------------------------------------------------
@@ -230,16 +234,15 @@ def services_in(ruleset: Ruleset) -> Iterator[Service]:
     ...     ' --comment "shop/web:http cluster IP" -m tcp --dport 80 -j KUBE-SVC-X'
     ... ]
     >>> [
-    ...     (each.key, each.spec.cluster_ip, each.spec.ports[0].name)
-    ...     for each in services_in(Ruleset.of({"nat": {"KUBE-SERVICES": rules}}))
+    ...     (service.key, service.spec.cluster_ip, service.spec.ports[0].name)
+    ...     for service in services_in(Ruleset.of({"nat": {"KUBE-SERVICES": rules}}))
     ... ]
     [('shop/web', '10.96.0.7', 'http')]
     """
     services: dict[tuple[str, str, str], list[dict[str, str | int]]] = {}
     for table in ("nat", "filter"):
-        for match in filter(
-            None, map(NAMED.match, ruleset.tables.get(table, {}).get("KUBE-SERVICES", ()))
-        ):
+        lines = ruleset.tables.get(table, {}).get("KUBE-SERVICES", ())
+        for match in filter(None, map(NAMED.match, lines)):
             ip, protocol, namespace, name, port, number = match.groups()
             services.setdefault((namespace, name, ip), []).append(
                 {"name": port or "", "port": int(number), "protocol": protocol.upper()}
@@ -266,9 +269,8 @@ def ports_of(ruleset: Ruleset, ip: str) -> tuple[str, ...]:
     matches = [
         re.search(r"-p (\w+) .*--dport (\d+)", line) for line in _service_rules_for(ruleset, ip)
     ]
-    return tuple(
-        dict.fromkeys(f"{match[2]}/{match[1].upper()}" for match in matches if match is not None)
-    )
+    pairs = (match.groups() for match in matches if match is not None)
+    return tuple(dict.fromkeys(f"{port}/{protocol.upper()}" for protocol, port in pairs))
 
 
 def _service_rules_for(ruleset: Ruleset, ip: str) -> list[str]:

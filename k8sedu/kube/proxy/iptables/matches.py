@@ -135,21 +135,22 @@ def _flags_test(option: Option) -> Test:
     """
     if option.name not in {"--syn", "--tcp-flags"}:
         return never
-    mask, wanted = map(
-        _parse_flags, ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
-    )
-    return lambda _, state: (
-        mask & ({"SYN", "ACK"} if "ESTABLISHED" in state.ct_states else {"SYN"}) == wanted
-    )
+    mask_text, wanted_text = ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
+    mask = _parse_flags(mask_text)
+    wanted = _parse_flags(wanted_text)
+
+    def test(_: Packet, state: State) -> bool:
+        flags = {"SYN", "ACK"} if "ESTABLISHED" in state.ct_states else {"SYN"}
+        return mask & flags == wanted
+
+    return test
 
 
 def _parse_flags(text: str) -> frozenset[str]:
     """Parse flag names, including ALL and NONE."""
-    return frozenset(
-        {"SYN", "ACK", "FIN", "RST", "URG", "PSH"}
-        if text == "ALL"
-        else set(text.split(",")) - {"NONE"}
-    )
+    if text == "ALL":
+        return frozenset({"SYN", "ACK", "FIN", "RST", "URG", "PSH"})
+    return frozenset(text.split(",")) - {"NONE"}
 
 
 # -- addresses -------------------------------------------------------------------------------------
@@ -162,13 +163,8 @@ def _addrtype_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         if option.name in {"--src-type", "--dst-type"}:
             text = f"{format_option(option)} {side}".rstrip()
-            yield Condition(
-                text,
-                apply_negation(
-                    option,
-                    _addrtype_test(option.value, side, is_source=option.name == "--src-type"),
-                ),
-            )
+            test = _addrtype_test(option.value, side, is_source=option.name == "--src-type")
+            yield Condition(text, apply_negation(option, test))
 
 
 def _addrtype_test(wanted: str, side: str, *, is_source: bool) -> Test:
@@ -245,26 +241,15 @@ def _random_test(limit: int, probability: str) -> Test:
 
 
 def _recent_conditions(module: Module) -> Iterator[Condition]:
-    verb = next(
-        (
-            option
-            for option in module.options
-            if option.name in {"--set", "--rcheck", "--update", "--remove"}
-        ),
-        None,
-    )
+    verb = module.option("--set", "--rcheck", "--update", "--remove")
     if verb is None:
         return
     seconds = module.value("--seconds")
     name = module.value("--name")
     within_ms = int(seconds) * 1000 if seconds else None
     text = f"recent {format_option(verb)} {name}" + (f" within {seconds} s" if seconds else "")
-    yield Condition(
-        text,
-        apply_negation(
-            verb, _recent_test(verb.name, name, within_ms, reap=module.option("--reap") is not None)
-        ),
-    )
+    test = _recent_test(verb.name, name, within_ms, reap=module.option("--reap") is not None)
+    yield Condition(text, apply_negation(verb, test))
 
 
 def _recent_test(verb: str, name: str, within_ms: int | None, *, reap: bool) -> Test:
@@ -301,10 +286,13 @@ def _state_test(text: str) -> Test:
 
 
 def _direction_test(wanted: str) -> Test:
-    return lambda packet, state: (
-        (state.asked is None or packet.source == state.asked.source)
-        == (wanted.upper() == "ORIGINAL")
-    )
+    wants_original = wanted.upper() == "ORIGINAL"
+
+    def test(packet: Packet, state: State) -> bool:
+        is_original = state.asked is None or packet.source == state.asked.source
+        return is_original == wants_original
+
+    return test
 
 
 def _first_packet(option: str) -> Callable[[str], Test]:
@@ -340,12 +328,8 @@ def _mark_conditions(module: Module) -> Iterator[Condition]:
             value, _, mask = option.value.partition("/")
             wanted = int(value, 0)
             bits = int(mask or "0xffffffff", 0)
-            yield Condition(
-                format_option(option),
-                apply_negation(
-                    option, _mark_test(wanted, bits, of_connection=module.name == "connmark")
-                ),
-            )
+            test = _mark_test(wanted, bits, of_connection=module.name == "connmark")
+            yield Condition(format_option(option), apply_negation(option, test))
 
 
 def _mark_test(wanted: int, bits: int, *, of_connection: bool) -> Test:
@@ -373,10 +357,10 @@ def _always(_packet: Packet, _state: State) -> bool:
 
 def _rpfilter_conditions(module: Module) -> Iterator[Condition]:
     """Yield the test for reverse path filtering, which all packets in this model pass."""
-    yield Condition(
-        "-m rpfilter --invert" if module.option("--invert") else "-m rpfilter",
-        never if module.option("--invert") else _always,
-    )
+    if module.option("--invert"):
+        yield Condition("-m rpfilter --invert", never)
+    else:
+        yield Condition("-m rpfilter", _always)
 
 
 def _pkttype_conditions(module: Module) -> Iterator[Condition]:

@@ -65,7 +65,7 @@ def _in_sets(module: Module, packet: Packet, state: State) -> bool:
 
 
 def _in_set(option: Option, packet: Packet, state: State) -> bool:
-    name, directions = (*option.values, "src")[:2]
+    name, directions, *_ = (*option.values, "src")  # the direction defaults to the source
     is_member = state.unknown is not None and state.unknown.has(name, packet, directions)
     return is_member != option.is_negated
 
@@ -85,18 +85,15 @@ def _matches_physdev_option(option: Option, packet: Packet, state: State) -> boo
         return False
     if option.name == "--physdev-is-bridged":
         return packet.in_interface == packet.out_interface and "DNAT" not in state.ct_states
-    return option.name == "--physdev-is-in" or state.assume(
-        UnknownCondition(
-            Words(
-                f"{packet.source} comes in through the port {option.value}",
-                f"{packet.source} 经端口 {option.value} 进入",
-            ),
-            Words(
-                f"{packet.source} does not come in through the port {option.value}",
-                f"{packet.source} 不经端口 {option.value} 进入",
-            ),
-        )
+    if option.name == "--physdev-is-in":
+        return True
+    source = packet.source
+    port = option.value
+    yes = Words(f"{source} comes in through the port {port}", f"{source} 经端口 {port} 进入")
+    no = Words(
+        f"{source} does not come in through the port {port}", f"{source} 不经端口 {port} 进入"
     )
+    return state.assume(UnknownCondition(yes, no))
 
 
 def _is_from_bridge(packet: Packet, state: State) -> bool:
@@ -104,16 +101,11 @@ def _is_from_bridge(packet: Packet, state: State) -> bool:
         return packet.in_interface.startswith(BRIDGES)
     if not state.unknown.may_be_bridged(packet.source):
         return False
-    return state.assume(
-        UnknownCondition(
-            Words(f"{packet.source} comes in through a bridge", f"{packet.source} 经由网桥进入"),
-            Words(
-                f"{packet.source} does not come in through a bridge",
-                f"{packet.source} 不经由网桥进入",
-            ),
-            Words("specify it with --via INTERFACE", "用 --via 接口 说明"),
-        )
-    )
+    source = packet.source
+    yes = Words(f"{source} comes in through a bridge", f"{source} 经由网桥进入")
+    no = Words(f"{source} does not come in through a bridge", f"{source} 不经由网桥进入")
+    hint = Words("specify it with --via INTERFACE", "用 --via 接口 说明")
+    return state.assume(UnknownCondition(yes, no, hint))
 
 
 def _matches_owner(module: Module, packet: Packet, state: State) -> bool:

@@ -69,14 +69,11 @@ def chances(
     >>> [round(share, 4) for share in chances(3, probabilities=(1 / 3, 1 / 3))]
     [0.3333, 0.2222, 0.4444]
     """
-    given = (
-        probabilities
-        if probabilities is not None
-        else tuple(rule_probability(count - place) for place in range(count - 1))
-    )
+    if probabilities is None:
+        probabilities = tuple(rule_probability(count - index) for index in range(count - 1))
     remaining = 1.0
     shares = []
-    for probability in given:
+    for probability in probabilities:
         share = remaining * threshold(probability) / SCALE
         shares.append(share)
         remaining -= share

@@ -87,8 +87,8 @@ class Iptables:
         self.recent = Recent()
         self.tables = ServiceTables(settings)
         self.is_large = False
-        self._counts: dict[ServicePortName, int] = {}
-        self._endpoints = 0
+        self._endpoint_counts: dict[ServicePortName, int] = {}
+        self._total_endpoints = 0
         self._cleaned_ms: int | None = None
         self._known_walks: dict[tuple[Packet, Packet, Packet, str], Walk] = {}
 
@@ -104,7 +104,7 @@ class Iptables:
             {**self.tables.blocks, **tracker.ports} if update.is_full else update.ports
         )
         self._count_endpoints(tracker, names)
-        self.is_large = self._endpoints > LARGE_ENDPOINTS
+        self.is_large = self._total_endpoints > LARGE_ENDPOINTS
         maker = BlockMaker(self.settings, is_large=self.is_large)
         for name in names:
             port = tracker.ports.get(name)
@@ -129,8 +129,8 @@ class Iptables:
         """Update the total number of endpoints after these Service ports have changed."""
         for name in names:
             count = len(tracker.backends.get(name, ())) if name in tracker.ports else 0
-            self._endpoints += count - self._counts.get(name, 0)
-            self._counts[name] = count
+            self._total_endpoints += count - self._endpoint_counts.get(name, 0)
+            self._endpoint_counts[name] = count
 
     def _delete_unused_chains(self, now_ms: int) -> tuple[str, ...]:
         is_due = self._cleaned_ms is None or now_ms - self._cleaned_ms > SYNC_PERIOD_MS

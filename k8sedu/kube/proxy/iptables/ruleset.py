@@ -159,7 +159,7 @@ class Ruleset:
             if not reader.try_add_rule(line, number):
                 reader.read_line(line.strip(), _Position(source, number))
         if is_whole:
-            self.is_cut_off = self.is_cut_off or (reader.name != table)
+            self.is_cut_off = self.is_cut_off or (reader.table != table)
             reader.check_jump_targets()
 
     # -- saving ------------------------------------------------------------------------------------
@@ -213,18 +213,20 @@ class _Reader:
         """Table → target of its rules → the first chain with that target, and its line."""
         self.stray: tuple[str, int] | None = None
         """The first line outside all tables."""
-        self.name = ""
+        self.table = ""
+        """The name of the current table; empty between tables."""
         self._enter_table(table)
 
     def _enter_table(self, name: str) -> None:
-        self.name = name
+        self.table = name
         self.chains = self.ruleset.tables.setdefault(name, {}) if name else {}
-        self.seen = self.targets.setdefault(name, {})
+        self.table_targets = self.targets.setdefault(name, {})
 
     def try_add_rule(self, line: str, number: int) -> bool:
         """Add a line if it is obviously a well-formed rule. Return whether it was added;
         `read_line` handles all other lines.
         """
+        # The chain's name starts at index 3, after "-A ".
         end = line.find(" ", 3)
         rules = self.chains.get(line[3:end]) if line.startswith("-A ") else None
         jump = line.rfind(" -j ")
@@ -236,9 +238,9 @@ class _Reader:
             or not line.startswith(BEGINNINGS, end)
         ):
             return False
-        target = line[jump + 4 :].partition(" ")[0]
-        if target not in self.seen:
-            self.seen[target] = (line[3:end], number)
+        target = line[jump + 4 :].partition(" ")[0]  # the word after " -j "
+        if target not in self.table_targets:
+            self.table_targets[target] = (line[3:end], number)
         rules.append(line)
         return True
 
@@ -250,7 +252,7 @@ class _Reader:
             self._enter_table(line[1:])
         elif line == "COMMIT":
             self._enter_table("")
-        elif self.name:
+        elif self.table:
             self._read_table_line(line, position)
         elif not self.is_whole or line.startswith(("-A ", ":")):
             raise position.error(
@@ -266,7 +268,7 @@ class _Reader:
             self.chains[chain] = []
             # Only built-in chains have a policy; all others have a dash in its place.
             if not rest.startswith("-"):
-                self.ruleset.policies[self.name, chain] = rest.split(" ", 1)[0]
+                self.ruleset.policies[self.table, chain] = rest.split(" ", 1)[0]
             return
         if line.startswith("["):
             # `iptables-save -c` puts the counters before each rule.
@@ -280,10 +282,10 @@ class _Reader:
         if (
             chain not in self.chains
             and verb not in {"-N", "-P"}
-            and chain not in BUILT_IN.get(self.name, ())
+            and chain not in BUILT_IN.get(self.table, ())
         ):
             raise position.error(
-                f"table {self.name} has no chain {chain}; a line :{chain} must declare it first"
+                f"table {self.table} has no chain {chain}; a line :{chain} must declare it first"
             )
         self._apply_command(verb, chain, line, position)
 
@@ -295,12 +297,12 @@ class _Reader:
                 target = parse_rule(line).target
             except RuleError as error:
                 raise position.error(str(error)) from None
-            self.seen.setdefault(target, (chain, position.number))
+            self.table_targets.setdefault(target, (chain, position.number))
             self.chains.setdefault(chain, []).append(line)
         else:
             self.chains[chain] = []
             if verb == "-P":
-                self.ruleset.policies[self.name, chain] = line.split()[2]
+                self.ruleset.policies[self.table, chain] = line.split()[2]
 
     def check_jump_targets(self) -> None:
         """Raise an error if a rule jumps to a missing chain, since an incomplete dump would give

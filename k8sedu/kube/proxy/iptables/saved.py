@@ -114,10 +114,8 @@ def _format_conntrack(module: Module, _: bool) -> str:  # noqa: FBT001 (as above
         return " ".join(["-m conntrack", *map(_format_option, module.options)])
     # The kernel stores the states as bits, so their original order is lost.
     wanted = option.value.split(",")
-    return (
-        f"-m conntrack {_negation(option)}--ctstate"
-        f" {','.join(state for state in STATES if state in wanted)}"
-    )
+    states = ",".join(state for state in STATES if state in wanted)
+    return f"-m conntrack {_negation(option)}--ctstate {states}"
 
 
 def _format_mark(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)

@@ -41,9 +41,10 @@ class SavedSet:
     def __init__(self, kind: str, others: Mapping[str, SavedSet]) -> None:
         self.parts = tuple(kind.partition(":")[2].split(","))
         """The parts of a member: `ip`, `net` or `port`; a list holds a `set`."""
-        self._others = others
+        self._sets_by_name = others
         self._exact: set[tuple[str, ...]] = set()
         self._ranges: list[tuple[tuple[str, ...], bool]] = []
+        """Networks and ranges, each with whether it is a member (True) or an exception (False)."""
 
     def add(self, member: str, *, is_exception: bool = False) -> None:
         """Add a member, or a network that is an exception (`nomatch`)."""
@@ -61,9 +62,9 @@ class SavedSet:
         """
         if self.parts == ("set",):
             return any(
-                self._others[name].has(packet, ways)
+                self._sets_by_name[name].has(packet, ways)
                 for (name,) in self._exact
-                if name in self._others
+                if name in self._sets_by_name
             )
         given = tuple(
             self._packet_field(packet, kind, direction)
@@ -76,7 +77,10 @@ class SavedSet:
             for member, is_in in self._ranges
             if all(map(_contains, self.parts, member, given))
         ]
-        return max(fitting)[1] if fitting else False
+        if not fitting:
+            return False
+        _, is_member = max(fitting)
+        return is_member
 
     def _packet_field(self, packet: Packet, kind: str, direction: str) -> str:
         ip, port = (
@@ -131,15 +135,18 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
     for number, line in enumerate(text.split("\n"), 1):
         verb, _, rest = line.strip().partition(" ")
         words = rest.split()
+        # `ipset save` prints "create" and "add" lines; `ipset list` prints the other kinds.
         if verb == "create" and len(words) > 1:
-            saved[words[0]] = SavedSet(words[1], saved)
+            set_name, kind = words[:2]
+            saved[set_name] = SavedSet(kind, saved)
         elif verb == "add" and len(words) > 1:
-            if words[0] not in saved:
+            set_name, member = words[:2]
+            if set_name not in saved:
                 raise SavedSetError(
-                    f"{source}, line {number}: there is no ipset {words[0]}; a line `create"
-                    f" {words[0]} …` must come first"
+                    f"{source}, line {number}: there is no ipset {set_name}; a line `create"
+                    f" {set_name} …` must come first"
                 )
-            saved[words[0]].add(words[1], is_exception="nomatch" in words)
+            saved[set_name].add(member, is_exception="nomatch" in words)
         elif verb == "Name:":
             name = rest
             is_listed = False

@@ -181,17 +181,17 @@ class _Reader:
 
     def _add_module_option(self, option: Option) -> None:
         protocol = next((header.value for header in self.head if header.name == "-p"), "")
-        if protocol and (
-            not self.modules
-            or (option.name in PORTS and self.modules[-1][0] not in {protocol, "multiport"})
-        ):
+        last_module, _ = self.modules[-1] if self.modules else (None, None)
+        is_stray_port = option.name in PORTS and last_module not in {protocol, "multiport"}
+        if protocol and (last_module is None or is_stray_port):
             # `-p tcp --dport 80` needs no `-m tcp`: iptables loads the protocol's module by itself.
             self.modules.append((protocol, []))
         if not self.modules:
             raise RuleError(
                 f"expected -m MODULE before {option.name}, which is an option of a module"
             )
-        self.modules[-1][1].append(option)
+        _, module_options = self.modules[-1]
+        module_options.append(option)
 
     def _read_token(self) -> _Token:
         if self.position == len(self.tokens):

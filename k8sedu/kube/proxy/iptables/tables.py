@@ -100,23 +100,23 @@ class ServiceTables:
             if (block := self.blocks.get(name)) is not None:
                 chains += block.chains
                 parts[name] = block.shared + block.rules
-        return "".join(
-            [
-                "*filter\n",
-                *map(_chain_line, self._filter_chains),
-                lines_of(self._filter_head()),
-                *self._filters.values(),
-                lines_of(self._filter_tail()),
-                "COMMIT\n*nat\n",
-                # Only an empty chain can be deleted, and declaring a chain empties it.
-                *map(_chain_line, [*chains, *deleted]),
-                lines_of(self._nat_head()),
-                *parts.values(),
-                lines_of(f"-X {chain}" for chain in deleted),
-                lines_of(self._nodeport_jumps()),
-                "COMMIT\n",
-            ]
-        )
+        sections = [
+            "*filter\n",
+            *map(_chain_line, self._filter_chains),
+            lines_of(self._filter_head()),
+            *self._filters.values(),
+            lines_of(self._filter_tail()),
+            "COMMIT\n",
+        ]
+        sections.append("*nat\n")
+        # Only an empty chain can be deleted, and declaring a chain empties it.
+        sections += map(_chain_line, [*chains, *deleted])
+        sections.append(lines_of(self._nat_head()))
+        sections += parts.values()
+        sections.append(lines_of(f"-X {chain}" for chain in deleted))
+        sections.append(lines_of(self._nodeport_jumps()))
+        sections.append("COMMIT\n")
+        return "".join(sections)
 
     # -- general rules --------------------------------------------------------------------------
 
@@ -209,7 +209,7 @@ class ServiceTables:
             self._rules[key] = chain_rules
         return chain_rules
 
-    def policy(self, table: str, chain: str) -> str:  # noqa: ARG002 (what every set of tables answers)
+    def policy(self, table: str, chain: str) -> str:  # noqa: ARG002 (required by `Tables`)
         """Return ACCEPT, since kube-proxy does not change policies."""
         return "ACCEPT"
 
@@ -260,17 +260,11 @@ class ServiceTables:
         own = sum(
             block.shared.count("\n") + block.rules.count("\n") for block in self.blocks.values()
         )
-        return {
-            "filter": (
-                len([*self._filter_head(), *self._filter_tail()])
-                + sum(text.count("\n") for text in self._filters.values())
-            ),
-            "nat": (
-                len([*self._nat_head(), *self._nodeport_jumps()])
-                + own
-                + sum(map(len, self.unused_chains.values()))
-            ),
-        }
+        port_filter = sum(text.count("\n") for text in self._filters.values())
+        general_filter = len([*self._filter_head(), *self._filter_tail()])
+        general_nat = len([*self._nat_head(), *self._nodeport_jumps()])
+        unused_nat = sum(map(len, self.unused_chains.values()))
+        return {"filter": general_filter + port_filter, "nat": general_nat + own + unused_nat}
 
 
 def _chain_line(chain: str) -> str:

@@ -94,9 +94,8 @@ def apply_connmark(packet: Packet, mark: int, parts: Parts) -> tuple[Packet, int
         if option.name == "--save-mark":
             return packet, (mark & ~connection_mask) ^ (packet.mark & packet_mask)
         if option.name == "--restore-mark":
-            return packet._replace(
-                mark=(packet.mark & ~packet_mask) ^ (mark & connection_mask)
-            ), mark
+            packet_mark = (packet.mark & ~packet_mask) ^ (mark & connection_mask)
+            return packet._replace(mark=packet_mark), mark
         if option.name in SETS:
             return packet, _new_mark(mark, option)
     return packet, mark

@@ -28,6 +28,7 @@ unknown.
 BRIDGES = ("cbr", "cni", "docker", "br-", "kube-bridge", "weave", "virbr", "lxdbr")
 """Prefixes of bridges that connect several Pods."""
 ANOTHER = "another interface"
+"""Stands for any interface that the rules do not name."""
 
 
 class Members(Protocol):
@@ -110,13 +111,9 @@ class UnknownMatches:
             "`ipset save` prints its members; pass them as an additional file",
             "`ipset save` 会打印其成员，可作为另一个文件给出",
         )
-        return self.ask(
-            UnknownCondition(
-                Words(f"{address} is in the ipset {name}", f"{address} 在 ipset {name} 中"),
-                Words(f"{address} is not in the ipset {name}", f"{address} 不在 ipset {name} 中"),
-                hint,
-            )
-        )
+        yes = Words(f"{address} is in the ipset {name}", f"{address} 在 ipset {name} 中")
+        no = Words(f"{address} is not in the ipset {name}", f"{address} 不在 ipset {name} 中")
+        return self.ask(UnknownCondition(yes, no, hint))
 
     def is_own(self, address: str) -> bool:
         """If it is unknown whether an address belongs to the node, return the assumed answer;
@@ -125,13 +122,9 @@ class UnknownMatches:
         if address not in self.site.unsure:
             return False
         hint = Words("specify the node's addresses with --address", "用 --address 说明节点的地址")
-        return self.ask(
-            UnknownCondition(
-                Words(f"{address} is an address of this node", f"{address} 是本节点的地址"),
-                Words(f"{address} is not an address of this node", f"{address} 不是本节点的地址"),
-                hint,
-            )
-        )
+        yes = Words(f"{address} is an address of this node", f"{address} 是本节点的地址")
+        no = Words(f"{address} is not an address of this node", f"{address} 不是本节点的地址")
+        return self.ask(UnknownCondition(yes, no, hint))
 
     def is_behind(self, address: str, wanted: str) -> bool:
         """Return whether an address is reached through an interface with this name or prefix
@@ -143,24 +136,7 @@ class UnknownMatches:
         # the candidates, so that later answers cannot contradict it.
         if fitting and fitting != candidates:
             name = next(iter(fitting)) if len(fitting) == 1 else wanted
-            hint = Words(
-                f"specify it with --route {address}=INTERFACE; on the node, `ip route get"
-                f" {address}` prints it",
-                f"用 --route {address}=接口 说明；在节点上 `ip route get {address}` 会打印它",
-            )
-            is_match = self.ask(
-                UnknownCondition(
-                    Words(
-                        f"{address} is reached through the interface {name}",
-                        f"{address} 经接口 {name} 到达",
-                    ),
-                    Words(
-                        f"{address} is not reached through the interface {name}",
-                        f"{address} 不经接口 {name} 到达",
-                    ),
-                    hint,
-                )
-            )
+            is_match = self.ask(_make_route_condition(address, name))
             candidates = fitting if is_match else candidates - fitting
         self._interfaces_by_address[address] = candidates
         return bool(fitting) and candidates <= fitting
@@ -179,15 +155,10 @@ class UnknownMatches:
         interfaces = self.site.via.get(address)
         if interfaces is not None:
             return frozenset({interfaces})
-        taken = {
-            *self.site.via.values(),
-            *(
-                name
-                for names in self._interfaces_by_address.values()
-                if len(names) == 1
-                for name in names
-            ),
-        }
+        taken = set(self.site.via.values())
+        for names in self._interfaces_by_address.values():
+            if len(names) == 1:
+                taken.update(names)
         # A veth leads to a single Pod, so it cannot also lead to a second address.
         free = [
             name
@@ -197,9 +168,8 @@ class UnknownMatches:
         possible = {name for name in free if self._may_reach(name, address)}
         if address == self.site.pod:
             # Network plugins connect a Pod either with its own interface or through a bridge.
-            pod_interfaces = {name for name in possible if VETH.match(name)} or {
-                name for name in possible if name.startswith(BRIDGES)
-            }
+            veths = {name for name in possible if VETH.match(name)}
+            pod_interfaces = veths or {name for name in possible if name.startswith(BRIDGES)}
             if any(
                 is_interface(name, wanted)
                 for name in pod_interfaces
@@ -217,6 +187,22 @@ class UnknownMatches:
         return known is None or any(
             ip_address(address) in ip_interface(text).network for text in known
         )
+
+
+def _make_route_condition(address: str, name: str) -> UnknownCondition:
+    """Return the unknown condition that an address is reached through an interface."""
+    yes = Words(
+        f"{address} is reached through the interface {name}", f"{address} 经接口 {name} 到达"
+    )
+    no = Words(
+        f"{address} is not reached through the interface {name}", f"{address} 不经接口 {name} 到达"
+    )
+    hint = Words(
+        f"specify it with --route {address}=INTERFACE; on the node, `ip route get"
+        f" {address}` prints it",
+        f"用 --route {address}=接口 说明；在节点上 `ip route get {address}` 会打印它",
+    )
+    return UnknownCondition(yes, no, hint)
 
 
 def _interface_names(wanted: Iterable[str]) -> list[str]:
