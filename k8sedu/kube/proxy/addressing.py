@@ -136,30 +136,30 @@ def client_of(text: str, cluster: ProxyCluster, *, node: str = "") -> Client:
     """
     kind, _, name = text.partition("/")
     if kind in {"pod", "pods", "po"} and name:
-        namespace, _, short = name.rpartition("/")
-        return _pod(cluster, short, namespace or "default")
+        namespace, _, pod_name = name.rpartition("/")
+        return _make_pod_client(cluster, pod_name, namespace or "default")
     if kind in {"node", "nodes", "no"} and name:
         machine = cluster.machine(name)
         return Client(machine.ip, machine.name, "default", f"node {name}")
-    entered = cluster.machine(node).name if node else next(iter(cluster.machines))
+    entry_node = cluster.machine(node).name if node else next(iter(cluster.machines))
     if text == "world":
-        return Client(WORLD, entered, "default", "a client outside")
-    ip = _address(text)
+        return Client(WORLD, entry_node, "default", "a client outside")
+    ip = _parse_ip(text)
     if ip is None:
         raise AddressingError(
             f"{text!r} is not a client, expected pod/NAME, pod/NAMESPACE/NAME, node/NAME, world or"
             " an address"
         )
     pod = cluster.pod_at(ip)
-    machine_ = cluster.machine_at(ip)
+    client_machine = cluster.machine_at(ip)
     if pod is not None:
         return Client(ip, pod.spec.node_name, pod.namespace, f"pod {pod.key}")
-    if machine_ is not None:
-        return Client(ip, machine_.name, "default", f"node {machine_.name}")
-    return Client(ip, entered, "default", ip)
+    if client_machine is not None:
+        return Client(ip, client_machine.name, "default", f"node {client_machine.name}")
+    return Client(ip, entry_node, "default", ip)
 
 
-def _pod(cluster: ProxyCluster, name: str, namespace: str) -> Client:
+def _make_pod_client(cluster: ProxyCluster, name: str, namespace: str) -> Client:
     pod = cluster.pod(name, namespace=namespace)
     if not ips_of(pod) or pod.status.phase in ENDED:
         raise AddressingError(
@@ -192,33 +192,33 @@ def target_of(
         ExternalNameError: the name leads to a target outside the manifests.
         AddressingError: the port is unknown, or the text is not valid.
     """
-    plain = _without_kind(text, cluster, namespace)
-    protocol, typed, port = _taken_apart(plain)
-    name = typed.lower()  # names are not case-sensitive
-    if resolver is not None and plain == text:  # `svc/web` is not a DNS name
-        name = _completed(name, resolver, cluster, namespace)
-    followed_target = followed(name, cluster.services, namespace=namespace)
-    host, aliases = followed_target
+    url = _convert_kubectl_notation(text, cluster, namespace)
+    protocol, typed_host, port = _split_url(url)
+    name = typed_host.lower()  # names are not case-sensitive
+    if resolver is not None and url == text:  # `svc/web` is not a DNS name
+        name = _apply_search_domains(name, resolver, cluster, namespace)
+    resolved_name = followed(name, cluster.services, namespace=namespace)
+    host, aliases = resolved_name
     service = service_of(host, cluster.services, namespace=namespace)
     ip = None if aliases else _address_of(host, cluster, namespace)
     if service is None and ip is None:
-        usual_protocol, usual_port = SCHEMES.get(protocol, ("TCP", 0))
-        number = int(port) if port.isdigit() else usual_port
-        away = external_name(followed_target, number, cluster.services, namespace=namespace)
-        if away is None:
-            raise NoSuchNameError(_unknown(typed, host, cluster, namespace))
-        raise ExternalNameError(away._replace(port=number, protocol=usual_protocol))
-    number, protocol = _port(text, port, protocol, service)
+        default_protocol, default_port = SCHEMES.get(protocol, ("TCP", 0))
+        number = int(port) if port.isdigit() else default_port
+        external = external_name(resolved_name, number, cluster.services, namespace=namespace)
+        if external is None:
+            raise NoSuchNameError(_describe_unknown_name(typed_host, host, cluster, namespace))
+        raise ExternalNameError(external._replace(port=number, protocol=default_protocol))
+    number, protocol = _resolve_port(text, port, protocol, service)
     if service is None:
         return Target(str(ip), number, protocol, host)
-    is_named = port != "" and not port.isdigit()
+    is_port_named = port != "" and not port.isdigit()
     name = f"{service.name}.{service.namespace}.svc.{ZONE}"
-    cluster_ips = _usable([*service.spec.cluster_ips, service.spec.cluster_ip])
+    cluster_ips = _prefer_ipv4([*service.spec.cluster_ips, service.spec.cluster_ip])
     target = Target(cluster_ips[0], number, protocol, name)
     target.alias = aliases[0] if aliases else ""
     if service.spec.cluster_ip != "None":
         return target
-    return _headless(service, target, cluster, rng, port if is_named else "")
+    return _resolve_headless(service, target, cluster, rng, port if is_port_named else "")
 
 
 def dns_settings_of(client: Client, cluster: ProxyCluster) -> PodDns | None:
@@ -244,25 +244,37 @@ def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
     return f"{text[: host.start(group)]}{address}{text[host.end(group) :]}" if address else text
 
 
-def _completed(name: str, resolver: PodDns, cluster: ProxyCluster, namespace: str) -> str:
+def _apply_search_domains(
+    name: str, resolver: PodDns, cluster: ProxyCluster, namespace: str
+) -> str:
     """Return the full name that a resolver finds for a name. If the usual search domains of the
     namespace have the same result, return the name as it is.
     """
-    usual_names = tuple(f"{full}." for full in search(name, namespace=namespace))
-    own_names = resolver.names(name)
-    if own_names == usual_names:
+    default_names = tuple(f"{full_name}." for full_name in search(name, namespace=namespace))
+    client_names = resolver.names(name)
+    if client_names == default_names:
         return name
     dns = Dns([*cluster.services.values(), *cluster.slices])
-    services = {f"{short}.{space}.svc.{ZONE}." for space, short in (*cluster.services, *EVERYWHERE)}
+    services = {
+        f"{service}.{service_namespace}.svc.{ZONE}."
+        for service_namespace, service in (*cluster.services, *EVERYWHERE)
+    }
 
     def find_existing(names: Iterable[str]) -> str:
-        return next((full for full in names if full in services or records_of(dns, full)), "")
+        return next(
+            (
+                full_name
+                for full_name in names
+                if full_name in services or records_of(dns, full_name)
+            ),
+            "",
+        )
 
-    own = find_existing(own_names)
-    if own == find_existing(usual_names):
+    resolved_name = find_existing(client_names)
+    if resolved_name == find_existing(default_names):
         return name
     # A trailing dot keeps the later lookup from trying the default search domains.
-    return own or f"{name}."
+    return resolved_name or f"{name}."
 
 
 def _address_of(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
@@ -273,76 +285,80 @@ def _address_of(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
         return cluster.machines[host].ip
     if host == "localhost":
         return LOOPBACK
-    return _address(host) or _pod_named(host, cluster, namespace)
+    return _parse_ip(host) or _resolve_pod_name(host, cluster, namespace)
 
 
-def _unknown(typed: str, host: str, cluster: ProxyCluster, namespace: str) -> str:
+def _describe_unknown_name(
+    typed_host: str, host: str, cluster: ProxyCluster, namespace: str
+) -> str:
     """Return the error for an unknown name. Similar Services are listed first."""
-    names = [f"{name}.{space}" for space, name in cluster.services]
-    short = {name: f"{name}.{space}" for space, name in cluster.services}
-    near = short.get(nearest(host.partition(".")[0], short), "")
-    listed = [near, *(name for name in names if name != near)] if near else names
-    more = f" and {len(listed) - MOST_NAMES} more" if len(listed) > MOST_NAMES else ""
-    asked = f"{typed!r} (looked up from namespace {namespace})"
-    known = choices(listed[:MOST_NAMES], nothing="the cluster has no Services")
-    return f"no such name: the cluster's DNS has no record for {asked}{known}{more}"
+    names = [f"{name}.{service_namespace}" for service_namespace, name in cluster.services]
+    by_short_name = {
+        name: f"{name}.{service_namespace}" for service_namespace, name in cluster.services
+    }
+    closest = by_short_name.get(nearest(host.partition(".")[0], by_short_name), "")
+    suggestions = [closest, *(name for name in names if name != closest)] if closest else names
+    overflow = f" and {len(suggestions) - MOST_NAMES} more" if len(suggestions) > MOST_NAMES else ""
+    query = f"{typed_host!r} (looked up from namespace {namespace})"
+    listing = choices(suggestions[:MOST_NAMES], nothing="the cluster has no Services")
+    return f"no such name: the cluster's DNS has no record for {query}{listing}{overflow}"
 
 
-def _without_kind(text: str, cluster: ProxyCluster, namespace: str) -> str:
+def _convert_kubectl_notation(text: str, cluster: ProxyCluster, namespace: str) -> str:
     """Convert a target from kubectl's notation (`pod/shop/web-1:8080`, `svc/web`) to that of a URL;
     return any other target unchanged.
     """
     match = re.fullmatch(r"(\w+://)?(pods?|po|services?|svc)/(?:([\w.-]+)/)?([\w.-]+)(:\w+)?", text)
     if match is None:
         return text
-    scheme, kind, space, name, port = (group or "" for group in match.groups())
+    scheme, kind, typed_namespace, name, port = (group or "" for group in match.groups())
     if kind in {"service", "services", "svc"}:
-        return f"{scheme}{name}.{space or namespace}{port}"
-    ip = _pod(cluster, name, space or namespace).ip
+        return f"{scheme}{name}.{typed_namespace or namespace}{port}"
+    ip = _make_pod_client(cluster, name, typed_namespace or namespace).ip
     return f"{scheme}[{ip}]{port}" if ":" in ip else f"{scheme}{ip}{port}"
 
 
-def _pod_named(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
+def _resolve_pod_name(host: str, cluster: ProxyCluster, namespace: str) -> str | None:
     """Return the address of a Pod with this DNS name: a name in a headless Service (`web-0.web`),
     or one that contains the address (`10-244-1-2.shop.pod`).
     """
     if "." not in host:
         return None
-    by_address = POD_NAME.fullmatch(host)
-    if by_address is not None:
-        return _address(by_address[1].replace("-", "."))
+    address_match = POD_NAME.fullmatch(host)
+    if address_match is not None:
+        return _parse_ip(address_match[1].replace("-", "."))
     dns = Dns([*cluster.services.values(), *cluster.slices])
     addresses = dns.ask(host, namespace=namespace).addresses
     return addresses[0] if addresses else None
 
 
-def _taken_apart(text: str) -> tuple[str, str, str]:
+def _split_url(text: str) -> tuple[str, str, str]:
     """Return the scheme, host and port of `http://web:80/path`. An IPv6 address with a port is in
     brackets.
     """
     if "://" in text:
-        scheme, _, rest = text.partition("://")
+        scheme, _, location = text.partition("://")
         scheme = scheme.lower()
     else:
         scheme = ""
-        rest = text
+        location = text
     if scheme and scheme not in SCHEMES:
         raise AddressingError(
             f"{text!r} begins with {scheme}://, expected one of {', '.join(SCHEMES)}"
         )
-    rest = rest.split("/", 1)[0]
-    if rest.startswith("["):
-        host, _, port = rest[1:].partition("]")
+    location = location.split("/", 1)[0]
+    if location.startswith("["):
+        host, _, port = location[1:].partition("]")
         return scheme, host, port.removeprefix(":")
-    if rest.count(":") != 1:  # a bare name or address; IPv6 has several colons
-        return scheme, rest, ""
-    host, _, port = rest.partition(":")
+    if location.count(":") != 1:  # a bare name or address; IPv6 has several colons
+        return scheme, location, ""
+    host, _, port = location.partition(":")
     return scheme, host, port
 
 
-def _port(text: str, port: str, scheme: str, service: Service | None) -> tuple[int, str]:
+def _resolve_port(text: str, port: str, scheme: str, service: Service | None) -> tuple[int, str]:
     """Return the number and protocol of a port that is a number, a name, or omitted."""
-    protocol, usual = SCHEMES.get(scheme, ("", 0))
+    protocol, default_port = SCHEMES.get(scheme, ("", 0))
     if port.isdigit():
         if not 0 < int(port) < 65_536:
             raise AddressingError(f"{text!r} has port {port}, expected a port from 1 to 65535")
@@ -352,8 +368,8 @@ def _port(text: str, port: str, scheme: str, service: Service | None) -> tuple[i
         for service_port in ports:
             if service_port.name == port:
                 return service_port.port, protocol or service_port.protocol
-    elif usual:
-        return usual, protocol
+    elif default_port:
+        return default_port, protocol
     elif len(ports) == 1:
         return ports[0].port, protocol or ports[0].protocol
     names = ", ".join(service_port.name or str(service_port.port) for service_port in ports)
@@ -371,15 +387,15 @@ def _protocol_of(service: Service | None, port: int) -> str:
     return "TCP" if "TCP" in protocols or not protocols else protocols[0]
 
 
-def _usable(ips: Sequence[str]) -> Sequence[str]:
+def _prefer_ipv4(ips: Sequence[str]) -> Sequence[str]:
     """Return only the IPv4 addresses if there are addresses of both families, because this model
     follows only IPv4. A real client gets the addresses of both families.
     """
     return [ip for ip in ips if ":" not in ip] or ips
 
 
-def _headless(
-    service: Service, asked: Target, cluster: ProxyCluster, rng: Random | None, port_name: str
+def _resolve_headless(
+    service: Service, target: Target, cluster: ProxyCluster, rng: Random | None, port_name: str
 ) -> Target:
     """Return the target for a headless Service. The name of such a Service resolves to the
     addresses of its Pods, so the port must be a port of the Pods, and no rule applies. The name of
@@ -387,8 +403,8 @@ def _headless(
     """
     dns = Dns([service, *cluster.slices])
     endpoints = tuple(
-        (ip, asked.port)
-        for ip in _usable(dns.ask(asked.name, namespace=service.namespace).addresses)
+        (ip, target.port)
+        for ip in _prefer_ipv4(dns.ask(target.name, namespace=service.namespace).addresses)
     )
     if not endpoints:
         raise NoSuchNameError(
@@ -396,7 +412,7 @@ def _headless(
             " has no address for it"
         )
     if port_name:
-        srv_name = f"_{port_name}._{asked.protocol.lower()}.{asked.name}"
+        srv_name = f"_{port_name}._{target.protocol.lower()}.{target.name}"
         records = dns.ask(srv_name, type="SRV").records
         # An SRV record consists of priority, weight, port and host.
         ports_and_hosts = (record.value.split()[2:] for record in records)
@@ -405,12 +421,12 @@ def _headless(
         )
         endpoints = srv_endpoints or endpoints
     ip, port = rng.choice(endpoints) if rng is not None else endpoints[0]
-    chosen = asked.at(ip, port)
-    chosen.others = endpoints
-    return chosen
+    pod_target = target.at(ip, port)
+    pod_target.others = endpoints
+    return pod_target
 
 
-def _address(text: str) -> str | None:
+def _parse_ip(text: str) -> str | None:
     try:
         return str(ip_address(text.strip("[]")))
     except ValueError:

@@ -89,31 +89,31 @@ def backends_of(
             if port.name is None or not port.port:
                 continue
             name = ServicePortName(*service, port.name, port.protocol)
-            known = backends.setdefault(name, {})
-            for backend in _backends(endpoint_slice.endpoints, port.port, settings):
-                if backend.text not in known or backend.is_local:
-                    known[backend.text] = backend
+            backends_by_text = backends.setdefault(name, {})
+            for backend in _convert_endpoints(endpoint_slice.endpoints, port.port, settings):
+                if backend.text not in backends_by_text or backend.is_local:
+                    backends_by_text[backend.text] = backend
     return {
-        name: tuple(sorted(known.values(), key=_by_text))
-        for name, known in backends.items()
-        if known
+        name: tuple(sorted(backends_by_text.values(), key=_sort_key))
+        for name, backends_by_text in backends.items()
+        if backends_by_text
     }
 
 
-def _by_text(backend: Backend) -> str:
+def _sort_key(backend: Backend) -> str:
     return backend.text
 
 
-def _backends(
+def _convert_endpoints(
     endpoints: Iterable[Endpoint], port: int, settings: ProxySettings
 ) -> Iterator[Backend]:
     for endpoint in endpoints:
         if endpoint.addresses and family_of(endpoint.addresses[0]) == settings.ip_family:
-            yield _backend(endpoint, port, settings.node_name)
+            yield _make_backend(endpoint, port, settings.node_name)
 
 
 @memoized
-def _backend(endpoint: Endpoint, port: int, node_name: str) -> Backend:
+def _make_backend(endpoint: Endpoint, port: int, node_name: str) -> Backend:
     conditions = endpoint.conditions
     # An unset condition means ready and serving, but not terminating.
     is_ready = conditions.ready is not False
@@ -125,13 +125,13 @@ def _backend(endpoint: Endpoint, port: int, node_name: str) -> Backend:
         is_ready=is_ready,
         is_serving=is_serving,
         is_terminating=conditions.terminating is True,
-        zone_hints=_hints(endpoint, "forZones"),
-        node_hints=_hints(endpoint, "forNodes"),
+        zone_hints=_read_hints(endpoint, "forZones"),
+        node_hints=_read_hints(endpoint, "forNodes"),
         node_name=endpoint.node_name or "",
     )
 
 
-def _hints(endpoint: Endpoint, name: str) -> tuple[str, ...]:
+def _read_hints(endpoint: Endpoint, name: str) -> tuple[str, ...]:
     hints = endpoint.hints if isinstance(endpoint.hints, Mapping) else {}
     return tuple(sorted({hint["name"] for hint in hints.get(name) or ()}))
 
@@ -156,15 +156,15 @@ def choose(backends: tuple[Backend, ...], port: ServicePort, settings: ProxySett
     """
     cluster: tuple[Backend, ...] = ()
     if port.uses_cluster_endpoints:
-        cluster = _ready_or_last_resort(backends, _nearness(backends, port, settings))
+        cluster = _ready_or_last_resort(backends, _make_topology_filter(backends, port, settings))
     if not port.uses_local_endpoints:
         return Choice(cluster, (), cluster, bool(cluster))
-    here = tuple(backend for backend in backends if backend.is_local)
-    local = _ready_or_last_resort(here)
+    node_backends = tuple(backend for backend in backends if backend.is_local)
+    local = _ready_or_last_resort(node_backends)
     has_any = bool(cluster) or any(
         backend.is_ready or backend.is_last_resort for backend in backends
     )
-    return Choice(cluster, local, _merged(cluster, local), has_any)
+    return Choice(cluster, local, _merge_backends(cluster, local), has_any)
 
 
 def _ready_or_last_resort(
@@ -181,12 +181,14 @@ def _ready_or_last_resort(
     return ready or tuple(backend for backend in backends if backend.is_last_resort)
 
 
-def _merged(cluster: tuple[Backend, ...], local: tuple[Backend, ...]) -> tuple[Backend, ...]:
-    known = {backend.text: backend for backend in (*cluster, *local)}
-    return tuple(known[text] for text in sorted(known))
+def _merge_backends(
+    cluster: tuple[Backend, ...], local: tuple[Backend, ...]
+) -> tuple[Backend, ...]:
+    backends_by_text = {backend.text: backend for backend in (*cluster, *local)}
+    return tuple(backends_by_text[text] for text in sorted(backends_by_text))
 
 
-def _nearness(
+def _make_topology_filter(
     backends: tuple[Backend, ...], port: ServicePort, settings: ProxySettings
 ) -> Callable[[Backend], bool] | None:
     """Return a function that checks whether an endpoint is near enough, on this node or in its
@@ -196,17 +198,17 @@ def _nearness(
     zone. Until 1.30, the Service needed an annotation; hints for nodes were added in 1.34.
     """
     ready = [backend for backend in backends if backend.is_ready]
-    if settings.is_at_least("1.34") and _all_hinted(
+    if settings.is_at_least("1.34") and _can_use_hints(
         [backend.node_hints for backend in ready], settings.node_name
     ):
         return lambda backend: settings.node_name in backend.node_hints
     if port.hints in {"", "disabled", "Disabled"} and not settings.is_at_least("1.31"):
         return None
     zone = settings.node_labels.get(ZONE, "")
-    if zone and _all_hinted([backend.zone_hints for backend in ready], zone):
+    if zone and _can_use_hints([backend.zone_hints for backend in ready], zone):
         return lambda backend: zone in backend.zone_hints
     return None
 
 
-def _all_hinted(hints: list[tuple[str, ...]], place: str) -> bool:
-    return all(hints) and any(place in hint for hint in hints)
+def _can_use_hints(hints: list[tuple[str, ...]], node_or_zone: str) -> bool:
+    return all(hints) and any(node_or_zone in hint for hint in hints)

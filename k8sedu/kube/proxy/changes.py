@@ -93,7 +93,7 @@ class ChangeTracker:
         """Add new or changed objects; other kinds are ignored."""
         for item in objects:
             if isinstance(item, Service):
-                self._new_services[_name(item)] = service_ports(item, self.settings)
+                self._new_services[_service_name(item)] = service_ports(item, self.settings)
             elif isinstance(item, EndpointSlice):
                 self._put_slice(item, item)
             elif isinstance(item, Node) and item.name == self.settings.node_name:
@@ -103,16 +103,18 @@ class ChangeTracker:
         """Remove deleted objects."""
         for item in objects:
             if isinstance(item, Service):
-                self._new_services[_name(item)] = {}
+                self._new_services[_service_name(item)] = {}
             elif isinstance(item, EndpointSlice):
                 self._put_slice(item, None)
 
-    def _put_slice(self, found: EndpointSlice, new: EndpointSlice | None) -> None:
+    def _put_slice(self, endpoint_slice: EndpointSlice, new: EndpointSlice | None) -> None:
         """Record the new version of an EndpointSlice, or None for its deletion."""
-        service = found.labels.get(SERVICE_NAME, "")
-        if service and found.address_type == self.settings.ip_family:
-            pending = self._new_slices.setdefault((found.namespace or "default", service), {})
-            pending[found.name] = new
+        service = endpoint_slice.labels.get(SERVICE_NAME, "")
+        if service and endpoint_slice.address_type == self.settings.ip_family:
+            pending = self._new_slices.setdefault(
+                (endpoint_slice.namespace or "default", service), {}
+            )
+            pending[endpoint_slice.name] = new
 
     def _put_labels(self, labels: Mapping[str, str]) -> None:
         if dict(labels) != dict(self.settings.node_labels):
@@ -127,44 +129,46 @@ class ChangeTracker:
 
     def take(self) -> Update:
         """Apply all collected changes. Return the affected Services."""
-        gone, services = self._take_services()
-        stale, woken, endpoints = self._take_slices()
-        touched = {**services, **endpoints}
-        ports = dict.fromkeys(gone) | {
-            name: None for service in touched for name in self._port_names.get(service, ())
+        removed_ports, changed_services = self._take_services()
+        stale, activated_ports, services_with_changed_slices = self._take_slices()
+        affected_services = {**changed_services, **services_with_changed_slices}
+        ports = dict.fromkeys(removed_ports) | {
+            name: None
+            for service in affected_services
+            for name in self._port_names.get(service, ())
         }
-        udp_ips = (port.cluster_ip for port in gone.values() if port.protocol == "UDP")
+        udp_ips = (port.cluster_ip for port in removed_ports.values() if port.protocol == "UDP")
         update = Update(
-            services=frozenset(touched),
+            services=frozenset(affected_services),
             ports=ports,
             is_full=self._needs_full,
             gone_udp_ips=tuple(dict.fromkeys(udp_ips)),
             stale_endpoints=tuple(stale),
-            woken_udp_ports=tuple(woken),
+            woken_udp_ports=tuple(activated_ports),
         )
         self._needs_full = False
         return update
 
     def _take_services(self) -> tuple[dict[ServicePortName, ServicePort], dict[ServiceName, None]]:
         """Apply the changes to Services. Return the removed ports and the changed Services."""
-        gone: dict[ServicePortName, ServicePort] = {}
-        changed: dict[ServiceName, None] = {}
+        removed_ports: dict[ServicePortName, ServicePort] = {}
+        changed_services: dict[ServiceName, None] = {}
         for service, new in self._new_services.items():
             old = self._services.get(service, {})
             if old == new:
                 continue
-            changed[service] = None
-            left = {name: port for name, port in old.items() if name not in new}
-            for name in left:
+            changed_services[service] = None
+            dropped_ports = {name: port for name, port in old.items() if name not in new}
+            for name in dropped_ports:
                 del self.ports[name]
-            gone.update(left)
+            removed_ports.update(dropped_ports)
             self.ports.update(new)
             self._services[service] = new
             self._port_names[service] = tuple(new)
             if not new:
                 del self._services[service], self._port_names[service]
         self._new_services = {}
-        return gone, changed
+        return removed_ports, changed_services
 
     def _take_slices(
         self,
@@ -175,17 +179,17 @@ class ChangeTracker:
         changed Services.
         """
         stale: list[StaleEndpoint] = []
-        woken: list[ServicePortName] = []
-        changed: dict[ServiceName, None] = {}
-        for service, news in self._new_slices.items():
+        activated_ports: list[ServicePortName] = []
+        changed_services: dict[ServiceName, None] = {}
+        for service, pending in self._new_slices.items():
             slices = self._slices.get(service, {})
-            if all(slices.get(name) == new for name, new in news.items()):
+            if all(slices.get(name) == new for name, new in pending.items()):
                 continue
-            changed[service] = None
+            changed_services[service] = None
             before = backends_of(slices.values(), self.settings)
             self._slices[service] = {
                 name: endpoint_slice
-                for name, endpoint_slice in {**slices, **news}.items()
+                for name, endpoint_slice in {**slices, **pending}.items()
                 if endpoint_slice is not None
             }
             after = backends_of(self._slices[service].values(), self.settings)
@@ -194,14 +198,16 @@ class ChangeTracker:
             for name in before:
                 self.backends.pop(name, None)
             self.backends.update(after)
-            stale.extend(_gone(before, after))
-            woken.extend(
+            stale.extend(_find_stale_endpoints(before, after))
+            activated_ports.extend(
                 name
                 for name in after
-                if name.protocol == "UDP" and _serving(after, name) and not _serving(before, name)
+                if name.protocol == "UDP"
+                and _has_serving_backend(after, name)
+                and not _has_serving_backend(before, name)
             )
         self._new_slices = {}
-        return stale, woken, changed
+        return stale, activated_ports, changed_services
 
 
 def stale_connections(
@@ -236,26 +242,26 @@ def stale_connections(
     return tuple(sorted(commands))
 
 
-def _name(found: ApiObject) -> ServiceName:
-    return found.namespace or "default", found.name
+def _service_name(service: ApiObject) -> ServiceName:
+    return service.namespace or "default", service.name
 
 
 Backends = Mapping[ServicePortName, tuple[Backend, ...]]
 
 
-def _gone(before: Backends, after: Backends) -> Iterator[StaleEndpoint]:
+def _find_stale_endpoints(before: Backends, after: Backends) -> Iterator[StaleEndpoint]:
     """Yield the UDP endpoints that must no longer receive traffic."""
     for name, backends in before.items():
         if name.protocol == "UDP":
-            still = {backend.text for backend in after.get(name, ()) if backend.is_serving}
+            still_serving = {backend.text for backend in after.get(name, ()) if backend.is_serving}
             yield from (
                 StaleEndpoint(name, backend.ip)
                 for backend in backends
-                if backend.is_serving and backend.text not in still
+                if backend.is_serving and backend.text not in still_serving
             )
 
 
-def _serving(backends: Backends, name: ServicePortName) -> bool:
+def _has_serving_backend(backends: Backends, name: ServicePortName) -> bool:
     return any(backend.is_serving for backend in backends.get(name, ()))
 
 

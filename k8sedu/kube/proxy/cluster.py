@@ -94,70 +94,79 @@ class ProxyCluster:
         self, objects: Iterable[ApiObject], *, seed: int = 0, release: str = "1.30"
     ) -> None:
         self.release = release
-        items = [_in_namespace(item) for item in objects]
-        given = [item for item in items if isinstance(item, Pod)]
+        items = [_fill_in_namespace(item) for item in objects]
+        manifest_pods = [item for item in items if isinstance(item, Pod)]
         nodes = [item for item in items if isinstance(item, Node)]
-        self.machines = {machine.name: machine for machine in _machines(nodes, given)}
-        managed = Dependents(items)
+        self.machines = {machine.name: machine for machine in _build_machines(nodes, manifest_pods)}
+        dependents = Dependents(items)
         workloads = [
-            item for item in items if isinstance(item, WORKLOADS) and not managed.is_managed(item)
+            item
+            for item in items
+            if isinstance(item, WORKLOADS) and not dependents.is_managed(item)
         ]
         check_replicas(workloads)
-        made = [
-            *given,
-            *(pod for workload in workloads for pod in _pods_of(workload, given, self.machines)),
+        all_pods = [
+            *manifest_pods,
+            *(
+                pod
+                for workload in workloads
+                for pod in _generate_pods(workload, manifest_pods, self.machines)
+            ),
         ]
         self.pods: dict[Name, Pod] = {
-            (pod.namespace, pod.name): pod for pod in _placed(made, self.machines)
+            (pod.namespace, pod.name): pod for pod in _place_pods(all_pods, self.machines)
         }
         services = [with_defaults(item) for item in items if isinstance(item, Service)]
         self.service_cidr = _service_cidr(services)
         """The cluster IP range."""
         self.services = {
             (service.namespace, service.name): service
-            for service in _addressed(services, self.service_cidr, seed)
+            for service in _assign_service_addresses(services, self.service_cidr, seed)
         }
         self.nodes = {node.name: node for node in nodes}
         self.slices = (
             *(with_defaults(item) for item in items if isinstance(item, EndpointSlice)),
-            *self._made_slices(items),
+            *self._generate_slices(items),
         )
 
-    def _made_slices(self, found: Iterable[ApiObject]) -> Iterator[EndpointSlice]:
+    def _generate_slices(self, objects: Iterable[ApiObject]) -> Iterator[EndpointSlice]:
         """Yield EndpointSlices for Services that have none in the manifests: from the selected
         Pods, or from their Endpoints.
         """
-        brought = {
+        services_with_slices = {
             (item.namespace, item.labels.get(SERVICE_NAME, ""))
-            for item in found
+            for item in objects
             if isinstance(item, EndpointSlice)
         }
-        written = {
+        endpoints_by_service = {
             (item.namespace, item.name): item
-            for item in found
+            for item in objects
             if isinstance(item, Endpoints) and is_mirrored(item)
         }
         for name, service in self.services.items():
-            pods = self._selected(service) if makes_endpoints(service) else []
-            by_hand = None if pods else written.get(name)
-            if name in brought or (by_hand is None and not makes_endpoints(service)):
+            pods = self._select_pods(service) if makes_endpoints(service) else []
+            manual_endpoints = None if pods else endpoints_by_service.get(name)
+            if name in services_with_slices or (
+                manual_endpoints is None and not makes_endpoints(service)
+            ):
                 continue
             for family in families_of(service):
                 drafts = (
-                    mirrored(by_hand, family)
-                    if by_hand is not None
+                    mirrored(manual_endpoints, family)
+                    if manual_endpoints is not None
                     else wanted_of(service, pods, family, self.nodes)
                 )
                 yield from (
-                    _slice(service, draft, place) for place, draft in enumerate(drafts.values())
+                    _build_slice(service, draft, index)
+                    for index, draft in enumerate(drafts.values())
                 )
 
-    def _selected(self, service: Service) -> list[Pod]:
-        selected = selectors.of_labels(service.spec.selector)
+    def _select_pods(self, service: Service) -> list[Pod]:
+        selector = selectors.of_labels(service.spec.selector)
         return in_order(
             pod
             for pod in self.pods.values()
-            if pod.namespace == service.namespace and selected.matches(pod.labels)
+            if pod.namespace == service.namespace and selector.matches(pod.labels)
         )
 
     # -- lookups -----------------------------------------------------------------------------
@@ -166,10 +175,10 @@ class ProxyCluster:
         """Return the Pod with an address. Pods on the host network and finished Pods are
         ignored.
         """
-        here = (
+        candidates = (
             pod for pod in self.pods.values() if ip in ips_of(pod) and not pod.spec.host_network
         )
-        return next((pod for pod in here if pod.status.phase not in ENDED), None)
+        return next((pod for pod in candidates if pod.status.phase not in ENDED), None)
 
     def service_at(self, ip: str) -> Service | None:
         """Return the Service with an address: its cluster IP or an external one."""
@@ -205,11 +214,13 @@ class ProxyCluster:
         Raises:
             ClusterError: the Pod does not exist.
         """
-        stored = self.pods.get((namespace, name))
-        if stored is None:
-            there = choices((pod.key for pod in self.pods.values()), nothing="they contain no Pods")
-            raise ClusterError(f"pod {namespace}/{name} is not in the manifests{there}")
-        return stored
+        pod = self.pods.get((namespace, name))
+        if pod is None:
+            listing = choices(
+                (pod.key for pod in self.pods.values()), nothing="they contain no Pods"
+            )
+            raise ClusterError(f"pod {namespace}/{name} is not in the manifests{listing}")
+        return pod
 
     def machine(self, name: str) -> Machine:
         """Return the node with this name.
@@ -247,10 +258,10 @@ class ProxyCluster:
         Raises:
             ClusterError: the node does not exist.
         """
-        made = ProxyNode(self.settings(name), modes)
-        made.put(*self.services.values(), *self.slices)
-        made.sync()
-        return made
+        node = ProxyNode(self.settings(name), modes)
+        node.put(*self.services.values(), *self.slices)
+        node.sync()
+        return node
 
     @property
     def pod_network(self) -> str:
@@ -260,30 +271,32 @@ class ProxyCluster:
         networks = [
             ip_network(machine.pod_cidr, strict=False) for machine in self.machines.values()
         ]
-        whole = networks[0]
-        while whole.prefixlen > 16 or not all(whole.supernet_of(network) for network in networks):  # type: ignore[arg-type]  # all are IPv4
-            whole = whole.supernet()
-        return str(whole)
+        supernet = networks[0]
+        while supernet.prefixlen > 16 or not all(
+            supernet.supernet_of(network) for network in networks
+        ):  # type: ignore[arg-type]  # all are IPv4
+            supernet = supernet.supernet()
+        return str(supernet)
 
 
-def _slice(service: Service, draft: Draft, place: int) -> EndpointSlice:
-    made = new_slice(service, draft, labels_of(service))
-    meta = made.metadata.without("generate_name").evolve(
-        name=f"{service.name}-{draft.family.lower()}-{place}"
+def _build_slice(service: Service, draft: Draft, index: int) -> EndpointSlice:
+    endpoint_slice = new_slice(service, draft, labels_of(service))
+    meta = endpoint_slice.metadata.without("generate_name").evolve(
+        name=f"{service.name}-{draft.family.lower()}-{index}"
     )
-    return made.evolve(metadata=meta)
+    return endpoint_slice.evolve(metadata=meta)
 
 
 # -- missing objects ------------------------------------------------------------------------
 
 
-def _in_namespace(found: ApiObject) -> ApiObject:
-    if found.NAMESPACED and not found.namespace:
-        return found.evolve(metadata=found.metadata.evolve(namespace="default"))
-    return found
+def _fill_in_namespace(api_object: ApiObject) -> ApiObject:
+    if api_object.NAMESPACED and not api_object.namespace:
+        return api_object.evolve(metadata=api_object.metadata.evolve(namespace="default"))
+    return api_object
 
 
-def _machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:
+def _build_machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:
     """Yield the nodes in the manifests. If the manifests contain no nodes, yield the nodes that
     their Pods are assigned to. If no Pod has a node, yield two default nodes.
     """
@@ -292,16 +305,16 @@ def _machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:
     else:
         names = [pod.spec.node_name for pod in pods if pod.spec.node_name]
         nodes_by_name = dict.fromkeys(names or ["node-1", "node-2"])
-    for place, (name, node) in enumerate(nodes_by_name.items(), 1):
-        here = [pod for pod in pods if pod.spec.node_name == name]
+    for number, (name, node) in enumerate(nodes_by_name.items(), 1):
+        node_pods = [pod for pod in pods if pod.spec.node_name == name]
         internal_ip = next(_find_ipv4_addresses(node, "InternalIP"), "")
-        host_ips = (pod.status.host_ip for pod in here if pod.status.host_ip)
-        fallback_ip = next(host_ips, f"192.168.10.{10 + place}")
+        host_ips = (pod.status.host_ip for pod in node_pods if pod.status.host_ip)
+        fallback_ip = next(host_ips, f"192.168.10.{10 + number}")
         cidr = node.spec.pod_cidr if node is not None and ":" not in node.spec.pod_cidr else ""
         yield Machine(
             name,
             ip=internal_ip or fallback_ip,
-            pod_cidr=cidr or _cidr_of(here, place),
+            pod_cidr=cidr or _guess_pod_cidr(node_pods, number),
             labels=node.labels if node is not None else {},
             outside=tuple(_find_ipv4_addresses(node, "ExternalIP")),
         )
@@ -314,38 +327,42 @@ def _find_ipv4_addresses(node: Node | None, address_type: str) -> Iterator[str]:
             yield address.address
 
 
-def _cidr_of(pods: list[Pod], place: int) -> str:
+def _guess_pod_cidr(pods: list[Pod], node_number: int) -> str:
     """Return the network that a node's Pods probably use."""
     ips = [ip for pod in pods if not pod.spec.host_network for ip in ips_of(pod, "IPv4")]
-    return str(IPv4Network(f"{ips[0]}/24", strict=False)) if ips else f"10.244.{place}.0/24"
+    return str(IPv4Network(f"{ips[0]}/24", strict=False)) if ips else f"10.244.{node_number}.0/24"
 
 
-def _pods_of(found: ApiObject, given: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
+def _generate_pods(
+    workload: ApiObject, manifest_pods: list[Pod], machines: Mapping[str, Machine]
+) -> Iterator[Pod]:
     """Yield the Pods that a workload would create, unless the manifests contain some of them."""
-    spec = getattr(found, "spec")  # noqa: B009 (each kind has its own)
+    spec = getattr(workload, "spec")  # noqa: B009 (each kind has its own)
     template: PodTemplateSpec = spec.template
     selector = spec.selector or template.metadata.labels
-    selected = (
+    matcher = (
         selectors.of(selector)
         if isinstance(selector, LabelSelector)
         else selectors.of_labels(selector)
     )
     if any(
-        pod.namespace == found.namespace and selected.matches(pod.labels) and _is_live(pod)
-        for pod in given
+        pod.namespace == workload.namespace and matcher.matches(pod.labels) and _is_live(pod)
+        for pod in manifest_pods
     ):
         return
-    first = 0 if isinstance(found, StatefulSet) else 1
-    if isinstance(found, DaemonSet):
-        places = list(machines)
+    first_number = 0 if isinstance(workload, StatefulSet) else 1
+    if isinstance(workload, DaemonSet):
+        node_names = list(machines)
     else:
         replicas = 1 if spec.replicas is None else spec.replicas
-        places = [""] * replicas  # these Pods are placed later
-    for number, node in enumerate(places, first):
-        meta = template.metadata.evolve(name=f"{found.name}-{number}", namespace=found.namespace)
+        node_names = [""] * replicas  # these Pods are placed later
+    for number, node in enumerate(node_names, first_number):
+        meta = template.metadata.evolve(
+            name=f"{workload.name}-{number}", namespace=workload.namespace
+        )
         pod = Pod(metadata=meta, spec=template.spec)
         overrides: dict[str, str] = {}
-        if isinstance(found, StatefulSet):
+        if isinstance(workload, StatefulSet):
             overrides = {"hostname": meta.name, "subdomain": spec.service_name}
         if node:
             overrides["node_name"] = node
@@ -361,34 +378,36 @@ def _is_live(pod: Pod) -> bool:
     return pod.status.phase != "" or pod.controller is not None
 
 
-def _placed(pods: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
+def _place_pods(pods: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
     """Yield all Pods after giving them a node and an address where these are missing. A Pod without
     a status becomes running and ready.
     """
-    turn = cycle(machines)
-    taken = {ip for pod in pods for ip in ips_of(pod)}
-    free = {name: _free_ips(machine, taken) for name, machine in machines.items()}
+    round_robin = cycle(machines)
+    used_ips = {ip for pod in pods for ip in ips_of(pod)}
+    free_ips = {name: _free_ips(machine, used_ips) for name, machine in machines.items()}
     for pod in pods:
-        name = pod.spec.node_name or next(turn)
+        name = pod.spec.node_name or next(round_robin)
         if pod.spec.node_name and name not in machines:
             raise ClusterError(
                 f"pod {pod.key} is on node {name}, which is not in the manifests, expected one of:"
                 f" {', '.join(machines)}"
             )
-        placed = pod.evolve(spec=pod.spec.evolve(node_name=name))
+        placed_pod = pod.evolve(spec=pod.spec.evolve(node_name=name))
         if not ips_of(pod) and pod.status.phase in {"", "Running"}:
-            placed = placed.evolve(status=_running(placed, machines[name], free[name]))
-        yield placed
+            placed_pod = placed_pod.evolve(
+                status=_make_running_status(placed_pod, machines[name], free_ips[name])
+            )
+        yield placed_pod
 
 
-def _free_ips(machine: Machine, taken: set[str]) -> Iterator[str]:
+def _free_ips(machine: Machine, used_ips: set[str]) -> Iterator[str]:
     hosts = iter(ip_network(machine.pod_cidr, strict=False).hosts())
     next(hosts)  # the first address is the gateway
-    return (ip for ip in map(str, hosts) if ip not in taken)
+    return (ip for ip in map(str, hosts) if ip not in used_ips)
 
 
-def _running(pod: Pod, machine: Machine, free: Iterator[str]) -> PodStatus:
-    ip = machine.ip if pod.spec.host_network else next(free)
+def _make_running_status(pod: Pod, machine: Machine, free_ips: Iterator[str]) -> PodStatus:
+    ip = machine.ip if pod.spec.host_network else next(free_ips)
     ready = Condition(type="Ready", status="True")
     status = PodStatus(
         phase="Running", pod_ip=ip, pod_ips=(PodIp(ip=ip),), host_ip=machine.ip, conditions=(ready,)
@@ -409,7 +428,7 @@ def _service_cidr(services: list[Service]) -> str:
     return str(IPv4Network(f"{outside[0]}/16", strict=False)) if outside else SERVICE_CIDR
 
 
-def _addressed(services: list[Service], cidr: str, seed: int) -> Iterator[Service]:
+def _assign_service_addresses(services: list[Service], cidr: str, seed: int) -> Iterator[Service]:
     """Yield the Services with the addresses and ports that an API server would allocate."""
     addresses = ServiceAddresses((cidr, "fd00:10:96::/112"))
     rng = Random(seed)
@@ -418,11 +437,13 @@ def _addressed(services: list[Service], cidr: str, seed: int) -> Iterator[Servic
         yield (
             service
             if service.spec.cluster_ip and service.spec.cluster_ips
-            else _completed(service, addresses, rng)
+            else _allocate_missing_addresses(service, addresses, rng)
         )
 
 
-def _completed(service: Service, addresses: ServiceAddresses, rng: Random) -> Service:
+def _allocate_missing_addresses(
+    service: Service, addresses: ServiceAddresses, rng: Random
+) -> Service:
     """Return the Service after adding the addresses and ports that it lacks; the default family is
     IPv4.
     """

@@ -110,17 +110,17 @@ class Conntrack:
         if old is not None:
             self.remove(old)
         state = "UNREPLIED" if asked.protocol == "UDP" else "ESTABLISHED"
-        made = Connection(
+        connection = Connection(
             asked,
             sent,
             expires_ms=now_ms + self.timeouts[asked.protocol, state],
             chosen_by=chosen_by,
             state=state,
         )
-        self._connections[asked.flow] = made
+        self._connections[asked.flow] = connection
         self._original_flow_by_reply[sent.answer().flow] = asked.flow
-        heappush(self._deadlines, (made.expires_ms, asked.flow))
-        return made
+        heappush(self._deadlines, (connection.expires_ms, asked.flow))
+        return connection
 
     def find(self, packet: Packet, *, now_ms: int) -> Connection | None:
         """Return the connection of a packet in either direction."""
@@ -139,15 +139,15 @@ class Conntrack:
         connection = self.find(packet, now_ms=now_ms)
         if connection is None:
             return None
-        is_question = packet.flow == connection.asked.flow
+        is_request = packet.flow == connection.asked.flow
         state = (
-            "ASSURED" if connection.state == "UNREPLIED" and not is_question else connection.state
+            "ASSURED" if connection.state == "UNREPLIED" and not is_request else connection.state
         )
         if state != "TIME_WAIT":
             self._connections[connection.asked.flow] = connection._replace(
                 expires_ms=now_ms + self.timeouts[packet.protocol, state], state=state
             )
-        return connection.sent if is_question else connection.asked.answer()
+        return connection.sent if is_request else connection.asked.answer()
 
     def close(self, packet: Packet, *, now_ms: int, is_reset: bool = False) -> None:
         """Mark a connection as closed or reset. The connection stays in the table a little
@@ -157,11 +157,11 @@ class Conntrack:
         if connection is None or connection.asked.protocol == "UDP":
             return
         state = "CLOSE" if is_reset else "TIME_WAIT"
-        closed = connection._replace(
+        closed_connection = connection._replace(
             state=state, expires_ms=now_ms + self.timeouts[connection.asked.protocol, state]
         )
-        self._connections[connection.asked.flow] = closed
-        heappush(self._deadlines, (closed.expires_ms, connection.asked.flow))
+        self._connections[connection.asked.flow] = closed_connection
+        heappush(self._deadlines, (closed_connection.expires_ms, connection.asked.flow))
 
     def remove(self, found: Connection) -> None:
         """Remove a connection."""
@@ -170,14 +170,14 @@ class Conntrack:
         if len(self._deadlines) > 4 * len(self._connections) + SPARE_DEADLINES:
             # The deadline of a removed connection would stay in the heap for up to five days.
             self._deadlines = sorted(
-                (each.expires_ms, flow) for flow, each in self._connections.items()
+                (remaining.expires_ms, flow) for flow, remaining in self._connections.items()
             )
 
     # -- cleaning ----------------------------------------------------------------------------------
 
     def expire(self, *, now_ms: int) -> int:
         """Remove expired connections. Return how many were removed."""
-        gone = 0
+        removed_count = 0
         while self._deadlines and self._deadlines[0][0] <= now_ms:
             _, flow = heappop(self._deadlines)
             connection = self._connections.get(flow)
@@ -185,10 +185,10 @@ class Conntrack:
                 continue
             if connection.expires_ms <= now_ms:
                 self.remove(connection)
-                gone += 1
+                removed_count += 1
             else:
                 heappush(self._deadlines, (connection.expires_ms, flow))
-        return gone
+        return removed_count
 
     def clean(self, told: Iterable[str]) -> int:
         """Remove the connections that kube-proxy lists after a sync, in the format of
@@ -202,20 +202,20 @@ class Conntrack:
         ... )
         (0, 1)
         """
-        wanted = [_Wanted.parse(line) for line in told]
-        if not wanted:
+        filters = [_ConnectionFilter.parse(line) for line in told]
+        if not filters:
             return 0
-        gone = [
+        stale = [
             connection
             for connection in self
-            if any(filter_.matches(connection) for filter_ in wanted)
+            if any(filter_.matches(connection) for filter_ in filters)
         ]
-        for connection in gone:
+        for connection in stale:
             self.remove(connection)
-        return len(gone)
+        return len(stale)
 
 
-class _Wanted(NamedTuple):
+class _ConnectionFilter(NamedTuple):
     """The properties of connections that must be removed."""
 
     protocol: str
@@ -224,7 +224,7 @@ class _Wanted(NamedTuple):
     endpoint_ip: str = ""
 
     @classmethod
-    def parse(cls, line: str) -> _Wanted:
+    def parse(cls, line: str) -> _ConnectionFilter:
         """Parse a line such as `ip 10.96.0.10 UDP` or `portnat 30053 -> 10.244.2.3 UDP`."""
         kind, subject, *arguments = line.split()
         protocol = arguments[-1]

@@ -87,17 +87,17 @@ def external_name(
     name = found.host.rstrip(".")
     if found.aliases:
         # An alias cannot point to an IP address, or to a name that the cluster does not have.
-        if _is_number(name) or name.endswith(f".{ZONE}"):
+        if _looks_like_ip(name) or name.endswith(f".{ZONE}"):
             return None
         alias = found.aliases[0]
-        return ExternalName(name, _alias(alias, name, port), alias)
+        return ExternalName(name, _explain_alias(alias, name, port), alias)
     for key, (_, server) in EVERYWHERE.items():
         service_namespace, service_name = key
         full_name = f"{service_name}.{service_namespace}.svc.{ZONE}"
         if full_name in search(found.host, namespace=namespace):
-            return ExternalName(full_name, _everywhere(key, server))
-    if is_forwarded(name, {space for space, _ in services}):
-        return ExternalName(name, _passed_on(name))
+            return ExternalName(full_name, _explain_built_in_service(key, server))
+    if is_forwarded(name, {known_namespace for known_namespace, _ in services}):
+        return ExternalName(name, _explain_forwarded_query(name))
     return None
 
 
@@ -105,29 +105,29 @@ def at_usual_address(ip: str, service_cidr: str) -> Words | None:
     """Explain that an address usually belongs to a Service that every cluster has, but that the
     manifests do not contain. Return None for any other address.
     """
-    first = int(ip_network(service_cidr).network_address)
+    first_ip = int(ip_network(service_cidr).network_address)
     for key, (offset, server) in EVERYWHERE.items():
-        if int(ip_address(ip)) == first + offset:
-            return _everywhere(key, server)
+        if int(ip_address(ip)) == first_ip + offset:
+            return _explain_built_in_service(key, server)
     return None
 
 
-def _is_number(name: str) -> bool:
+def _looks_like_ip(name: str) -> bool:
     return name.replace(".", "").isdigit()
 
 
-def _alias(service: str, name: str, port: int) -> Words:
-    at = f" at port {port}" if port else ""
-    at_zh = f"的端口 {port}" if port else ""
+def _explain_alias(service: str, name: str, port: int) -> Words:
+    port_en = f" at port {port}" if port else ""
+    port_zh = f"的端口 {port}" if port else ""
     return Words(
-        f"{service} is an alias (CNAME) for {name}: the client connects to that host{at} directly,"
+        f"{service} is an alias (CNAME) for {name}: the client connects to that host{port_en} directly,"
         " not through a Service, and the manifests do not describe it",
-        f"{service} 是 {name} 的别名（CNAME）：客户端直接访问该主机{at_zh}，不经过任何"
+        f"{service} 是 {name} 的别名（CNAME）：客户端直接访问该主机{port_zh}，不经过任何"
         " Service；那里由谁响应，清单（manifest）没有说明",
     )
 
 
-def _passed_on(name: str) -> Words:
+def _explain_forwarded_query(name: str) -> Words:
     return Words(
         f"{name} is not a name in the cluster, so the cluster's DNS forwards the query to external"
         " nameservers, and the manifests do not contain their response",
@@ -136,13 +136,13 @@ def _passed_on(name: str) -> Words:
     )
 
 
-def _everywhere(key: Name, who: Words) -> Words:
+def _explain_built_in_service(key: Name, server: Words) -> Words:
     service = "/".join(key)
     namespace, _ = key
     command = f"`kubectl get services,endpointslices -n {namespace} -o yaml`"
     return Words(
-        f"every cluster has the Service {service}, served by {who.en}, but these manifests do not"
+        f"every cluster has the Service {service}, served by {server.en}, but these manifests do not"
         f" contain it; to print it, run {command}",
         f"{service} 是每个集群都有的 Service，"
-        f"由{who.zh}响应；这些清单（manifest）没有包含它，可用 {command} 打印",
+        f"由{server.zh}响应；这些清单（manifest）没有包含它，可用 {command} 打印",
     )

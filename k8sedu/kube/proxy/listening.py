@@ -46,21 +46,21 @@ def declared(pod: Pod, protocol: str = "") -> tuple[int, ...]:
         dict.fromkeys(
             port
             for container in containers_of(pod)
-            for port, spoken in _ports(container)
-            if protocol in {"", spoken}
+            for port, port_protocol in _list_container_ports(container)
+            if protocol in {"", port_protocol}
         )
     )
 
 
-def _ports(container: Container) -> Iterator[tuple[int, str]]:
+def _list_container_ports(container: Container) -> Iterator[tuple[int, str]]:
     for port in container.ports:
         yield port.container_port, port.protocol
     for probe in (container.readiness_probe, container.liveness_probe, container.startup_probe):
         if probe is None:
             continue
-        for asked in (probe.http_get, probe.tcp_socket, probe.grpc):
-            if asked is not None and isinstance(asked.port, int):
-                yield asked.port, "TCP"
+        for handler in (probe.http_get, probe.tcp_socket, probe.grpc):
+            if handler is not None and isinstance(handler.port, int):
+                yield handler.port, "TCP"
 
 
 def is_listening(pod: Pod, port: int, protocol: str = "TCP") -> bool | None:
@@ -90,10 +90,12 @@ def at_node(machine: Machine, port: int, protocol: str, cluster: ProxyCluster) -
         if pod.spec.node_name != machine.name or pod.status.phase in ENDED:
             continue
         for container in containers_of(pod):
-            for declared in container.ports:
-                is_host = declared.container_port if pod.spec.host_network else declared.host_port
-                if is_host == port and declared.protocol == protocol:
-                    return Door(pod, declared.container_port)
+            for port_spec in container.ports:
+                host_port = (
+                    port_spec.container_port if pod.spec.host_network else port_spec.host_port
+                )
+                if host_port == port and port_spec.protocol == protocol:
+                    return Door(pod, port_spec.container_port)
     return None
 
 
@@ -109,11 +111,11 @@ def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
             "it has no selector, and there are no Endpoints or EndpointSlices for it",
             "它没有选择算符，也没有为它编写的 Endpoints 或 EndpointSlice",
         )
-    selected = selectors.of_labels(service.spec.selector)
+    selector = selectors.of_labels(service.spec.selector)
     pods = [
         pod
         for pod in cluster.pods.values()
-        if pod.namespace == service.namespace and selected.matches(pod.labels)
+        if pod.namespace == service.namespace and selector.matches(pod.labels)
     ]
     if not pods:
         return Words(
@@ -123,12 +125,12 @@ def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
     running = [pod for pod in pods if pod.status.phase not in ENDED and ips_of(pod)]
     if not any(map(is_ready, running)):
         state = Words("is ready", "未就绪") if running else Words("is running", "不在运行")
-        none = (
+        english = (
             f"none of its {len(pods)} Pods {state.en}"
             if len(pods) > 1
             else f"its only Pod, {pods[0].name}, {ONLY[state.en]}"
         )
-        return Words(none, f"它的 {len(pods)} 个 Pod {'都' if len(pods) > 1 else ''}{state.zh}")
+        return Words(english, f"它的 {len(pods)} 个 Pod {'都' if len(pods) > 1 else ''}{state.zh}")
     missing = [
         str(port.target_port)
         for port in service.spec.ports

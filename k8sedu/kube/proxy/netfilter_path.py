@@ -98,37 +98,39 @@ class NetfilterPath:
     def walk(self, packet: Packet) -> Walk:
         """Follow the packet to its destination, and its reply back to the sender."""
         packet = normal(packet)
-        known = self.conntrack.find(packet, now_ms=self.now_ms)
-        ended = self.go(packet, known)
-        there = tuple(self.steps)
-        asked = self.asked
-        service = known.chosen_by if known is not None else self.service_named(there)
+        connection = self.conntrack.find(packet, now_ms=self.now_ms)
+        result = self.go(packet, connection)
+        request_steps = tuple(self.steps)
+        rules_checked = self.asked
+        service = (
+            connection.chosen_by if connection is not None else self.service_named(request_steps)
+        )
         walk = Walk(
             self.mode,
             packet,
             "unserved",
-            there,
+            request_steps,
             service_port=service,
-            is_known=known is not None,
-            rules_asked=asked,
+            is_known=connection is not None,
+            rules_asked=rules_checked,
         )
-        if ended.verdict in {"DROP", "REJECT"}:
-            outcome: Outcome = "dropped" if ended.verdict == "DROP" else "rejected"
-            return walk._replace(outcome=outcome, reason=self.refused(packet, service, ended))
-        arrived = strip_kernel_fields(ended.packet)
-        if known is None:
-            known = self.remember(strip_kernel_fields(packet), arrived, service)
-        return self._with_answer(walk._replace(arrived=arrived), arrived, known)
+        if result.verdict in {"DROP", "REJECT"}:
+            outcome: Outcome = "dropped" if result.verdict == "DROP" else "rejected"
+            return walk._replace(outcome=outcome, reason=self.refused(packet, service, result))
+        arrived_packet = strip_kernel_fields(result.packet)
+        if connection is None:
+            connection = self.remember(strip_kernel_fields(packet), arrived_packet, service)
+        return self._follow_reply(walk._replace(arrived=arrived_packet), arrived_packet, connection)
 
     def remember(self, asked: Packet, arrived: Packet, service: str) -> Connection:
         """Add a new connection to conntrack."""
         return self.conntrack.add(asked, arrived, now_ms=self.now_ms, chosen_by=service)
 
-    def _with_answer(self, walk: Walk, arrived_packet: Packet, connection: Connection) -> Walk:
-        asked = walk.packet
+    def _follow_reply(self, walk: Walk, arrived_packet: Packet, connection: Connection) -> Walk:
+        request = walk.packet
         is_served = (
-            asked.destination != arrived_packet.destination
-            or asked.destination_port != arrived_packet.destination_port
+            request.destination != arrived_packet.destination
+            or request.destination_port != arrived_packet.destination_port
         )
         endpoint = (
             socket_text(arrived_packet.destination, arrived_packet.destination_port)
@@ -136,26 +138,29 @@ class NetfilterPath:
             else ""
         )
         outcome: Outcome = "delivered" if is_served else "unserved"
-        back: tuple[Step, ...] = ()
-        answer = arrived_packet.answer()
-        if self.comes_back(asked, arrived_packet):
+        reply_steps: tuple[Step, ...] = ()
+        reply = arrived_packet.answer()
+        if self.comes_back(request, arrived_packet):
             self.steps = []
-            ended = self.go(arrived_packet.answer(), connection)
-            back = tuple(self.steps)
-            if ended.verdict:
+            result = self.go(arrived_packet.answer(), connection)
+            reply_steps = tuple(self.steps)
+            if result.verdict:
                 return walk._replace(
-                    outcome=outcome, back=back, endpoint=endpoint, reason=answer_lost(back[-1])
+                    outcome=outcome,
+                    back=reply_steps,
+                    endpoint=endpoint,
+                    reason=answer_lost(reply_steps[-1]),
                 )
-            answer = strip_kernel_fields(ended.packet)
+            reply = strip_kernel_fields(result.packet)
         reason = (
-            delivered(walk.service_port or "the address", endpoint, asked, arrived_packet)
+            delivered(walk.service_port or "the address", endpoint, request, arrived_packet)
             if is_served
-            else unserved(asked)
+            else unserved(request)
         )
-        if answer != asked.answer():
-            reason = unanswered(asked, answer)
+        if reply != request.answer():
+            reason = unanswered(request, reply)
         return walk._replace(
-            outcome=outcome, back=back, answer=answer, endpoint=endpoint, reason=reason
+            outcome=outcome, back=reply_steps, answer=reply, endpoint=endpoint, reason=reason
         )
 
     def comes_back(self, packet: Packet, arrived: Packet) -> bool:
@@ -178,27 +183,29 @@ class NetfilterPath:
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
         )
         if self.is_local(packet.source) and not packet.in_interface:
-            ended = self.hook("OUTPUT", self.routed(packet))
-            ended = self._after(ended)
+            result = self.hook("OUTPUT", self.routed(packet))
+            result = self._run_postrouting(result)
         else:
             interface = packet.in_interface or self.settings.interface_of(packet.source)
-            ended = self.hook("PREROUTING", packet._replace(in_interface=interface))
-            if ended.verdict:
-                return ended
-            if self.is_local(ended.packet.destination):
-                return self._from(self.hook("INPUT", ended.packet), "INPUT")
-            ended = self._after(self.hook("FORWARD", self.routed(ended.packet, tell="FORWARD")))
-        if not ended.verdict and self.is_local(ended.packet.destination):
-            ended = self.hook("INPUT", ended.packet._replace(in_interface="lo", out_interface=""))
-        return ended
+            result = self.hook("PREROUTING", packet._replace(in_interface=interface))
+            if result.verdict:
+                return result
+            if self.is_local(result.packet.destination):
+                return self._from(self.hook("INPUT", result.packet), "INPUT")
+            result = self._run_postrouting(
+                self.hook("FORWARD", self.routed(result.packet, tell="FORWARD"))
+            )
+        if not result.verdict and self.is_local(result.packet.destination):
+            result = self.hook("INPUT", result.packet._replace(in_interface="lo", out_interface=""))
+        return result
 
-    def _after(self, ended: Ended) -> Ended:
+    def _run_postrouting(self, result: Ended) -> Ended:
         """Run the last hook, POSTROUTING, for a packet that leaves through an interface; this
         includes loopback.
         """
-        if ended.verdict:
-            return ended
-        return self._from(self.hook("POSTROUTING", self.routed(ended.packet)), "POSTROUTING")
+        if result.verdict:
+            return result
+        return self._from(self.hook("POSTROUTING", self.routed(result.packet)), "POSTROUTING")
 
     def hook(self, hook: Hook, packet: Packet) -> Ended:
         """Run one hook: conntrack if it applies here, then the mode's rules."""
@@ -211,23 +218,23 @@ class NetfilterPath:
 
         If `tell` names a hook, record the routing decision as a step at that hook.
         """
-        rerouted = packet._replace(out_interface=self.settings.interface_of(packet.destination))
+        outgoing = packet._replace(out_interface=self.settings.interface_of(packet.destination))
         if tell:
-            where = f"to {rerouted.destination}"
-            way = Verdict("out", rerouted.out_interface, link="by")
+            rule = f"to {outgoing.destination}"
+            verdict = Verdict("out", outgoing.out_interface, link="by")
             self.steps.append(
                 Step(
                     hook=tell,
                     table="routing",
                     chain="",
                     number=0,
-                    rule=where,
+                    rule=rule,
                     is_match=True,
-                    verdict=way,
-                    packet=rerouted,
+                    verdict=verdict,
+                    packet=outgoing,
                 )
             )
-        return rerouted
+        return outgoing
 
     # -- conntrack -----------------------------------------------------------------------
 
@@ -248,20 +255,20 @@ class NetfilterPath:
         self._tell(hook, after, verdict)
         return after
 
-    def _from(self, ended: Ended, hook: Hook) -> Ended:
+    def _from(self, result: Ended, hook: Hook) -> Ended:
         """If the connection is known, rewrite the source as was done for its first packet."""
-        if self.sent is None or ended.verdict:
-            return ended
-        after = ended.packet._replace(source=self.sent.source, source_port=self.sent.source_port)
-        if after != ended.packet:
+        if self.sent is None or result.verdict:
+            return result
+        after = result.packet._replace(source=self.sent.source, source_port=self.sent.source_port)
+        if after != result.packet:
             self._tell(
                 hook,
                 after,
                 Verdict("rewritten from", socket_text(after.source, after.source_port)),
             )
-        return ended._replace(packet=after)
+        return result._replace(packet=after)
 
-    def _tell(self, hook: Hook, after: Packet, verdict: Verdict) -> None:
+    def _tell(self, hook: Hook, packet: Packet, verdict: Verdict) -> None:
         self.steps.append(
             Step(
                 hook,
@@ -271,7 +278,7 @@ class NetfilterPath:
                 rule=KNOWN_CONNECTION,
                 is_match=True,
                 verdict=verdict,
-                packet=after,
+                packet=packet,
             )
         )
 
@@ -287,16 +294,18 @@ class NetfilterPath:
         """Replace the source with the node's address, with a port that no other connection to this
         destination uses.
         """
-        changed = packet._replace(source=node_address(self.settings, packet.out_interface))
+        outgoing = packet._replace(source=node_address(self.settings, packet.out_interface))
         if is_random:
-            changed = changed._replace(source_port=self.rng.randrange(_FIRST_NAT_PORT, _PORT_COUNT))
-        return freed(changed, self.is_free)
+            outgoing = outgoing._replace(
+                source_port=self.rng.randrange(_FIRST_NAT_PORT, _PORT_COUNT)
+            )
+        return freed(outgoing, self.is_free)
 
 
 def normal(packet: Packet) -> Packet:
     """Return the packet with normalized addresses, so that rules can be compared with them."""
-    source = _normal(packet.source)
-    destination = _normal(packet.destination)
+    source = _normalize_address(packet.source)
+    destination = _normalize_address(packet.destination)
     is_normal = (source, destination) == (packet.source, packet.destination)
     return packet if is_normal else packet._replace(source=source, destination=destination)
 
@@ -313,7 +322,7 @@ def freed(packet: Packet, is_free: Callable[[Packet], bool]) -> Packet:
 
 
 @lru_cache(maxsize=4096)
-def _normal(address: str) -> str:
+def _normalize_address(address: str) -> str:
     return str(ip_address(address))
 
 
@@ -321,10 +330,10 @@ def node_address(settings: ProxySettings, interface: str) -> str:
     """Return the node's address on an interface, or the node's main address if the interface has
     none.
     """
-    texts = (text.partition("/")[0] for text in settings.interfaces.get(interface, ()))
+    ips = (text.partition("/")[0] for text in settings.interfaces.get(interface, ()))
     usable = (
         ip
-        for ip in texts
+        for ip in ips
         if family_of(ip) == settings.ip_family
         and not ip.startswith(("127.", "fe80:"))
         and ip != "::1"

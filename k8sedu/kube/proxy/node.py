@@ -68,7 +68,7 @@ class ProxyNode:
         objects: Iterable[ApiObject] = (),
     ) -> None:
         self.tracker = ChangeTracker(settings)
-        self.modes: dict[str, Mode] = {name: _made(name, settings) for name in modes}
+        self.modes: dict[str, Mode] = {name: _create_mode(name, settings) for name in modes}
         self.tracker.put(*objects)
         if objects:
             self.sync()
@@ -109,7 +109,7 @@ class ProxyNode:
         return self.modes[name]
 
 
-def _made(name: str, settings: ProxySettings) -> Mode:
+def _create_mode(name: str, settings: ProxySettings) -> Mode:
     if name not in MODES:
         raise UnknownModeError(f"mode {name!r} is not known, expected one of {', '.join(MODES)}")
     return MODES[name](settings)

@@ -129,12 +129,14 @@ def service_ports(service: Service, settings: ProxySettings) -> dict[ServicePort
     cluster_ip = cluster_ip_of(service, settings.ip_family)
     if not cluster_ip:
         return {}
-    shared = _of_the_service(service, settings.ip_family)
-    made = (
-        ServicePort(_port_name(service, port), cluster_ip, port.port, port.node_port, **shared)
+    shared_fields = _read_shared_fields(service, settings.ip_family)
+    ports = (
+        ServicePort(
+            _port_name(service, port), cluster_ip, port.port, port.node_port, **shared_fields
+        )
         for port in spec.ports
     )
-    return {port.name: port for port in made}
+    return {port.name: port for port in ports}
 
 
 def cluster_ip_of(service: Service, family: IpFamily) -> str:
@@ -144,22 +146,25 @@ def cluster_ip_of(service: Service, family: IpFamily) -> str:
         has_ip = spec.cluster_ip not in {"", "None"}
         return spec.cluster_ip if has_ip and family_of(spec.cluster_ip) == family else ""
     ips = spec.cluster_ips or ((spec.cluster_ip,) if spec.cluster_ip else ())
-    return next((ip for ip, has in zip(ips, spec.ip_families, strict=False) if has == family), "")
+    return next(
+        (ip for ip, ip_family in zip(ips, spec.ip_families, strict=False) if ip_family == family),
+        "",
+    )
 
 
 def _port_name(service: Service, port: ApiPort) -> ServicePortName:
     return ServicePortName(service.namespace or "default", service.name, port.name, port.protocol)
 
 
-def _of_the_service(service: Service, family: IpFamily) -> dict[str, Any]:
+def _read_shared_fields(service: Service, family: IpFamily) -> dict[str, Any]:
     """Return the fields that all ports of a Service share."""
     spec = service.spec
-    is_outside = spec.type in {"NodePort", "LoadBalancer"} or bool(spec.external_ips)
-    external_local = spec.external_traffic_policy == "Local" and is_outside
+    is_exposed = spec.type in {"NodePort", "LoadBalancer"} or bool(spec.external_ips)
+    is_external_local = spec.external_traffic_policy == "Local" and is_exposed
     external_ips = tuple(ip for ip in spec.external_ips if family_of(ip) == family)
-    vips = tuple(_vips(service, family))
-    source_ranges = tuple(_networks(spec.load_balancer_source_ranges, family))
-    has_health_check = spec.type == "LoadBalancer" and external_local
+    vips = tuple(_list_load_balancer_vips(service, family))
+    source_ranges = tuple(_normalize_networks(spec.load_balancer_source_ranges, family))
+    has_health_check = spec.type == "LoadBalancer" and is_external_local
     annotations = service.metadata.annotations
     hints = next((annotations[name] for name in HINTS if name in annotations), "")
     return {
@@ -168,7 +173,7 @@ def _of_the_service(service: Service, family: IpFamily) -> dict[str, Any]:
         "load_balancer_source_ranges": source_ranges,
         "health_check_node_port": spec.health_check_node_port if has_health_check else 0,
         "affinity_seconds": affinity_seconds_of(service),
-        "is_external_local": external_local,
+        "is_external_local": is_external_local,
         "is_internal_local": spec.internal_traffic_policy == "Local",
         "hints": hints,
     }
@@ -183,7 +188,7 @@ def affinity_seconds_of(service: Service) -> int:
     return (client_ip or ClientIpConfig()).timeout_seconds
 
 
-def _vips(service: Service, family: IpFamily) -> Iterator[str]:
+def _list_load_balancer_vips(service: Service, family: IpFamily) -> Iterator[str]:
     """Yield the load balancer's addresses that packets still have as their destination when they
     reach a node.
     """
@@ -194,7 +199,7 @@ def _vips(service: Service, family: IpFamily) -> Iterator[str]:
             yield str(ip_address(ip))
 
 
-def _networks(texts: tuple[str, ...], family: IpFamily) -> Iterator[str]:
-    for text in texts:
-        if family_of(text) == family:
-            yield str(ip_network(text.strip(), strict=False))
+def _normalize_networks(cidrs: tuple[str, ...], family: IpFamily) -> Iterator[str]:
+    for cidr in cidrs:
+        if family_of(cidr) == family:
+            yield str(ip_network(cidr.strip(), strict=False))

@@ -60,8 +60,8 @@ def only_namespace(text: str, cluster: ProxyCluster) -> str:
     """
     without_scheme = text.partition("://")[2] or text
     host = without_scheme.partition(":")[0].partition("/")[0]
-    spaces = [space for space, service in cluster.services if service == host]
-    return spaces[0] if len(spaces) == 1 else "default"
+    namespaces = [namespace for namespace, service in cluster.services if service == host]
+    return namespaces[0] if len(namespaces) == 1 else "default"
 
 
 def led_away(asked: Asked, found: ExternalName) -> Seen:
@@ -75,36 +75,36 @@ def led_away(asked: Asked, found: ExternalName) -> Seen:
             no_name_outside(found.alias or found.name, kind, Words("", "")),
         )
     return (
-        _without_dns(asked, is_cluster_name=is_cluster_name)
-        or _kept_inside(asked, found)
+        _check_dns_access(asked, is_cluster_name=is_cluster_name)
+        or _check_internet_egress(asked, found)
         or Seen("alias" if found.alias else "not known", "unserved", found.reason)
     )
 
 
-def _kept_inside(asked: Asked, found: ExternalName) -> Seen | None:
+def _check_internet_egress(request: Asked, external: ExternalName) -> Seen | None:
     """Return what a client sees if an egress policy keeps it from a host on the internet."""
-    pod = asked.cluster.pod_at(asked.client.ip)
-    namespaces = {namespace for namespace, _ in asked.cluster.services}
-    if pod is None or not found.port or not is_on_internet(found.name, namespaces):
+    pod = request.cluster.pod_at(request.client.ip)
+    namespaces = {namespace for namespace, _ in request.cluster.services}
+    if pod is None or not external.port or not is_on_internet(external.name, namespaces):
         return None
-    policies = _enforced(asked)
-    decision = policies.ask(Party.of(pod), Party(INTERNET_IP), found.port, found.protocol)
-    if depends_on_address(pod, policies, found.port, found.protocol):
-        return Seen("not known", "unknown", unknown_address(found.name))
+    policies = _enforced_policies(request)
+    decision = policies.ask(Party.of(pod), Party(INTERNET_IP), external.port, external.protocol)
+    if depends_on_address(pod, policies, external.port, external.protocol):
+        return Seen("not known", "unknown", unknown_address(external.name))
     if decision.is_allowed:
         return None
-    way = _no_way_out(asked, found.name, decision)
-    return Seen("timed out", "dropped", denied(decision.names, way))
+    explanation = _explain_blocked_egress(request, external.name, decision)
+    return Seen("timed out", "dropped", denied(decision.names, explanation))
 
 
-def _enforced(asked: Asked) -> NetworkPolicies:
-    return asked.policies if asked.are_enforced else NetworkPolicies()
+def _enforced_policies(request: Asked) -> NetworkPolicies:
+    return request.policies if request.are_enforced else NetworkPolicies()
 
 
-def _no_way_out(asked: Asked, server: str, decision: Decision) -> Words:
+def _explain_blocked_egress(request: Asked, server: str, decision: Decision) -> Words:
     has_rules = any(policy.spec.egress for policy in decision.against)
     return no_way_out(
-        asked.client.name, server, has_rules=has_rules, is_about_port=decision.is_about_port
+        request.client.name, server, has_rules=has_rules, is_about_port=decision.is_about_port
     )
 
 
@@ -121,8 +121,8 @@ def entering(client: Client, target: Target, cluster: ProxyCluster) -> tuple[Cli
     target = target.at(machine.ip, target.port)
     if machine.name == client.node:
         return client, target
-    own = cluster.machines[client.node].ip if cluster.pod_at(client.ip) is not None else ""
-    return client.at(machine.name, sender=own), target
+    sender = cluster.machines[client.node].ip if cluster.pod_at(client.ip) is not None else ""
+    return client.at(machine.name, sender=sender), target
 
 
 def held_up(asked: Asked) -> Seen | None:
@@ -130,26 +130,26 @@ def held_up(asked: Asked) -> Seen | None:
     target = asked.target
     cluster = asked.cluster
     if ip_address(target.ip).is_loopback and cluster.machine_at(asked.client.ip) is None:
-        return _asks_itself(asked)
+        return _observe_loopback(asked)
     is_named = target.name.endswith(f".svc.{ZONE}")
     if not is_outside(asked.client, cluster):
         is_pod_name = cluster.pod_at(target.ip) is not None and target.name != target.ip
-        return _without_dns(asked, is_cluster_name=True) if is_named or is_pod_name else None
+        return _check_dns_access(asked, is_cluster_name=True) if is_named or is_pod_name else None
     service = cluster.service_at(target.ip)
     if service is not None and is_named:
         kind = service.spec.type or "ClusterIP"
         return Seen(
             "no such name",
             "unresolved",
-            no_name_outside(service.key, kind, _doors(service, cluster)),
+            no_name_outside(service.key, kind, _suggest_external_access(service, cluster)),
         )
     if cluster.is_for_services(target.ip):
-        whose = (
+        address_kind = (
             Words(f"the cluster IP of {service.key}", f" {service.key} 的集群 IP")
             if service
             else Words("a cluster IP", "集群 IP")
         )
-        return Seen("timed out", "lost", no_route_inside(target.ip, whose))
+        return Seen("timed out", "lost", no_route_inside(target.ip, address_kind))
     if cluster.machine_at(target.ip) is None and cluster.is_inside(target.ip):
         return Seen(
             "timed out",
@@ -159,13 +159,13 @@ def held_up(asked: Asked) -> Seen | None:
     return None
 
 
-def _asks_itself(asked: Asked) -> Seen:
+def _observe_loopback(request: Asked) -> Seen:
     """Return the result for a loopback address that does not belong to a node."""
-    pod = asked.cluster.pod_at(asked.client.ip)
-    port = f"{asked.target.port}/{asked.target.protocol}"
+    pod = request.cluster.pod_at(request.client.ip)
+    port = f"{request.target.port}/{request.target.protocol}"
     if pod is None:
-        return Seen("not known", "unserved", own_machine(asked.client.name))
-    is_open = is_listening(pod, asked.target.port, asked.target.protocol)
+        return Seen("not known", "unserved", own_machine(request.client.name))
+    is_open = is_listening(pod, request.target.port, request.target.protocol)
     reason = asks_itself(pod.key, port, is_open=is_open)
     if is_open is None:
         return Seen("not known", "unserved", reason)
@@ -174,7 +174,7 @@ def _asks_itself(asked: Asked) -> Seen:
     return Seen("refused", "refused", reason)
 
 
-def _doors(service: Service, cluster: ProxyCluster) -> Words:
+def _suggest_external_access(service: Service, cluster: ProxyCluster) -> Words:
     """Return the text that explains how a client outside the cluster can reach the Service."""
     port = next((port.node_port for port in service.spec.ports if port.node_port), 0)
     if not port and service.spec.type == "LoadBalancer":
@@ -187,52 +187,54 @@ def _doors(service: Service, cluster: ProxyCluster) -> Words:
             "; type NodePort or LoadBalancer would expose it",
             "；NodePort 或 LoadBalancer 类型才会对外开放",
         )
-    place = f"{next(iter(cluster.machines))}:{port}"
+    example = f"{next(iter(cluster.machines))}:{port}"
     if is_pending(service):
         return Words(
             "; its load balancer has no address yet (EXTERNAL-IP <pending>), but you can use"
-            f" port {port} of any node: {place}",
+            f" port {port} of any node: {example}",
             "；它的负载均衡器还没有地址（EXTERNAL-IP <pending>），但可以访问任一节点的端口"
-            f" {port}：{place}",
+            f" {port}：{example}",
         )
     return Words(
-        f"; outside the cluster, use port {port} of any node, such as {place}",
-        f"；在集群之外应访问任一节点的端口 {port}，例如 {place}",
+        f"; outside the cluster, use port {port} of any node, such as {example}",
+        f"；在集群之外应访问任一节点的端口 {port}，例如 {example}",
     )
 
 
-def _without_dns(asked: Asked, *, is_cluster_name: bool) -> Seen | None:
+def _check_dns_access(request: Asked, *, is_cluster_name: bool) -> Seen | None:
     """Return the error that a Pod gets if it reaches no DNS server that knows the name."""
-    cluster = asked.cluster
-    client = cluster.pod_at(asked.client.ip)
+    cluster = request.cluster
+    client = cluster.pod_at(request.client.ip)
     if client is None:
         return None
-    shown = [
+    dns_servers = [
         Party.of(pod)
         for pod in cluster.pods.values()
         if pod.labels.get("k8s-app") == "kube-dns" and pod.status.pod_ip
     ]
     resolver = resolver_of(
         client,
-        _enforced(asked),
-        shown or [assumed_server(cluster.pod_network)],
+        _enforced_policies(request),
+        dns_servers or [assumed_server(cluster.pod_network)],
         addresses={NODE_LOCAL_DNS, str(ip_network(cluster.service_cidr)[_DNS_IP_OFFSET])},
     )
     if resolver.knows_cluster or (resolver.is_answered and not is_cluster_name):
         return None
-    reason = _why_unresolved(asked, resolver.decision, is_assumed=not shown)
+    reason = _explain_dns_failure(request, resolver.decision, is_assumed=not dns_servers)
     return Seen("no such name", "unresolved", reason)
 
 
-def _why_unresolved(asked: Asked, decision: Decision, *, is_assumed: bool) -> Words:
+def _explain_dns_failure(request: Asked, decision: Decision, *, is_assumed: bool) -> Words:
     """Explain why a client's queries fail."""
-    name = asked.target.name
+    name = request.target.name
     if decision.is_allowed:
-        return other_dns(asked.client.name, name)
+        return other_dns(request.client.name, name)
     has_rules = any(policy.spec.egress for policy in decision.against)
     if decision.direction == "Egress" and not has_rules:
-        return no_dns(decision.names, _no_way_out(asked, "the DNS server", decision), name)
-    reason = dns_is_guarded(decision.names, asked.client.name, name)
+        return no_dns(
+            decision.names, _explain_blocked_egress(request, "the DNS server", decision), name
+        )
+    reason = dns_is_guarded(decision.names, request.client.name, name)
     return dns_is_assumed(reason) if is_assumed else reason
 
 
@@ -241,11 +243,13 @@ def is_pending(service: Service) -> bool:
     hand-written manifest, this is unknown, so the answer is no.
     """
     return (
-        service.spec.type == "LoadBalancer" and bool(service.metadata.uid) and not _ingress(service)
+        service.spec.type == "LoadBalancer"
+        and bool(service.metadata.uid)
+        and not _load_balancer_ingress(service)
     )
 
 
-def _ingress(service: Service) -> tuple[Mapping[str, str], ...]:
+def _load_balancer_ingress(service: Service) -> tuple[Mapping[str, str], ...]:
     """Return the load balancer's addresses and names."""
     if not service.status:
         return ()
@@ -266,7 +270,9 @@ def through_the_load_balancer(client: Client, target: Target, cluster: ProxyClus
         return target
     if is_pending(service):
         return target
-    ip = next((ingress["ip"] for ingress in _ingress(service) if ingress.get("ip")), "")
+    ip = next(
+        (ingress["ip"] for ingress in _load_balancer_ingress(service) if ingress.get("ip")), ""
+    )
     port = next((port.node_port for port in service.spec.ports if port.port == target.port), 0)
     if not ip and not port:
         return target

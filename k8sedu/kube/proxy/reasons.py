@@ -40,10 +40,10 @@ def delivered(service: str, endpoint: str, packet: Packet, arrived: Packet) -> W
 
 def unserved(packet: Packet) -> Words:
     """Explain that the packet is not for a Service."""
-    place = socket_text(packet.destination, packet.destination_port)
+    destination = socket_text(packet.destination, packet.destination_port)
     return Words(
-        f"no rule matches {place}: the packet continues unchanged",
-        f"没有规则匹配 {place}：数据包原样继续转发",
+        f"no rule matches {destination}: the packet continues unchanged",
+        f"没有规则匹配 {destination}：数据包原样继续转发",
     )
 
 
@@ -91,12 +91,12 @@ def dropped(service: str, step: Step) -> Words:
 
 def unanswered(packet: Packet, answer: Packet) -> Words:
     """Explain that the reply comes from the wrong address, so the client discards it."""
-    asked = socket_text(packet.destination, packet.destination_port)
-    came = socket_text(answer.source, answer.source_port)
+    destination = socket_text(packet.destination, packet.destination_port)
+    reply_source = socket_text(answer.source, answer.source_port)
     return Words(
-        f"the reply bypasses this node: it comes from {came}, but the client connected to {asked},"
+        f"the reply bypasses this node: it comes from {reply_source}, but the client connected to {destination},"
         " so it discards the reply",
-        f"应答不再经过本节点：它来自 {came}，而客户端访问的是 {asked}，于是把它丢弃",
+        f"应答不再经过本节点：它来自 {reply_source}，而客户端访问的是 {destination}，于是把它丢弃",
     )
 
 

@@ -57,16 +57,18 @@ class Routes:
 
     def sync(self, tracker: ChangeTracker, update: Update) -> None:
         """Replace the routes of the Service ports that have changed."""
-        changed = [*self._routes_by_port, *tracker.ports] if update.is_full else list(update.ports)
-        for name in changed:
-            before = self._list_names(name)
+        port_names = (
+            [*self._routes_by_port, *tracker.ports] if update.is_full else list(update.ports)
+        )
+        for name in port_names:
+            old_lists = self._affinity_list_names(name)
             self._routes_by_port.pop(name, None)
             if port := tracker.ports.get(name):
                 backends = tracker.backends.get(name, ())
                 self._routes_by_port[name] = dict(routes_of(port, backends, tracker.settings))
             # The kernel deletes a list with its last rule, so an endpoint that returns has lost its
             # clients.
-            self._recent.drop(sorted(before - self._list_names(name)))
+            self._recent.drop(sorted(old_lists - self._affinity_list_names(name)))
         self.to = {}
         for routes in self._routes_by_port.values():
             self.to |= routes
@@ -88,18 +90,18 @@ class Routes:
             backend
             for backend in backends
             if self._recent.check(
-                _list_name(port, backend), client_ip, within_ms=within_ms, now_ms=now_ms
+                _affinity_list_name(port, backend), client_ip, within_ms=within_ms, now_ms=now_ms
             )
         )
         previous = next(recent, None)
         endpoint = previous or rng.choice(backends)
-        self._recent.set(_list_name(port, endpoint), client_ip, now_ms=now_ms)
+        self._recent.set(_affinity_list_name(port, endpoint), client_ip, now_ms=now_ms)
         return endpoint, previous is not None
 
-    def _list_names(self, name: ServicePortName) -> set[str]:
+    def _affinity_list_names(self, name: ServicePortName) -> set[str]:
         """Return the names of the session affinity lists that a Service port's routes use."""
         return {
-            _list_name(route.port, backend)
+            _affinity_list_name(route.port, backend)
             for route in self._routes_by_port.get(name, {}).values()
             if route.port.affinity_seconds
             for backend in (*route.inside, *route.outside)
@@ -135,12 +137,12 @@ def routes_of(
     for ip in port.external_ips:
         yield (ip, port.port, port.protocol), external
     for ip in port.load_balancer_vips:
-        guarded = external._replace(source_ranges=port.load_balancer_source_ranges)
-        yield (ip, port.port, port.protocol), guarded
+        vip_route = external._replace(source_ranges=port.load_balancer_source_ranges)
+        yield (ip, port.port, port.protocol), vip_route
     if port.node_port:
         yield (settings.node_ip, port.node_port, port.protocol), external
 
 
-def _list_name(port: ServicePort, backend: Backend) -> str:
+def _affinity_list_name(port: ServicePort, backend: Backend) -> str:
     """Return the name of an endpoint's list of clients, which all addresses of the port share."""
     return f"{port.text} {backend.text}"

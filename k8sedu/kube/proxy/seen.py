@@ -91,62 +91,72 @@ class Asked(NamedTuple):
 def seen(walk: Walk, asked: Asked) -> Seen:
     """Return what the client sees after a walk through the rules of a node."""
     if walk.arrived is None:
-        return _refused(walk, asked)
-    arrived = walk.arrived
+        return _observe_refusal(walk, asked)
+    packet = walk.arrived
     cluster = asked.cluster
-    pod = cluster.pod_at(arrived.destination)
-    machine = _machine(arrived.destination, asked)
-    server = Party(arrived.destination, pod, machine.name if machine is not None else "")
+    pod = cluster.pod_at(packet.destination)
+    machine = _find_machine(packet.destination, asked)
+    server = Party(packet.destination, pod, machine.name if machine is not None else "")
     # The packet is masqueraded before it reaches the policies of a Pod on another node.
     if pod is not None and pod.spec.node_name != asked.client.node:
-        apparent_source = arrived.source
+        apparent_source = packet.source
     else:
         apparent_source = asked.client.sender or asked.client.ip
-    seen_as = _party(apparent_source, cluster)
+    apparent_client = _make_party(apparent_source, cluster)
     decision = asked.policies.ask(
-        _party(asked.client.ip, cluster),
+        _make_party(asked.client.ip, cluster),
         server,
-        arrived.destination_port,
-        arrived.protocol,
-        seen_as=seen_as,
+        packet.destination_port,
+        packet.protocol,
+        seen_as=apparent_client,
     )
     if decision.unknown_namespace and asked.are_enforced:
         return Seen("not known", "unknown", unlabelled(decision.names, decision.unknown_namespace))
     if not decision.is_allowed and asked.are_enforced:
         return Seen(
-            "timed out", "dropped", denied(decision.names, _way_barred(decision, asked, pod))
+            "timed out",
+            "dropped",
+            denied(decision.names, _explain_policy_block(decision, asked, pod)),
         )
-    outcome = _at_the_end(walk, asked, pod, machine)
+    outcome = _observe_destination(walk, asked, pod, machine)
     if decision.is_allowed:
         return outcome
     return outcome._replace(reason=ignored(outcome.reason, decision.names))
 
 
-def _machine(ip: str, asked: Asked) -> Machine | None:
+def _find_machine(ip: str, request: Asked) -> Machine | None:
     """Return the node with an address. The loopback address refers to the client's node."""
     if ip_address(ip).is_loopback:
-        return asked.cluster.machines.get(asked.client.node)
-    return asked.cluster.machine_at(ip)
+        return request.cluster.machines.get(request.client.node)
+    return request.cluster.machine_at(ip)
 
 
-def _at_the_end(walk: Walk, asked: Asked, pod: Pod | None, machine: Machine | None) -> Seen:
+def _observe_destination(
+    walk: Walk, request: Asked, pod: Pod | None, machine: Machine | None
+) -> Seen:
     """Return what the client sees, provided that no NetworkPolicy denies the request."""
     if pod is not None:
-        return _at_pod(walk, pod, is_headless=bool(asked.target.others))
+        return _observe_pod(walk, pod, is_headless=bool(request.target.others))
     if walk.outcome == "delivered":
         return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
-    return _at_node(walk, machine, asked) if machine is not None else nobody(walk.packet, asked)
+    return (
+        _observe_node(walk, machine, request)
+        if machine is not None
+        else nobody(walk.packet, request)
+    )
 
 
 # -- rejected on the way ---------------------------------------------------------------------------
 
 
-def _refused(walk: Walk, asked: Asked) -> Seen:
-    service = asked.cluster.service_at(walk.packet.destination)
+def _observe_refusal(walk: Walk, request: Asked) -> Seen:
+    service = request.cluster.service_at(walk.packet.destination)
     reason = walk.reason
     if service is not None and isinstance(reason, NoEndpoints):
-        why = why_nobody(service, asked.cluster)
-        reason = Words(f"{reason.en} ({why.en})", f"{reason.zh}（{why.zh}）") if why.en else reason
+        cause = why_nobody(service, request.cluster)
+        reason = (
+            Words(f"{reason.en} ({cause.en})", f"{reason.zh}（{cause.zh}）") if cause.en else reason
+        )
     return Seen(refusal(walk), walk.outcome, reason)
 
 
@@ -160,25 +170,27 @@ def refusal(walk: Walk) -> Sight:
 # -- NetworkPolicy ---------------------------------------------------------------------------------
 
 
-def _party(ip: str, cluster: ProxyCluster) -> Party:
+def _make_party(ip: str, cluster: ProxyCluster) -> Party:
     machine = cluster.machine_at(ip)
     return Party(ip, cluster.pod_at(ip), machine.name if machine is not None else "")
 
 
-def _way_barred(decision: Decision, asked: Asked, pod: Pod | None) -> Words:
-    server = f"pod {pod.key}" if pod is not None else asked.target.ip
+def _explain_policy_block(decision: Decision, request: Asked, pod: Pod | None) -> Words:
+    server = f"pod {pod.key}" if pod is not None else request.target.ip
     is_ingress = decision.direction == "Ingress"
     has_rules = any(
         policy.spec.ingress if is_ingress else policy.spec.egress for policy in decision.against
     )
-    way = no_way_in if is_ingress else no_way_out
-    return way(asked.client.name, server, has_rules=has_rules, is_about_port=decision.is_about_port)
+    explain = no_way_in if is_ingress else no_way_out
+    return explain(
+        request.client.name, server, has_rules=has_rules, is_about_port=decision.is_about_port
+    )
 
 
 # -- arrived ---------------------------------------------------------------------------------------
 
 
-def _at_pod(walk: Walk, pod: Pod, *, is_headless: bool) -> Seen:
+def _observe_pod(walk: Walk, pod: Pod, *, is_headless: bool) -> Seen:
     """Return the result for a packet that reached a Pod. The result depends on whether a program in
     the Pod listens on the port.
     """
@@ -200,28 +212,30 @@ def _at_pod(walk: Walk, pod: Pod, *, is_headless: bool) -> Seen:
     return Seen("answered" if walk.is_answered else "timed out", walk.outcome, reason)
 
 
-def _at_node(walk: Walk, machine: Machine, asked: Asked) -> Seen:
+def _observe_node(walk: Walk, machine: Machine, request: Asked) -> Seen:
     """Return the result for a packet to a node itself that no rule matches. A Pod on the host
     network or with a host port may listen there.
     """
     port = walk.packet.destination_port
     protocol = walk.packet.protocol
-    door = at_node(machine, port, protocol, asked.cluster)
-    if door is not None:
-        return Seen("answered", walk.outcome, at_the_node(machine.name, port, door.pod.key))
+    listener = at_node(machine, port, protocol, request.cluster)
+    if listener is not None:
+        return Seen("answered", walk.outcome, at_the_node(machine.name, port, listener.pod.key))
     if port in PROGRAMS:
         return Seen("not known", "unknown", program_of_node(machine.name, port, PROGRAMS[port]))
-    ports = [
+    node_ports = [
         (service_port.node_port, service.key)
-        for service in asked.cluster.services.values()
+        for service in request.cluster.services.values()
         for service_port in service.spec.ports
         if service_port.node_port
     ]
-    service = dict(ports).get(port)
+    service = dict(node_ports).get(port)
     if service is not None and ip_address(walk.packet.destination).is_loopback:
         return Seen("refused", "refused", not_at_localhost(port, service))
-    listed = ", ".join(f"{number} ({name})" for number, name in ports)
-    return Seen("refused", "refused", closed_at_node(machine.name, f"{port}/{protocol}", listed))
+    open_ports = ", ".join(f"{number} ({name})" for number, name in node_ports)
+    return Seen(
+        "refused", "refused", closed_at_node(machine.name, f"{port}/{protocol}", open_ports)
+    )
 
 
 PROGRAMS = {
@@ -247,36 +261,36 @@ the program runs.
 def nobody(packet: Packet, asked: Asked) -> Seen:
     """Return the result for a packet whose address belongs to no rule, Pod or node."""
     cluster = asked.cluster
-    place = socket_text(packet.destination, packet.destination_port)
+    destination = socket_text(packet.destination, packet.destination_port)
     service = cluster.service_at(packet.destination)
     if service is not None:
-        if not _listens(service, packet):
-            return Seen("timed out", "lost", _other_port(service, packet))
+        if not _has_port(service, packet):
+            return Seen("timed out", "lost", _explain_wrong_port(service, packet))
         if packet.destination == service.spec.cluster_ip:
             return Seen("not known", "unserved", unheard_of(service.key, packet.destination))
         return Seen("not known", "unserved", at_load_balancer(service.key, packet.destination))
     if cluster.is_for_services(packet.destination):
-        usual = at_usual_address(packet.destination, cluster.service_cidr)
-        if usual is not None:
-            return Seen("not known", "unserved", usual)
+        built_in_reason = at_usual_address(packet.destination, cluster.service_cidr)
+        if built_in_reason is not None:
+            return Seen("not known", "unserved", built_in_reason)
         return Seen("timed out", "lost", no_such_service(packet.destination))
     if cluster.is_inside(packet.destination):
         return Seen("timed out", "lost", no_such_pod(packet.destination))
-    return Seen("not known", "unserved", outside_of_cluster(place))
+    return Seen("not known", "unserved", outside_of_cluster(destination))
 
 
-def _listens(service: Service, packet: Packet) -> bool:
+def _has_port(service: Service, packet: Packet) -> bool:
     return any(
         (port.port, port.protocol) == (packet.destination_port, packet.protocol)
         for port in service.spec.ports
     )
 
 
-def _other_port(service: Service, packet: Packet) -> Words:
+def _explain_wrong_port(service: Service, packet: Packet) -> Words:
     """Return the explanation that a Service does not have this port and protocol."""
     port = packet.destination_port
     ports = service.spec.ports
-    listed = ", ".join(
+    port_list = ", ".join(
         f"{service_port.port}/{service_port.protocol or 'TCP'}" for service_port in ports
     )
     hint = Words("", "")
@@ -285,4 +299,6 @@ def _other_port(service: Service, packet: Packet) -> Words:
     elif any(service_port.node_port == port for service_port in ports):
         hint = Words(f"; {port} is its port on the nodes", f"；{port} 是它在节点上的端口")
     is_virtual = packet.destination in {service.spec.cluster_ip, *service.spec.cluster_ips}
-    return wrong_port(service.key, f"{port}/{packet.protocol}", listed, hint, is_virtual=is_virtual)
+    return wrong_port(
+        service.key, f"{port}/{packet.protocol}", port_list, hint, is_virtual=is_virtual
+    )

@@ -87,14 +87,14 @@ def outcome_of(found: PossiblePaths, see: Callable[[Walk], Seen]) -> Outcome:
         (result.client, result.outcome, walk.endpoint)
         for result, walk in zip(results, walks, strict=True)
     ]
-    examples = _parted(found.tried, kinds)
+    examples = _pick_simplest_examples(found.tried, kinds)
     branches = tuple(Branch(results[index], walks[index], needs) for index, needs in examples)
     if len(branches) > 1:
         condition, _ = branches[0].needs[0]
         reason = hangs_on(condition, is_all=found.is_all)
         return Outcome(Seen("not known", "unknown", reason), branches)
     # All paths have the same outcome, but the endpoint may still see different senders.
-    sender_examples = _parted(found.tried, [walk.is_masqueraded for walk in walks])
+    sender_examples = _pick_simplest_examples(found.tried, [walk.is_masqueraded for walk in walks])
     result = branches[0].seen
     if len(sender_examples) > 1 and result.client == "answered":
         condition, _ = sender_examples[0].needs[0]
@@ -102,7 +102,9 @@ def outcome_of(found: PossiblePaths, see: Callable[[Walk], Seen]) -> Outcome:
     return Outcome(result, branches)
 
 
-def _parted(paths: Sequence[PossiblePath], kinds: Sequence[Hashable]) -> list[_Example]:
+def _pick_simplest_examples(
+    paths: Sequence[PossiblePath], kinds: Sequence[Hashable]
+) -> list[_Example]:
     """For each kind of outcome, return the path that depends on the fewest assumptions."""
     if len(set(kinds)) == 1:
         return [_Example(0, ())]
@@ -125,12 +127,16 @@ def _parted(paths: Sequence[PossiblePath], kinds: Sequence[Hashable]) -> list[_E
 
 
 def _only_difference(
-    one: dict[UnknownCondition, bool], other: dict[UnknownCondition, bool]
+    answers: dict[UnknownCondition, bool], other_answers: dict[UnknownCondition, bool]
 ) -> UnknownCondition | None:
     """Return the only condition on which two paths differ, or None if there is not exactly
     one.
     """
-    differing = [question for question, is_so in one.items() if other.get(question, is_so) != is_so]
+    differing = [
+        question
+        for question, answer in answers.items()
+        if other_answers.get(question, answer) != answer
+    ]
     return differing[0] if len(differing) == 1 else None
 
 
@@ -165,34 +171,36 @@ class RulesView:
     def see(self, walk: Walk) -> Seen:
         """Return what the client sees after a walk."""
         packet = walk.packet
-        way = packet.source, packet.destination
-        if way not in self._is_unroutable_by_pair:
-            self._is_unroutable_by_pair[way] = not self.comes_in and self._is_lost_before(packet)
-        if self._is_unroutable_by_pair[way]:
-            is_neighbour = any(
+        address_pair = packet.source, packet.destination
+        if address_pair not in self._is_unroutable_by_pair:
+            self._is_unroutable_by_pair[address_pair] = not self.comes_in and self._is_unroutable(
+                packet
+            )
+        if self._is_unroutable_by_pair[address_pair]:
+            is_neighbor = any(
                 ip_address(packet.source) in address.network
                 for address in self.settings.addresses.values()
             )
             reason = no_route_to_service(
-                packet.destination, packet.source, is_neighbour=is_neighbour
+                packet.destination, packet.source, is_neighbour=is_neighbor
             )
-            if is_neighbour:
+            if is_neighbor:
                 return Seen("not known", "unknown", reason)
             return Seen("timed out", "lost", reason)
         if walk.arrived is None:
             return Seen(refusal(walk), walk.outcome, walk.reason)
-        garbled = _find_applied_rule(walk, GARBLED)
-        if garbled is not None:
+        garbled_step = _find_applied_rule(walk, GARBLED)
+        if garbled_step is not None:
             return Seen(
                 "not known",
                 "unknown",
-                misprinted(walk.service_port or "the address", garbled.chain),
+                misprinted(walk.service_port or "the address", garbled_step.chain),
             )
         if walk.outcome == "delivered":
             return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
-        return self._unserved(walk, packet)
+        return self._observe_untranslated(walk, packet)
 
-    def _is_lost_before(self, packet: Packet) -> bool:
+    def _is_unroutable(self, packet: Packet) -> bool:
         """Return whether a client outside the Pod network sends to a cluster IP, to which it has no
         route.
         """
@@ -205,48 +213,56 @@ class RulesView:
             for cidr in pod_networks(self.ruleset, packet.source)
         )
 
-    def _unserved(self, walk: Walk, packet: Packet) -> Seen:
+    def _observe_untranslated(self, walk: Walk, packet: Packet) -> Seen:
         """Return the result for an untranslated packet. Its address may belong to a Service, to an
         endpoint, or to nothing that the rules mention.
         """
         ports = ports_of(self.ruleset, packet.destination)
-        place = socket_text(packet.destination, packet.destination_port)
-        asked = f"{packet.destination_port}/{packet.protocol}"
+        destination = socket_text(packet.destination, packet.destination_port)
+        requested_port = f"{packet.destination_port}/{packet.protocol}"
         marking_step = _find_applied_rule(walk, MARKED)
         has_firewall = "KUBE-FIREWALL" in self.ruleset.tables.get("filter", {})
         if marking_step is not None and not has_firewall and not self.ruleset.is_cut_off:
             # The dump lacks the chain that drops marked packets.
-            return Seen("timed out", "dropped", dropped(walk.service_port or place, marking_step))
+            return Seen(
+                "timed out", "dropped", dropped(walk.service_port or destination, marking_step)
+            )
         if ports:
             for step in walk.steps:
                 if step.verdict == UNTRACKED:
-                    return Seen("timed out", "lost", untranslated(step, place))
-            if asked not in ports:
+                    return Seen("timed out", "lost", untranslated(step, destination))
+            if requested_port not in ports:
                 reason = wrong_port(
-                    packet.destination, asked, ", ".join(ports), Words("", ""), is_virtual=True
+                    packet.destination,
+                    requested_port,
+                    ", ".join(ports),
+                    Words("", ""),
+                    is_virtual=True,
                 )
                 return Seen("timed out", "lost", reason)
         nat_chains = self.ruleset.tables.get("nat", {}).values()
-        if any(f"{ENDPOINT}{place}" in line for chain in nat_chains for line in chain):
+        if any(f"{ENDPOINT}{destination}" in line for chain in nat_chains for line in chain):
             return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
-        return self._observe_unknown_address(walk, packet, place)
+        return self._observe_unknown_address(walk, packet, destination)
 
-    def _observe_unknown_address(self, walk: Walk, packet: Packet, place: str) -> Seen:
+    def _observe_unknown_address(self, walk: Walk, packet: Packet, destination: str) -> Seen:
         """Return the result for a destination that the rules do not account for."""
-        why = None
+        caveat = None
         if is_inside(packet.destination) or self.ruleset.is_cut_off:
-            why = why_no_services(self.ruleset)
+            caveat = why_no_services(self.ruleset)
         if self.settings.is_local_address(packet.destination):
             if self.settings.interface_with(packet.destination) == NODE_CACHE:
-                return Seen("answered", walk.outcome, cached(place))
-            if why is None:
-                return Seen("not known", "unserved", at_this_node(place))
-        if why is None and self._is_for_services(packet.destination):
-            why = missing_filter_note(self.ruleset)
-            if why is None:
+                return Seen("answered", walk.outcome, cached(destination))
+            if caveat is None:
+                return Seen("not known", "unserved", at_this_node(destination))
+        if caveat is None and self._is_for_services(packet.destination):
+            caveat = missing_filter_note(self.ruleset)
+            if caveat is None:
                 return Seen("timed out", "lost", no_such_service(packet.destination))
         return Seen(
-            "not known", "unserved" if why is None else "unknown", dump_is_silent(place, why)
+            "not known",
+            "unserved" if caveat is None else "unknown",
+            dump_is_silent(destination, caveat),
         )
 
     def _is_for_services(self, ip: str) -> bool:
@@ -254,11 +270,11 @@ class RulesView:
         default/kubernetes.
         """
         lines = self.ruleset.tables.get("nat", {}).get("KUBE-SERVICES", ())
-        first = next(
+        first_ip = next(
             (match[1] for match in map(FIRST_SERVICE.match, lines) if match is not None), ""
         )
-        if not first:
+        if not first_ip:
             return False
         # The rules do not contain the size of the range, so assume a common one.
-        prefix_length = 108 if ":" in first else 16
-        return ip_address(ip) in ip_network(f"{first}/{prefix_length}", strict=False)
+        prefix_length = 108 if ":" in first_ip else 16
+        return ip_address(ip) in ip_network(f"{first_ip}/{prefix_length}", strict=False)

@@ -161,7 +161,7 @@ def wrong_port(service: str, port: str, ports: str, hint: Words, *, is_virtual: 
     """Explain that the Service does not have this port. A cluster IP is virtual, so no machine has
     the address.
     """
-    nobody = (
+    virtual_note = (
         Words(", and no machine has this address", "，也没有机器拥有该地址")
         if is_virtual
         else Words("", "")
@@ -169,8 +169,8 @@ def wrong_port(service: str, port: str, ports: str, hint: Words, *, is_virtual: 
     mismatch_en = f"{service} listens on {ports}, not on {port}{hint.en}"
     mismatch_zh = f"{service} 监听的是 {ports}，而不是 {port}{hint.zh}"
     return Words(
-        f"{mismatch_en}: no rule matches the packet{nobody.en}",
-        f"{mismatch_zh}：没有规则匹配该数据包{nobody.zh}",
+        f"{mismatch_en}: no rule matches the packet{virtual_note.en}",
+        f"{mismatch_zh}：没有规则匹配该数据包{virtual_note.zh}",
     )
 
 
@@ -294,13 +294,13 @@ def hangs_on(question: UnknownCondition, *, is_all: bool) -> Words:
     """Explain that the outcome is unknown, because it depends on a condition that the dump does not
     show.
     """
-    tried = (
+    incomplete_note = (
         Words("", "") if is_all else Words(" (not all paths were tried)", "（还有未尝试的路径）")
     )
-    sources = Words(*(f"; {source}" if source else "" for source in question.told_by))
+    hint = Words(*(f"; {text}" if text else "" for text in question.told_by))
     return Words(
-        f"this dump does not show whether {question.yes.en}{sources.en}{tried.en}",
-        f"该转储没有说明是否 {question.yes.zh}{sources.zh}{tried.zh}",
+        f"this dump does not show whether {question.yes.en}{hint.en}{incomplete_note.en}",
+        f"该转储没有说明是否 {question.yes.zh}{hint.zh}{incomplete_note.zh}",
     )
 
 

@@ -144,11 +144,11 @@ class ProxySettings:
 
     def is_at_least(self, release: str) -> bool:
         """Return whether the simulated release is this one or a later one."""
-        return self._release >= _parts(release)
+        return self._release >= _parse_release(release)
 
     @cached_property
     def _release(self) -> tuple[int, ...]:
-        return _parts(self.release)
+        return _parse_release(self.release)
 
     @property
     def is_ipv6(self) -> bool:
@@ -194,22 +194,22 @@ class ProxySettings:
         """Return the interface that leads to an address: the interface whose network has the
         longest matching prefix, or else the interface with the node's main address.
         """
-        known = self._interfaces_of.get(address)
-        if known is None:
-            known = "lo" if self.is_local_address(address) else self._interface_towards(address)
-            self._interfaces_of[address] = known
-        return known
+        interface = self._interfaces_of.get(address)
+        if interface is None:
+            interface = "lo" if self.is_local_address(address) else self._interface_towards(address)
+            self._interfaces_of[address] = interface
+        return interface
 
     def _interface_towards(self, address: str) -> str:
         ip = ip_address(address)
-        behind = [
+        matches = [
             (interface.network.prefixlen, name)
             for name, interface in self._networks
             if ip in interface.network
         ]
-        if not behind:
+        if not matches:
             return self._uplink
-        _, most_specific = max(behind)
+        _, most_specific = max(matches)
         return most_specific
 
     @cached_property
@@ -261,10 +261,10 @@ class ProxySettings:
     @cached_property
     def nodeport_networks(self) -> tuple[Network, ...]:
         """The networks in which node ports are open."""
-        texts = [text for text in self.nodeport_addresses if family_of(text) == self.ip_family]
-        if not texts:
-            texts = [EVERYWHERE[self.ip_family]]
-        return tuple(ip_network(text, strict=False) for text in texts)
+        cidrs = [cidr for cidr in self.nodeport_addresses if family_of(cidr) == self.ip_family]
+        if not cidrs:
+            cidrs = [EVERYWHERE[self.ip_family]]
+        return tuple(ip_network(cidr, strict=False) for cidr in cidrs)
 
     @property
     def nodeports_everywhere(self) -> bool:
@@ -297,5 +297,5 @@ class ProxySettings:
 
 
 @lru_cache(maxsize=64)
-def _parts(release: str) -> tuple[int, ...]:
+def _parse_release(release: str) -> tuple[int, ...]:
     return tuple(int(part) for part in release.split("."))

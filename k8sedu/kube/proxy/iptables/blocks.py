@@ -313,13 +313,13 @@ def _plan_port(port: ServicePort, choice: Choice, *, counts_localhost: bool) -> 
 
 
 def _plan_route(port: ServicePort, choice: Choice, names: ChainNames, *, is_local: bool) -> _Route:
-    why = NO_LOCAL_ENDPOINTS if choice.has_any else NO_ENDPOINTS
+    template = NO_LOCAL_ENDPOINTS if choice.has_any else NO_ENDPOINTS
     has_endpoints = choice.has_any and (bool(choice.local) or not is_local)
     return _Route(
         chain=names.local if is_local else names.cluster,
         has_endpoints=has_endpoints,
         refusal="DROP" if choice.has_any else "REJECT",
-        comment=f'"{why.format(port=port.text)}"',
+        comment=f'"{template.format(port=port.text)}"',
     )
 
 
@@ -373,8 +373,8 @@ def _filter_rules(plan: _Plan) -> list[str]:
         ]
     if plan.has_firewall_chain:
         # The packets of allowed clients have an endpoint's address by now, so they do not match.
-        why = NOT_ACCEPTED.format(port=port.text, chain=plan.names.firewall)
-        prefix = f'-A {PROXY_FIREWALL} -m comment --comment "{why}" {match}'
+        comment = NOT_ACCEPTED.format(port=port.text, chain=plan.names.firewall)
+        prefix = f'-A {PROXY_FIREWALL} -m comment --comment "{comment}" {match}'
         lines += [f"{prefix} -d {ip} --dport {port.port} -j DROP" for ip in port.load_balancer_vips]
     if not external.has_endpoints:
         lines += [
@@ -397,10 +397,10 @@ def _filter_rules(plan: _Plan) -> list[str]:
     return lines
 
 
-def _service_rule(plan: _Plan, what: str, ip: str, target: str) -> str:
+def _service_rule(plan: _Plan, address_kind: str, ip: str, target: str) -> str:
     port = plan.port
     return (
-        f'-A {SERVICES} -m comment --comment "{port.text} {what}" {plan.match} -d {ip} --dport'
+        f'-A {SERVICES} -m comment --comment "{port.text} {address_kind}" {plan.match} -d {ip} --dport'
         f" {port.port} -j {target}"
     )
 

@@ -241,19 +241,19 @@ class ChainWalker:
         return packet
 
     def _record_step(self, step: Step, verdict: Verdict, packet: Packet) -> None:
-        drawn = self.state.drawn
+        last_draw = self.state.drawn
         self.state.drawn = NO_REASON
-        why = drawn if "--probability" in step.rule else NO_REASON
+        why = last_draw if "--probability" in step.rule else NO_REASON
         self.steps.append(step._replace(verdict=verdict, packet=packet, why=why))
 
-    def _dnat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (all targets are called alike)
+    def _apply_dnat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (all targets are called alike)
         ip, port = _parse_nat_address(
             _target_option(rule, "--to-destination"), packet.destination, packet.destination_port
         )
         self.state.ct_states |= {"DNAT"}
         return packet._replace(destination=ip, destination_port=port)
 
-    def _redirect(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
+    def _apply_redirect(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
         """Redirect a packet to the node itself, at the address of the incoming interface."""
         port = int(_target_option(rule, "--to-ports").partition("-")[0] or packet.destination_port)
         self.state.ct_states |= {"DNAT"}
@@ -264,7 +264,7 @@ class ChainWalker:
             address = node_address(self.settings, packet.in_interface)
         return packet._replace(destination=address, destination_port=port)
 
-    def _netmap(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
+    def _apply_netmap(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
         """Map an address to a different network and keep its host part: the destination of incoming
         packets, the source of outgoing ones.
         """
@@ -275,30 +275,30 @@ class ChainWalker:
         self.state.ct_states |= {"SNAT"}
         return packet._replace(source=_map_address(packet.source, network))
 
-    def _snat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
+    def _apply_snat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
         ip, port = _parse_nat_address(
             _target_option(rule, "--to-source"), packet.source, packet.source_port
         )
         self.state.ct_states |= {"SNAT"}
         return freed(packet._replace(source=ip, source_port=port), self.is_free)
 
-    def _masquerade(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
+    def _apply_masquerade(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
         """Replace the source address with the node's. With `--random-fully`, also replace the
         source port with a random one.
         """
         self.state.ct_states |= {"SNAT"}
-        changed = packet._replace(source=node_address(self.settings, packet.out_interface))
+        outgoing = packet._replace(source=node_address(self.settings, packet.out_interface))
         if any(option.name == "--random-fully" for option in rule.parts.options):
-            changed = changed._replace(source_port=self.state.rng.randrange(1024, 65_536))
-        return freed(changed, self.is_free)
+            outgoing = outgoing._replace(source_port=self.state.rng.randrange(1024, 65_536))
+        return freed(outgoing, self.is_free)
 
 
 NAT: dict[str, Callable[[ChainWalker, Rule, Packet, Hook], Packet]] = {
-    "DNAT": ChainWalker._dnat,
-    "SNAT": ChainWalker._snat,
-    "MASQUERADE": ChainWalker._masquerade,
-    "REDIRECT": ChainWalker._redirect,
-    "NETMAP": ChainWalker._netmap,
+    "DNAT": ChainWalker._apply_dnat,
+    "SNAT": ChainWalker._apply_snat,
+    "MASQUERADE": ChainWalker._apply_masquerade,
+    "REDIRECT": ChainWalker._apply_redirect,
+    "NETMAP": ChainWalker._apply_netmap,
 }
 
 
@@ -317,7 +317,7 @@ def _target_option(rule: Rule, name: str) -> str:
     return next((option.value for option in rule.parts.options if option.name == name), "")
 
 
-def _parse_nat_address(text: str, default_ip: str, port: int) -> tuple[str, int]:
+def _parse_nat_address(text: str, default_ip: str, default_port: int) -> tuple[str, int]:
     """Return address and port of `10.0.0.1:80`, `10.0.0.1`, `:80` or `[fd00::1]:80`; for a range,
     its first values.
     """
@@ -331,7 +331,7 @@ def _parse_nat_address(text: str, default_ip: str, port: int) -> tuple[str, int]
     else:
         ip, _, port_text = text.partition(":")
     first_ip = ip.partition("-")[0] or default_ip
-    first_port = int(port_text.partition("-")[0]) if port_text else port
+    first_port = int(port_text.partition("-")[0]) if port_text else default_port
     return first_ip, first_port
 
 
@@ -342,8 +342,8 @@ def _map_address(address: str, network: IPv4Network | IPv6Network) -> str:
 
 def _nat_verdict(target: str, before: Packet, after: Packet) -> Verdict:
     if target in {"DNAT", "REDIRECT"} or before.destination != after.destination:
-        to = socket_text(after.destination, after.destination_port)
-        return Verdict(target, to, link="to")
+        destination = socket_text(after.destination, after.destination_port)
+        return Verdict(target, destination, link="to")
     if after == before:
         return Verdict(target)
     return Verdict(target, socket_text(after.source, after.source_port), link="to")

@@ -132,11 +132,11 @@ def _protocol_test(text: str) -> Test:
     return lambda packet, _: packet.protocol == name
 
 
-def _in_interface_test(text: str) -> Test:
+def _incoming_interface_test(text: str) -> Test:
     return lambda packet, state: state.is_behind(packet.source, packet.in_interface, text)
 
 
-def _out_interface_test(text: str) -> Test:
+def _outgoing_interface_test(text: str) -> Test:
     return lambda packet, state: state.is_behind(packet.destination, packet.out_interface, text)
 
 
@@ -151,7 +151,7 @@ HEAD: dict[str, Callable[[str], Test]] = {
     "-s": _source_test,
     "-d": _destination_test,
     "-p": _protocol_test,
-    "-i": _in_interface_test,
-    "-o": _out_interface_test,
+    "-i": _incoming_interface_test,
+    "-o": _outgoing_interface_test,
     "-f": lambda _: never,
 }

@@ -108,13 +108,17 @@ def settings_of(
     interfaces = {
         "lo": ("127.0.0.1/8", "::1/128"),
         UPLINK: tuple(map(str, addresses)),
-        **_bridges(ruleset),
+        **_find_bridges(ruleset),
     }
     if cache_addresses := _dns_cache_addresses(ruleset):
         interfaces[NODE_CACHE] = cache_addresses
     client_ip = ip_address(client)
-    known = [ip_interface(text).network for texts in interfaces.values() for text in texts]
-    if not is_outside and is_inside(client) and all(client_ip not in network for network in known):
+    networks = [ip_interface(text).network for texts in interfaces.values() for text in texts]
+    if (
+        not is_outside
+        and is_inside(client)
+        and all(client_ip not in network for network in networks)
+    ):
         interfaces[PODS] = (_guess_gateway(client),)
     family: IpFamily = "IPv6" if ":" in client else "IPv4"
     return ProxySettings(
@@ -130,32 +134,34 @@ def site_of(
     """
     names = dict.fromkeys(
         name
-        for line in _lines(ruleset)
+        for line in _iterate_rules(ruleset)
         if " -i " in line or " -o " in line
         for name in INTERFACE.findall(line)
     )
     # A destination that is not a cluster IP may be the node itself, as for a node port.
-    is_sure = bool(facts.addresses) or is_described or is_service_address(ruleset, destination)
-    unsure = frozenset(() if is_sure else (destination,))
+    is_destination_known = (
+        bool(facts.addresses) or is_described or is_service_address(ruleset, destination)
+    )
+    possible_node_ips = frozenset(() if is_destination_known else (destination,))
     is_pod = any(ip_address(client) in ip_network(cidr) for cidr in pod_networks(ruleset, client))
     return Site(
         sets=facts.sets,
         interfaces=tuple(names),
         unnamed=frozenset({PODS, UPLINK, "cbr0"}),
-        unsure=unsure,
+        unsure=possible_node_ips,
         via=facts.routes,
-        networks=_bridges(ruleset),
+        networks=_find_bridges(ruleset),
         pod=client if is_pod else "",
     )
 
 
-def _lines(ruleset: Ruleset) -> Iterable[str]:
+def _iterate_rules(ruleset: Ruleset) -> Iterable[str]:
     return (
         line for chains in ruleset.tables.values() for lines in chains.values() for line in lines
     )
 
 
-def _bridges(ruleset: Ruleset) -> dict[str, tuple[str, ...]]:
+def _find_bridges(ruleset: Ruleset) -> dict[str, tuple[str, ...]]:
     """Return the bridges whose networks the rules contain, with the node's address on each."""
     nat = ruleset.tables.get("nat", {})
     bridges = {}

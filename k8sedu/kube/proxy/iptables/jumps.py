@@ -81,10 +81,10 @@ def jump_commands(jumps: tuple[Jump, ...] = JUMPS) -> tuple[str, ...]:
     >>> jump_commands()[0]
     '-t filter -N KUBE-EXTERNAL-SERVICES'
     """
-    return tuple(command for jump in jumps for command in _commands(jump))
+    return tuple(command for jump in jumps for command in _format_commands(jump))
 
 
-def _commands(jump: Jump) -> Iterator[str]:
+def _format_commands(jump: Jump) -> Iterator[str]:
     yield f"-t {jump.table} -N {jump.target}"
     yield f"-t {jump.table} -I {jump.source} {jump.rule}"
 

@@ -49,23 +49,30 @@ def conditions(parts: Parts) -> tuple[Condition, ...]:
     ['-s 10.0.0.0/8', '-p tcp', '--dport 80', '-i eth0', '-m set --match-set POOLS src']
     """
     order = ("-d", "-s", "-p", "-f", "-i", "-o")
-    head = sorted(parts.head, key=lambda option: order.index(option.name))
-    plain = [header_condition(option) for option in head if option.name not in {"-i", "-o"}]
-    late = [header_condition(option) for option in head if option.name in {"-i", "-o"}]
-    last: list[Condition] = []
+    header_options = sorted(parts.head, key=lambda option: order.index(option.name))
+    certain = [
+        header_condition(option) for option in header_options if option.name not in {"-i", "-o"}
+    ]
+    uncertain = [
+        header_condition(option) for option in header_options if option.name in {"-i", "-o"}
+    ]
+    side_effects: list[Condition] = []
     for module in parts.modules:
         if module.name in CHANGING:
-            last.extend(MODULES[module.name](module))
+            side_effects.extend(MODULES[module.name](module))
         elif module.name in MODULES:
-            plain.extend(MODULES[module.name](module))
+            certain.extend(MODULES[module.name](module))
         elif module.name not in SILENT:
-            late.append(open_condition(module))
+            uncertain.append(open_condition(module))
     if parts.target in NOTED or not parts.target:
-        late = [Condition(condition.text, _without_unknown(condition.test)) for condition in late]
-    return (*plain, *late, *last)
+        uncertain = [
+            Condition(condition.text, _use_default_answers(condition.test))
+            for condition in uncertain
+        ]
+    return (*certain, *uncertain, *side_effects)
 
 
-def _without_unknown(test: Test) -> Test:
+def _use_default_answers(test: Test) -> Test:
     """Return the same test, but use the default answer for unknown conditions and do not record
     them. This is for rules that have no effect on the packet's path, so no second walk is needed
     for the opposite answer.
@@ -135,13 +142,15 @@ def _flags_test(option: Option) -> Test:
     """
     if option.name not in {"--syn", "--tcp-flags"}:
         return never
-    mask_text, wanted_text = ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
+    mask_text, required_text = (
+        ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
+    )
     mask = _parse_flags(mask_text)
-    wanted = _parse_flags(wanted_text)
+    required_flags = _parse_flags(required_text)
 
     def test(_: Packet, state: State) -> bool:
         flags = {"SYN", "ACK"} if "ESTABLISHED" in state.ct_states else {"SYN"}
-        return mask & flags == wanted
+        return mask & flags == required_flags
 
     return test
 
@@ -157,28 +166,32 @@ def _parse_flags(text: str) -> frozenset[str]:
 
 
 def _addrtype_conditions(module: Module) -> Iterator[Condition]:
-    side = next(
+    interface_limit = next(
         (option.name for option in module.options if option.name.startswith("--limit-iface-")), ""
     )
     for option in module.options:
         if option.name in {"--src-type", "--dst-type"}:
-            text = f"{format_option(option)} {side}".rstrip()
-            test = _addrtype_test(option.value, side, is_source=option.name == "--src-type")
+            text = f"{format_option(option)} {interface_limit}".rstrip()
+            test = _addrtype_test(
+                option.value, interface_limit, is_source=option.name == "--src-type"
+            )
             yield Condition(text, apply_negation(option, test))
 
 
-def _addrtype_test(wanted: str, side: str, *, is_source: bool) -> Test:
+def _addrtype_test(types: str, interface_limit: str, *, is_source: bool) -> Test:
     """Return the test for an address type. With `--limit-iface-in` or `-out`, an address of the
     node is LOCAL only on its own interface.
     """
 
     def test(packet: Packet, state: State) -> bool:
         address = packet.source if is_source else packet.destination
-        interface = packet.in_interface if side == "--limit-iface-in" else packet.out_interface
-        is_local = state.is_local(address) and (
-            not side or state.interface_with(address) in {"", interface}
+        interface = (
+            packet.in_interface if interface_limit == "--limit-iface-in" else packet.out_interface
         )
-        return ("LOCAL" if is_local else _remote_address_type(address)) in wanted.split(",")
+        is_local = state.is_local(address) and (
+            not interface_limit or state.interface_with(address) in {"", interface}
+        )
+        return ("LOCAL" if is_local else _remote_address_type(address)) in types.split(",")
 
     return test
 
@@ -227,10 +240,10 @@ def _statistic_conditions(module: Module) -> Iterator[Condition]:
 
 def _random_test(limit: int, probability: str) -> Test:
     def test(_: Packet, state: State) -> bool:
-        drawn = state.rng.getrandbits(31)
-        number = f"{drawn / SCALE:.4f}"
+        draw = state.rng.getrandbits(31)
+        number = f"{draw / SCALE:.4f}"
         limit_text = f"{float(probability):.4f}"
-        is_below = drawn < limit
+        is_below = draw < limit
         state.drawn = Reason(
             f"drew {number}, {'below' if is_below else 'not below'} {limit_text}",
             f"抽到 {number}，{'小于' if is_below else '不小于'} {limit_text}",
@@ -281,12 +294,12 @@ def _conntrack_conditions(module: Module) -> Iterator[Condition]:
 
 
 def _state_test(text: str) -> Test:
-    wanted = frozenset(text.split(","))
-    return lambda _, state: bool(wanted & state.ct_states)
+    states = frozenset(text.split(","))
+    return lambda _, state: bool(states & state.ct_states)
 
 
-def _direction_test(wanted: str) -> Test:
-    wants_original = wanted.upper() == "ORIGINAL"
+def _direction_test(direction: str) -> Test:
+    wants_original = direction.upper() == "ORIGINAL"
 
     def test(packet: Packet, state: State) -> bool:
         is_original = state.asked is None or packet.source == state.asked.source
@@ -295,7 +308,7 @@ def _direction_test(wanted: str) -> Test:
     return test
 
 
-def _first_packet(option: str) -> Callable[[str], Test]:
+def _apply_to_first_packet(option: str) -> Callable[[str], Test]:
     """Return the function that creates the test for an original address or port of the connection.
     The test is the header condition `option`, applied to the first packet of the connection.
     """
@@ -315,10 +328,10 @@ CONNECTION: dict[str, Callable[[str], Test]] = {
     "--ctstate": _state_test,
     "--state": _state_test,
     "--ctdir": _direction_test,
-    "--ctproto": _first_packet("-p"),
-    "--ctorigsrc": _first_packet("-s"),
-    "--ctorigdst": _first_packet("-d"),
-    "--ctorigdstport": _first_packet("port"),
+    "--ctproto": _apply_to_first_packet("-p"),
+    "--ctorigsrc": _apply_to_first_packet("-s"),
+    "--ctorigdst": _apply_to_first_packet("-d"),
+    "--ctorigdstport": _apply_to_first_packet("port"),
 }
 
 
@@ -326,16 +339,16 @@ def _mark_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         if option.name == "--mark":
             value, _, mask = option.value.partition("/")
-            wanted = int(value, 0)
+            mark = int(value, 0)
             bits = int(mask or "0xffffffff", 0)
-            test = _mark_test(wanted, bits, of_connection=module.name == "connmark")
+            test = _mark_test(mark, bits, of_connection=module.name == "connmark")
             yield Condition(format_option(option), apply_negation(option, test))
 
 
-def _mark_test(wanted: int, bits: int, *, of_connection: bool) -> Test:
+def _mark_test(mark: int, mask: int, *, of_connection: bool) -> Test:
     if of_connection:
-        return lambda _, state: state.connection_mark & bits == wanted
-    return lambda packet, _: packet.mark & bits == wanted
+        return lambda _, state: state.connection_mark & mask == mark
+    return lambda packet, _: packet.mark & mask == mark
 
 
 # -- limits, and properties that all packets in this model have ------------------------------------
@@ -347,11 +360,11 @@ def _limit_conditions(module: Module) -> Iterator[Condition]:
         if option.name.endswith(("-above", "-upto")) or option.name == "--hashlimit":
             yield Condition(
                 format_option(option),
-                apply_negation(option, never if option.name.endswith("-above") else _always),
+                apply_negation(option, never if option.name.endswith("-above") else _match_always),
             )
 
 
-def _always(_packet: Packet, _state: State) -> bool:
+def _match_always(_packet: Packet, _state: State) -> bool:
     return True
 
 
@@ -360,20 +373,20 @@ def _rpfilter_conditions(module: Module) -> Iterator[Condition]:
     if module.option("--invert"):
         yield Condition("-m rpfilter --invert", never)
     else:
-        yield Condition("-m rpfilter", _always)
+        yield Condition("-m rpfilter", _match_always)
 
 
 def _pkttype_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         yield Condition(
             format_option(option),
-            apply_negation(option, _always if option.value == "unicast" else never),
+            apply_negation(option, _match_always if option.value == "unicast" else never),
         )
 
 
 def _ipsec_conditions(module: Module) -> Iterator[Condition]:
-    wanted = module.value("--pol")
-    yield Condition(f"-m policy --pol {wanted}", _always if wanted == "none" else never)
+    policy = module.value("--pol")
+    yield Condition(f"-m policy --pol {policy}", _match_always if policy == "none" else never)
 
 
 MODULES: dict[str, Callable[[Module], Iterator[Condition]]] = {

@@ -53,18 +53,18 @@ def _assume_match(text: str, state: State) -> bool:
     )
 
 
-def _in_sets(module: Module, packet: Packet, state: State) -> bool:
+def _matches_sets(module: Module, packet: Packet, state: State) -> bool:
     """Return whether the packet's addresses and ports are in the sets of
     `--match-set NAME src,dst`.
     """
     return all(
-        _in_set(option, packet, state)
+        _matches_set_option(option, packet, state)
         for option in module.options
         if option.name in {"--match-set", "--set"}
     )
 
 
-def _in_set(option: Option, packet: Packet, state: State) -> bool:
+def _matches_set_option(option: Option, packet: Packet, state: State) -> bool:
     name, directions, *_ = (*option.values, "src")  # the direction defaults to the source
     is_member = state.unknown is not None and state.unknown.has(name, packet, directions)
     return is_member != option.is_negated
@@ -125,7 +125,7 @@ def _has_socket(module: Module, packet: Packet, state: State) -> bool:
 
 
 TESTS: dict[str, Callable[[Module, Packet, State], bool]] = {
-    "set": _in_sets,
+    "set": _matches_sets,
     "physdev": _matches_physdev,
     "owner": _matches_owner,
     "socket": _has_socket,

@@ -71,27 +71,31 @@ def possible_paths(
     rng_state = rng.getstate()
     recent = kernel.recent.copy()
     unknown = UnknownMatches(site)
-    first = follow(kernel, packet, rng=rng, with_misses=with_misses, unknown=unknown)
-    tried = [PossiblePath(first, tuple(unknown.answers.items()))]
-    untried = _next_assumptions((), unknown)
-    rules_asked = first.rules_asked
-    while untried and len(tried) < MOST_PATHS and rules_asked < MOST_RULES:
-        assumed = untried.pop()
-        unknown = UnknownMatches(site, assumed)
+    first_walk = follow(kernel, packet, rng=rng, with_misses=with_misses, unknown=unknown)
+    paths = [PossiblePath(first_walk, tuple(unknown.answers.items()))]
+    pending = _next_assumptions((), unknown)
+    rules_asked = first_walk.rules_asked
+    while pending and len(paths) < MOST_PATHS and rules_asked < MOST_RULES:
+        assumptions = pending.pop()
+        unknown = UnknownMatches(site, assumptions)
         replay_rng = Random(0)
         replay_rng.setstate(rng_state)
         # A connection or an affinity entry from an earlier walk would decide this one.
-        fresh = kernel._replace(conntrack=Conntrack(), recent=recent.copy())
-        walk = follow(fresh, packet, rng=replay_rng, with_misses=with_misses, unknown=unknown)
-        tried.append(PossiblePath(walk, tuple(unknown.answers.items())))
-        untried += _next_assumptions(assumed, unknown)
+        fresh_kernel = kernel._replace(conntrack=Conntrack(), recent=recent.copy())
+        walk = follow(
+            fresh_kernel, packet, rng=replay_rng, with_misses=with_misses, unknown=unknown
+        )
+        paths.append(PossiblePath(walk, tuple(unknown.answers.items())))
+        pending += _next_assumptions(assumptions, unknown)
         rules_asked += walk.rules_asked
-    return PossiblePaths(tuple(tried), is_all=not untried)
+    return PossiblePaths(tuple(paths), is_all=not pending)
 
 
-def _next_assumptions(assumed: tuple[bool, ...], unknown: UnknownMatches) -> list[tuple[bool, ...]]:
+def _next_assumptions(
+    assumptions: tuple[bool, ...], unknown: UnknownMatches
+) -> list[tuple[bool, ...]]:
     """Return the values to assume in the next walks. For each condition that was new in this walk,
     there is one further walk, in which this condition is true instead of false.
     """
     answers = tuple(unknown.answers.values())
-    return [(*answers[:place], True) for place in range(len(assumed), len(answers))]
+    return [(*answers[:index], True) for index in range(len(assumptions), len(answers))]

@@ -111,8 +111,8 @@ class Iptables:
             self.tables.store(
                 name, None if port is None else maker.block(port, tracker.backends.get(name, ()))
             )
-        deleted = self._delete_unused_chains(now_ms)
-        restore = self.tables.text(names, deleted)
+        deleted_chains = self._delete_unused_chains(now_ms)
+        restore = self.tables.text(names, deleted_chains)
         # New rules affect only new connections. A UDP flow never closes, so it would keep going to
         # a removed endpoint.
         stale = stale_connections(update, tracker.ports, self.settings)
@@ -121,7 +121,7 @@ class Iptables:
             is_full=update.is_full,
             restore=restore,
             ensured=jump_commands() if update.is_full else (),
-            deleted=deleted,
+            deleted=deleted_chains,
             stale=stale,
         )
 
@@ -139,9 +139,9 @@ class Iptables:
         if self.is_large and not is_due:
             return ()
         self._cleaned_ms = now_ms
-        deleted = self.tables.clean()
-        self.recent.drop(deleted)
-        return deleted
+        deleted_chains = self.tables.clean()
+        self.recent.drop(deleted_chains)
+        return deleted_chains
 
     # -- packets and rules -------------------------------------------------------------------------
 
@@ -151,12 +151,12 @@ class Iptables:
         """Send a packet through the current tables."""
         self.conntrack.expire(now_ms=now_ms)
         kernel = Kernel(self.tables, self.settings, self.conntrack, self.recent)
-        known = self.conntrack.find(packet, now_ms=now_ms)
-        if known is None or with_misses:
+        connection = self.conntrack.find(packet, now_ms=now_ms)
+        if connection is None or with_misses:
             return follow(kernel, packet, rng=rng, now_ms=now_ms, with_misses=with_misses)
         # Only the nat table depends on chance and time. A known connection skips it, so its packets
         # take the same path until the next sync.
-        key = (packet, known.asked, known.sent, known.chosen_by)
+        key = (packet, connection.asked, connection.sent, connection.chosen_by)
         if key in self._known_walks:
             self._refresh_connection(self._known_walks[key], now_ms)
         else:

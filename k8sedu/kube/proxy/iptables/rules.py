@@ -83,10 +83,10 @@ def rule(line: str) -> Rule:
     Raises:
         RuleError: the line is not a rule.
     """
-    parsed = Rule(line)
+    new_rule = Rule(line)
     # Parsing is lazy, so force it to report an invalid rule now.
-    _ = parsed.conditions
-    return parsed
+    _ = new_rule.conditions
+    return new_rule
 
 
 def rules(lines: Iterable[str]) -> tuple[Rule, ...]:

@@ -174,7 +174,7 @@ class Ruleset:
         table = self.tables[name]
         built_in = BUILT_IN.get(name, ())
         order = [*built_in, *sorted(chain for chain in table if chain not in built_in)]
-        heads = [
+        declarations = [
             f":{chain} {self.policy(name, chain) if chain in built_in else '-'} [0:0]"
             for chain in order
         ]
@@ -183,7 +183,7 @@ class Ruleset:
             for chain in order
             for line in table.get(chain, ())
         ]
-        return "\n".join([f"*{name}", *heads, *lines, "COMMIT", ""])
+        return "\n".join([f"*{name}", *declarations, *lines, "COMMIT", ""])
 
     def rule_count(self) -> int:
         """Return the number of rules."""
@@ -227,20 +227,20 @@ class _Reader:
         `read_line` handles all other lines.
         """
         # The chain's name starts at index 3, after "-A ".
-        end = line.find(" ", 3)
-        rules = self.chains.get(line[3:end]) if line.startswith("-A ") else None
+        chain_end = line.find(" ", 3)
+        rules = self.chains.get(line[3:chain_end]) if line.startswith("-A ") else None
         jump = line.rfind(" -j ")
         if (
             rules is None
             or jump < 0
             # A later quote means that this " -j " may be part of a comment.
             or line.find('"', jump) > 0
-            or not line.startswith(BEGINNINGS, end)
+            or not line.startswith(BEGINNINGS, chain_end)
         ):
             return False
         target = line[jump + 4 :].partition(" ")[0]  # the word after " -j "
         if target not in self.table_targets:
-            self.table_targets[target] = (line[3:end], number)
+            self.table_targets[target] = (line[3:chain_end], number)
         rules.append(line)
         return True
 
@@ -264,17 +264,17 @@ class _Reader:
     def _read_table_line(self, line: str, position: _Position) -> None:
         if line.startswith(":"):
             # Declaring a chain empties it, even with --noflush. A partial sync relies on this.
-            chain, _, rest = line[1:].partition(" ")
+            chain, _, arguments = line[1:].partition(" ")
             self.chains[chain] = []
             # Only built-in chains have a policy; all others have a dash in its place.
-            if not rest.startswith("-"):
-                self.ruleset.policies[self.table, chain] = rest.split(" ", 1)[0]
+            if not arguments.startswith("-"):
+                self.ruleset.policies[self.table, chain] = arguments.split(" ", 1)[0]
             return
         if line.startswith("["):
             # `iptables-save -c` puts the counters before each rule.
             line = line.partition("] ")[2]
-        verb, _, rest = line.partition(" ")
-        chain, _, rest = rest.partition(" ")
+        verb, _, arguments = line.partition(" ")
+        chain, _, arguments = arguments.partition(" ")
         if verb not in {"-A", "-X", "-F", "-N", "-P"}:
             raise position.error(
                 f"{line[:60]!r} is not a line of a dump, expected :CHAIN, -A CHAIN … or COMMIT"
@@ -326,7 +326,7 @@ class _Reader:
                     and target not in self.ruleset.tables[table]
                     and target not in ENDS | PASSES
                 ):
-                    where = f"a rule of {chain} in table {table} jumps to {target}"
+                    jump = f"a rule of {chain} in table {table} jumps to {target}"
                     raise _Position(self.source, number).error(
-                        f"{where}, which is neither a chain of that table nor a target"
+                        f"{jump}, which is neither a chain of that table nor a target"
                     )

@@ -42,7 +42,7 @@ def format_saved_rule(line: str, *, is_ipv6: bool = False) -> str:
     return " ".join([*words, *_format_target(parts, is_ipv6=is_ipv6)])
 
 
-def _negation(option: Option) -> str:
+def _format_negation(option: Option) -> str:
     return "! " if option.is_negated else ""
 
 
@@ -50,7 +50,7 @@ def _format_header(option: Option) -> str:
     value = option.value
     if option.name in {"-s", "-d"} and "/" not in value:
         value += "/128" if ":" in value else "/32"
-    return f"{_negation(option)}{option.name} {value}".rstrip()
+    return f"{_format_negation(option)}{option.name} {value}".rstrip()
 
 
 def _format_module(module: Module, *, is_ipv6: bool) -> str:
@@ -60,10 +60,12 @@ def _format_module(module: Module, *, is_ipv6: bool) -> str:
 
 
 def _format_option(option: Option) -> str:
-    return " ".join([f"{_negation(option)}{option.name}", *map(_quote, option.values)])
+    return " ".join(
+        [f"{_format_negation(option)}{option.name}", *map(_quote_if_needed, option.values)]
+    )
 
 
-def _quote(text: str) -> str:
+def _quote_if_needed(text: str) -> str:
     if PLAIN.fullmatch(text) or text[:1].isdigit() or "," in text:
         return text
     if " " in text or "/" in text:
@@ -73,8 +75,8 @@ def _quote(text: str) -> str:
 
 def _format_comment(module: Module, _: bool) -> str:  # noqa: FBT001 (all printers of modules are called alike)
     text = module.value("--comment")
-    quoted = text if PLAIN.fullmatch(text) else '"' + ESCAPED.sub(r"\\\1", text) + '"'
-    return f"-m comment --comment {quoted}"
+    argument = text if PLAIN.fullmatch(text) else '"' + ESCAPED.sub(r"\\\1", text) + '"'
+    return f"-m comment --comment {argument}"
 
 
 def _format_statistic(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
@@ -91,7 +93,7 @@ def _format_recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as ab
         if option.name in {"--set", "--rcheck", "--update", "--remove"}
     )
     seconds = module.option("--seconds")
-    words = ["-m recent", f"{_negation(verb)}{verb.name}"]
+    words = ["-m recent", f"{_format_negation(verb)}{verb.name}"]
     if seconds is not None:
         words.append(f"--seconds {seconds.value}")
     if module.option("--reap") is not None:
@@ -113,16 +115,18 @@ def _format_conntrack(module: Module, _: bool) -> str:  # noqa: FBT001 (as above
     if option is None:
         return " ".join(["-m conntrack", *map(_format_option, module.options)])
     # The kernel stores the states as bits, so their original order is lost.
-    wanted = option.value.split(",")
-    states = ",".join(state for state in STATES if state in wanted)
-    return f"-m conntrack {_negation(option)}--ctstate {states}"
+    rule_states = option.value.split(",")
+    states = ",".join(state for state in STATES if state in rule_states)
+    return f"-m conntrack {_format_negation(option)}--ctstate {states}"
 
 
 def _format_mark(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     option = module.option("--mark")
     assert option is not None, module
     value, _slash, mask = option.value.partition("/")
-    return f"-m mark {_negation(option)}--mark {_hex(value)}" + (f"/{_hex(mask)}" if mask else "")
+    return f"-m mark {_format_negation(option)}--mark {_format_hex(value)}" + (
+        f"/{_format_hex(mask)}" if mask else ""
+    )
 
 
 MODULES: dict[str, Callable[[Module, bool], str]] = {
@@ -134,7 +138,7 @@ MODULES: dict[str, Callable[[Module, bool], str]] = {
 }
 
 
-def _hex(text: str) -> str:
+def _format_hex(text: str) -> str:
     return f"{int(text, 0):#x}"
 
 

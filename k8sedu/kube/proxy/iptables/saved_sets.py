@@ -66,20 +66,20 @@ class SavedSet:
                 for (name,) in self._exact
                 if name in self._sets_by_name
             )
-        given = tuple(
+        fields = tuple(
             self._packet_field(packet, kind, direction)
             for kind, direction in zip(self.parts, ways.split(","), strict=False)
         )
-        if given in self._exact:
+        if fields in self._exact:
             return True
-        fitting = [
-            (_prefix_length(member), is_in)
-            for member, is_in in self._ranges
-            if all(map(_contains, self.parts, member, given))
+        matches = [
+            (_prefix_length(member), is_member)
+            for member, is_member in self._ranges
+            if all(map(_part_contains, self.parts, member, fields))
         ]
-        if not fitting:
+        if not matches:
             return False
-        _, is_member = max(fitting)
+        _, is_member = max(matches)
         return is_member
 
     def _packet_field(self, packet: Packet, kind: str, direction: str) -> str:
@@ -97,24 +97,24 @@ def _prefix_length(member: tuple[str, ...]) -> int:
     return sum(int(part.rpartition("/")[2]) for part in member if "/" in part)
 
 
-def _contains(kind: str, part: str, given: str) -> bool:
+def _part_contains(kind: str, part: str, field: str) -> bool:
     """Return whether one part of a member of the set, such as a network or a range of ports,
     contains the same part of a packet's address.
     """
     if kind == "port":
         protocol, _, ports = part.rpartition(":")
         first, _, last = ports.partition("-")
-        given_protocol, _, port = given.rpartition(":")
-        return given_protocol == protocol and int(first) <= int(port) <= int(last or first)
-    address = ip_address(given)
+        packet_protocol, _, port = field.rpartition(":")
+        return packet_protocol == protocol and int(first) <= int(port) <= int(last or first)
+    address = ip_address(field)
     first, dash, last = part.partition("-")
     if dash:
         return int(ip_address(first)) <= int(address) <= int(ip_address(last))
-    return address in _network(part)
+    return address in _parse_network(part)
 
 
 @lru_cache(maxsize=4096)
-def _network(text: str) -> IPv4Network | IPv6Network:
+def _parse_network(text: str) -> IPv4Network | IPv6Network:
     return ip_network(text, strict=False)
 
 
@@ -129,35 +129,35 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
     Raises:
         SavedSetError: a member belongs to an unknown set.
     """
-    saved: dict[str, SavedSet] = {}
+    sets: dict[str, SavedSet] = {}
     name = ""
-    is_listed = False
+    is_in_members = False
     for number, line in enumerate(text.split("\n"), 1):
-        verb, _, rest = line.strip().partition(" ")
-        words = rest.split()
+        verb, _, arguments = line.strip().partition(" ")
+        words = arguments.split()
         # `ipset save` prints "create" and "add" lines; `ipset list` prints the other kinds.
         if verb == "create" and len(words) > 1:
             set_name, kind = words[:2]
-            saved[set_name] = SavedSet(kind, saved)
+            sets[set_name] = SavedSet(kind, sets)
         elif verb == "add" and len(words) > 1:
             set_name, member = words[:2]
-            if set_name not in saved:
+            if set_name not in sets:
                 raise SavedSetError(
                     f"{source}, line {number}: there is no ipset {set_name}; a line `create"
                     f" {set_name} …` must come first"
                 )
-            saved[set_name].add(member, is_exception="nomatch" in words)
+            sets[set_name].add(member, is_exception="nomatch" in words)
         elif verb == "Name:":
-            name = rest
-            is_listed = False
+            name = arguments
+            is_in_members = False
         elif verb == "Type:":
-            saved[name] = SavedSet(rest, saved)
+            sets[name] = SavedSet(arguments, sets)
         elif verb == "Members:":
-            is_listed = True
-        elif is_listed and verb:
-            saved[name].add(verb, is_exception="nomatch" in words)
+            is_in_members = True
+        elif is_in_members and verb:
+            sets[name].add(verb, is_exception="nomatch" in words)
     return {
         name: saved_set
-        for name, saved_set in saved.items()
+        for name, saved_set in sets.items()
         if set(saved_set.parts) <= PARTS or saved_set.parts == ("set",)
     }

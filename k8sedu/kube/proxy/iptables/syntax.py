@@ -118,8 +118,10 @@ def parse_rule(line: str) -> Parts:
         RuleError: the line does not begin with `-A CHAIN`.
     """
     tokens = [
-        _Token(bare, is_quoted=False) if bare else _Token(_unescape(quoted), is_quoted=True)
-        for quoted, bare in TOKEN.findall(line)
+        _Token(bare_text, is_quoted=False)
+        if bare_text
+        else _Token(_remove_escapes(quoted_text), is_quoted=True)
+        for quoted_text, bare_text in TOKEN.findall(line)
     ]
     if len(tokens) < 2 or tokens[0].text not in {"-A", "-I"}:
         raise RuleError(
@@ -128,7 +130,7 @@ def parse_rule(line: str) -> Parts:
     return _Reader(tokens[1].text, tokens[2:]).parts()
 
 
-def _unescape(text: str) -> str:
+def _remove_escapes(text: str) -> str:
     return ESCAPED.sub(r"\1", text) if "\\" in text else text
 
 

@@ -80,11 +80,11 @@ class ServiceTables:
 
     def clean(self) -> tuple[str, ...]:
         """Remove the chains that no Service uses. Return their names."""
-        removed = tuple(sorted(self.unused_chains))
-        for chain in removed:
+        removed_chains = tuple(sorted(self.unused_chains))
+        for chain in removed_chains:
             self._rules.pop(("nat", chain), None)
         self.unused_chains = {}
-        return removed
+        return removed_chains
 
     def text(self, changed: Iterable[ServicePortName], deleted: tuple[str, ...]) -> str:
         """Return the text for `iptables-restore --noflush`: the shared chains, and all changed
@@ -202,7 +202,7 @@ class ServiceTables:
             if key == ("nat", SERVICES):
                 chain_rules = self._services_chain()
             else:
-                lines = self._lines(table, chain)
+                lines = self._read_chain_lines(table, chain)
                 if lines is None:
                     return None
                 chain_rules = rules(lines)
@@ -223,13 +223,13 @@ class ServiceTables:
         port_rules = tuple(rule for name in self._shared for rule in self._shared_rules[name])
         return port_rules + rules(self._nodeport_jumps())
 
-    def _lines(self, table: str, chain: str) -> tuple[str, ...] | None:
+    def _read_chain_lines(self, table: str, chain: str) -> tuple[str, ...] | None:
         if chain in BUILT_IN.get(table, ()):
             return jump_rules(table, chain)
         if table == "filter":
-            known = chain in (*FILTER_CHAINS, KUBELET_FIREWALL)
-            around = (*self._filter_head(), *self._filters.values(), *self._filter_tail())
-            return rules_of(chain, "\n".join(around)) if known else None
+            exists = chain in (*FILTER_CHAINS, KUBELET_FIREWALL)
+            filter_rules = (*self._filter_head(), *self._filters.values(), *self._filter_tail())
+            return rules_of(chain, "\n".join(filter_rules)) if exists else None
         if chain in self._owners:
             return rules_of(chain, self.blocks[self._owners[chain]].rules)
         if chain in NAT_CHAINS:
@@ -246,7 +246,8 @@ class ServiceTables:
         tables: dict[str, dict[str, tuple[str, ...]]] = {}
         for table, chains in (("filter", (*FILTER_CHAINS, KUBELET_FIREWALL)), ("nat", NAT_CHAINS)):
             tables[table] = {
-                chain: self._lines(table, chain) or () for chain in (*BUILT_IN[table], *chains)
+                chain: self._read_chain_lines(table, chain) or ()
+                for chain in (*BUILT_IN[table], *chains)
             }
         for block in self.blocks.values():
             tables["nat"] |= group_by_chain(block.rules, block.chains)
@@ -257,14 +258,14 @@ class ServiceTables:
 
     def rule_counts(self) -> dict[str, int]:
         """Return the number of rules in each table, without the jumps."""
-        own = sum(
+        port_nat = sum(
             block.shared.count("\n") + block.rules.count("\n") for block in self.blocks.values()
         )
         port_filter = sum(text.count("\n") for text in self._filters.values())
         general_filter = len([*self._filter_head(), *self._filter_tail()])
         general_nat = len([*self._nat_head(), *self._nodeport_jumps()])
         unused_nat = sum(map(len, self.unused_chains.values()))
-        return {"filter": general_filter + port_filter, "nat": general_nat + own + unused_nat}
+        return {"filter": general_filter + port_filter, "nat": general_nat + port_nat + unused_nat}
 
 
 def _chain_line(chain: str) -> str:

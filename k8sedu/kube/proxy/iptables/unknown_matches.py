@@ -93,19 +93,19 @@ class UnknownMatches:
     def ask(self, question: UnknownCondition) -> bool:
         """Return the assumed value of a condition, which stays the same throughout a walk."""
         if question not in self.answers:
-            place = len(self.answers)
-            self.answers[question] = self._assumed[place] if place < len(self._assumed) else False
+            index = len(self.answers)
+            self.answers[question] = self._assumed[index] if index < len(self._assumed) else False
         return self.answers[question]
 
     def has(self, name: str, packet: Packet, ways: str) -> bool:
         """Return whether a packet's source or destination is in the ipset with this name."""
-        known = self.site.sets.get(name)
-        if known is not None:
-            return known.has(packet, ways)
-        first, _, second = ways.partition(",")
-        address = packet.source if first == "src" else packet.destination
-        if second:
-            port = packet.source_port if second == "src" else packet.destination_port
+        members = self.site.sets.get(name)
+        if members is not None:
+            return members.has(packet, ways)
+        address_side, _, port_side = ways.partition(",")
+        address = packet.source if address_side == "src" else packet.destination
+        if port_side:
+            port = packet.source_port if port_side == "src" else packet.destination_port
             address += f" port {port}"
         hint = Words(
             "`ipset save` prints its members; pass them as an additional file",
@@ -130,40 +130,40 @@ class UnknownMatches:
         """Return whether an address is reached through an interface with this name or prefix
         (`cali+`).
         """
-        candidates = self._interfaces_by_address.get(address) or self._candidates(address)
-        fitting = frozenset(name for name in candidates if is_interface(name, wanted))
+        candidates = self._interfaces_by_address.get(address) or self._list_candidates(address)
+        matching = frozenset(name for name in candidates if is_interface(name, wanted))
         # The answer is open only if some candidates match and others do not. Each answer narrows
         # the candidates, so that later answers cannot contradict it.
-        if fitting and fitting != candidates:
-            name = next(iter(fitting)) if len(fitting) == 1 else wanted
+        if matching and matching != candidates:
+            name = next(iter(matching)) if len(matching) == 1 else wanted
             is_match = self.ask(_make_route_condition(address, name))
-            candidates = fitting if is_match else candidates - fitting
+            candidates = matching if is_match else candidates - matching
         self._interfaces_by_address[address] = candidates
-        return bool(fitting) and candidates <= fitting
+        return bool(matching) and candidates <= matching
 
     def may_be_bridged(self, address: str) -> bool:
         """Return whether an address may be reached through a bridge."""
         return any(
             name == ANOTHER or name.startswith(BRIDGES)
-            for name in self._interfaces_by_address.get(address) or self._candidates(address)
+            for name in self._interfaces_by_address.get(address) or self._list_candidates(address)
         )
 
-    def _candidates(self, address: str) -> frozenset[str]:
+    def _list_candidates(self, address: str) -> frozenset[str]:
         """Return the possible interfaces for an address: those in the rules, or one that the rules
         do not name.
         """
-        interfaces = self.site.via.get(address)
-        if interfaces is not None:
-            return frozenset({interfaces})
-        taken = set(self.site.via.values())
+        specified_interface = self.site.via.get(address)
+        if specified_interface is not None:
+            return frozenset({specified_interface})
+        used_names = set(self.site.via.values())
         for names in self._interfaces_by_address.values():
             if len(names) == 1:
-                taken.update(names)
+                used_names.update(names)
         # A veth leads to a single Pod, so it cannot also lead to a second address.
         free = [
             name
             for name in _interface_names(self.site.interfaces)
-            if name not in taken or not VETH.match(name)
+            if name not in used_names or not VETH.match(name)
         ]
         possible = {name for name in free if self._may_reach(name, address)}
         if address == self.site.pod:
@@ -171,10 +171,10 @@ class UnknownMatches:
             veths = {name for name in possible if VETH.match(name)}
             pod_interfaces = veths or {name for name in possible if name.startswith(BRIDGES)}
             if any(
-                is_interface(name, wanted)
+                is_interface(name, pattern)
                 for name in pod_interfaces
-                for wanted in self.site.interfaces
-                if wanted.endswith("+")
+                for pattern in self.site.interfaces
+                if pattern.endswith("+")
             ):
                 # Beside a rule for all Pod interfaces, such as `cali+`, the other rules name each
                 # single one. So the Pod cannot be behind an interface that no rule names.
@@ -183,9 +183,9 @@ class UnknownMatches:
         return frozenset(possible | {ANOTHER})
 
     def _may_reach(self, name: str, address: str) -> bool:
-        known = self.site.networks.get(name)
-        return known is None or any(
-            ip_address(address) in ip_interface(text).network for text in known
+        addresses = self.site.networks.get(name)
+        return addresses is None or any(
+            ip_address(address) in ip_interface(text).network for text in addresses
         )
 
 
@@ -205,14 +205,14 @@ def _make_route_condition(address: str, name: str) -> UnknownCondition:
     return UnknownCondition(yes, no, hint)
 
 
-def _interface_names(wanted: Iterable[str]) -> list[str]:
+def _interface_names(patterns: Iterable[str]) -> list[str]:
     """Return the interface names in the rules. A prefix such as `eni+` counts as a name if no other
     name matches it.
     """
-    names = [name for name in wanted if not name.endswith("+") and name != "lo"]
+    names = [name for name in patterns if not name.endswith("+") and name != "lo"]
     return names + [
         candidate
-        for candidate in wanted
+        for candidate in patterns
         if candidate.endswith("+") and not any(name.startswith(candidate[:-1]) for name in names)
     ]
 

@@ -131,8 +131,8 @@ class IptablesPath(NetfilterPath):
         if known is None or self.conntrack.find(packet, now_ms=self.now_ms) is None:
             self._state.ct_states = frozenset({"NEW"})
         else:
-            changed = {"DNAT"} if known.asked.destination != known.sent.destination else set()
-            self._state.ct_states = frozenset({"ESTABLISHED"} | changed)
+            nat_states = {"DNAT"} if known.asked.destination != known.sent.destination else set()
+            self._state.ct_states = frozenset({"ESTABLISHED"} | nat_states)
         self._state.asked = packet if known is None else known.asked
         return super().go(packet, known)
 
@@ -160,20 +160,20 @@ class IptablesPath(NetfilterPath):
             # Only the first packet of a tracked connection sees the nat table. That is why all
             # packets of a connection reach the same endpoint.
             elif table != "nat" or (self.sent is None and not self.is_untracked):
-                ended = self._run_table(table, hook, packet)
-                packet = ended.packet
-                if ended.verdict:
-                    return ended
+                result = self._run_table(table, hook, packet)
+                packet = result.packet
+                if result.verdict:
+                    return result
         return Ended(packet)
 
     def _run_table(self, table: str, hook: Hook, packet: Packet) -> Ended:
         self._walker.steps = self.steps
-        before = self._walker.asked
-        entered = self._walker.enter(table, hook, packet)
-        self.asked += self._walker.asked - before
+        checked_before = self._walker.asked
+        result = self._walker.enter(table, hook, packet)
+        self.asked += self._walker.asked - checked_before
         # ACCEPT ends only this table; a later table can still drop the packet.
-        verdict = entered.verdict if entered.verdict in {"DROP", "REJECT"} else ""
-        return Ended(entered.packet, verdict)
+        verdict = result.verdict if result.verdict in {"DROP", "REJECT"} else ""
+        return Ended(result.packet, verdict)
 
     def service_named(self, steps: tuple[Step, ...]) -> str:
         """Return the Service port in the comment of the first matching rule."""
