@@ -122,8 +122,8 @@ def routes_of(
     choice = choose(backends, port, settings)
     anywhere = choice.cluster
     if port.is_internal_local or port.hints:
-        unrestricted = replace(port, is_internal_local=False, hints="")
-        anywhere = choose(backends, unrestricted, settings).cluster
+        open_port = replace(port, is_internal_local=False, hints="")
+        anywhere = choose(backends, open_port, settings).cluster
     internal = choice.local if port.is_internal_local else choice.cluster
     yield (port.cluster_ip, port.port, port.protocol), Route(port, internal, internal, anywhere)
     # Neither policy restricts a node's own Pods if they use an external address.

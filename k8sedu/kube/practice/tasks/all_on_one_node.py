@@ -94,105 +94,118 @@ def task(random: Random) -> Task:
         "matchLabelKeys": ["pod-template-hash"],
     }
     add_spread = patch_pods(f"deployment {app}", {"topologySpreadConstraints": [spread]})
-    return Task(
-        title=Words("All eggs in one basket", "鸡蛋都在一个篮子里"),
-        group="workloads",
-        level="medium",
-        minutes=6,
-        story=Words(
-            f'"We have three replicas, so we can lose a node," says the plan for `{app}`. Last'
-            f" night one node failed, and users could not log in. `{customer_app}`, which belongs to a"
-            " customer, fills most of the other nodes.",
-            f"`{app}` 的方案里写着：“我们有三个副本，坏一台机器没关系。”昨晚坏了一台机器，结果谁也登录不了。"
-            f"`{customer_app}` 占了其他机器的大部分资源，它是客户的。",
+    story = Words(
+        f'"We have three replicas, so we can lose a node," says the plan for `{app}`. Last'
+        f" night one node failed, and users could not log in. `{customer_app}`, which belongs to a"
+        " customer, fills most of the other nodes.",
+        f"`{app}` 的方案里写着：“我们有三个副本，坏一台机器没关系。”昨晚坏了一台机器，结果谁也登录不了。"
+        f"`{customer_app}` 占了其他机器的大部分资源，它是客户的。",
+    )
+    goal = Words(
+        f"Keep 2 Pods of `{app}` ready whichever node fails, today and after every rollout."
+        f" Rollouts must still finish. Leave `{customer_app}` alone. A node will fail as soon as you"
+        " have finished.",
+        f"无论坏哪台机器，`{app}` 都还有 2 个就绪的 Pod；今天如此，以后每次发布也如此。"
+        f"发布仍然要能完成。`{customer_app}` 不要动。等你做"
+        "完，就会有一台机器坏掉。",
+    )
+    app_yaml = together(
+        deployment(app, f"{app}:1", pod=TOGETHER.format(app=app)),
+        service(app),
+    )
+    files = {
+        "customer.yaml": deployment(
+            customer_app,
+            f"{customer_app}:1",
+            replicas=2,
+            container='resources: {requests: {cpu: "3"}}',
         ),
-        goal=Words(
-            f"Keep 2 Pods of `{app}` ready whichever node fails, today and after every rollout."
-            f" Rollouts must still finish. Leave `{customer_app}` alone. A node will fail as soon as you"
-            " have finished.",
-            f"无论坏哪台机器，`{app}` 都还有 2 个就绪的 Pod；今天如此，以后每次发布也如此。"
-            f"发布仍然要能完成。`{customer_app}` 不要动。等你做"
-            "完，就会有一台机器坏掉。",
-        ),
-        files={
-            "customer.yaml": deployment(
-                customer_app,
-                f"{customer_app}:1",
-                replicas=2,
-                container='resources: {requests: {cpu: "3"}}',
-            ),
-            f"{app}.yaml": together(
-                deployment(app, f"{app}:1", pod=TOGETHER.format(app=app)),
-                service(app),
-            ),
-        },
-        prepare=f"""
+        f"{app}.yaml": app_yaml,
+    }
+    prepare = f"""
             at 0s cordon {node}
             at 1s apply -f customer.yaml
             at 10s uncordon {node}
             at 10s cordon {other_nodes}
             at 11s apply -f {app}.yaml
-            at 30s uncordon {other_nodes}""",
-        begin_s=60,
-        afterwards=f"""
+            at 30s uncordon {other_nodes}"""
+    afterwards = f"""
             at 1s rollout restart deployment/{app}
-            at 30s crash {node}""",
-        watch_s=35,
-        checks=(
-            Check(Words("two Pods survive", "有两个 Pod 幸存"), check_pods_survive),
-            next_rollout_finishes(app),
-            is_unharmed(
-                Words("the customer", "客户"),
-                (f"Deployment {customer_app}", f"Pod {customer_app}-"),
-            ),
+            at 30s crash {node}"""
+    checks = (
+        Check(Words("two Pods survive", "有两个 Pod 幸存"), check_pods_survive),
+        next_rollout_finishes(app),
+        is_unharmed(
+            Words("the customer", "客户"),
+            (f"Deployment {customer_app}", f"Pod {customer_app}-"),
         ),
-        hints=(
-            Words(
-                "`kubectl get pods -o wide` shows where the Pods are running.",
-                "`kubectl get pods -o wide` 会显示它们在哪里。",
-            ),
-            Words(
-                "Why are they on the same node? Look at `affinity` in the Pod template.",
-                "它们为什么在同一个节点上？看看 Pod 模板里的 `affinity`。",
-            ),
-            Words(
-                "Use `topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname`,"
-                " `whenUnsatisfiable: DoNotSchedule` and `matchLabelKeys: [pod-template-hash]`, so"
-                " that a rollout does not count old Pods. Required Pod anti-affinity works, too, but"
-                " with one Pod on every node, a rollout then needs `maxUnavailable: 1`.",
-                "用 `topologySpreadConstraints`，其中 `topologyKey: kubernetes.io/hostname`、"
-                "`whenUnsatisfiable: DoNotSchedule`，再加上 `matchLabelKeys: [pod-template-hash]`，"
-                "发布时就不会把旧 Pod 计算在内。硬性的 Pod 反亲和性也可以，"
-                "但每个节点上都有一个 Pod 时，发布需要 `maxUnavailable: 1`。",
-            ),
+    )
+    hints = (
+        Words(
+            "`kubectl get pods -o wide` shows where the Pods are running.",
+            "`kubectl get pods -o wide` 会显示它们在哪里。",
         ),
-        solution=f"""
+        Words(
+            "Why are they on the same node? Look at `affinity` in the Pod template.",
+            "它们为什么在同一个节点上？看看 Pod 模板里的 `affinity`。",
+        ),
+        Words(
+            "Use `topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname`,"
+            " `whenUnsatisfiable: DoNotSchedule` and `matchLabelKeys: [pod-template-hash]`, so"
+            " that a rollout does not count old Pods. Required Pod anti-affinity works, too, but"
+            " with one Pod on every node, a rollout then needs `maxUnavailable: 1`.",
+            "用 `topologySpreadConstraints`，其中 `topologyKey: kubernetes.io/hostname`、"
+            "`whenUnsatisfiable: DoNotSchedule`，再加上 `matchLabelKeys: [pod-template-hash]`，"
+            "发布时就不会把旧 Pod 计算在内。硬性的 Pod 反亲和性也可以，"
+            "但每个节点上都有一个 Pod 时，发布需要 `maxUnavailable: 1`。",
+        ),
+    )
+    solution = f"""
             at 5s get pods -o wide
             at 10s describe nodes
             at 40s {add_spread}
             at 42s rollout status deployment/{app}
-            at 60s get pods -o wide""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Restart the Deployment and hope. The Pods end up on one node again.",
-                    "重启 Deployment，碰碰运气。Pod 又聚到了一起。",
-                ),
-                f"at 10s rollout restart deployment/{app}",
-                ("two Pods survive",),
-            ),
-            Mistake(
-                Words(
-                    f"Scale {customer_app} down to make room. But it belongs to a customer.",
-                    f"把 {customer_app} 缩容来腾地方。可那是客户的。",
-                ),
-                f"at 10s scale deployment/{customer_app} --replicas=0\nat 30s rollout restart deployment/{app}",
-                ("no harm to the customer",),
-            ),
-        ),
-        lesson=Words(
-            "Remember: replicas protect you from a node failure only if they run on different"
-            " nodes.",
-            "记住：副本在不同的机器上，才防得住机器故障。",
-        ),
+            at 60s get pods -o wide"""
+    mistakes = _list_mistakes(app, customer_app)
+    lesson = Words(
+        "Remember: replicas protect you from a node failure only if they run on different nodes.",
+        "记住：副本在不同的机器上，才防得住机器故障。",
     )
+    return Task(
+        title=Words("All eggs in one basket", "鸡蛋都在一个篮子里"),
+        group="workloads",
+        level="medium",
+        minutes=6,
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
+        begin_s=60,
+        afterwards=afterwards,
+        watch_s=35,
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=mistakes,
+        lesson=lesson,
+    )
+
+
+def _list_mistakes(app: str, customer_app: str) -> tuple[Mistake, ...]:
+    restart_only = Mistake(
+        Words(
+            "Restart the Deployment and hope. The Pods end up on one node again.",
+            "重启 Deployment，碰碰运气。Pod 又聚到了一起。",
+        ),
+        session=f"at 10s rollout restart deployment/{app}",
+        fails=("two Pods survive",),
+    )
+    scale_down_customer = Mistake(
+        Words(
+            f"Scale {customer_app} down to make room. But it belongs to a customer.",
+            f"把 {customer_app} 缩容来腾地方。可那是客户的。",
+        ),
+        session=f"at 10s scale deployment/{customer_app} --replicas=0\nat 30s rollout restart deployment/{app}",
+        fails=("no harm to the customer",),
+    )
+    return restart_only, scale_down_customer

@@ -115,88 +115,94 @@ def task(random: Random) -> Task:
     snapshot_valid = is_valid(file)
     app_stopped = is_stopped(app, file)
     table_deleted = is_only_in_snapshot(table, file)
+    story = Words(
+        f"`{app}` is being retired, together with the ConfigMap `{table}`. Nothing may be"
+        f" deleted without an etcd backup, and restoring that backup must not start `{app}`"
+        " again. On a real cluster, you would log in to a control plane node, find etcd's"
+        " manifest and certificates in `/etc/kubernetes`, and use port 2379. Here, they are in"
+        " `etc/kubernetes` in the task's folder, and the port differs. This etcd is a live"
+        " copy of the cluster's data: writing to it or restoring it does not change the cluster.",
+        f"`{app}` 要下线了，ConfigMap `{table}` 也一并清理。删除任何东西之前都必须备份 etcd，而且用这份备份恢复时，"
+        f"`{app}` 不能再次启动。在真实集群上，你要登录控制平面节点，在 `/etc/kubernetes` 里找到 etcd 的清单和证书，"
+        "端口是 2379。在这里，它们位于题目文件夹的 `etc/kubernetes` 下，端口也不同。"
+        "这个 etcd 是集群数据的实时副本：向它写入或用快照恢复，都不会改变集群。",
+    )
+    goal = Words(
+        f"Scale `{app}` to 0, delete `{table}`, and save an etcd snapshot as `{file}` in the"
+        f" task's folder. Choose the order so that the snapshot has `{app}` at 0 replicas and"
+        f" still contains `{table}`.",
+        f"把 `{app}` 缩容到 0，删除 `{table}`，并把 etcd 快照保存为题目文件夹里的 `{file}`。"
+        f"安排好先后顺序：快照里 `{app}` 的副本数是 0，而 `{table}` 还在。",
+    )
+    hidden_files = {
+        "app.yaml": deployment(app, f"{app}:1", replicas=2),
+        "table.yaml": config_map(table, {"checksum": checksum}),
+    }
+    checks = (snapshot_valid, app_stopped, table_deleted)
+    hints = (
+        Words(
+            f"Where does etcd listen, and which certificates does it trust? Read `{MANIFEST}`.",
+            f"etcd 在哪里监听，信任哪些证书？看看 `{MANIFEST}`。",
+        ),
+        Words(
+            "Pass `--listen-client-urls` as `--endpoints`, `--trusted-ca-file` as `--cacert`,"
+            " `--cert-file` as `--cert`, and `--key-file` as `--key`. Without them, etcdctl may"
+            " wait until you press Ctrl-C. Before version 3.4, also set `ETCDCTL_API=3`.",
+            "`--listen-client-urls` 对应 `--endpoints`，`--trusted-ca-file` 对应 `--cacert`，"
+            "`--cert-file` 对应 `--cert`，`--key-file` 对应 `--key`。缺了它们，etcdctl 可能一直等到你按"
+            " Ctrl-C。3.4 之前的版本还要设置 `ETCDCTL_API=3`。",
+        ),
+        Words(
+            f"Scale first, then run `{save}`, and delete last.",
+            f"先缩容，再运行 `{save}`，最后删除。",
+        ),
+    )
+    solution = Script(f"{stop}\n{save}\n{delete}")
+    save_too_early = Mistake(
+        Words(
+            f"Save the snapshot before you scale. A restore would start {app} again.",
+            f"还没缩容就保存快照。恢复之后 {app} 又会启动。",
+        ),
+        session=Script(f"{save}\n{stop}\n{delete}"),
+        fails=(app_stopped.name.en,),
+    )
+    save_too_late = Mistake(
+        Words(
+            f"Save the snapshot last. A restore would not bring {table} back.",
+            f"最后才保存快照。恢复之后 {table} 也回不来。",
+        ),
+        session=Script(f"{stop}\n{delete}\n{save}"),
+        fails=(table_deleted.name.en,),
+    )
+    export_yaml = Mistake(
+        Words(
+            "Export the objects as YAML. etcd cannot be restored from that file.",
+            "把对象导出成 YAML。这样的文件不能用来恢复 etcd。",
+        ),
+        session=Script(f"{stop}\n{delete}", {file: config_map(table, {"checksum": "0"})}),
+        fails=(snapshot_valid.name.en,),
+    )
+    lesson = Words(
+        "Safer: check a backup with `etcdutl snapshot status FILE` before you delete anything,"
+        " and protect the file, because it contains every Secret.",
+        "更稳妥：删除之前先用 `etcdutl snapshot status 文件` 检查备份，并妥善保管这个文件，因为里面有所有的 Secret。",
+    )
     return Task(
         title=Words("Back up first", "先备份"),
         group="cluster",
         level="medium",
         minutes=7,
-        story=Words(
-            f"`{app}` is being retired, together with the ConfigMap `{table}`. Nothing may be"
-            f" deleted without an etcd backup, and restoring that backup must not start `{app}`"
-            " again. On a real cluster, you would log in to a control plane node, find etcd's"
-            " manifest and certificates in `/etc/kubernetes`, and use port 2379. Here, they are in"
-            " `etc/kubernetes` in the task's folder, and the port differs. This etcd is a live"
-            " copy of the cluster's data: writing to it or restoring it does not change the cluster.",
-            f"`{app}` 要下线了，ConfigMap `{table}` 也一并清理。删除任何东西之前都必须备份 etcd，而且用这份备份恢复时，"
-            f"`{app}` 不能再次启动。在真实集群上，你要登录控制平面节点，在 `/etc/kubernetes` 里找到 etcd 的清单和证书，"
-            "端口是 2379。在这里，它们位于题目文件夹的 `etc/kubernetes` 下，端口也不同。"
-            "这个 etcd 是集群数据的实时副本：向它写入或用快照恢复，都不会改变集群。",
-        ),
-        goal=Words(
-            f"Scale `{app}` to 0, delete `{table}`, and save an etcd snapshot as `{file}` in the"
-            f" task's folder. Choose the order so that the snapshot has `{app}` at 0 replicas and"
-            f" still contains `{table}`.",
-            f"把 `{app}` 缩容到 0，删除 `{table}`，并把 etcd 快照保存为题目文件夹里的 `{file}`。"
-            f"安排好先后顺序：快照里 `{app}` 的副本数是 0，而 `{table}` 还在。",
-        ),
+        story=story,
+        goal=goal,
         programs=("etcdctl",),
-        hidden_files={
-            "app.yaml": deployment(app, f"{app}:1", replicas=2),
-            "table.yaml": config_map(table, {"checksum": checksum}),
-        },
+        hidden_files=hidden_files,
         prepare="at 0s apply -f app.yaml\nat 0s apply -f table.yaml",
         begin_s=20,
         settle_s=10,
         watch_s=5,
-        checks=(snapshot_valid, app_stopped, table_deleted),
-        hints=(
-            Words(
-                f"Where does etcd listen, and which certificates does it trust? Read `{MANIFEST}`.",
-                f"etcd 在哪里监听，信任哪些证书？看看 `{MANIFEST}`。",
-            ),
-            Words(
-                "Pass `--listen-client-urls` as `--endpoints`, `--trusted-ca-file` as `--cacert`,"
-                " `--cert-file` as `--cert`, and `--key-file` as `--key`. Without them, etcdctl may"
-                " wait until you press Ctrl-C. Before version 3.4, also set `ETCDCTL_API=3`.",
-                "`--listen-client-urls` 对应 `--endpoints`，`--trusted-ca-file` 对应 `--cacert`，"
-                "`--cert-file` 对应 `--cert`，`--key-file` 对应 `--key`。缺了它们，etcdctl 可能一直等到你按"
-                " Ctrl-C。3.4 之前的版本还要设置 `ETCDCTL_API=3`。",
-            ),
-            Words(
-                f"Scale first, then run `{save}`, and delete last.",
-                f"先缩容，再运行 `{save}`，最后删除。",
-            ),
-        ),
-        solution=Script(f"{stop}\n{save}\n{delete}"),
-        mistakes=(
-            Mistake(
-                Words(
-                    f"Save the snapshot before you scale. A restore would start {app} again.",
-                    f"还没缩容就保存快照。恢复之后 {app} 又会启动。",
-                ),
-                Script(f"{save}\n{stop}\n{delete}"),
-                (app_stopped.name.en,),
-            ),
-            Mistake(
-                Words(
-                    f"Save the snapshot last. A restore would not bring {table} back.",
-                    f"最后才保存快照。恢复之后 {table} 也回不来。",
-                ),
-                Script(f"{stop}\n{delete}\n{save}"),
-                (table_deleted.name.en,),
-            ),
-            Mistake(
-                Words(
-                    "Export the objects as YAML. etcd cannot be restored from that file.",
-                    "把对象导出成 YAML。这样的文件不能用来恢复 etcd。",
-                ),
-                Script(f"{stop}\n{delete}", {file: config_map(table, {"checksum": "0"})}),
-                (snapshot_valid.name.en,),
-            ),
-        ),
-        lesson=Words(
-            "Safer: check a backup with `etcdutl snapshot status FILE` before you delete anything,"
-            " and protect the file, because it contains every Secret.",
-            "更稳妥：删除之前先用 `etcdutl snapshot status 文件` 检查备份，并妥善保管这个文件，因为里面有所有的 Secret。",
-        ),
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=(save_too_early, save_too_late, export_yaml),
+        lesson=lesson,
     )

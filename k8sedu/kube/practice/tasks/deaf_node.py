@@ -79,95 +79,102 @@ def task(random: Random) -> Task:
 
     toleration = {"key": key, "operator": "Equal", "value": value, "effect": "NoSchedule"}
     tolerate = patch_pods(f"daemonset {agent}", {"tolerations": [toleration]})
+    story = Words(
+        f"No data arrives from `{node}`, which was added last week: the `{agent}` agent runs"
+        " on every node but this one. `kubectl get daemonset` says that all is well. The"
+        f" research group has reserved `{node}` with a taint.",
+        f"`{node}` 是上周新加的，它那边一点消息也没有：`{agent}` 守护进程在每个节点上都有，唯独这里没有。"
+        f"`kubectl get daemonset` 却说一切正常。研究组用污点预留了 `{node}`。",
+    )
+    goal = Words(
+        f"Make the DaemonSet `{agent}` keep a ready Pod on every node. `{node}` must stay"
+        " reserved: keep its taint, and keep `shop` off it. This evening, `shop` must get"
+        " 12 ready Pods.",
+        f"让 DaemonSet `{agent}` 在每个节点上始终有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
+        "今晚要扩到 12 个就绪的 Pod，也不能跑到那里。",
+    )
+    files = {
+        "agent.yaml": AGENT.format(agent=agent),
+        "shop.yaml": deployment("shop", "shop:4"),
+    }
+    hidden_files = {
+        "extra.yaml": pod(
+            f"{agent}-extra",
+            f"{agent}:3",
+            labels={"app": agent},
+            container=agent,
+            spec=f"nodeName: {node}",
+        ),
+    }
+    prepare = f"""
+            at 0s taint nodes {node} {key}={value}:NoSchedule
+            at 1s apply -f agent.yaml
+            at 1s apply -f shop.yaml"""
+    agent_on_every_node = Check(
+        Words(f"{agent} runs on every node", f"每个节点上都有 {agent}"),
+        check_agent_on_every_node,
+    )
+    node_reserved = Check(
+        Words(f"{node} stays reserved", f"{node} 仍然是预留的"), check_node_reserved
+    )
+    checks = (agent_on_every_node, node_reserved, pods_are_ready("shop", 12))
+    hints = (
+        Words(
+            "`DESIRED` in `kubectl get daemonset` counts only nodes on which the Pods may run. Which"
+            " node is not counted?",
+            "`kubectl get daemonset` 里的 `DESIRED` 只算 Pod 可以运行的节点。哪个节点没有算进去？",
+        ),
+        Words(
+            f"`kubectl describe node {node}` lists its taints.",
+            f"`kubectl describe node {node}` 会列出它的污点。",
+        ),
+        Words(
+            "A Pod that tolerates the taint may run there. The DaemonSet's Pod template has a"
+            " field for that: `tolerations`.",
+            "容忍这个污点的 Pod 可以在那里运行。DaemonSet 的模板里有对应的字段：`tolerations`。",
+        ),
+    )
+    solution = f"""
+            at 5s get pods -o wide
+            at 15s describe node {node}
+            at 40s {tolerate}
+            at 60s get pods -o wide"""
+    remove_taint = Mistake(
+        Words(
+            "Remove the taint. The agent is scheduled on the node, but so is the shop.",
+            "去掉污点。守护进程调度上去了，商店的 Pod 也上去了。",
+        ),
+        session=f"at 10s taint nodes {node} {key}-",
+        fails=(f"{node} stays reserved",),
+    )
+    create_pod_by_hand = Mistake(
+        Words(
+            "Create the missing Pod by hand. No controller will replace it.",
+            "手动创建缺的那个 Pod。它没了以后，不会有控制器来补。",
+        ),
+        session="at 10s apply -f extra.yaml",
+        fails=(f"{agent} runs on every node",),
+    )
+    lesson = Words(
+        "Remember: a DaemonSet's `DESIRED` counts only the nodes whose taints its Pods tolerate.",
+        "记住：DaemonSet 的 `DESIRED` 只算 Pod 能容忍其污点的节点，不是全部节点。",
+    )
     return Task(
         title=Words("The deaf node", "听不见的节点"),
         group="workloads",
         level="medium",
         minutes=6,
-        story=Words(
-            f"No data arrives from `{node}`, which was added last week: the `{agent}` agent runs"
-            " on every node but this one. `kubectl get daemonset` says that all is well. The"
-            f" research group has reserved `{node}` with a taint.",
-            f"`{node}` 是上周新加的，它那边一点消息也没有：`{agent}` 守护进程在每个节点上都有，唯独这里没有。"
-            f"`kubectl get daemonset` 却说一切正常。研究组用污点预留了 `{node}`。",
-        ),
-        goal=Words(
-            f"Make the DaemonSet `{agent}` keep a ready Pod on every node. `{node}` must stay"
-            " reserved: keep its taint, and keep `shop` off it. This evening, `shop` must get"
-            " 12 ready Pods.",
-            f"让 DaemonSet `{agent}` 在每个节点上始终有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
-            "今晚要扩到 12 个就绪的 Pod，也不能跑到那里。",
-        ),
-        files={
-            "agent.yaml": AGENT.format(agent=agent),
-            "shop.yaml": deployment("shop", "shop:4"),
-        },
-        hidden_files={
-            "extra.yaml": pod(
-                f"{agent}-extra",
-                f"{agent}:3",
-                labels={"app": agent},
-                container=agent,
-                spec=f"nodeName: {node}",
-            ),
-        },
-        prepare=f"""
-            at 0s taint nodes {node} {key}={value}:NoSchedule
-            at 1s apply -f agent.yaml
-            at 1s apply -f shop.yaml""",
+        story=story,
+        goal=goal,
+        files=files,
+        hidden_files=hidden_files,
+        prepare=prepare,
         begin_s=30,
         afterwards="at 1s scale deployment/shop --replicas=12",
         nodes=4,
-        checks=(
-            Check(
-                Words(f"{agent} runs on every node", f"每个节点上都有 {agent}"),
-                check_agent_on_every_node,
-            ),
-            Check(Words(f"{node} stays reserved", f"{node} 仍然是预留的"), check_node_reserved),
-            pods_are_ready("shop", 12),
-        ),
-        hints=(
-            Words(
-                "`DESIRED` in `kubectl get daemonset` counts only nodes on which the Pods may run. Which"
-                " node is not counted?",
-                "`kubectl get daemonset` 里的 `DESIRED` 只算 Pod 可以运行的节点。哪个节点没有算进去？",
-            ),
-            Words(
-                f"`kubectl describe node {node}` lists its taints.",
-                f"`kubectl describe node {node}` 会列出它的污点。",
-            ),
-            Words(
-                "A Pod that tolerates the taint may run there. The DaemonSet's Pod template has a"
-                " field for that: `tolerations`.",
-                "容忍这个污点的 Pod 可以在那里运行。DaemonSet 的模板里有对应的字段：`tolerations`。",
-            ),
-        ),
-        solution=f"""
-            at 5s get pods -o wide
-            at 15s describe node {node}
-            at 40s {tolerate}
-            at 60s get pods -o wide""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Remove the taint. The agent is scheduled on the node, but so is the shop.",
-                    "去掉污点。守护进程调度上去了，商店的 Pod 也上去了。",
-                ),
-                f"at 10s taint nodes {node} {key}-",
-                (f"{node} stays reserved",),
-            ),
-            Mistake(
-                Words(
-                    "Create the missing Pod by hand. No controller will replace it.",
-                    "手动创建缺的那个 Pod。它没了以后，不会有控制器来补。",
-                ),
-                "at 10s apply -f extra.yaml",
-                (f"{agent} runs on every node",),
-            ),
-        ),
-        lesson=Words(
-            "Remember: a DaemonSet's `DESIRED` counts only the nodes whose taints its Pods"
-            " tolerate.",
-            "记住：DaemonSet 的 `DESIRED` 只算 Pod 能容忍其污点的节点，不是全部节点。",
-        ),
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=(remove_taint, create_pod_by_hand),
+        lesson=lesson,
     )

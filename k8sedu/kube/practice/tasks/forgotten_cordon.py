@@ -44,87 +44,94 @@ def task(random: Random) -> Task:
                 )
         return None
 
+    story = Words(
+        f"`{app}` was scaled to {pods} Pods for the evening, and some are stuck in `Pending`."
+        " There are three nodes, and two of them are nearly empty. The night shift left a note"
+        " on one of them and went to bed.",
+        f"为了今晚，`{app}` 扩到了 {pods} 个 Pod，其中几个一直是 `Pending`。机器有三台，两台几乎是空的。"
+        "夜班同事在其中一台上留了条备注，然后回去睡觉了。",
+    )
+    goal = Words(
+        f"Get {pods} Pods of `{app}` ready without changing their CPU requests. A node that"
+        " needs repair must not accept new Pods; the others must.",
+        f"让 `{app}` 的 {pods} 个 Pod 就绪，请求的 CPU 不变。需要维修的机器不能接收 Pod，"
+        "其他机器照常接收。",
+    )
+    files = {
+        f"{app}.yaml": deployment(app, f"{app}:1", replicas=2, container=ONE_CPU),
+    }
+    prepare = f"""
+            at 0s cordon {broken_node} {forgotten_node}
+            at 0s annotate node {broken_node} note="{defect}, ordered a new one, do not use"
+            at 1s apply -f {app}.yaml
+            at 20s scale deployment/{app} --replicas={pods}"""
+    checks = (
+        pods_are_ready(app, pods),
+        Check(
+            Words(f"{broken_node} accepts no new Pods", f"{broken_node} 不接收 Pod"),
+            check_broken_node_closed,
+        ),
+        Check(
+            Words("the healthy nodes accept new Pods", "正常的节点接收 Pod"),
+            check_healthy_nodes_open,
+        ),
+        keeps_cpu_requests(app),
+    )
+    hints = (
+        Words(
+            "`kubectl get nodes` shows which nodes are cordoned: `SchedulingDisabled`.",
+            "`kubectl get nodes` 会显示哪些节点不可调度：`SchedulingDisabled`。",
+        ),
+        Words(
+            "`kubectl describe node` shows the notes on a node, under `Annotations`.",
+            "`kubectl describe node` 的 `Annotations` 里有节点上的备注。",
+        ),
+        Words(
+            "`kubectl uncordon NODE` makes a node schedulable again.",
+            "`kubectl uncordon 节点名` 恢复调度。",
+        ),
+    )
+    solution = f"""
+            at 5s get nodes
+            at 10s describe node {broken_node}
+            at 15s describe node {forgotten_node}
+            at 25s uncordon {forgotten_node}
+            at 35s get pods -o wide"""
+    uncordon_both = Mistake(
+        Words(
+            "Uncordon both. New Pods land on the node that needs repair.",
+            "两台都恢复调度。新的 Pod 跑到了需要维修的节点上。",
+        ),
+        session=f"at 5s uncordon {broken_node} {forgotten_node}",
+        fails=(f"{broken_node} accepts no new Pods",),
+    )
+    scale_down = Mistake(
+        Words(
+            "Scale down until nothing is `Pending`. The evening peak still comes.",
+            "缩到没有 `Pending` 为止。晚高峰还是会来。",
+        ),
+        session=f"at 5s scale deployment/{app} --replicas=4",
+        fails=(f"{pods} Pods of {app} are ready",),
+    )
+    lesson = Words(
+        "Safer: when you cordon a node, annotate it with the reason and the date when it can"
+        " be uncordoned.",
+        "更稳妥：标记节点不可调度时，把原因和预计恢复的日期写在节点上。",
+    )
     return Task(
         title=Words("The forgotten cordon", "忘了解除的标记"),
         group="cluster",
         level="easy",
         minutes=3,
-        story=Words(
-            f"`{app}` was scaled to {pods} Pods for the evening, and some are stuck in `Pending`."
-            " There are three nodes, and two of them are nearly empty. The night shift left a note"
-            " on one of them and went to bed.",
-            f"为了今晚，`{app}` 扩到了 {pods} 个 Pod，其中几个一直是 `Pending`。机器有三台，两台几乎是空的。"
-            "夜班同事在其中一台上留了条备注，然后回去睡觉了。",
-        ),
-        goal=Words(
-            f"Get {pods} Pods of `{app}` ready without changing their CPU requests. A node that"
-            " needs repair must not accept new Pods; the others must.",
-            f"让 `{app}` 的 {pods} 个 Pod 就绪，请求的 CPU 不变。需要维修的机器不能接收 Pod，"
-            "其他机器照常接收。",
-        ),
-        files={
-            f"{app}.yaml": deployment(app, f"{app}:1", replicas=2, container=ONE_CPU),
-        },
-        prepare=f"""
-            at 0s cordon {broken_node} {forgotten_node}
-            at 0s annotate node {broken_node} note="{defect}, ordered a new one, do not use"
-            at 1s apply -f {app}.yaml
-            at 20s scale deployment/{app} --replicas={pods}""",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=40,
-        checks=(
-            pods_are_ready(app, pods),
-            Check(
-                Words(f"{broken_node} accepts no new Pods", f"{broken_node} 不接收 Pod"),
-                check_broken_node_closed,
-            ),
-            Check(
-                Words("the healthy nodes accept new Pods", "正常的节点接收 Pod"),
-                check_healthy_nodes_open,
-            ),
-            keeps_cpu_requests(app),
-        ),
+        checks=checks,
         rules=ground_rules(nodes=(broken_node,)),
-        hints=(
-            Words(
-                "`kubectl get nodes` shows which nodes are cordoned: `SchedulingDisabled`.",
-                "`kubectl get nodes` 会显示哪些节点不可调度：`SchedulingDisabled`。",
-            ),
-            Words(
-                "`kubectl describe node` shows the notes on a node, under `Annotations`.",
-                "`kubectl describe node` 的 `Annotations` 里有节点上的备注。",
-            ),
-            Words(
-                "`kubectl uncordon NODE` makes a node schedulable again.",
-                "`kubectl uncordon 节点名` 恢复调度。",
-            ),
-        ),
-        solution=f"""
-            at 5s get nodes
-            at 10s describe node {broken_node}
-            at 15s describe node {forgotten_node}
-            at 25s uncordon {forgotten_node}
-            at 35s get pods -o wide""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Uncordon both. New Pods land on the node that needs repair.",
-                    "两台都恢复调度。新的 Pod 跑到了需要维修的节点上。",
-                ),
-                f"at 5s uncordon {broken_node} {forgotten_node}",
-                (f"{broken_node} accepts no new Pods",),
-            ),
-            Mistake(
-                Words(
-                    "Scale down until nothing is `Pending`. The evening peak still comes.",
-                    "缩到没有 `Pending` 为止。晚高峰还是会来。",
-                ),
-                f"at 5s scale deployment/{app} --replicas=4",
-                (f"{pods} Pods of {app} are ready",),
-            ),
-        ),
-        lesson=Words(
-            "Safer: when you cordon a node, annotate it with the reason and the date when it can"
-            " be uncordoned.",
-            "更稳妥：标记节点不可调度时，把原因和预计恢复的日期写在节点上。",
-        ),
+        hints=hints,
+        solution=solution,
+        mistakes=(uncordon_both, scale_down),
+        lesson=lesson,
     )

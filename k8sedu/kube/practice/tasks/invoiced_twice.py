@@ -133,73 +133,79 @@ def task(random: Random) -> Task:
         jobs = [job.removeprefix("Job ") for job in state.named(f"Job {name}-")]
         return patch(f"job {jobs[-1]}", {"spec": {"suspend": True}})
 
+    story = Words(
+        f"Customers get the same email again and again. `{name}` runs every five minutes and"
+        f" sends everything; then, after {work_s} seconds, it fails while disconnecting from"
+        " the printer. The printer will not be repaired until next week. Accounting reads the"
+        " logs of the failed runs to see who received what.",
+        f"顾客反复收到同样的邮件。`{name}` 每五分钟运行一次，先把东西全部发完，{work_s} 秒后在和打印机断开时"
+        "失败。打印机下周才修。会计要看失败任务的日志，才知道谁收到了什么。",
+    )
+    goal = Words(
+        f"Make sure that no run of `{name}` is retried: neither the one that is failing now"
+        " nor any later one. It must still run every five minutes, and the logs of each run"
+        " must be kept for at least an hour.",
+        f"让 `{name}` 的任何一次运行都不再重复：现在正在失败的这次，以及以后的每一次。它仍然每五分钟运行一次，"
+        "每次运行的日志至少保留一小时。",
+    )
+    files = {f"{name}.yaml": cron_job(name, f"{name}:2", schedule="*/5 * * * *")}
+    prepare = f"""
+            at 0s image {name}:2 exits 1 at {work_s}s
+            at 240s apply -f {name}.yaml"""
+    checks = (sends_once(name), goes_on(name), keeps_logs(name))
+    hints = (
+        Words(
+            "`kubectl get pods` shows several Pods of one Job. Why does a Job start another?",
+            "`kubectl get pods` 里，同一个 Job 有好几个 Pod。Job 为什么会再启动一个？",
+        ),
+        Words(
+            "`backoffLimit` sets how many times a Job retries: 6 by default.",
+            "`backoffLimit` 决定 Job 重试几次，默认 6 次。",
+        ),
+        Words(
+            "Set `backoffLimit: 0` in the CronJob's Job template. That does not change the Job"
+            " that is running now, so suspend that Job, or set its `backoffLimit`, too. A"
+            " CronJob keeps only one failed Job, unless you raise `failedJobsHistoryLimit`.",
+            "给 CronJob 的 Job 模板设置 `backoffLimit: 0`。正在运行的 Job 不受影响，所以要暂停它，或者也改"
+            "它的 `backoffLimit`。CronJob 默认只保留一个失败的 Job，要调高 `failedJobsHistoryLimit`。",
+        ),
+    )
+    delete_job = Mistake(
+        Words(
+            "Delete the Job. Its logs go with it, and the next Job retries, too.",
+            "删掉 Job。日志也跟着没了，下一个还会重复。",
+        ),
+        session="at 10s delete jobs --all",
+        fails=("nothing is sent twice", "the logs are kept"),
+    )
+    stop_all_runs = Mistake(
+        Words(
+            "Suspend the CronJob. Now no emails go out at all.",
+            "暂停 CronJob。谁也收不到邮件了。",
+        ),
+        session=f"at 10s {suspend_cron_job}",
+        fails=("it still runs every five minutes",),
+    )
+    lesson = Words(
+        "Safer: even with `backoffLimit: 0`, Kubernetes may occasionally start a run twice. Make"
+        " the app keep track of what it has sent.",
+        "更稳妥：即使设置了 `backoffLimit: 0`，Kubernetes 偶尔也可能把一次运行启动两遍。让程序自己记住发过什么。",
+    )
     return Task(
         title=Words("Sent twice", "发了两遍"),
         group="workloads",
         level="hard",
         minutes=7,
-        story=Words(
-            f"Customers get the same email again and again. `{name}` runs every five minutes and"
-            f" sends everything; then, after {work_s} seconds, it fails while disconnecting from"
-            " the printer. The printer will not be repaired until next week. Accounting reads the"
-            " logs of the failed runs to see who received what.",
-            f"顾客反复收到同样的邮件。`{name}` 每五分钟运行一次，先把东西全部发完，{work_s} 秒后在和打印机断开时"
-            "失败。打印机下周才修。会计要看失败任务的日志，才知道谁收到了什么。",
-        ),
-        goal=Words(
-            f"Make sure that no run of `{name}` is retried: neither the one that is failing now"
-            " nor any later one. It must still run every five minutes, and the logs of each run"
-            " must be kept for at least an hour.",
-            f"让 `{name}` 的任何一次运行都不再重复：现在正在失败的这次，以及以后的每一次。它仍然每五分钟运行一次，"
-            "每次运行的日志至少保留一小时。",
-        ),
-        files={f"{name}.yaml": cron_job(name, f"{name}:2", schedule="*/5 * * * *")},
-        prepare=f"""
-            at 0s image {name}:2 exits 1 at {work_s}s
-            at 240s apply -f {name}.yaml""",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=330,
         settle_s=30,
         watch_s=420,
-        checks=(sends_once(name), goes_on(name), keeps_logs(name)),
-        hints=(
-            Words(
-                "`kubectl get pods` shows several Pods of one Job. Why does a Job start another?",
-                "`kubectl get pods` 里，同一个 Job 有好几个 Pod。Job 为什么会再启动一个？",
-            ),
-            Words(
-                "`backoffLimit` sets how many times a Job retries: 6 by default.",
-                "`backoffLimit` 决定 Job 重试几次，默认 6 次。",
-            ),
-            Words(
-                "Set `backoffLimit: 0` in the CronJob's Job template. That does not change the Job"
-                " that is running now, so suspend that Job, or set its `backoffLimit`, too. A"
-                " CronJob keeps only one failed Job, unless you raise `failedJobsHistoryLimit`.",
-                "给 CronJob 的 Job 模板设置 `backoffLimit: 0`。正在运行的 Job 不受影响，所以要暂停它，或者也改"
-                "它的 `backoffLimit`。CronJob 默认只保留一个失败的 Job，要调高 `failedJobsHistoryLimit`。",
-            ),
-        ),
+        checks=checks,
+        hints=hints,
         solution=solution,
-        mistakes=(
-            Mistake(
-                Words(
-                    "Delete the Job. Its logs go with it, and the next Job retries, too.",
-                    "删掉 Job。日志也跟着没了，下一个还会重复。",
-                ),
-                "at 10s delete jobs --all",
-                ("nothing is sent twice", "the logs are kept"),
-            ),
-            Mistake(
-                Words(
-                    "Suspend the CronJob. Now no emails go out at all.",
-                    "暂停 CronJob。谁也收不到邮件了。",
-                ),
-                f"at 10s {suspend_cron_job}",
-                ("it still runs every five minutes",),
-            ),
-        ),
-        lesson=Words(
-            "Safer: even with `backoffLimit: 0`, Kubernetes may occasionally start a run twice. Make"
-            " the app keep track of what it has sent.",
-            "更稳妥：即使设置了 `backoffLimit: 0`，Kubernetes 偶尔也可能把一次运行启动两遍。让程序自己记住发过什么。",
-        ),
+        mistakes=(delete_job, stop_all_runs),
+        lesson=lesson,
     )

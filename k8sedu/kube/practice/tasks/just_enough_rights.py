@@ -75,99 +75,116 @@ def task(random: Random) -> Task:
             )
         return None
 
+    story = Words(
+        f"Starting tonight, the ServiceAccount `{robot}` in the namespace `{namespace}` deploys"
+        " new versions. It can already read Deployments. Its first attempt failed with `cannot"
+        ' patch resource "deployments"`.',
+        f"从今晚起，命名空间 `{namespace}` 里的 ServiceAccount `{robot}` 负责发布新版本。它已经能读取 "
+        'Deployment。第一次尝试时，报错是 `cannot patch resource "deployments"`。',
+    )
+    goal = Words(
+        f"Allow `{robot}` to patch the Deployment `{app}`, or all Deployments in `{namespace}`. It"
+        " must keep its read access, and get nothing else: no deleting, no Secrets, no other"
+        f" namespace. The ServiceAccount `{guest}` must keep exactly the permissions that it"
+        f" has now. `{robot}` will deploy `{app}:2` as soon as you have finished.",
+        f"允许 `{robot}` 修补（patch）Deployment `{app}`，或者 `{namespace}` 里的所有 Deployment。它原有的"
+        "读权限要保留，别的都不给：不能删除，不能读 Secret，不能动别的命名空间。ServiceAccount "
+        f"`{guest}` 的权限和现在完全一样。你一做完，`{robot}` 就会发布 `{app}:2`。",
+    )
+    files = {
+        "accounts.yaml": together(
+            namespaces(namespace),
+            *(manifest("ServiceAccount", name, namespace=namespace) for name in accounts),
+            manifest("Role", "reader", RULES, namespace=namespace),
+            role_binding("readers", "reader", robot, guest, namespace=namespace),
+        )
+    }
+    prepare = f"""
+            at 0s apply -f accounts.yaml
+            at 1s create deployment {app} --image={app}:1 -n {namespace}"""
+    afterwards = (
+        f"at 1s set image deployment/{app} {app}={app}:2 -n {namespace} --as={accounts[robot]}"
+    )
+    can_deploy = Check(Words(f"{robot} can deploy", f"{robot} 能发布"), check_can_deploy)
+    keeps_read_access = Check(
+        Words(f"{robot} keeps its read access", f"{robot} 保留了读权限"),
+        check_keeps_read_access,
+    )
+    no_extra_access = Check(
+        Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), check_no_extra_access
+    )
+    checks = (
+        can_deploy,
+        keeps_read_access,
+        no_extra_access,
+        keeps_permissions(guest, accounts[guest]),
+    )
+    opening_hint = Words(
+        f"Try it as this account: `kubectl auth can-i patch {resource} --as={accounts[robot]}`.",
+        f"以它的身份试一试：`kubectl auth can-i patch {resource} --as={accounts[robot]}`。",
+    )
+    second_hint = Words(
+        f"`kubectl describe rolebinding readers -n {namespace}` lists the accounts that share"
+        " the Role.",
+        f"`kubectl describe rolebinding readers -n {namespace}` 会列出哪些账号共用这个 Role。",
+    )
+    final_hint = Words(
+        "Permissions are additive: create a second Role with the missing verb, and bind it"
+        " to just one account.",
+        "权限是累加的：再创建一个只含所缺动词的 Role，只绑定给一个账号。",
+    )
+    hints = (opening_hint, second_hint, final_hint)
+    solution = f"""
+            at 5s describe rolebinding readers -n {namespace}
+            at 20s create role publisher -n {namespace} --verb=patch --resource=deployments
+            at 30s create rolebinding publisher -n {namespace} --role=publisher --serviceaccount={namespace}:{robot}
+            at 35s auth can-i patch {resource} --as={accounts[robot]}"""
+    mistakes = _list_mistakes(namespace, robot, guest)
+    lesson = Words(
+        "Safer: before you change a Role, look at all its bindings.",
+        "更稳妥：修改 Role 之前，先看看它绑定给了哪些账号。",
+    )
     return Task(
         title=Words("Just enough permissions", "权限够用就好"),
         group="cluster",
         level="easy",
         minutes=4,
-        story=Words(
-            f"Starting tonight, the ServiceAccount `{robot}` in the namespace `{namespace}` deploys"
-            " new versions. It can already read Deployments. Its first attempt failed with `cannot"
-            ' patch resource "deployments"`.',
-            f"从今晚起，命名空间 `{namespace}` 里的 ServiceAccount `{robot}` 负责发布新版本。它已经能读取 "
-            'Deployment。第一次尝试时，报错是 `cannot patch resource "deployments"`。',
-        ),
-        goal=Words(
-            f"Allow `{robot}` to patch the Deployment `{app}`, or all Deployments in `{namespace}`. It"
-            " must keep its read access, and get nothing else: no deleting, no Secrets, no other"
-            f" namespace. The ServiceAccount `{guest}` must keep exactly the permissions that it"
-            f" has now. `{robot}` will deploy `{app}:2` as soon as you have finished.",
-            f"允许 `{robot}` 修补（patch）Deployment `{app}`，或者 `{namespace}` 里的所有 Deployment。它原有的"
-            "读权限要保留，别的都不给：不能删除，不能读 Secret，不能动别的命名空间。ServiceAccount "
-            f"`{guest}` 的权限和现在完全一样。你一做完，`{robot}` 就会发布 `{app}:2`。",
-        ),
-        files={
-            "accounts.yaml": together(
-                namespaces(namespace),
-                *(manifest("ServiceAccount", name, namespace=namespace) for name in accounts),
-                manifest("Role", "reader", RULES, namespace=namespace),
-                role_binding("readers", "reader", robot, guest, namespace=namespace),
-            )
-        },
-        prepare=f"""
-            at 0s apply -f accounts.yaml
-            at 1s create deployment {app} --image={app}:1 -n {namespace}""",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=10,
         settle_s=1,
-        afterwards=f"at 1s set image deployment/{app} {app}={app}:2 -n {namespace} --as={accounts[robot]}",
+        afterwards=afterwards,
         watch_s=10,
-        checks=(
-            Check(Words(f"{robot} can deploy", f"{robot} 能发布"), check_can_deploy),
-            Check(
-                Words(f"{robot} keeps its read access", f"{robot} 保留了读权限"),
-                check_keeps_read_access,
-            ),
-            Check(
-                Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), check_no_extra_access
-            ),
-            keeps_permissions(guest, accounts[guest]),
-        ),
+        checks=checks,
         rules=ground_rules(grantees=accounts.values()),
-        hints=(
-            Words(
-                f"Try it as this account: `kubectl auth can-i patch {resource} --as={accounts[robot]}`.",
-                f"以它的身份试一试：`kubectl auth can-i patch {resource} --as={accounts[robot]}`。",
-            ),
-            Words(
-                f"`kubectl describe rolebinding readers -n {namespace}` lists the accounts that share"
-                " the Role.",
-                f"`kubectl describe rolebinding readers -n {namespace}` 会列出哪些账号共用这个 Role。",
-            ),
-            Words(
-                "Permissions are additive: create a second Role with the missing verb, and bind it"
-                " to just one account.",
-                "权限是累加的：再创建一个只含所缺动词的 Role，只绑定给一个账号。",
-            ),
+        hints=hints,
+        solution=solution,
+        mistakes=mistakes,
+        lesson=lesson,
+    )
+
+
+def _list_mistakes(namespace: str, robot: str, guest: str) -> tuple[Mistake, ...]:
+    bind_edit_role = Mistake(
+        Words(
+            "Bind the ClusterRole `edit`. It has the missing verb, and a hundred others.",
+            "绑定 ClusterRole `edit`。缺的动词有了，还多出上百个。",
         ),
-        solution=f"""
-            at 5s describe rolebinding readers -n {namespace}
-            at 20s create role publisher -n {namespace} --verb=patch --resource=deployments
-            at 30s create rolebinding publisher -n {namespace} --role=publisher --serviceaccount={namespace}:{robot}
-            at 35s auth can-i patch {resource} --as={accounts[robot]}""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Bind the ClusterRole `edit`. It has the missing verb, and a hundred others.",
-                    "绑定 ClusterRole `edit`。缺的动词有了，还多出上百个。",
-                ),
-                f"at 5s create rolebinding more -n {namespace} --clusterrole=edit"
-                f" --serviceaccount={namespace}:{robot}",
-                (f"{robot} can do nothing else",),
-            ),
-            Mistake(
-                Words(
-                    f"Add the verb to the existing Role. {guest} is bound to it, too, and gets the"
-                    " same permission.",
-                    f"直接给现有的 Role 加上动词。{guest} 也绑定了它，于是得到同样的权限。",
-                ),
-                f"""
+        session=f"at 5s create rolebinding more -n {namespace} --clusterrole=edit"
+        f" --serviceaccount={namespace}:{robot}",
+        fails=(f"{robot} can do nothing else",),
+    )
+    extend_shared_role = Mistake(
+        Words(
+            f"Add the verb to the existing Role. {guest} is bound to it, too, and gets the"
+            " same permission.",
+            f"直接给现有的 Role 加上动词。{guest} 也绑定了它，于是得到同样的权限。",
+        ),
+        session=f"""
                 at 6s delete role reader -n {namespace}
                 at 7s create role reader -n {namespace} --verb=get,list,watch,patch --resource=deployments""",
-                (f"{guest}'s permissions are unchanged",),
-            ),
-        ),
-        lesson=Words(
-            "Safer: before you change a Role, look at all its bindings.",
-            "更稳妥：修改 Role 之前，先看看它绑定给了哪些账号。",
-        ),
+        fails=(f"{guest}'s permissions are unchanged",),
     )
+    return bind_edit_role, extend_shared_role

@@ -42,79 +42,85 @@ def task(random: Random) -> Task:
     }
     target = f"deployment {app}"
     set_only_user = patch_pods(target, {"securityContext": {"runAsUser": user}})
+    story = Words(
+        f"A security review found that `{app}` runs as root and can overwrite any file in its"
+        " container. All that its script does is write a heartbeat file every five seconds.",
+        f"安全审查发现，`{app}` 以 root 身份运行，能覆盖容器里的任何文件。其实它的脚本只是每五秒写一次"
+        "心跳文件。",
+    )
+    goal = Words(
+        f"Run every container of the Deployment `{app}` as user {user}, with a read-only root"
+        " filesystem, no capabilities and no privilege escalation. The script must keep"
+        " working. Do not change it.",
+        f"让 Deployment `{app}` 的每个容器都以用户 {user} 运行，根文件系统只读，没有任何权能"
+        "（capability），也不能提升权限。脚本要照常工作，不要改动它。",
+    )
+    files = {f"{app}.yaml": deployment(app, BUSYBOX, replicas=1, container=SCRIPT)}
+    prepare = f"at 0s apply -f {app}.yaml"
+    afterwards = "\n".join(f"at 1s exec deploy/{app} -c {app} -- {command}" for command in ASKED)
+    checks = (pods_are_ready(app, 1), *_build_checks(app, user))
+    hints = (
+        Words(
+            "Which fields belong to the Pod, and which to the container? Compare `kubectl"
+            " explain pod.spec.securityContext` with `pod.spec.containers.securityContext`.",
+            "哪些字段属于 Pod，哪些属于容器？对比 `kubectl explain pod.spec.securityContext` 和 "
+            "`pod.spec.containers.securityContext`。",
+        ),
+        Words(
+            "Set `runAsUser`, `readOnlyRootFilesystem`, `allowPrivilegeEscalation` and"
+            " `capabilities.drop` on the container. If it crashes, read its log.",
+            "给容器设置 `runAsUser`、`readOnlyRootFilesystem`、`allowPrivilegeEscalation` 和 "
+            "`capabilities.drop`。如果容器崩溃了，就看它的日志。",
+        ),
+        Words(
+            "Volumes stay writable. Mount an `emptyDir` volume at `/tmp`.",
+            "卷仍然是可写的。在 `/tmp` 挂载一个 `emptyDir` 卷。",
+        ),
+    )
+    solution = f"""
+            at 5s exec deploy/{app} -- id
+            at 30s {patch_pods(target, volume)}
+            at 60s {patch_container(app, securityContext=security_context)}
+            at 110s exec deploy/{app} -- id"""
+    no_writable_volume = Mistake(
+        Words(
+            "Set only the securityContext. Now `/tmp` is read-only, too, and the script crashes.",
+            "只设置 securityContext。`/tmp` 也变成了只读的，脚本随即崩溃。",
+        ),
+        session=f"at 5s {patch_container(app, securityContext=security_context)}",
+        fails=(WORKS.en,),
+    )
+    user_only = Mistake(
+        Words(
+            "Set only `runAsUser`. A setuid program could still gain root and its capabilities.",
+            "只设置 `runAsUser`。setuid 程序仍然可以获得 root 身份和它的权能。",
+        ),
+        session=f"at 5s {set_only_user}",
+        fails=(READ_ONLY.en, POWERLESS.en),
+    )
+    lesson = Words(
+        "Remember: `readOnlyRootFilesystem` also covers `/tmp`. Give the application an"
+        " `emptyDir` volume for each directory that it writes to.",
+        "记住：`readOnlyRootFilesystem` 对 `/tmp` 同样生效。应用要写哪个目录，就给它挂一个 "
+        "`emptyDir` 卷。",
+    )
     return Task(
         title=Words("Not as root", "不要用 root"),
         group="configuration",
         level="medium",
         minutes=7,
-        story=Words(
-            f"A security review found that `{app}` runs as root and can overwrite any file in its"
-            " container. All that its script does is write a heartbeat file every five seconds.",
-            f"安全审查发现，`{app}` 以 root 身份运行，能覆盖容器里的任何文件。其实它的脚本只是每五秒写一次"
-            "心跳文件。",
-        ),
-        goal=Words(
-            f"Run every container of the Deployment `{app}` as user {user}, with a read-only root"
-            " filesystem, no capabilities and no privilege escalation. The script must keep"
-            " working. Do not change it.",
-            f"让 Deployment `{app}` 的每个容器都以用户 {user} 运行，根文件系统只读，没有任何权能"
-            "（capability），也不能提升权限。脚本要照常工作，不要改动它。",
-        ),
-        files={f"{app}.yaml": deployment(app, BUSYBOX, replicas=1, container=SCRIPT)},
-        prepare=f"at 0s apply -f {app}.yaml",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=15,
-        afterwards="\n".join(f"at 1s exec deploy/{app} -c {app} -- {command}" for command in ASKED),
+        afterwards=afterwards,
         watch_s=5,
-        checks=(pods_are_ready(app, 1), *_build_checks(app, user)),
-        hints=(
-            Words(
-                "Which fields belong to the Pod, and which to the container? Compare `kubectl"
-                " explain pod.spec.securityContext` with `pod.spec.containers.securityContext`.",
-                "哪些字段属于 Pod，哪些属于容器？对比 `kubectl explain pod.spec.securityContext` 和 "
-                "`pod.spec.containers.securityContext`。",
-            ),
-            Words(
-                "Set `runAsUser`, `readOnlyRootFilesystem`, `allowPrivilegeEscalation` and"
-                " `capabilities.drop` on the container. If it crashes, read its log.",
-                "给容器设置 `runAsUser`、`readOnlyRootFilesystem`、`allowPrivilegeEscalation` 和 "
-                "`capabilities.drop`。如果容器崩溃了，就看它的日志。",
-            ),
-            Words(
-                "Volumes stay writable. Mount an `emptyDir` volume at `/tmp`.",
-                "卷仍然是可写的。在 `/tmp` 挂载一个 `emptyDir` 卷。",
-            ),
-        ),
-        solution=f"""
-            at 5s exec deploy/{app} -- id
-            at 30s {patch_pods(target, volume)}
-            at 60s {patch_container(app, securityContext=security_context)}
-            at 110s exec deploy/{app} -- id""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Set only the securityContext. Now `/tmp` is read-only, too, and the script"
-                    " crashes.",
-                    "只设置 securityContext。`/tmp` 也变成了只读的，脚本随即崩溃。",
-                ),
-                f"at 5s {patch_container(app, securityContext=security_context)}",
-                (WORKS.en,),
-            ),
-            Mistake(
-                Words(
-                    "Set only `runAsUser`. A setuid program could still gain root and its"
-                    " capabilities.",
-                    "只设置 `runAsUser`。setuid 程序仍然可以获得 root 身份和它的权能。",
-                ),
-                f"at 5s {set_only_user}",
-                (READ_ONLY.en, POWERLESS.en),
-            ),
-        ),
-        lesson=Words(
-            "Remember: `readOnlyRootFilesystem` also covers `/tmp`. Give the application an"
-            " `emptyDir` volume for each directory that it writes to.",
-            "记住：`readOnlyRootFilesystem` 对 `/tmp` 同样生效。应用要写哪个目录，就给它挂一个 "
-            "`emptyDir` 卷。",
-        ),
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=(no_writable_volume, user_only),
+        lesson=lesson,
     )
 
 

@@ -151,42 +151,39 @@ def mistakes(app: str, tag: str, level: str, count: int) -> tuple[Mistake, ...]:
         f"{OVERLAY}/service.yaml": service(app),
     }
     target = f"deployment/{app} -n production"
-    return (
-        Mistake(
-            Words(
-                "Edit the base. Staging gets the production settings the next time it is applied.",
-                "直接修改 base。下次应用 staging 时，它也会用上生产环境的设置。",
-            ),
-            Script(
-                APPLY,
-                {KUSTOMIZATION: PRODUCTION + ON_BASE, "base/deployment.yaml": production_manifest},
-            ),
-            (BASE_IS_KEPT.en,),
+    edit_base = Mistake(
+        Words(
+            "Edit the base. Staging gets the production settings the next time it is applied.",
+            "直接修改 base。下次应用 staging 时，它也会用上生产环境的设置。",
         ),
-        Mistake(
-            Words(
-                "Copy the manifests into the overlay. Later fixes to the base never reach production.",
-                "把清单复制到 overlay 里。以后 base 的修复就到不了生产环境。",
-            ),
-            Script(APPLY, copies),
-            (INHERITS.en,),
+        session=Script(
+            APPLY,
+            {KUSTOMIZATION: PRODUCTION + ON_BASE, "base/deployment.yaml": production_manifest},
         ),
-        Mistake(
-            Words(
-                "Adjust the Deployment with kubectl afterwards. The next `apply -k` undoes that.",
-                "事后用 kubectl 调整 Deployment。下一次 `apply -k` 会把它改回去。",
-            ),
-            Script(
-                f"""
+        fails=(BASE_IS_KEPT.en,),
+    )
+    copy_manifests = Mistake(
+        Words(
+            "Copy the manifests into the overlay. Later fixes to the base never reach production.",
+            "把清单复制到 overlay 里。以后 base 的修复就到不了生产环境。",
+        ),
+        session=Script(APPLY, copies),
+        fails=(INHERITS.en,),
+    )
+    adjustments = f"""
                 {APPLY}
                 kubectl scale {target} --replicas={count}
                 kubectl set image {target} {app}={image}
-                kubectl set env {target} LOG_LEVEL={level}""",
-                {KUSTOMIZATION: PRODUCTION + ON_BASE},
-            ),
-            (HAS_SETTINGS.en, RUNS.en),
+                kubectl set env {target} LOG_LEVEL={level}"""
+    adjust_with_kubectl = Mistake(
+        Words(
+            "Adjust the Deployment with kubectl afterwards. The next `apply -k` undoes that.",
+            "事后用 kubectl 调整 Deployment。下一次 `apply -k` 会把它改回去。",
         ),
+        session=Script(adjustments, {KUSTOMIZATION: PRODUCTION + ON_BASE}),
+        fails=(HAS_SETTINGS.en, RUNS.en),
     )
+    return (edit_base, copy_manifests, adjust_with_kubectl)
 
 
 def task(random: Random) -> Task:
@@ -209,69 +206,83 @@ def task(random: Random) -> Task:
         ),
         f"{OVERLAY}/log-level.yaml": PATCH.format(app=app, level=level),
     }
+    title = Words("One base, two environments", "一个 base，两套环境")
+    story = Words(
+        f"`{app}` runs in the namespace `staging`, from the Kustomize overlay in"
+        " `overlays/staging`. Today it goes into production. All environments share the"
+        " manifests in `base`, so that a fix there reaches each of them.",
+        f"`{app}` 运行在命名空间 `staging` 里，来自 `overlays/staging` 这个 Kustomize overlay。今天它要上"
+        "生产环境。所有环境共用 `base` 里的清单，这样在那里修一次，每个环境都能用上。",
+    )
+    goal = Words(
+        f"Write the overlay `{OVERLAY}` on top of the base, and apply it. The overlay must set"
+        f" the namespace `production`, {count} replicas, the image `{image}`, and the value"
+        f" `{level}` for the container's `LOG_LEVEL`. What runs must match the overlay. Do not"
+        " change the base or what runs in staging.",
+        f"在 base 之上编写 overlay `{OVERLAY}` 并应用。overlay 要设置命名空间 `production`、{count} 个副本、"
+        f"镜像 `{image}`，并把容器的 `LOG_LEVEL` 的值设为 `{level}`。实际运行的内容要与 overlay 一致。"
+        "不要改动 base，也不要影响 staging 里运行的内容。",
+    )
+    files = {
+        **base,
+        "overlays/staging/kustomization.yaml": f"{HEAD}namespace: staging\n{ON_BASE}",
+    }
+    hidden_files = {"namespaces.yaml": namespaces("staging", "production")}
+    setup = Script("kubectl apply -k overlays/staging")
+    inspections = (Inspection(BUILD), Inspection(BUILD, changed_base))
+    settings_correct = has_settings(
+        app, {"replicas": str(count), "image": image, "LOG_LEVEL": level}
+    )
+    checks = (
+        settings_correct,
+        inherits(app),
+        Check(RUNS, runs),
+        runs_image(app, image, count, "production"),
+        keeps_files(base, name=BASE_IS_KEPT),
+        is_unharmed(Words("staging", " staging"), ("Deployment staging/", "Service staging/")),
+    )
+    hints = (
+        Words(
+            "How does `overlays/staging/kustomization.yaml` refer to the base?",
+            "`overlays/staging/kustomization.yaml` 是怎样引用 base 的？",
+        ),
+        Words(
+            "A kustomization has the fields `namespace`, `replicas` (with `name` and `count`) and"
+            " `images` (with `name` and `newTag`). The variable needs an entry in `patches`.",
+            "kustomization 有 `namespace`、`replicas`（含 `name` 和 `count`）和 `images`（含 `name` 和"
+            " `newTag`）这几个字段。环境变量要通过 `patches` 修改。",
+        ),
+        Words(
+            "A patch is a partial Deployment with its name, the container's name, and the new"
+            f" `env`. List its file as `- path: FILE`. Preview with `{BUILD}`, then run `{APPLY}`.",
+            "补丁是一个不完整的 Deployment，只写它的名字、容器的名字和新的 `env`，再用 `- path: 文件名` 列出。"
+            f"先用 `{BUILD}` 预览，再运行 `{APPLY}`。",
+        ),
+    )
+    solution = Script(f"{BUILD}\n{APPLY}\nkubectl get pods -n production", overlay)
+    lesson = Words(
+        "Safer: `kubectl diff -k FOLDER` shows what an overlay would change before you apply it.",
+        "更稳妥：应用之前，先用 `kubectl diff -k 文件夹` 看看 overlay 会改动什么。",
+    )
     return Task(
-        title=Words("One base, two environments", "一个 base，两套环境"),
+        title=title,
         group="workloads",
         level="medium",
         minutes=8,
-        story=Words(
-            f"`{app}` runs in the namespace `staging`, from the Kustomize overlay in"
-            " `overlays/staging`. Today it goes into production. All environments share the"
-            " manifests in `base`, so that a fix there reaches each of them.",
-            f"`{app}` 运行在命名空间 `staging` 里，来自 `overlays/staging` 这个 Kustomize overlay。今天它要上"
-            "生产环境。所有环境共用 `base` 里的清单，这样在那里修一次，每个环境都能用上。",
-        ),
-        goal=Words(
-            f"Write the overlay `{OVERLAY}` on top of the base, and apply it. The overlay must set"
-            f" the namespace `production`, {count} replicas, the image `{image}`, and the value"
-            f" `{level}` for the container's `LOG_LEVEL`. What runs must match the overlay. Do not"
-            " change the base or what runs in staging.",
-            f"在 base 之上编写 overlay `{OVERLAY}` 并应用。overlay 要设置命名空间 `production`、{count} 个副本、"
-            f"镜像 `{image}`，并把容器的 `LOG_LEVEL` 的值设为 `{level}`。实际运行的内容要与 overlay 一致。"
-            "不要改动 base，也不要影响 staging 里运行的内容。",
-        ),
+        story=story,
+        goal=goal,
         programs=("kubectl",),
-        files={
-            **base,
-            "overlays/staging/kustomization.yaml": f"{HEAD}namespace: staging\n{ON_BASE}",
-        },
-        hidden_files={"namespaces.yaml": namespaces("staging", "production")},
+        files=files,
+        hidden_files=hidden_files,
         prepare="at 0s apply -f namespaces.yaml",
-        setup=Script("kubectl apply -k overlays/staging"),
+        setup=setup,
         begin_s=30,
         settle_s=30,
         watch_s=5,
-        inspections=(Inspection(BUILD), Inspection(BUILD, changed_base)),
-        checks=(
-            has_settings(app, {"replicas": str(count), "image": image, "LOG_LEVEL": level}),
-            inherits(app),
-            Check(RUNS, runs),
-            runs_image(app, image, count, "production"),
-            keeps_files(base, name=BASE_IS_KEPT),
-            is_unharmed(Words("staging", " staging"), ("Deployment staging/", "Service staging/")),
-        ),
-        hints=(
-            Words(
-                "How does `overlays/staging/kustomization.yaml` refer to the base?",
-                "`overlays/staging/kustomization.yaml` 是怎样引用 base 的？",
-            ),
-            Words(
-                "A kustomization has the fields `namespace`, `replicas` (with `name` and `count`) and"
-                " `images` (with `name` and `newTag`). The variable needs an entry in `patches`.",
-                "kustomization 有 `namespace`、`replicas`（含 `name` 和 `count`）和 `images`（含 `name` 和"
-                " `newTag`）这几个字段。环境变量要通过 `patches` 修改。",
-            ),
-            Words(
-                "A patch is a partial Deployment with its name, the container's name, and the new"
-                f" `env`. List its file as `- path: FILE`. Preview with `{BUILD}`, then run `{APPLY}`.",
-                "补丁是一个不完整的 Deployment，只写它的名字、容器的名字和新的 `env`，再用 `- path: 文件名` 列出。"
-                f"先用 `{BUILD}` 预览，再运行 `{APPLY}`。",
-            ),
-        ),
-        solution=Script(f"{BUILD}\n{APPLY}\nkubectl get pods -n production", overlay),
+        inspections=inspections,
+        checks=checks,
+        hints=hints,
+        solution=solution,
         mistakes=mistakes(app, tag, level, count),
-        lesson=Words(
-            "Safer: `kubectl diff -k FOLDER` shows what an overlay would change before you apply it.",
-            "更稳妥：应用之前，先用 `kubectl diff -k 文件夹` 看看 overlay 会改动什么。",
-        ),
+        lesson=lesson,
     )

@@ -110,97 +110,104 @@ def task(random: Random) -> Task:
             at 25s delete job {newer_jobs}
             at 40s get pods"""
 
+    story = Words(
+        f"`{export}` starts every minute. A run used to take ten seconds; since pictures were"
+        f" added, it takes twenty minutes. `{app}` was scaled to 8 Pods for the evening, and"
+        f" some of them are stuck in `Pending`. `{finance_job}` belongs to finance and has been"
+        " running since this morning.",
+        f"`{export}` 每分钟启动一次。原来十秒就能做完，后来有人把图片也加了进去，现在一次要二十分钟。"
+        f"为了应付晚高峰，`{app}` 扩到了 8 个 Pod，其中几个一直是 `Pending`。`{finance_job}` 是财务组的，从"
+        "早上算到现在。",
+    )
+    goal = Words(
+        f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` may run at a time;"
+        f" the oldest run is furthest along, so let it finish. `{export}` must stay scheduled"
+        f" every minute, and its later runs must complete. Leave `{finance_job}` alone.",
+        f"让 `{app}` 的 8 个 Pod 全部就绪。以后同一时间只有一个 `{export}` 在运行；最早的那个进度最快，"
+        f"让它做完。定时任务保持开启，仍然每分钟一次，之后的任务也要能做完；`{finance_job}` 不要动。",
+    )
+    shop_yaml = together(
+        deployment(app, f"{app}:5", replicas=4, container=ONE_CPU),
+        service(app),
+        job(finance_job, f"{finance_job}:1", container=ONE_CPU),
+    )
+    files = {
+        "shop.yaml": shop_yaml,
+        f"{export}.yaml": cron_job(
+            export,
+            f"{export}:3",
+            schedule="* * * * *",
+            container='resources: {requests: {cpu: "2"}}',
+        ),
+    }
+    prepare = f"""
+            at 0s image {export}:3 completes after {RUN_S}s
+            at 0s image {finance_job}:1 completes after 60m
+            at 0s apply -f shop.yaml
+            at 5s apply -f {export}.yaml
+            at {60 * minutes + 10}s scale deployment/{app} --replicas=8"""
+    no_harm = is_unharmed(Words("finance", "财务组"), (f"Job {finance_job}", f"Pod {finance_job}-"))
+    checks = (
+        pods_are_ready(app, 8),
+        _runs_alone(export),
+        _oldest_finishes(export),
+        _keeps_schedule(export),
+        no_harm,
+    )
+    hints = (
+        Words(
+            "`kubectl describe pod` shows which resource a `Pending` Pod is waiting for. Which"
+            " Pods are using it?",
+            "`kubectl describe pod` 会说明 `Pending` 的 Pod 在等什么。被哪些 Pod 占着？",
+        ),
+        Words(
+            "If you delete a Job's Pod, the Job creates a new one.",
+            "删掉 Job 的 Pod，Job 会再创建一个。",
+        ),
+        Words(
+            "First stop new runs from piling up: set `concurrencyPolicy: Forbid` in the"
+            " CronJob. Then delete the extra Jobs; `kubectl get jobs` shows their age.",
+            "先断源头：在 CronJob 里设置 `concurrencyPolicy: Forbid`。再删掉多余的 Job，`kubectl "
+            "get jobs` 会显示它们的存在时间。",
+        ),
+    )
+    stop_all_runs = Mistake(
+        Words(
+            f"Suspend the CronJob. Now {export} never runs again.",
+            f"暂停 CronJob。{export} 从此不再运行。",
+        ),
+        session=f"at 10s {suspend}",
+        fails=("later runs start and complete",),
+    )
+    delete_all_jobs = Mistake(
+        Words(
+            f"Delete all Jobs. The oldest run's progress is lost, and {finance_job} is gone, too.",
+            f"删掉所有 Job。最早的那个前功尽弃，{finance_job} 也没了。",
+        ),
+        session=f"""
+                at 10s {forbid}
+                at 15s delete jobs --all""",
+        fails=("the oldest run finishes", "no harm to finance"),
+    )
+    lesson = Words(
+        "Safer: give a CronJob `concurrencyPolicy: Forbid` from the start, unless its runs may"
+        " overlap.",
+        "更稳妥：除非任务可以同时运行，否则一开始就给 CronJob 设置 `concurrencyPolicy: Forbid`。",
+    )
     return Task(
         title=Words("The night shift that never ends", "没完没了的夜班"),
         group="workloads",
         level="medium",
         minutes=10,
-        story=Words(
-            f"`{export}` starts every minute. A run used to take ten seconds; since pictures were"
-            f" added, it takes twenty minutes. `{app}` was scaled to 8 Pods for the evening, and"
-            f" some of them are stuck in `Pending`. `{finance_job}` belongs to finance and has been"
-            " running since this morning.",
-            f"`{export}` 每分钟启动一次。原来十秒就能做完，后来有人把图片也加了进去，现在一次要二十分钟。"
-            f"为了应付晚高峰，`{app}` 扩到了 8 个 Pod，其中几个一直是 `Pending`。`{finance_job}` 是财务组的，从"
-            "早上算到现在。",
-        ),
-        goal=Words(
-            f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` may run at a time;"
-            f" the oldest run is furthest along, so let it finish. `{export}` must stay scheduled"
-            f" every minute, and its later runs must complete. Leave `{finance_job}` alone.",
-            f"让 `{app}` 的 8 个 Pod 全部就绪。以后同一时间只有一个 `{export}` 在运行；最早的那个进度最快，"
-            f"让它做完。定时任务保持开启，仍然每分钟一次，之后的任务也要能做完；`{finance_job}` 不要动。",
-        ),
-        files={
-            "shop.yaml": together(
-                deployment(app, f"{app}:5", replicas=4, container=ONE_CPU),
-                service(app),
-                job(finance_job, f"{finance_job}:1", container=ONE_CPU),
-            ),
-            f"{export}.yaml": cron_job(
-                export,
-                f"{export}:3",
-                schedule="* * * * *",
-                container='resources: {requests: {cpu: "2"}}',
-            ),
-        },
-        prepare=f"""
-            at 0s image {export}:3 completes after {RUN_S}s
-            at 0s image {finance_job}:1 completes after 60m
-            at 0s apply -f shop.yaml
-            at 5s apply -f {export}.yaml
-            at {60 * minutes + 10}s scale deployment/{app} --replicas=8""",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=60 * minutes + 30,
         watch_s=2 * (RUN_S + 60),  # the present run and the next one
-        checks=(
-            pods_are_ready(app, 8),
-            _runs_alone(export),
-            _oldest_finishes(export),
-            _keeps_schedule(export),
-            is_unharmed(Words("finance", "财务组"), (f"Job {finance_job}", f"Pod {finance_job}-")),
-        ),
-        hints=(
-            Words(
-                "`kubectl describe pod` shows which resource a `Pending` Pod is waiting for. Which"
-                " Pods are using it?",
-                "`kubectl describe pod` 会说明 `Pending` 的 Pod 在等什么。被哪些 Pod 占着？",
-            ),
-            Words(
-                "If you delete a Job's Pod, the Job creates a new one.",
-                "删掉 Job 的 Pod，Job 会再创建一个。",
-            ),
-            Words(
-                "First stop new runs from piling up: set `concurrencyPolicy: Forbid` in the"
-                " CronJob. Then delete the extra Jobs; `kubectl get jobs` shows their age.",
-                "先断源头：在 CronJob 里设置 `concurrencyPolicy: Forbid`。再删掉多余的 Job，`kubectl "
-                "get jobs` 会显示它们的存在时间。",
-            ),
-        ),
+        checks=checks,
+        hints=hints,
         solution=solution,
-        mistakes=(
-            Mistake(
-                Words(
-                    f"Suspend the CronJob. Now {export} never runs again.",
-                    f"暂停 CronJob。{export} 从此不再运行。",
-                ),
-                f"at 10s {suspend}",
-                ("later runs start and complete",),
-            ),
-            Mistake(
-                Words(
-                    f"Delete all Jobs. The oldest run's progress is lost, and {finance_job} is gone,"
-                    " too.",
-                    f"删掉所有 Job。最早的那个前功尽弃，{finance_job} 也没了。",
-                ),
-                f"""
-                at 10s {forbid}
-                at 15s delete jobs --all""",
-                ("the oldest run finishes", "no harm to finance"),
-            ),
-        ),
-        lesson=Words(
-            "Safer: give a CronJob `concurrencyPolicy: Forbid` from the start, unless its runs may"
-            " overlap.",
-            "更稳妥：除非任务可以同时运行，否则一开始就给 CronJob 设置 `concurrencyPolicy: Forbid`。",
-        ),
+        mistakes=(stop_all_runs, delete_all_jobs),
+        lesson=lesson,
     )

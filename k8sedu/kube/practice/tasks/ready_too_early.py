@@ -31,90 +31,96 @@ def task(random: Random) -> Task:
             f"发布之前，{app} 的镜像是 {image}，应为 {app}:1。",
         )
 
+    story = Words(
+        f"Every rollout of `{app}` costs a few hundred orders, and no one knows why: `rollout"
+        " status` reports success after a few seconds, and no Pod ever restarts. The app takes"
+        f" {startup_s} seconds to start listening on port {port}. `{app}:2` will be rolled out"
+        " automatically as soon as you have finished.",
+        f"每次发布 `{app}` 都要丢几百个订单，谁也不知道为什么：`rollout status` 几秒钟就报告成功，Pod 也"
+        f"从来没有重启过。程序启动后要 {startup_s} 秒才会监听 {port} 端口。等你做完，`{app}:2` 就会自动"
+        "发布。",
+    )
+    goal = Words(
+        f"Prepare `{app}` so that the next rollout loses no requests, and takes five minutes"
+        f" at most. Keep it at {pods} Pods,"
+        " and do not change the image yourself. Your own change may cost a few requests, just this once.",
+        f"做好准备，让接下来的发布一个请求也不丢，并且在五分钟内完成。"
+        f"`{app}` 仍然是 {pods} 个 Pod，不要自己更换镜像。"
+        "你现在的改动可以丢一点请求，仅此一次。",
+    )
+    files = {
+        f"{app}.yaml": together(
+            deployment(app, f"{app}:1", replicas=pods), service(app, target=port)
+        )
+    }
+    prepare = f"""
+            at 0s image {app}:1 listens on {port}, serves after {startup_s}s
+            at 0s image {app}:2 listens on {port}, serves after {startup_s}s
+            at 0s apply -f {app}.yaml"""
+    afterwards = f"at 1s set image deployment/{app} {app}={app}:2"
+    checks = (
+        nothing_is_lost(app, since="end"),
+        Check(Words("the image is not changed early", "没有提前更换镜像"), check_image_unchanged),
+        runs_image(app, f"{app}:2", pods),
+    )
+    hints = (
+        Words(
+            "Restart the Deployment, and watch `kubectl get pods` for the first few seconds."
+            " When does a Pod count as ready?",
+            "重启 Deployment，看看头几秒的 `kubectl get pods`。Pod 从什么时候开始算就绪？",
+        ),
+        Words(
+            "Without a readiness probe, a running container counts as ready at once.",
+            "没有就绪探针时，容器一运行就算就绪。",
+        ),
+        Words(
+            f"A `readinessProbe` with `httpGet` on port {port} checks whether the app really"
+            " responds.",
+            f"用 `readinessProbe` 对 {port} 端口做 `httpGet`，检查程序是否真的有响应。",
+        ),
+    )
+    solution = f"""
+            at 5s get pods
+            at 10s get deployment {app} -o yaml
+            at 40s {patch_container(app, readinessProbe=probe)}
+            at 42s rollout status deployment/{app}"""
+    add_pods = Mistake(
+        Words(
+            "Double the number of Pods. Each new one still gets requests too early.",
+            "Pod 加倍。每个新 Pod 还是过早地收到请求。",
+        ),
+        session=f"at 10s scale deployment/{app} --replicas={2 * pods}",
+        fails=(f"{app} answers every request",),
+    )
+    add_liveness_probe = Mistake(
+        Words(
+            "Add a liveness probe. It restarts containers, but does not keep requests away"
+            " from them.",
+            "加上存活探针。它只会重启容器，不会让请求绕开。",
+        ),
+        session=f"at 10s {patch_container(app, livenessProbe={**probe, 'initialDelaySeconds': 15})}",
+        fails=(f"{app} answers every request",),
+    )
+    lesson = Words(
+        "Remember: `Running` only means that the container has started. With a readiness"
+        " probe, `Ready` means that the app responds.",
+        "记住：`Running` 只表示容器已经启动；有了就绪探针，`Ready` 才表示程序有响应。",
+    )
     return Task(
         title=Words("Ready too early", "就绪得太早"),
         group="services",
         level="medium",
         minutes=6,
-        story=Words(
-            f"Every rollout of `{app}` costs a few hundred orders, and no one knows why: `rollout"
-            " status` reports success after a few seconds, and no Pod ever restarts. The app takes"
-            f" {startup_s} seconds to start listening on port {port}. `{app}:2` will be rolled out"
-            " automatically as soon as you have finished.",
-            f"每次发布 `{app}` 都要丢几百个订单，谁也不知道为什么：`rollout status` 几秒钟就报告成功，Pod 也"
-            f"从来没有重启过。程序启动后要 {startup_s} 秒才会监听 {port} 端口。等你做完，`{app}:2` 就会自动"
-            "发布。",
-        ),
-        goal=Words(
-            f"Prepare `{app}` so that the next rollout loses no requests, and takes five minutes"
-            f" at most. Keep it at {pods} Pods,"
-            " and do not change the image yourself. Your own change may cost a few requests, just this once.",
-            f"做好准备，让接下来的发布一个请求也不丢，并且在五分钟内完成。"
-            f"`{app}` 仍然是 {pods} 个 Pod，不要自己更换镜像。"
-            "你现在的改动可以丢一点请求，仅此一次。",
-        ),
-        files={
-            f"{app}.yaml": together(
-                deployment(app, f"{app}:1", replicas=pods), service(app, target=port)
-            )
-        },
-        prepare=f"""
-            at 0s image {app}:1 listens on {port}, serves after {startup_s}s
-            at 0s image {app}:2 listens on {port}, serves after {startup_s}s
-            at 0s apply -f {app}.yaml""",
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
         begin_s=30,
-        afterwards=f"at 1s set image deployment/{app} {app}={app}:2",
+        afterwards=afterwards,
         watch_s=300,
-        checks=(
-            nothing_is_lost(app, since="end"),
-            Check(
-                Words("the image is not changed early", "没有提前更换镜像"), check_image_unchanged
-            ),
-            runs_image(app, f"{app}:2", pods),
-        ),
-        hints=(
-            Words(
-                "Restart the Deployment, and watch `kubectl get pods` for the first few seconds."
-                " When does a Pod count as ready?",
-                "重启 Deployment，看看头几秒的 `kubectl get pods`。Pod 从什么时候开始算就绪？",
-            ),
-            Words(
-                "Without a readiness probe, a running container counts as ready at once.",
-                "没有就绪探针时，容器一运行就算就绪。",
-            ),
-            Words(
-                f"A `readinessProbe` with `httpGet` on port {port} checks whether the app really"
-                " responds.",
-                f"用 `readinessProbe` 对 {port} 端口做 `httpGet`，检查程序是否真的有响应。",
-            ),
-        ),
-        solution=f"""
-            at 5s get pods
-            at 10s get deployment {app} -o yaml
-            at 40s {patch_container(app, readinessProbe=probe)}
-            at 42s rollout status deployment/{app}""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Double the number of Pods. Each new one still gets requests too early.",
-                    "Pod 加倍。每个新 Pod 还是过早地收到请求。",
-                ),
-                f"at 10s scale deployment/{app} --replicas={2 * pods}",
-                (f"{app} answers every request",),
-            ),
-            Mistake(
-                Words(
-                    "Add a liveness probe. It restarts containers, but does not keep requests away"
-                    " from them.",
-                    "加上存活探针。它只会重启容器，不会让请求绕开。",
-                ),
-                f"at 10s {patch_container(app, livenessProbe={**probe, 'initialDelaySeconds': 15})}",
-                (f"{app} answers every request",),
-            ),
-        ),
-        lesson=Words(
-            "Remember: `Running` only means that the container has started. With a readiness"
-            " probe, `Ready` means that the app responds.",
-            "记住：`Running` 只表示容器已经启动；有了就绪探针，`Ready` 才表示程序有响应。",
-        ),
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=(add_pods, add_liveness_probe),
+        lesson=lesson,
     )

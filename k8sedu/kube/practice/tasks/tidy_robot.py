@@ -65,99 +65,115 @@ def task(random: Random) -> Task:
         return Words(f"{robot} can no longer list Pods.", f"{robot} 不能再列出 Pod 了。")
 
     delete_pods = f"delete pods -l app={app} --wait=false --as={account}"
-    return Task(
-        title=Words("The tidy robot", "太爱整洁的机器人"),
-        group="cluster",
-        level="medium",
-        minutes=7,
-        story=Words(
-            f"Healthy Pods of `{app}` keep disappearing, all at once, and customers are noticing."
-            " All nodes are healthy, nothing crashes, and none of your colleagues is deleting"
-            " them. A few weeks ago, a robot was installed to clean up finished Jobs. It is good"
-            " at its job, and its author is on holiday.",
-            f"`{app}` 健康的 Pod 一次又一次地同时消失，顾客都注意到了。节点没有问题，程序没有崩溃，也没有同事在"
-            "敲命令。几周前装了一个机器人，专门清理已完成的 Job，干得很好；它的作者正在休假。",
-        ),
-        goal=Words(
-            f"Make every request to `{app}` succeed, with 3 ready Pods. The robot must still be"
-            " able to find and delete finished Jobs and to list Pods, but not to delete Pods.",
-            f"让发给 `{app}` 的请求全部成功，3 个 Pod 就绪。机器人仍然能找到并删除已完成的 Job，"
-            "也仍然能列出 Pod，但不能删除 Pod。",
-        ),
-        files={
-            "all.yaml": together(
-                deployment(app, f"{app}:1", container=readiness()),
-                service(app),
-                manifest("ServiceAccount", robot),
-                manifest("Role", robot, RULES),
-                role_binding(robot, robot, robot),
-                job("report", "report:1"),
-            )
-        },
-        prepare=f"""
+    story = Words(
+        f"Healthy Pods of `{app}` keep disappearing, all at once, and customers are noticing."
+        " All nodes are healthy, nothing crashes, and none of your colleagues is deleting"
+        " them. A few weeks ago, a robot was installed to clean up finished Jobs. It is good"
+        " at its job, and its author is on holiday.",
+        f"`{app}` 健康的 Pod 一次又一次地同时消失，顾客都注意到了。节点没有问题，程序没有崩溃，也没有同事在"
+        "敲命令。几周前装了一个机器人，专门清理已完成的 Job，干得很好；它的作者正在休假。",
+    )
+    goal = Words(
+        f"Make every request to `{app}` succeed, with 3 ready Pods. The robot must still be"
+        " able to find and delete finished Jobs and to list Pods, but not to delete Pods.",
+        f"让发给 `{app}` 的请求全部成功，3 个 Pod 就绪。机器人仍然能找到并删除已完成的 Job，"
+        "也仍然能列出 Pod，但不能删除 Pod。",
+    )
+    workload = deployment(app, f"{app}:1", container=readiness())
+    all_yaml = together(
+        workload,
+        service(app),
+        manifest("ServiceAccount", robot),
+        manifest("Role", robot, RULES),
+        role_binding(robot, robot, robot),
+        job("report", "report:1"),
+    )
+    files = {"all.yaml": all_yaml}
+    prepare = f"""
             at 0s image {app}:1 is ready after 6s
             at 0s apply -f all.yaml
             at 30s {delete_pods}
-            at 60s {delete_pods}""",
-        begin_s=80,
-        afterwards=f"at 1s {delete_pods}",
-        checks=(
-            nothing_is_lost(app, since="end"),
-            pods_are_ready(app, 3),
-            Check(
-                Words("the robot can find and delete Jobs", "机器人能找到并删除 Job"),
-                check_can_delete_jobs,
-            ),
-            Check(Words("the robot can list Pods", "机器人能列出 Pod"), check_can_list_pods),
-            Check(
-                Words("the robot cannot delete Pods", "机器人不能删除 Pod"),
-                check_cannot_delete_pods,
-            ),
+            at 60s {delete_pods}"""
+    afterwards = f"at 1s {delete_pods}"
+    can_delete_jobs = Check(
+        Words("the robot can find and delete Jobs", "机器人能找到并删除 Job"),
+        check_can_delete_jobs,
+    )
+    can_list_pods = Check(Words("the robot can list Pods", "机器人能列出 Pod"), check_can_list_pods)
+    cannot_delete_pods = Check(
+        Words("the robot cannot delete Pods", "机器人不能删除 Pod"),
+        check_cannot_delete_pods,
+    )
+    checks = (
+        nothing_is_lost(app, since="end"),
+        pods_are_ready(app, 3),
+        can_delete_jobs,
+        can_list_pods,
+        cannot_delete_pods,
+    )
+    hints = (
+        Words(
+            "Who can delete Pods here? `kubectl get rolebindings -o wide`",
+            "这里谁能删除 Pod？`kubectl get rolebindings -o wide`",
         ),
-        hints=(
-            Words(
-                "Who can delete Pods here? `kubectl get rolebindings -o wide`",
-                "这里谁能删除 Pod？`kubectl get rolebindings -o wide`",
-            ),
-            Words(
-                f"`kubectl describe role {robot}` lists what the robot may do. Which verbs does it"
-                " need on which resource?",
-                f"`kubectl describe role {robot}` 会列出机器人能做什么。哪个动词该配哪种资源？",
-            ),
-            Words(
-                "A rule grants all its verbs on all its resources. Write two rules: today's verbs"
-                " for Jobs, and only `get` and `list` for Pods (`kubectl edit role`).",
-                "一条规则里，每个动词对每种资源都有效。拆成两条：Job 保留现有的动词，Pod 只能 `get` 和 "
-                "`list`（`kubectl edit role`）。",
-            ),
+        Words(
+            f"`kubectl describe role {robot}` lists what the robot may do. Which verbs does it"
+            " need on which resource?",
+            f"`kubectl describe role {robot}` 会列出机器人能做什么。哪个动词该配哪种资源？",
         ),
-        solution=f"""
+        Words(
+            "A rule grants all its verbs on all its resources. Write two rules: today's verbs"
+            " for Jobs, and only `get` and `list` for Pods (`kubectl edit role`).",
+            "一条规则里，每个动词对每种资源都有效。拆成两条：Job 保留现有的动词，Pod 只能 `get` 和 "
+            "`list`（`kubectl edit role`）。",
+        ),
+    )
+    solution = f"""
             at 5s get rolebindings -o wide
             at 10s describe role {robot}
             at 40s delete role {robot}
             at 40s create role {robot} --verb=get,list,delete --resource=jobs.batch
             at 41s create role {robot}-looks --verb=get,list --resource=pods
-            at 42s create rolebinding {robot}-looks --role={robot}-looks --serviceaccount=default:{robot}""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Delete the robot's RoleBinding. The finished Jobs pile up.",
-                    "删掉机器人的 RoleBinding。已完成的 Job 越堆越多。",
-                ),
-                f"at 10s delete rolebinding {robot}",
-                ("the robot can find and delete Jobs",),
-            ),
-            Mistake(
-                Words(
-                    "Add more Pods. The robot deletes them all.",
-                    "多开几个 Pod。机器人照样全部删掉。",
-                ),
-                f"at 10s scale deployment/{app} --replicas=6",
-                (f"{app} answers every request",),
-            ),
-        ),
-        lesson=Words(
-            "Remember: in a Role's rule, every verb applies to every resource.",
-            "记住：在 Role 的一条规则里，每个动词对每种资源都有效。",
-        ),
+            at 42s create rolebinding {robot}-looks --role={robot}-looks --serviceaccount=default:{robot}"""
+    mistakes = _list_mistakes(robot, app)
+    lesson = Words(
+        "Remember: in a Role's rule, every verb applies to every resource.",
+        "记住：在 Role 的一条规则里，每个动词对每种资源都有效。",
     )
+    return Task(
+        title=Words("The tidy robot", "太爱整洁的机器人"),
+        group="cluster",
+        level="medium",
+        minutes=7,
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
+        begin_s=80,
+        afterwards=afterwards,
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=mistakes,
+        lesson=lesson,
+    )
+
+
+def _list_mistakes(robot: str, app: str) -> tuple[Mistake, ...]:
+    delete_binding = Mistake(
+        Words(
+            "Delete the robot's RoleBinding. The finished Jobs pile up.",
+            "删掉机器人的 RoleBinding。已完成的 Job 越堆越多。",
+        ),
+        session=f"at 10s delete rolebinding {robot}",
+        fails=("the robot can find and delete Jobs",),
+    )
+    add_pods = Mistake(
+        Words(
+            "Add more Pods. The robot deletes them all.",
+            "多开几个 Pod。机器人照样全部删掉。",
+        ),
+        session=f"at 10s scale deployment/{app} --replicas=6",
+        fails=(f"{app} answers every request",),
+    )
+    return delete_binding, add_pods

@@ -52,95 +52,114 @@ def task(random: Random) -> Task:
     recreate = patch(
         f"deployment {app}", {"spec": {"strategy": {"type": "Recreate", "rollingUpdate": None}}}
     )
-    return Task(
-        title=Words("Two Pods, one disk", "两个 Pod，一块磁盘"),
-        group="storage",
-        level="medium",
-        minutes=6,
-        story=Words(
-            f"The rollout of `{app}:2` has been stuck for five minutes. The new Pod is"
-            " `ContainerCreating`; the old one still serves the old pages. It worked on the"
-            f" developer's laptop, and every node has enough memory. `{node}` is cordoned until"
-            " tomorrow.",
-            f"`{app}:2` 的上线已经卡了五分钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧"
-            f"页面。在开发者的笔记本电脑上没有问题，各处内存也都够。`{node}` 到明天之前都不可调"
-            "度。",
-        ),
-        goal=Words(
-            f"Run `{app}:2` with all its pages. It may be down for a minute at most. The next"
-            " rollout, of version 3, must work without your help; it will start as soon as you have finished."
-            f" Leave `{node}` cordoned.",
-            f"让 `{app}:2` 运行起来，页面一个也不能少，最多停一分钟。下一次发布（第 3 版）不用你帮忙也要能成功：等你做完，"
-            f"它就来。`{node}` 保持不可调度。",
-        ),
-        files={
-            f"{app}.yaml": together(DISKS, claim(app), with_disk(app, f"{app}:1")),
-        },
-        prepare=f"""
+    story = Words(
+        f"The rollout of `{app}:2` has been stuck for five minutes. The new Pod is"
+        " `ContainerCreating`; the old one still serves the old pages. It worked on the"
+        f" developer's laptop, and every node has enough memory. `{node}` is cordoned until"
+        " tomorrow.",
+        f"`{app}:2` 的上线已经卡了五分钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧"
+        f"页面。在开发者的笔记本电脑上没有问题，各处内存也都够。`{node}` 到明天之前都不可调"
+        "度。",
+    )
+    goal = Words(
+        f"Run `{app}:2` with all its pages. It may be down for a minute at most. The next"
+        " rollout, of version 3, must work without your help; it will start as soon as you have finished."
+        f" Leave `{node}` cordoned.",
+        f"让 `{app}:2` 运行起来，页面一个也不能少，最多停一分钟。下一次发布（第 3 版）不用你帮忙也要能成功：等你做完，"
+        f"它就来。`{node}` 保持不可调度。",
+    )
+    files = {
+        f"{app}.yaml": together(DISKS, claim(app), with_disk(app, f"{app}:1")),
+    }
+    prepare = f"""
             at 0s cordon {other_nodes}
             at 0s apply -f {app}.yaml
             at 30s exec deploy/{app} -- sh -c "echo {content} > /data/page"
             at 35s uncordon {other_nodes}
             at 36s cordon {node}
-            at 40s set image deployment/{app} {app}={app}:2""",
-        begin_s=340,
-        afterwards=f"""
+            at 40s set image deployment/{app} {app}={app}:2"""
+    afterwards = f"""
             at 1s set image deployment/{app} {app}={app}:3
-            at 80s exec deploy/{app} -- cat /data/page""",
-        watch_s=90,
-        checks=(
-            runs_image(app, f"{app}:2", 1, when="end"),
-            Check(Words("at most a minute of downtime", "最多停一分钟"), check_short_downtime),
-            runs_image(app, f"{app}:3", 1),
-            Check(Words("all pages are intact", "页面都在"), check_pages_intact),
-            Check(Words(f"{node} stays cordoned", f"{node} 保持不可调度"), check_node_cordoned),
+            at 80s exec deploy/{app} -- cat /data/page"""
+    short_downtime = Check(
+        Words("at most a minute of downtime", "最多停一分钟"), check_short_downtime
+    )
+    pages_intact = Check(Words("all pages are intact", "页面都在"), check_pages_intact)
+    node_cordoned = Check(
+        Words(f"{node} stays cordoned", f"{node} 保持不可调度"), check_node_cordoned
+    )
+    checks = (
+        runs_image(app, f"{app}:2", 1, when="end"),
+        short_downtime,
+        runs_image(app, f"{app}:3", 1),
+        pages_intact,
+        node_cordoned,
+    )
+    hints = (
+        Words(
+            "`kubectl describe pod` on the waiting Pod shows which volume it needs, and what"
+            " is using it.",
+            "对等待中的 Pod 运行 `kubectl describe pod`，会看到它需要哪个卷、被谁占着。",
         ),
-        hints=(
-            Words(
-                "`kubectl describe pod` on the waiting Pod shows which volume it needs, and what"
-                " is using it.",
-                "对等待中的 Pod 运行 `kubectl describe pod`，会看到它需要哪个卷、被谁占着。",
-            ),
-            Words(
-                "`ReadWriteOnce` allows one node at a time. A rolling update starts the new Pod before"
-                " it deletes the old one.",
-                "`ReadWriteOnce` 同一时间只允许一个节点。滚动更新却要新 Pod 先启动，旧 Pod 才终止。",
-            ),
-            Words(
-                "The `Recreate` strategy deletes the old Pod first.",
-                "`Recreate` 策略会先终止旧 Pod。",
-            ),
+        Words(
+            "`ReadWriteOnce` allows one node at a time. A rolling update starts the new Pod before"
+            " it deletes the old one.",
+            "`ReadWriteOnce` 同一时间只允许一个节点。滚动更新却要新 Pod 先启动，旧 Pod 才终止。",
         ),
-        solution=f"""
+        Words(
+            "The `Recreate` strategy deletes the old Pod first.",
+            "`Recreate` 策略会先终止旧 Pod。",
+        ),
+    )
+    solution = f"""
             at 5s get pods -o wide
             at 10s describe pod -l app={app}
             at 30s {recreate}
-            at 60s get pods -o wide""",
-        mistakes=(
-            Mistake(
-                Words(
-                    "Delete the old Pod. This rollout completes, but the next one gets stuck"
-                    " again.",
-                    "删掉旧 Pod。这次发布过去了，下一次又会停住。",
-                ),
-                f"at 10s delete pods -l app={app}",
-                (f"1 Pod runs {app}:3",),
-            ),
-            Mistake(
-                Words(
-                    f"Give the new version a new claim. It starts, but {app} is empty.",
-                    "给新版本一个新的 PVC。启动了，里面却是空的。",
-                ),
-                f"""
+            at 60s get pods -o wide"""
+    mistakes = _list_mistakes(app, recreate)
+    lesson = Words(
+        "Safer: an app with its own disk needs `Recreate`, or a StatefulSet.",
+        "更稳妥：有自己磁盘的程序应当用 `Recreate`，或者用 StatefulSet。",
+    )
+    return Task(
+        title=Words("Two Pods, one disk", "两个 Pod，一块磁盘"),
+        group="storage",
+        level="medium",
+        minutes=6,
+        story=story,
+        goal=goal,
+        files=files,
+        prepare=prepare,
+        begin_s=340,
+        afterwards=afterwards,
+        watch_s=90,
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=mistakes,
+        lesson=lesson,
+    )
+
+
+def _list_mistakes(app: str, recreate: str) -> tuple[Mistake, ...]:
+    delete_old_pod = Mistake(
+        Words(
+            "Delete the old Pod. This rollout completes, but the next one gets stuck again.",
+            "删掉旧 Pod。这次发布过去了，下一次又会停住。",
+        ),
+        session=f"at 10s delete pods -l app={app}",
+        fails=(f"1 Pod runs {app}:3",),
+    )
+    replace_claim = Mistake(
+        Words(
+            f"Give the new version a new claim. It starts, but {app} is empty.",
+            "给新版本一个新的 PVC。启动了，里面却是空的。",
+        ),
+        session=f"""
                 at 10s {recreate}
                 at 20s delete pvc {app} --wait=false
                 at 21s delete pods -l app={app}
                 at 30s apply -f {app}.yaml""",
-                ("all pages are intact",),
-            ),
-        ),
-        lesson=Words(
-            "Safer: an app with its own disk needs `Recreate`, or a StatefulSet.",
-            "更稳妥：有自己磁盘的程序应当用 `Recreate`，或者用 StatefulSet。",
-        ),
+        fails=("all pages are intact",),
     )
+    return delete_old_pod, replace_claim

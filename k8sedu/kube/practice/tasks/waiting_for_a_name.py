@@ -71,6 +71,84 @@ def task(random: Random) -> Task:
     outage_policy = (
         f"spec: {{podSelector: {{matchLabels: {{app: {backend}}}}}, policyTypes: [Ingress]}}"
     )
+    story = Words(
+        f"`{app}` moved to this cluster last night. Its Pods have been stuck at `Init:0/1`"
+        f" ever since. Nothing is crashing, and `{backend}` is fine: the warehouse team uses it"
+        f" all the time. The app must not start before `{backend}` responds; last year, that cost"
+        " you a weekend.",
+        f"`{app}` 昨晚搬到了这个集群，从那以后它的 Pod 一直停在 `Init:0/1`。没有崩溃，旁边的 `{backend}` 也正"
+        f"常：仓库组的同事一直在用。`{backend}` 没有响应之前，程序绝不能启动；去年为此搭进去一个周末。",
+    )
+    goal = Words(
+        f"Get the 2 Pods of `{app}` ready. They must still wait for `{backend}` at startup, and"
+        f" nothing may change for the team that uses `{backend}`.",
+        f"让 `{app}` 的 2 个 Pod 就绪。以后启动时仍然要先等 `{backend}`；对正在使用 `{backend}` 的同事没有任何影响。",
+    )
+    files = {
+        "all.yaml": together(
+            deployment(backend, f"{backend}:5", replicas=1),
+            service(backend),
+            deployment(app, f"{app}:1", replicas=2, pod=init_containers),
+        )
+    }
+    hidden_files = {"outage.yaml": manifest("NetworkPolicy", "outage", outage_policy)}
+    afterwards = f"""
+            at 1s apply -f outage.yaml
+            at 3s rollout restart deployment/{app}
+            at {OUTAGE_S}s delete -f outage.yaml"""
+    no_harm = is_unharmed(
+        Words("the warehouse team", "仓库组"), (f"Service {backend}", f"Pod {backend}-")
+    )
+    checks = (pods_are_ready(app, 2), runs_image(backend, f"{backend}:5", 1), no_harm, pods_wait)
+    opening_hint = Words(
+        "`Init:0/1` means that the first init container has not finished. `kubectl logs POD -c"
+        " wait`",
+        "`Init:0/1` 表示第一个 Init 容器还没有完成。`kubectl logs Pod名 -c wait`",
+    )
+    second_hint = Words(
+        "`kubectl describe pod` shows what it runs. Which host name is it trying to reach?",
+        "`kubectl describe pod` 会显示它在运行什么。它想访问哪个主机名？",
+    )
+    final_hint = Words(
+        f"There is no Service named `{host}`. A second Service for the same Pods gives"
+        f" them both names: `kubectl expose deployment {backend} --name={host} --port=80`.",
+        f"没有叫 `{host}` 的 Service。给同样的 Pod 再建一个 Service，两个名字就都有了：`kubectl "
+        f"expose deployment {backend} --name={host} --port=80`。",
+    )
+    hints = (opening_hint, second_hint, final_hint)
+    solution = f"""
+            at 5s get pods
+            at 10s describe pod -l app={app}
+            at 15s get services
+            at 40s expose deployment {backend} --name={host} --port=80
+            at 60s get pods"""
+    mistakes = _list_mistakes(app, host, backend, pods_wait)
+    lesson = Words(
+        "Faster: if the status begins with `Init:`, look at the init container first, not the app.",
+        "更快：状态里有 `Init:`，就先看 Init 容器，而不是程序本身。",
+    )
+    return Task(
+        title=Words("Waiting for a name", "等一个名字"),
+        group="troubleshooting",
+        level="medium",
+        minutes=6,
+        story=story,
+        goal=goal,
+        files=files,
+        prepare="at 0s apply -f all.yaml",
+        begin_s=60,
+        hidden_files=hidden_files,
+        afterwards=afterwards,
+        watch_s=OUTAGE_S + 60,
+        checks=checks,
+        hints=hints,
+        solution=solution,
+        mistakes=mistakes,
+        lesson=lesson,
+    )
+
+
+def _list_mistakes(app: str, host: str, backend: str, pods_wait: Check) -> tuple[Mistake, ...]:
     single_try = {
         "name": "wait",
         "command": ["sh", "-c", f"wget -T 2 -q -O- http://{backend} || true"],
@@ -78,101 +156,30 @@ def task(random: Random) -> Task:
     try_once = patch_pods(f"deployment {app}", {"initContainers": [single_try]})
     removal = [{"op": "remove", "path": "/spec/template/spec/initContainers"}]
     remove_init = patch(f"deployment {app}", removal, "--type=json")
-    return Task(
-        title=Words("Waiting for a name", "等一个名字"),
-        group="troubleshooting",
-        level="medium",
-        minutes=6,
-        story=Words(
-            f"`{app}` moved to this cluster last night. Its Pods have been stuck at `Init:0/1`"
-            f" ever since. Nothing is crashing, and `{backend}` is fine: the warehouse team uses it"
-            f" all the time. The app must not start before `{backend}` responds; last year, that cost"
-            " you a weekend.",
-            f"`{app}` 昨晚搬到了这个集群，从那以后它的 Pod 一直停在 `Init:0/1`。没有崩溃，旁边的 `{backend}` 也正"
-            f"常：仓库组的同事一直在用。`{backend}` 没有响应之前，程序绝不能启动；去年为此搭进去一个周末。",
+    no_init_container = Mistake(
+        Words(
+            f"Remove the init container. Now the app starts even if {backend} is down.",
+            f"去掉 Init 容器。{backend} 没有响应，程序也会启动。",
         ),
-        goal=Words(
-            f"Get the 2 Pods of `{app}` ready. They must still wait for `{backend}` at startup, and"
-            f" nothing may change for the team that uses `{backend}`.",
-            f"让 `{app}` 的 2 个 Pod 就绪。以后启动时仍然要先等 `{backend}`；对正在使用 `{backend}` 的同事没有任何影响。",
+        session=f"at 10s {remove_init}",
+        fails=(pods_wait.name.en,),
+    )
+    ignore_error = Mistake(
+        Words(
+            f"Try {backend} once, and ignore the error. The init container no longer waits.",
+            f"只访问 {backend} 一次，并忽略错误。这样 Init 容器就不再等待了。",
         ),
-        files={
-            "all.yaml": together(
-                deployment(backend, f"{backend}:5", replicas=1),
-                service(backend),
-                deployment(app, f"{app}:1", replicas=2, pod=init_containers),
-            )
-        },
-        prepare="at 0s apply -f all.yaml",
-        begin_s=60,
-        hidden_files={"outage.yaml": manifest("NetworkPolicy", "outage", outage_policy)},
-        afterwards=f"""
-            at 1s apply -f outage.yaml
-            at 3s rollout restart deployment/{app}
-            at {OUTAGE_S}s delete -f outage.yaml""",
-        watch_s=OUTAGE_S + 60,
-        checks=(
-            pods_are_ready(app, 2),
-            runs_image(backend, f"{backend}:5", 1),
-            is_unharmed(
-                Words("the warehouse team", "仓库组"), (f"Service {backend}", f"Pod {backend}-")
-            ),
-            pods_wait,
+        session=f"at 10s {try_once}",
+        fails=(pods_wait.name.en,),
+    )
+    rename_service = Mistake(
+        Words(
+            f"Rename the Service. {app} starts, but the warehouse grinds to a halt.",
+            f"给 Service 改名。{app} 启动了，仓库却停摆了。",
         ),
-        hints=(
-            Words(
-                "`Init:0/1` means that the first init container has not finished. `kubectl logs POD -c"
-                " wait`",
-                "`Init:0/1` 表示第一个 Init 容器还没有完成。`kubectl logs Pod名 -c wait`",
-            ),
-            Words(
-                "`kubectl describe pod` shows what it runs. Which host name is it trying to reach?",
-                "`kubectl describe pod` 会显示它在运行什么。它想访问哪个主机名？",
-            ),
-            Words(
-                f"There is no Service named `{host}`. A second Service for the same Pods gives"
-                f" them both names: `kubectl expose deployment {backend} --name={host} --port=80`.",
-                f"没有叫 `{host}` 的 Service。给同样的 Pod 再建一个 Service，两个名字就都有了：`kubectl "
-                f"expose deployment {backend} --name={host} --port=80`。",
-            ),
-        ),
-        solution=f"""
-            at 5s get pods
-            at 10s describe pod -l app={app}
-            at 15s get services
-            at 40s expose deployment {backend} --name={host} --port=80
-            at 60s get pods""",
-        mistakes=(
-            Mistake(
-                Words(
-                    f"Remove the init container. Now the app starts even if {backend} is down.",
-                    f"去掉 Init 容器。{backend} 没有响应，程序也会启动。",
-                ),
-                f"at 10s {remove_init}",
-                (pods_wait.name.en,),
-            ),
-            Mistake(
-                Words(
-                    f"Try {backend} once, and ignore the error. The init container no longer waits.",
-                    f"只访问 {backend} 一次，并忽略错误。这样 Init 容器就不再等待了。",
-                ),
-                f"at 10s {try_once}",
-                (pods_wait.name.en,),
-            ),
-            Mistake(
-                Words(
-                    f"Rename the Service. {app} starts, but the warehouse grinds to a halt.",
-                    f"给 Service 改名。{app} 启动了，仓库却停摆了。",
-                ),
-                f"""
+        session=f"""
                 at 10s delete service {backend}
                 at 11s expose deployment {backend} --name={host} --port=80""",
-                ("no harm to the warehouse team",),
-            ),
-        ),
-        lesson=Words(
-            "Faster: if the status begins with `Init:`, look at the init container first, not the"
-            " app.",
-            "更快：状态里有 `Init:`，就先看 Init 容器，而不是程序本身。",
-        ),
+        fails=("no harm to the warehouse team",),
     )
+    return no_init_container, ignore_error, rename_service

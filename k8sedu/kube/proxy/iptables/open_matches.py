@@ -65,7 +65,7 @@ def _matches_sets(module: Module, packet: Packet, state: State) -> bool:
 
 
 def _matches_set_option(option: Option, packet: Packet, state: State) -> bool:
-    name, directions, *_ = (*option.values, "src")  # the direction defaults to the source
+    name, directions = (*option.values, "src")[:2]  # the direction defaults to the source
     is_member = state.unknown is not None and state.unknown.has(name, packet, directions)
     return is_member != option.is_negated
 
