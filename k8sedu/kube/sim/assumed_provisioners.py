@@ -23,7 +23,7 @@ GUESS = (
 
 
 class AssumedProvisioners:
-    """Reports each claim whose volume comes from another provisioner than the built-in one."""
+    """Reports each claim whose volume does not come from the built-in provisioner."""
 
     def __init__(self, server: ApiServer, events: EventRecorder, *, built_in: str) -> None:
         self.server = server

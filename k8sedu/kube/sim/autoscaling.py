@@ -47,7 +47,10 @@ from k8sedu.sim.settings import Reader, number
 from k8sedu.trace import Frozen, Trace
 
 SYSTEM = "kube"
-SERVICE, LABELS = "default/web", Frozen(app="web")
+SERVICE = "default/web"
+LABELS = Frozen(app="web")
+INITIAL_PODS_CREATED_MS = -(10**6)
+"""The first Pods are created long before the run, so they are past their startup period."""
 LOAD = "50/s rising to 400/s in 2 min, then 20/s, each takes 5ms"
 
 
@@ -165,13 +168,13 @@ def autoscale(
         rule.pop("sync_period_s", sync_period_s),
     )
     DURATION.check("the duration in milliseconds", duration_s * 1_000)
-    if min(delays[1:]) < 1 or start_s < 0 or duration_s < 1:
+    if min(delays.metric_resolution_s, delays.sync_period_s) < 1 or start_s < 0 or duration_s < 1:
         raise ClusterError(
             f"got the delays {', '.join(map(str, delays))}, expected whole seconds, 1 or more"
         )
     if rule and hpa is not None:
         raise ClusterError(f"got the rule {next(iter(rule))!r}, expected a manifest alone")
-    scaler = _read(hpa if hpa is not None else autoscaler(**rule))
+    scaler = _read_autoscaler(hpa if hpa is not None else autoscaler(**rule))
     resources = {"requests": {"cpu": requests}, "limits": {"cpu": limit}}
     spec = PodSpec.of({"containers": [{"name": "web", "image": "web:1", "resources": resources}]})
     if not (Quantity(requests).milli_value > 0 and Quantity(limit).milli_value > 0):
@@ -200,7 +203,7 @@ def autoscale(
     return run.recorder.trace()
 
 
-def _read(found: str | Mapping[str, Any]) -> HorizontalPodAutoscaler:
+def _read_autoscaler(found: str | Mapping[str, Any]) -> HorizontalPodAutoscaler:
     """Return the autoscaler from a manifest, as the API server would store it."""
     objects = manifest.load(found, strict=True) if isinstance(found, str) else [kinds.read(found)]
     chosen = next((item for item in objects if isinstance(item, HorizontalPodAutoscaler)), None)
@@ -233,23 +236,21 @@ class Run:
         self.spec = spec
         self.delays = delays
         self.recorder = recorder
-        self.queue, self.memory, self.metrics = (
-            Queue(),
-            Memory(),
-            MetricsServer(resolution_ms=1_000 * delays.metric_resolution_s),
-        )
+        self.queue = Queue()
+        self.memory = Memory()
+        self.metrics = MetricsServer(resolution_ms=1_000 * delays.metric_resolution_s)
         self.members: dict[str, Member] = {}
-        self._read = (0, 0)
+        self._last_reading = (0, 0)
         """The time when the kubelets last read their counters, and the CPU time of a Pod that has
         served requests since the run began.
         """
-        self._made = 0
+        self._created_count = 0
         self._starting: dict[str, int] = {}
         """Pod → the time when the Pod becomes ready."""
         self.cpu_milli = spec.containers[0].resources.limits["cpu"].milli_value
         REPLICAS.check("min_replicas", hpa.spec.min_replicas)
-        self.resize(hpa.spec.min_replicas, -(10**6))
-        self.serve(-(10**6) + 1_000 * delays.start_s)
+        self.resize(hpa.spec.min_replicas, INITIAL_PODS_CREATED_MS)
+        self.serve(INITIAL_PODS_CREATED_MS + 1_000 * delays.start_s)
 
     def resize(self, replicas: int, now_ms: int) -> None:
         """Create Pods, or delete the youngest ones."""
@@ -257,8 +258,8 @@ class Run:
             del self.members[name]
             self._starting.pop(name, None)
         while len(self.members) < replicas:
-            self._made += 1
-            name = f"web-{self._made}"
+            self._created_count += 1
+            name = f"web-{self._created_count}"
             pod = Pod(
                 metadata=ObjectMeta(name=name, labels=LABELS),
                 spec=self.spec,
@@ -289,16 +290,12 @@ class Run:
                 self.load, backends, now_ms=now_ms - TICK_MS, step_ms=TICK_MS
             )
             if now_ms % TELL_MS == 0:
-                self._note(
-                    "traffic",
-                    "clients",
-                    now_ms,
-                    told(SERVICE, self.load.per_s(now_ms), self.queue, backends),
-                )
+                detail = told(SERVICE, self.load.per_s(now_ms), self.queue, backends)
+                self._note("traffic", "clients", now_ms, detail)
         if self._starting:
             self.serve(now_ms)
         if now_ms % READ_MS == 0:
-            self._read = now_ms, self.queue.cpu_us
+            self._last_reading = now_ms, self.queue.cpu_us
         if now_ms % self.metrics.resolution_ms == 0:
             self.metrics.scrape(self._counters())
         if now_ms and now_ms % (1_000 * self.delays.sync_period_s) == 0:
@@ -306,14 +303,13 @@ class Run:
 
     def _counters(self) -> dict[str, PodReadings]:
         """Return the last readings of the kubelets, for Pods that were ready at that time."""
-        at_ms, cpu_us = self._read
-        return {
-            f"default/{name}": PodReadings(
-                LABELS, {"web": Reading(at_ms, served_ms, cpu_us - base_us)}
-            )
-            for name, (_, served_ms, base_us) in self.members.items()
-            if served_ms <= at_ms and name not in self._starting
-        }
+        at_ms, cpu_us = self._last_reading
+        readings = {}
+        for name, (_, served_ms, base_us) in self.members.items():
+            if served_ms <= at_ms and name not in self._starting:
+                reading = Reading(at_ms, served_ms, cpu_us - base_us)
+                readings[f"default/{name}"] = PodReadings(LABELS, {"web": reading})
+        return readings
 
     def look(self, now_ms: int) -> None:
         """Sync the autoscaler, which may change the number of Pods."""

@@ -54,8 +54,8 @@ class BriefRecording(Recording):
     show.
     """
 
-    def __init__(self, *given: Any) -> None:
-        super().__init__(*given)
+    def __init__(self, *args: Any) -> None:
+        super().__init__(*args)
         self._steps_taken = 0
         self._has_changed = False
 
@@ -67,16 +67,20 @@ class BriefRecording(Recording):
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
         """Record the write if it has changed an object that frames show."""
         if isinstance(found, KEPT):
-            self.pictures.drop(found) if is_gone else self.pictures.put(found, self.cluster.now_us)
+            if is_gone:
+                self.pictures.drop(found)
+            else:
+                self.pictures.put(found, self.cluster.now_us)
             self._has_changed = True
         if self.has_begun and not isinstance(found, SILENT):
             self.note(verb, connection.name)
 
-    def synced(self, proxy: Proxy) -> None:  # noqa: ARG002 (the form of its base)
+    def synced(self, proxy: Proxy) -> None:  # noqa: ARG002 (an override)
         """Count the step."""
-        self._steps_taken += self.has_begun
+        if self.has_begun:
+            self._steps_taken += 1
 
-    def step_of(self, found: ApiObject) -> int:  # noqa: ARG002 (the form of its base)
+    def step_of(self, found: ApiObject) -> int:  # noqa: ARG002 (an override)
         """Return -1, because most causes are not recorded."""
         return NOTHING
 
@@ -84,8 +88,10 @@ class BriefRecording(Recording):
         """Count a step. Record only commands, their output, and steps that have changed the
         frame.
         """
-        self._steps_taken += self.has_begun
-        if self.has_begun and (self._has_changed or kind in KINDS_KEPT):
+        if not self.has_begun:
+            return
+        self._steps_taken += 1
+        if self._has_changed or kind in KINDS_KEPT:
             self._has_changed = False
             details: Frozen = freeze({**detail, "because": because})
             self.recorder.record(self.cluster.now_us, kind, actor, details, self.frame())
@@ -93,10 +99,10 @@ class BriefRecording(Recording):
     def frame(self) -> Frozen:
         """Return the current state of the objects that are needed to judge a rollout."""
         requests = self.cluster.clients.frame()
-        services = {
-            name: Frozen(answered=requests.get(name, (0, 0))[0], lost=requests.get(name, (0, 0))[1])
-            for name in self.pictures.groups["services"]
-        }
+        services = {}
+        for name in self.pictures.groups["services"]:
+            answered, lost = requests.get(name, (0, 0))
+            services[name] = Frozen(answered=answered, lost=lost)
         groups = {name: self.pictures.group(name) for name in ("deployments", "pods")}
         return Frozen(**groups, services=Frozen(services))
 
@@ -160,7 +166,7 @@ class Trusted(WithoutEvents):
 def _stored(
     server: ApiServer, found: ObjectT, merge: Callable[[ObjectT, ObjectT], ObjectT]
 ) -> ObjectT | None:
-    """Replace the stored version of an object with the result of `merge(found, stored)`.
+    """Replace the stored version of an object with the result of `merge(api_object, stored)`.
 
     Raises:
         ConflictError: the object has changed since the client read it.
@@ -189,7 +195,7 @@ class UnwrittenStorage(Storage):
         self._objects.append(found)
         return b"%d" % (len(self._objects) - 1)
 
-    def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:  # noqa: ARG002 (the form of its base)
+    def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:  # noqa: ARG002 (an override)
         """Return the object whose index is the value of this key."""
         return cast(ObjectT, with_version(self._objects[int(kv.value)], kv.mod_revision))
 
@@ -204,9 +210,9 @@ class BriefCluster(Cluster):
 
     RECORDING = BriefRecording
 
-    def __init__(self, *given: Any, **options: Any) -> None:
+    def __init__(self, *args: Any, **options: Any) -> None:
         self._objects: list[ApiObject] = []
-        super().__init__(*given, **options)
+        super().__init__(*args, **options)
 
     def storage_on(self, store: Store) -> Storage:
         """Return a storage that does not write objects as JSON."""
@@ -214,7 +220,9 @@ class BriefCluster(Cluster):
 
     def connect(self, name: str, *, node: str = "") -> Connection:
         """Return a new connection to the API server for a component."""
-        return (Connection if name == NAME else Trusted)(self, name, node=node)
+        # Only kubectl's writes need validation.
+        connection_class = Connection if name == NAME else Trusted
+        return connection_class(self, name, node=node)
 
     def controllers(self) -> Mapping[str, Make]:
         """Return controller name → function that creates it."""

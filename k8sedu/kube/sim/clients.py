@@ -41,7 +41,10 @@ class Client:
         self.clients = clients
         self.node = node
         seed = clients.cluster.seed
-        self.times, self.draws = stream(seed, "client", node), stream(seed, "kernel", node)
+        self.times = stream(seed, "client", node)
+        """Random numbers for the pauses between requests."""
+        self.draws = stream(seed, "kernel", node)
+        """Random numbers for the choice of an endpoint."""
         self.ip = f"{pod_network(clients.cluster.kubelets.on[node].number)}.255"
         """An address that no Pod gets, so that none shares this client's session affinity."""
 
@@ -78,13 +81,15 @@ class Clients:
         self.failures: Counter[tuple[str, Failure]] = Counter()
         """Service and cause → number of lost requests."""
         self._destinations: dict[str, Destination] = {}
-        self._in_a_row: dict[str, int] = {}
+        self._answers_since_loss: dict[str, int] = {}
         """Service → the number of answers since the last loss."""
         self._losing: dict[str, None] = {}
+        """The Services that are in a series of losses."""
 
     def start(self) -> None:
         """Start sending requests as soon as there is a Service."""
-        self.cluster.proxies.informers[0].handlers.append(lambda _: self._destinations.clear())
+        service_informer = self.cluster.proxies.informers[0]
+        service_informer.handlers.append(lambda _: self._destinations.clear())
         self._listener = self.cluster.listen(
             "client", self._begin, (Service,), stream(self.cluster.seed, "clients")
         )
@@ -99,10 +104,8 @@ class Clients:
         """Add the client of a node, which sends requests as soon as there is a Service."""
         if self.works and self.cluster.settings.requests_per_s:
             client = Client(self, node)
-            self.cluster.later(
-                client.times.randrange(1_000_000 // self.cluster.settings.requests_per_s),
-                client.ask,
-            )
+            pause_us = 1_000_000 // self.cluster.settings.requests_per_s
+            self.cluster.later(client.times.randrange(pause_us), client.ask)
 
     def services(self) -> list[Service]:
         """Return the Services that clients can call: they have an address, a port and a
@@ -147,10 +150,9 @@ class Clients:
         of a series of losses.
         """
         self.answered[service] = self.answered.get(service, 0) + 1
-        self._in_a_row[service] = self._in_a_row.get(service, 0) + 1
-        if self.answered[service] == 1 or (
-            service in self._losing and self._in_a_row[service] == CALM
-        ):
+        self._answers_since_loss[service] = self._answers_since_loss.get(service, 0) + 1
+        has_recovered = service in self._losing and self._answers_since_loss[service] == CALM
+        if self.answered[service] == 1 or has_recovered:
             self._losing.pop(service, None)
             self.cluster.recording.note(
                 "answered", f"client/{node}", service=service, endpoint=endpoint, because=because
@@ -163,7 +165,7 @@ class Clients:
         if service not in self.answered:
             return
         self.lost[service] = self.lost.get(service, 0) + 1
-        self._in_a_row[service] = 0
+        self._answers_since_loss[service] = 0
         if service not in self._losing:
             self._losing[service] = None
             self.cluster.recording.note(

@@ -201,10 +201,8 @@ class Cluster:
         self.clients: Clients = Clients(self)
         self.traffic: Traffic = Traffic(self)
         self.metrics: Metrics = Metrics(self)
-        self.components: dict[str, Component] = {
-            program.name: program
-            for program in (*(make(self) for make in self.PROGRAMS), self.metrics)
-        }
+        programs: list[Component] = [*(make(self) for make in self.PROGRAMS), self.metrics]
+        self.components: dict[str, Component] = {program.name: program for program in programs}
         self.kubelets.start()
         self.create_initial_objects()
         self._add(custom_controllers)
@@ -238,7 +236,7 @@ class Cluster:
             connection.storage.restore(self._left)
             connection.server.addresses.learn(connection.list(Service).items)
             self.catalog.define(connection.list(self.kind(DEFINITION)).items)
-            self.kubelets.sync_caches()  # a restored object is no write that they would hear of
+            self.kubelets.sync_caches()  # restoring is not a write, so it notifies no listener
             return
         connection.create(STANDARD, now_ms=0)
         if self.settings.system_objects:
@@ -261,8 +259,9 @@ class Cluster:
             self.define_kinds(documents)
         copies: Counter[str] = Counter()
         for controller in known:
-            for kind in controller.watches if controller.defined else ():
-                self.kind(kind)  # raises an error if it is misspelt: the function would never run
+            if controller.defined:
+                for kind in controller.watches:
+                    self.kind(kind)  # fail on a misspelled kind, or the function would never run
             copies[controller.name] += 1
             number = copies[controller.name]
             name = controller.name if number == 1 else f"{controller.name}-{number}"
@@ -315,13 +314,15 @@ class Cluster:
             "kind": self.kind("APIService"),
             "report": self.metrics.follow_api_service,
         }
+        makers: dict[str, Make] = {
+            name: partial(CONTROLLERS[name].make, **own) for name, own in options.items()
+        }
+        make_aggregator = partial(AGGREGATION.make, built_in=system_roles())
         return {
-            **{name: partial(CONTROLLERS[name].make, **own) for name, own in options.items()},
+            **makers,
             "endpointslicemirroring-controller": MIRRORING.make,
             "serviceaccount-token-controller": TOKENS.make,
-            "clusterrole-aggregation-controller": partial(
-                AGGREGATION.make, built_in=system_roles()
-            ),
+            "clusterrole-aggregation-controller": make_aggregator,
             "apiservice-availability-controller": partial(AVAILABILITY.make, **apis),
             ASSUMED_PROVISIONERS: partial(AssumedProvisioners, built_in=PROVISIONER),
             IDLE_OPERATORS: partial(IdleOperators, catalog=self.catalog),
@@ -414,10 +415,8 @@ class Cluster:
 
     def let_containers(self, said: Scenario) -> None:
         """Set the behavior of containers from now on."""
-        known = self.scenario
-        self.scenario = Scenario(
-            {**known.behaviors, **said.behaviors}, {**known.images, **said.images}
-        )
+        behaviors = {**self.scenario.behaviors, **said.behaviors}
+        self.scenario = Scenario(behaviors, {**self.scenario.images, **said.images})
         for kubelet in self.kubelets.on.values():
             kubelet.change()
 
@@ -481,7 +480,7 @@ class Cluster:
             self._listeners.setdefault(kind, []).append(listener)
         return listener
 
-    def watch_delay(self, name: str, rng: Random) -> Callable[[], int]:  # noqa: ARG002 (a subclass lets it depend on who hears)
+    def watch_delay(self, name: str, rng: Random) -> Callable[[], int]:  # noqa: ARG002 (a subclass uses the name)
         """Return a function that returns the delay of a watch in microseconds. In this class the
         delay is constant.
         """
@@ -559,15 +558,17 @@ class ApiServers:
         if name in self._waiting:
             del self._waiting[name]
             self.start(name)
-            for component in self.cluster.components.values() if name in self.running else ():
-                component.sync_caches()
+            if name in self.running:
+                for component in self.cluster.components.values():
+                    component.sync_caches()
 
     def stop(self, name: str) -> None:
         """Stop a server and all its watches. Its clients connect to another server, or wait."""
         self._waiting.pop(name, None)
         ended = self.running.pop(name, None)
-        for watch in ended.watches.values() if ended is not None else ():
-            watch.fail(UnavailableError())
+        if ended is not None:
+            for watch in ended.watches.values():
+                watch.fail(UnavailableError())
 
     def connected(self, name: str) -> tuple[str, ApiServer]:
         """Return the server with this name if it is running. Otherwise return the next one in turn,

@@ -27,9 +27,11 @@ class Listener:
         self, hear: Callable[[], None], delay_us: Callable[[], int], name: str = ""
     ) -> None:
         self.hear = hear
+        """The callback that notifies the client."""
         self.delay_us = delay_us
         self.name = name
         self.is_told = False
+        """Whether a notification is already scheduled."""
 
 
 class ErrorHandler(Protocol):
@@ -92,6 +94,7 @@ class Component(Protocol):
     name: str
     """The name of the component's process, such as `kube-scheduler` or `etcd-1`."""
     works: bool
+    """Whether the process is running."""
 
     def start(self) -> None:
         """Start with no state."""

@@ -58,9 +58,9 @@ class UnavailableError(ApiError):
     reason = "ServiceUnavailable"
 
     def __init__(
-        self, message: str = "the server is currently unable to handle the request", **more: Any
+        self, message: str = "the server is currently unable to handle the request", **options: Any
     ) -> None:
-        super().__init__(message, **more)
+        super().__init__(message, **options)
 
 
 class Journal(Protocol):
@@ -159,7 +159,7 @@ class Connection:
         self.cluster = cluster
         self.name = name
         self.node = node
-        self._server = ""
+        self._server_name = ""
         self.because = NOTHING
         """The step that caused the current action of this component."""
         self.wants_latest = False
@@ -183,7 +183,7 @@ class Connection:
         """
         if self.is_closed:
             raise UnavailableError
-        self._server, server = self.cluster.api_server_for(self.node, self._server)
+        self._server_name, server = self.cluster.api_server_for(self.node, self._server_name)
         return server
 
     @property
@@ -398,9 +398,8 @@ class Connection:
             self.cluster.announce(type(answer))
             if after > before + 1:  # at admission, the API server also updates the usage of quotas
                 self.cluster.announce(ResourceQuota)
-            if (
-                verb == "evict"
-            ):  # the API server has also updated the PodDisruptionBudget that allowed the eviction
+            if verb == "evict":
+                # The API server has also updated the budget that allowed the eviction.
                 self.cluster.announce(PodDisruptionBudget)
         if is_counted:
             self._reach("write")
@@ -413,10 +412,10 @@ class Connection:
                 places.behind.revisions.append((self.cluster.now_us, revision))
 
 
-def _is_event(about: Any) -> bool:
+def _is_event(object_or_kind: Any) -> bool:
     """Return whether a write is about an event. Such writes are not counted, so "write 3" of a
     component is never an event.
     """
-    if isinstance(about, dict):
-        return about.get("kind") == "Event"
-    return about is Event or isinstance(about, Event)
+    if isinstance(object_or_kind, dict):
+        return object_or_kind.get("kind") == "Event"
+    return object_or_kind is Event or isinstance(object_or_kind, Event)

@@ -115,20 +115,21 @@ def _behavior_and_guess(
     if not settings.has_detailed_nodes or said is not None:
         return behavior, ""
     behavior = _with_sigterm(pod, container, behavior)
-    is_known = is_prompt(container) or (own is not None and own.runs != (Run(),))
-    return behavior, "" if is_known else first_guess(container, behavior)
+    has_own_runs = own is not None and own.runs != (Run(),)
+    if is_prompt(container) or has_own_runs:
+        return behavior, ""
+    return behavior, first_guess(container, behavior)
 
 
 def _image_source(image: str, scenario: Scenario, settings: Settings) -> ImageSource:
     """Return how the registry responds to a pull."""
     if image in scenario.images:
         return scenario.images[image]
-    problem = MISSING * is_missing(image)
+    problem = MISSING if is_missing(image) else ""
     if settings.has_detailed_nodes:
         problem = name_problem(image) or image_problem(image) or problem
-    source = ImageSource(
-        settings.start_ms, failures=-1 if problem else 0, message=problem or MISSING
-    )
+    failures = -1 if problem else 0  # -1: every pull fails
+    source = ImageSource(settings.start_ms, failures=failures, message=problem or MISSING)
     return source._replace(size_bytes=size_of(image)) if settings.has_detailed_nodes else source
 
 
@@ -148,10 +149,12 @@ def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavio
 
 def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Settings) -> bool:
     """Return whether neither the scenario nor a known mistake decides how a container starts."""
+    if _scenario_behavior(container, scenario):
+        return False
+    if _image_source(container.image, scenario, settings).failures < 0:
+        return False
     return not (
-        _scenario_behavior(container, scenario)
-        or _image_source(container.image, scenario, settings).failures < 0
-        or sandbox_problem(pod)
+        sandbox_problem(pod)
         or root_problem(pod, container)
         or path_problem(container)
         or start_problem(container)
@@ -170,7 +173,9 @@ def _ends(
     is_brief = (
         is_task(pod, container, own) if settings.has_detailed_nodes else not is_server(container)
     )
-    if not may_end or not (works_ms or (is_brief and not is_prompt(container))):
+    if not may_end:
+        return ()
+    if not works_ms and (not is_brief or is_prompt(container)):
         return ()
     return (Run(int(works_ms) if works_ms.isdecimal() else settings.job_ms),)
 
@@ -239,18 +244,17 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
 
     def probed(container: Container) -> Container:
         behavior = _scenario_behavior(container, scenario)
-        is_asked = (
-            container.readiness_probe is not None
-            or behavior is None
-            or behavior.answers.get("readiness") == behavior.answers.get("liveness")
+        needs_probe = (
+            container.readiness_probe is None
+            and behavior is not None
+            and behavior.answers.get("readiness") != behavior.answers.get("liveness")
         )
-        return container if is_asked else container.evolve(readiness_probe=READY)
+        return container.evolve(readiness_probe=READY) if needs_probe else container
 
-    return (
-        pod.evolve(spec=pod.spec.evolve(containers=tuple(map(probed, pod.spec.containers))))
-        if scenario.behaviors
-        else pod
-    )
+    if not scenario.behaviors:
+        return pod
+    containers = tuple(map(probed, pod.spec.containers))
+    return pod.evolve(spec=pod.spec.evolve(containers=containers))
 
 
 def with_others(status: PodStatus, stored: PodStatus) -> PodStatus:
@@ -258,12 +262,8 @@ def with_others(status: PodStatus, stored: PodStatus) -> PodStatus:
     the meantime.
     """
     own = {*TYPES, *(condition.type for condition in status.conditions)}
-    return status.evolve(
-        conditions=(
-            *status.conditions,
-            *(condition for condition in stored.conditions if condition.type not in own),
-        )
-    )
+    other_conditions = [condition for condition in stored.conditions if condition.type not in own]
+    return status.evolve(conditions=(*status.conditions, *other_conditions))
 
 
 def part_of(pod: Pod, container: str) -> str:
@@ -283,12 +283,7 @@ def part_of(pod: Pod, container: str) -> str:
     if not container:
         return ""
     groups = {"initContainers": pod.spec.init_containers, "ephemeralContainers": debuggers(pod)}
-    part = next(
-        (
-            kind
-            for kind, group in groups.items()
-            if any(member.name == container for member in group)
-        ),
-        "containers",
-    )
-    return f"spec.{part}{{{container}}}"
+    for field, group in groups.items():
+        if any(member.name == container for member in group):
+            return f"spec.{field}{{{container}}}"
+    return f"spec.containers{{{container}}}"

@@ -52,7 +52,7 @@ class Containers:
 
     def _kubelet(self, node: str, asked: type[Node | Pod] = Pod) -> Kubelet:
         """Return the kubelet of a node. Like a real API server, report a missing node under the
-        kind that the client has `asked` for: `pods "node-9" not found`.
+        kind that the client has requested: `pods "node-9" not found`.
 
         Raises:
             ApiError: the kubelet does not respond.
@@ -86,20 +86,16 @@ class Containers:
     def logs(self, pod: Pod, container_id: str) -> list[str] | None:
         """Return the logs of a container, or None if it was removed."""
         worker = self._kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
-        return (
-            None
-            if worker is None
-            else worker.runtime.logs(container_id, now_ms=self.cluster.now_ms)
-        )
+        if worker is None:
+            return None
+        return worker.runtime.logs(container_id, now_ms=self.cluster.now_ms)
 
     def timed_logs(self, pod: Pod, container_id: str) -> list[str] | None:
         """Return the logs of a container, with a timestamp for each line."""
         worker = self._kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
-        return (
-            None
-            if worker is None
-            else worker.runtime.timed_logs(container_id, now_ms=self.cluster.now_ms)
-        )
+        if worker is None:
+            return None
+        return worker.runtime.timed_logs(container_id, now_ms=self.cluster.now_ms)
 
     def guesses(self, pod: Pod, container: str) -> list[str]:
         """Return what the simulation has assumed about a container and its log."""
@@ -136,8 +132,9 @@ class Containers:
         age_ms = self.cluster.now_ms - record.started_ms if record.state == "running" else None
         text = "".join(f"{line}\n" for line in lines)
         # A client counts the characters that it has seen, so the text may only grow at its end.
-        is_open = age_ms is not None and worker.runtime.commands.has_open_line(record.id)
-        return text.removesuffix("\n") if is_open else text, age_ms
+        if age_ms is not None and worker.runtime.commands.has_open_line(record.id):
+            text = text.removesuffix("\n")
+        return text, age_ms
 
     def page(self, pod: Pod) -> str:
         """Return the start page that a Pod serves."""

@@ -89,14 +89,13 @@ class ControllerManager:
         kinds = _waits_for(name)
         if kinds and not _exists(connection, kinds):
             return
-        self.cluster.forget(
-            [listener for listener in [self._waiting.pop(name, None)] if listener is not None]
-        )
+        listener = self._waiting.pop(name, None)
+        self.cluster.forget([] if listener is None else [listener])
         server = cast(ApiServer, connection)
         controller = make(server, EventRecorder(server, name))
         control = getattr(controller, "control", None)
         if "expectations" in self.cluster.without and isinstance(control, PodControl):
-            control.expectations.timeout_ms = -1
+            control.expectations.timeout_ms = -1  # every expectation has already expired
         if self.cluster.clock_ms is not None and isinstance(control, PodControl):
             control.burst = BURST
         self.workers[name] = Worker(self.cluster, controller.loop, connection)

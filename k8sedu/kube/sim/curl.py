@@ -122,8 +122,9 @@ UNROUTED = (
 NO_API = "this simulation lets Pods use the API server only in a served cluster"
 NO_UDP = "this simulation models few UDP servers; a real nc may succeed even if no reply arrives"
 ONLY_NAME = 'this simulation ignores the options and the server in "nslookup"'
-API_IP, OUTSIDE_IP = "10.96.0.1", "192.168.0.1"
-"""The addresses of the API server, and of clients outside the cluster."""
+API_IP = "10.96.0.1"
+OUTSIDE_IP = "192.168.0.1"
+"""The address of clients outside the cluster."""
 MOST_PROXIES = 8
 """Ends the loop of a proxy that sends requests to itself."""
 CLIENT_PORT = 40_000
@@ -162,11 +163,12 @@ class Curl:
     """Sends requests from Pods and external clients to Services and Pods."""
 
     def __init__(self, cluster: CurlContext) -> None:
-        self.cluster, self._draws = cluster, stream(cluster.seed, "curl")
+        self.cluster = cluster
+        self._rng = stream(cluster.seed, "curl")
         self.api: Callable[[Pod, HttpRequest], HttpResponse] | None = None
         """Sends the request of a Pod to the API server."""
-        self._names = NameLookup(cluster, self._draws, self._resolver)
-        self._depth = 0
+        self._names = NameLookup(cluster, self._rng, self._resolver)
+        self._proxy_depth = 0
         """The number of requests that are waiting for a proxy."""
 
     def fetch(self, source: Pod, words: list[str], given: str = "") -> Output:
@@ -176,7 +178,7 @@ class Curl:
         if words[0] == "nslookup":
             plain = [word for word in words[1:] if not word.startswith("-")]
             found = self._names.look_up(source, plain[0]) if plain else Output(code=1)
-            return found._replace(notices=(ONLY_NAME,) * (len(words) > 2))
+            return found._replace(notices=(ONLY_NAME,) if len(words) > 2 else ())
         if words[0] == "dig":
             return self._names.dig(source, *words[1:3])
         if words[0] == "nc":
@@ -184,13 +186,13 @@ class Curl:
         call = read_call(words)
         if (error := usage_error(words)) or call is None:
             return error or Output(code=1)
-        if self._depth >= MOST_PROXIES:
+        if self._proxy_depth >= MOST_PROXIES:
             return self._problem(call, REFUSED, "")
-        self._depth += 1
+        self._proxy_depth += 1
         try:
             return self._follow(source, words, call)
         finally:
-            self._depth -= 1
+            self._proxy_depth -= 1
 
     def _follow(self, source: Pod, words: list[str], call: Call) -> Output:
         """Send a request, and follow the redirects if the client does so."""
@@ -217,11 +219,12 @@ class Curl:
         if call.scheme == "https" and self._lacks_tls(reached):
             return self._problem(call, NO_TLS, address)
         notices = self.notices(reached, is_tls=call.scheme == "https") + call_notices(call)
-        notices += (MADE_UP.format(call.host),) * (reached.is_outside and not reached.problem)
+        if reached.is_outside and not reached.problem:
+            notices += (MADE_UP.format(call.host),)
         output = self._answer(source, call, address, reached)
-        return (
-            output if isinstance(output, str) else output._replace(notices=output.notices + notices)
-        )
+        if isinstance(output, str):
+            return output
+        return output._replace(notices=output.notices + notices)
 
     def _report_call(self, address: str, port: int, reached: Reached) -> None:
         """Show the observers a request to a Service."""
@@ -256,6 +259,7 @@ class Curl:
         return lacks_tls(self._worker(reached.pod), reached.port, now_ms=self.cluster.now_ms)
 
     def _answer(self, source: Pod, call: Call, address: str, reached: Reached) -> Output | str:
+        """Return the output for a connection attempt, or the URL to which the server redirects."""
         if reached.pod is None:
             return self._without_pod(source, call, address, reached)
         client = "127.0.0.1" if is_loopback(call.host) else source.status.pod_ip
@@ -287,7 +291,7 @@ class Curl:
         return output._replace(error=guess + output.error)
 
     def _guess(self, source: Pod, host: str, address: str, port: int, protocol: str) -> str:
-        """Return a notice if the assumed address of a host has decided about a connection."""
+        """Return a notice if a connection's result depends on the assumed address of a host."""
         if address != INTERNET_IP or host == address:
             return ""
         matters = depends_on_address(source, self._policies(), port, protocol)
@@ -333,7 +337,7 @@ class Curl:
         text, error, code = printed(call, self.api(source, call.request))
         return Output(text, error, code)
 
-    # -- the way to a Pod --------------------------------------------------------------------------
+    # -- the route to a Pod ------------------------------------------------------------------------
 
     def reach(self, source: Pod | None, address: str, port: int, protocol: str = "TCP") -> Reached:
         """Return the Pod that receives a connection, or the reason why none does. If the result has
@@ -367,7 +371,7 @@ class Curl:
         endpoints = self.cluster.traffic.endpoints((cluster_ip, port, "TCP"))
         if not endpoints:
             return Reached(problem=REFUSED)
-        endpoint = self._draws.choice(endpoints)
+        endpoint = self._rng.choice(endpoints)
         return self.reach(None, endpoint.ip, endpoint.port)
 
     def _masquerading_node(self, decision: Decision | None, server: Party) -> Party | None:
@@ -416,7 +420,7 @@ class Curl:
             (address, port, protocol),
             client_node=home,
             client_ip=OUTSIDE_IP if source is None else source.status.pod_ip,
-            rng=self._draws,
+            rng=self._rng,
         )
         if (address, port) == (API_IP, 443) and kubelets.is_reachable(name):
             return API_SERVER, Reached(port=API_PORT)
@@ -461,18 +465,14 @@ class Curl:
 
     def _host_port(self, node: str, port: int) -> str:
         """Return the endpoint of the Pod that publishes a port of its node with `hostPort`."""
-        pods = self.cluster.kubelets.on[node].running
-        return next(
-            (
-                f"{pod.status.pod_ip}:{place.container_port}"
-                for pod in pods
-                if not pod.spec.host_network
-                for container in pod.spec.containers
-                for place in container.ports
-                if place.host_port == port and (place.protocol or "TCP") == "TCP"
-            ),
-            "",
-        )
+        for pod in self.cluster.kubelets.on[node].running:
+            if pod.spec.host_network:
+                continue
+            for container in pod.spec.containers:
+                for mapping in container.ports:
+                    if mapping.host_port == port and (mapping.protocol or "TCP") == "TCP":
+                        return f"{pod.status.pod_ip}:{mapping.container_port}"
+        return ""
 
     def _in_host_network(self, node: str, port: int, source: Pod | None) -> Reached:
         """Return the Pod that listens on a port in the network of its node. If several Pods may
@@ -533,8 +533,8 @@ class Curl:
         servers = [assumed_server(POD_NETWORK)]
         services = self.cluster.proxies.informers[0].cache
         if any(service.spec.cluster_ip == CLUSTER_DNS for service in services):
-            pod = self._arrive(source, CLUSTER_DNS, 53, "UDP")[1].pod
-            servers = [] if pod is None else [Party.of(pod)]
+            _, reached = self._arrive(source, CLUSTER_DNS, 53, "UDP")
+            servers = [] if reached.pod is None else [Party.of(reached.pod)]
         return resolver_of(source, self._policies(), servers)
 
     def _connect(self, source: Pod, words: list[str], given: str) -> Output:
@@ -542,6 +542,7 @@ class Curl:
         only checks whether the port is open.
         """
         letters = "".join(word[1:] for word in words if word.startswith("-"))
+        # The options -w, -p, -i, -s and -q take a value, which is not an operand.
         plain = [
             word
             for before, word in zip(["", *words], words, strict=False)
@@ -577,7 +578,7 @@ class Curl:
             client=f"{source.status.pod_ip}:{CLIENT_PORT}",
             is_udp="u" in letters,
         )
-        return Output(text or "", opened, code=int(text is None), notices=notices)
+        return Output(text or "", opened, code=1 if text is None else 0, notices=notices)
 
 
 def _wait_ms(words: list[str]) -> int:

@@ -13,47 +13,47 @@ class DiskPictures:
     def __init__(self) -> None:
         self._claims: dict[str, tuple[str, str]] = {}
         """Claim → its volume and phase."""
-        self._attached: dict[str, tuple[str, str, bool]] = {}
+        self._attachments: dict[str, tuple[str, str, bool]] = {}
         """VolumeAttachment → volume, node, and whether it is attached."""
-        self._made: Frozen | None = None
+        self._cached_frame: Frozen | None = None
 
     def put(self, found: ApiObject) -> None:
         """Add or update an object."""
         if isinstance(found, PersistentVolumeClaim):
             phase = "Terminating" if found.metadata.deletion_timestamp else found.status.phase
             self._claims[found.key] = (found.spec.volume_name, phase)
-            self._made = None
+            self._cached_frame = None
         elif isinstance(found, VolumeAttachment):
             spec = found.spec
             is_done = found.status.attached and not found.metadata.deletion_timestamp
-            self._attached[found.name] = (
+            self._attachments[found.name] = (
                 spec.source.persistent_volume_name,
                 spec.node_name,
                 is_done,
             )
-            self._made = None
+            self._cached_frame = None
 
     def drop(self, found: ApiObject) -> None:
         """Remove an object."""
         if isinstance(found, PersistentVolumeClaim):
             self._claims.pop(found.key, None)
-            self._made = None
+            self._cached_frame = None
         elif isinstance(found, VolumeAttachment):
-            self._attached.pop(found.name, None)
-            self._made = None
+            self._attachments.pop(found.name, None)
+            self._cached_frame = None
 
     def frame(self) -> Frozen:
         """Return claim → volume, phase, the disk's node, and whether the disk is attached there."""
-        if self._made is None:
+        if self._cached_frame is None:
             places = {
                 volume: Frozen(node=node, attached=is_done, attachment=name)
-                for name, (volume, node, is_done) in self._attached.items()
+                for name, (volume, node, is_done) in self._attachments.items()
             }
             nowhere = Frozen(node="", attached=False, attachment="")
-            self._made = Frozen(
+            self._cached_frame = Frozen(
                 {
                     key: places.get(volume, nowhere).evolve(volume=volume, phase=phase)
                     for key, (volume, phase) in self._claims.items()
                 }
             )
-        return self._made
+        return self._cached_frame

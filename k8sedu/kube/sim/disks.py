@@ -56,7 +56,8 @@ def _storage_of(volume: PersistentVolume) -> str:
     """Return the name of the disk or the folder behind a volume, or else the volume's own name."""
     if volume.spec.csi:
         return unique_name(volume)
-    return (volume.spec.document().get("hostPath") or {}).get("path") or volume.name
+    host_path = volume.spec.document().get("hostPath") or {}
+    return host_path.get("path") or volume.name
 
 
 class Disks:
@@ -181,11 +182,9 @@ class Disks:
         """Return the volume of a claim, if it has one."""
         namespace, _, name = key.partition("/")
         claim = self.server.storage.get(PersistentVolumeClaim, namespace, name)
-        return (
-            self.server.storage.get(PersistentVolume, "", claim.spec.volume_name)
-            if claim is not None and is_bound(claim)
-            else None
-        )
+        if claim is None or not is_bound(claim):
+            return None
+        return self.server.storage.get(PersistentVolume, "", claim.spec.volume_name)
 
     def _host_path(self, key: str, *, only_unpinned: bool) -> Mapping[str, str] | None:
         """Return the `hostPath` of a claim's volume, if a user has created the volume. With

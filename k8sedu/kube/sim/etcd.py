@@ -60,7 +60,7 @@ class Etcd:
         self.group.reports_entries = bool(cluster.recording.observers)
         self.disk_ms = dict.fromkeys(self.names, 0)
         """Member → the additional duration of a write to its disk."""
-        self._ticks = False
+        self._is_ticking = False
         self._frame: Frozen | None = None
         """The cached frame, which is valid until a member or the leader changes."""
         self.group.campaign(voters[0])
@@ -69,11 +69,9 @@ class Etcd:
     def leader(self) -> str:
         """The leader, or an empty string if there is none."""
         leader = self.group.leader()
-        return (
-            _name(leader.name)
-            if leader is not None and leader.name not in self.group.cut_off and self._has_majority()
-            else ""
-        )
+        if leader is None or leader.name in self.group.cut_off or not self._has_majority():
+            return ""
+        return _name(leader.name)
 
     @property
     def commit_ms(self) -> int:
@@ -161,14 +159,14 @@ class Etcd:
         """Run Raft's timers only while a member is missing. While all members are running, the
         leader's heartbeats reach them, so it remains the leader.
         """
-        if not self._ticks:
-            self._ticks = True
+        if not self._is_ticking:
+            self._is_ticking = True
             self.cluster.later(TICK_US, self._tick)
 
     def _tick(self) -> None:
         self.group.tick(now_ms=self.cluster.now_ms)
-        self._ticks = not self._is_calm()
-        if self._ticks:
+        self._is_ticking = not self._is_calm()
+        if self._is_ticking:
             self.cluster.later(TICK_US, self._tick)
 
     def _told(self, member: str, kind: str, detail: dict[str, Any]) -> None:
@@ -184,7 +182,9 @@ class EtcdClient:
     """The store of an API server: a connection to one of the running members."""
 
     def __init__(self, etcd: Etcd, member: str) -> None:
-        self._etcd, self._member, self._raft_name = etcd, member, _raft_name(member)
+        self._etcd = etcd
+        self._member = member
+        self._raft_name = _raft_name(member)
 
     def __getattr__(self, name: str) -> Any:
         """Forward all other attributes to the member's own store, from which clients read."""
@@ -233,7 +233,7 @@ class EtcdClient:
 
     def txn(self, request: TxnRequest) -> TxnResponse:
         """Write through the Raft group. This raises the errors of `Etcd.ask`."""
-        assert self._store is not None
+        assert self._store is not None  # reading `_store` switches to a reachable member
         answer: TxnResponse = self._etcd.ask(self._member, request)
         return answer
 

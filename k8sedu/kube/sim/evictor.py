@@ -42,12 +42,13 @@ class Evictor:
     """Sends the deletions of victims."""
 
     def __init__(self, loop: PreemptingLoop) -> None:
-        self.loop, self.scheduler = loop, loop.scheduler
-        self._busy: dict[str, None] = {}
+        self.loop = loop
+        self.scheduler = loop.scheduler
+        self._preemptor_uids: dict[str, None] = {}
 
     def is_busy_for(self, pod: Pod) -> bool:
         """Return whether deletions for this Pod are still being sent."""
-        return pod.metadata.uid in self._busy
+        return pod.metadata.uid in self._preemptor_uids
 
     def make_room(
         self, pod: Pod, node: str, victims: Sequence[Pod]
@@ -60,7 +61,7 @@ class Evictor:
         }
         self.scheduler.tell("nominate", nomination)
         if has(self.scheduler.settings.release, "async_preemption"):
-            self._busy[pod.metadata.uid] = None
+            self._preemptor_uids[pod.metadata.uid] = None
             self.scheduler.env.process(self._send(pod, node, victims))
         else:
             yield from self._send(pod, node, victims)
@@ -79,14 +80,13 @@ class Evictor:
         try:
             for victim in victims:
                 self._delete(victim, pod)
-        except (
-            ApiError
-        ):  # the Pod is retried at once, and the scheduler selects the same or different victims
-            self._busy.pop(pod.metadata.uid, None)
+        except ApiError:
+            # The Pod is retried at once, and the scheduler selects the same or different victims.
+            self._preemptor_uids.pop(pod.metadata.uid, None)
             self.loop.tell_moves(self.loop.queue.activate(pod))
-        self._busy.pop(pod.metadata.uid, None)
+        self._preemptor_uids.pop(pod.metadata.uid, None)
 
-    def _delete(self, victim: Pod, pod: Pod) -> None:
+    def _delete(self, victim: Pod, preemptor: Pod) -> None:
         known = self.scheduler.ask_for(victim)
         if known is None or known.metadata.deletion_timestamp:
             return  # the victim is already terminating, perhaps for a different reason
@@ -98,4 +98,4 @@ class Evictor:
             "message": message,
         }
         self.scheduler.patch(known, {"status": {"conditions": [target]}})
-        self.scheduler.preempt(known, by=pod)
+        self.scheduler.preempt(known, by=preemptor)

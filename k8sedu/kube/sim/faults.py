@@ -63,8 +63,9 @@ START_IT = Words("start it", "启动它")
 ).does
 def start(cluster: Cluster, *, target: str) -> None:
     """Start a stopped machine or process again."""
-    node = _known(cluster, "start", target).partition("/")[2]
-    _switch(cluster, target, works=True)
+    _known(cluster, "start", target)
+    node = target.partition("/")[2]
+    _switch(cluster, target, is_on=True)
     cluster.recording.fault(target, f"start {target}")
     _catch_up(cluster, node or target)
 
@@ -81,7 +82,7 @@ def start(cluster: Cluster, *, target: str) -> None:
 def stop(cluster: Cluster, *, target: str) -> None:
     """Turn off a machine with all its containers, or stop one process."""
     _known(cluster, "stop", target)
-    _switch(cluster, target, works=False)
+    _switch(cluster, target, is_on=False)
     cluster.recording.fault(target, f"stop {target}")
 
 
@@ -120,8 +121,8 @@ def _members(cluster: Cluster) -> tuple[str, ...]:
     return cluster.etcd.names if cluster.etcd is not None else ()
 
 
-def _known(cluster: Cluster, change: str, target: str) -> str:
-    """Return the target of a fault.
+def _known(cluster: Cluster, change: str, target: str) -> None:
+    """Check that the target of a fault exists.
 
     Raises:
         ClusterError: no machine or process has this name.
@@ -132,38 +133,41 @@ def _known(cluster: Cluster, change: str, target: str) -> str:
             f"there is no {target!r} to {change}, expected one of {known}, kubelet/NODE,"
             " kube-proxy/NODE"
         )
-    return target
 
 
-def _switch(cluster: Cluster, target: str, *, works: bool) -> None:
+def _switch(cluster: Cluster, target: str, *, is_on: bool) -> None:
     """Start or stop the machine or process with this name, unless it is already in that state."""
     part, _, node = target.partition("/")
     if target in cluster.kubelets.on:
-        _switch_node(cluster.kubelets.on[target], works=works)
+        _switch_node(cluster.kubelets.on[target], is_on=is_on)
     elif part == "kubelet":
-        _switch_kubelet(cluster.kubelets.on[node], works=works)
+        _switch_kubelet(cluster.kubelets.on[node], is_on=is_on)
     elif part == "kube-proxy":
-        cluster.proxies.switch(node, works=works)
+        cluster.proxies.switch(node, works=is_on)
     elif cluster.etcd is not None and target in cluster.etcd.names:
-        (cluster.etcd.start if works else cluster.etcd.stop)(target)
+        switch_member = cluster.etcd.start if is_on else cluster.etcd.stop
+        switch_member(target)
     elif target in cluster.api_servers.names:
-        if works != cluster.api_servers.is_on(target):
-            (cluster.api_servers.start if works else cluster.api_servers.stop)(target)
-    elif cluster.components[target].works != works:
-        (cluster.components[target].start if works else cluster.components[target].stop)()
+        if is_on != cluster.api_servers.is_on(target):
+            switch_server = cluster.api_servers.start if is_on else cluster.api_servers.stop
+            switch_server(target)
+    elif cluster.components[target].works != is_on:
+        component = cluster.components[target]
+        switch_component = component.start if is_on else component.stop
+        switch_component()
 
 
-def _switch_node(kubelet: Kubelet, *, works: bool) -> None:
-    if works and not kubelet.has_power:
+def _switch_node(kubelet: Kubelet, *, is_on: bool) -> None:
+    if is_on and not kubelet.has_power:
         kubelet.has_power = True
         kubelet.begin_anew()
-    elif not works and kubelet.has_power:
+    elif not is_on and kubelet.has_power:
         kubelet.lose_power()
 
 
-def _switch_kubelet(kubelet: Kubelet, *, works: bool) -> None:
-    kubelet.works = works
-    if works:
+def _switch_kubelet(kubelet: Kubelet, *, is_on: bool) -> None:
+    kubelet.works = is_on
+    if is_on:
         kubelet.begin_anew()
 
 
@@ -489,6 +493,7 @@ def repeat_notifications(cluster: Cluster, *, target: str, every_us: int) -> Non
 
     def repeat() -> None:
         informers = process.caller.loop.informers if process.caller is not None else ()
+        # The shortest resync period makes a resync due now, and 0 turns resyncs off again.
         for informer in informers:
             informer.resync_ms = 1
         process.sync_caches()

@@ -15,6 +15,7 @@ from k8sedu.text.decoding import TextInputError
 _NAMED = re.compile(
     r"(?:-f[ =]?|--filename[ =]|\bapply )\s*([^\s=-]\S*\.(?:ya?ml|json))", re.IGNORECASE
 )
+"""The name of a manifest among the arguments of a command."""
 _FILE = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
 """The name of a manifest, as opposed to its text."""
 _NAME = re.compile(r".+?(?:\.(?:ya?ml|json)(?=\s)|$)", re.IGNORECASE)
@@ -47,7 +48,8 @@ def locate_manifests(value: object, scenario: Scenario | str | Path) -> list[Pat
     """
     folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
     sources: list[Path | str] = []
-    for item in map(str, value if isinstance(value, tuple) else [value]):
+    items = value if isinstance(value, tuple) else [value]
+    for item in map(str, items):
         if ":" in item and not _FILE.fullmatch(item):
             sources.append(item)
         else:

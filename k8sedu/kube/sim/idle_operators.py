@@ -37,7 +37,7 @@ class IdleOperators:
         if change.old is None or change.new is None:
             return
         has_started = change.old.status.phase == "Pending" and change.new.status.phase == "Running"
-        # Operators have their own accounts; this spares large Deployments a look at all roles.
+        # Operators have their own accounts, so the roles of other Pods need no costly check.
         if has_started and change.new.spec.service_account_name not in {"", "default"}:
             self.loop.queue.add(change.new.key)
 

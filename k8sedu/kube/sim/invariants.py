@@ -55,8 +55,8 @@ def _live(frame: Frozen) -> Counter[str]:
 
 def _sizes(frame: Frozen, now: Frozen) -> dict[str, int]:
     """Return the number of Pods for each Deployment, without those that a ReplicaSet still has to
-    delete. The Pods of a ReplicaSet count for the Deployment that owns it `now`, because an adopted
-    Pod is not a new one.
+    delete. The Pods of a ReplicaSet count for the Deployment that owns it in the `now` frame,
+    because an adopted Pod is not a new one.
     """
     live = _live(frame)
     sizes = dict.fromkeys(now.deployments, 0)
@@ -136,7 +136,9 @@ def _reported(frame: Frozen, before: Frozen, deployment: str) -> int:
 
 
 def _one_owner(step: Step, before: Frozen, after: Frozen) -> str:
-    for key, pod in after.pods.items() if step.kind == "update" else ():
+    if step.kind != "update":
+        return ""
+    for key, pod in after.pods.items():
         was = before.pods.get(key)
         if was is not None and was.owner and pod.owner and was.owner != pod.owner:
             return f"Pod {key} belongs to {pod.owner}, expected {was.owner}, which has it"
@@ -164,20 +166,17 @@ def _one_node(_: Step, before: Frozen, after: Frozen) -> str:
 
 
 def _one_door(_: Step, __: Frozen, after: Frozen) -> str:
-    return (
-        f"{after.etcd.foreign} changes in etcd were not made by an API server, expected none"
-        if after.etcd.foreign
-        else ""
-    )
+    if after.etcd.foreign:
+        return f"{after.etcd.foreign} changes in etcd were not made by an API server, expected none"
+    return ""
 
 
 def _observed(_: Step, __: Frozen, after: Frozen) -> str:
-    ahead = (
-        f"{name} is at generation {deployment.generation}, and {deployment.observed} was observed"
-        for name, deployment in after.deployments.items()
-        if deployment.observed > deployment.generation
-    )
-    return next(ahead, "")
+    for name, deployment in after.deployments.items():
+        generation = deployment.generation
+        if deployment.observed > generation:
+            return f"{name} is at generation {generation}, and {deployment.observed} was observed"
+    return ""
 
 
 INVARIANTS = {

@@ -71,7 +71,10 @@ class Kubelet:
         self.name = name
         self.number = number
         self.disks = disks
-        self.has_power = self.is_reachable = self.works = True
+        self.has_power = True
+        self.is_reachable = True
+        self.works = True
+        """Whether the kubelet's process is running."""
         self.pods: dict[str, Pod] = {}
         """UID → the latest version of each Pod on this node."""
         self._removed: dict[str, None] = {}
@@ -177,9 +180,8 @@ class Kubelet:
         uid = pod.metadata.uid
         is_new = pod.metadata.uid not in self.workers.workers
         has_new_image = not is_new and images_of(self.pods[uid]) != images_of(pod)
-        if uid not in self.pods or not is_mirror(
-            self.pods[uid]
-        ):  # a mirror Pod only represents a static Pod
+        # A mirror Pod represents its static Pod, so it is not replaced.
+        if uid not in self.pods or not is_mirror(self.pods[uid]):
             self.pods[uid] = pod
         node = self._read_node() if is_new else None
         if node is not None:
@@ -269,9 +271,9 @@ class Kubelet:
     def execute(self, uid: str, container: str, words: list[str]) -> Output | None:
         """Run a command in a container. Return None if the container is not running."""
         worker = self.workers.workers.get(uid)
-        if worker is None or all(
-            record.name != container for record in worker.runtime.seen.running
-        ):
+        if worker is None:
+            return None
+        if all(record.name != container for record in worker.runtime.seen.running):
             return None
         result = self.workers.execute(uid, container, words, now_ms=self.cluster.now_ms)
         self._plan()
@@ -326,23 +328,24 @@ class Kubelet:
         due_ms = self.workers.next_ms
         if due_ms is not None and (self._planned_ms is None or due_ms < self._planned_ms):
             self._planned_ms = due_ms
-            self.cluster.later(
-                max(0, due_ms * 1_000 - self.cluster.now_us), lambda: self._run(due_ms)
-            )
+            delay_us = max(0, due_ms * 1_000 - self.cluster.now_us)
+            self.cluster.later(delay_us, lambda: self._run(due_ms))
 
     def _run(self, due_ms: int) -> None:
-        if self._planned_ms == due_ms:
-            self._planned_ms = None
-            if self.has_power and self.works:
-                before = self.workers.conditions
-                happened = self.workers.step(self.cluster.now_ms)
-                if (
-                    self.workers.conditions != before
-                ):  # a real kubelet may report the pressure up to ten seconds later, and rejects Pods in the meantime
-                    self.renew()
-                    self.node_status.write_events(before, self.workers.conditions)
-                self._follow(happened)
-                self._drop_removed()
+        if self._planned_ms != due_ms:  # an earlier run has replaced this one
+            return
+        self._planned_ms = None
+        if not (self.has_power and self.works):
+            return
+        before = self.workers.conditions
+        happened = self.workers.step(self.cluster.now_ms)
+        if self.workers.conditions != before:
+            # A real kubelet may report the pressure up to ten seconds later, and rejects Pods in
+            # the meantime.
+            self.renew()
+            self.node_status.write_events(before, self.workers.conditions)
+        self._follow(happened)
+        self._drop_removed()
 
     def _follow(self, happened: Iterable[Happening]) -> None:
         """Report the workers' actions to the API server."""

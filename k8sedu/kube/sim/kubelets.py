@@ -44,6 +44,7 @@ class Kubelets:
         self.fetch = fetch
         self.works = True
         self.on: dict[str, Kubelet] = {}
+        """Node → its kubelet."""
         self._by_network: dict[str, str] = {}
         self.disks = Disks(cluster, lambda node: self.on[node].renew())
         self.pods: Informer[Pod] = self._informer()
@@ -88,7 +89,9 @@ class Kubelets:
             if registry_key(Lease, LEASES, name).encode() in objects:
                 taken = {kubelet.number for kubelet in self.on.values()}
                 number = numbers.get(json.loads(value).get("spec", {}).get("podCIDR"))
-                self.join(name, max(taken) + 1 if number is None or number in taken else number)
+                if number is None or number in taken:
+                    number = max(taken) + 1
+                self.join(name, number)
 
     def join(self, name: str, number: int, document: Mapping[str, Any] | None = None) -> Node:
         """Add a new node. By default, it is identical to the others."""
@@ -148,11 +151,12 @@ class Kubelets:
         """Process all Pods on the node of a restarted or reconnected kubelet."""
         kubelet = self.on[name]
         mine = {pod.metadata.uid: pod for pod in self.pods.cache.by("node", name)}
-        for uid in [
+        removed_uids = [
             uid
             for uid in kubelet.workers.workers
             if uid not in mine and uid not in kubelet.static.uids
-        ]:
+        ]
+        for uid in removed_uids:
             kubelet.forget(kubelet.pods[uid])
         for pod in mine.values():
             kubelet.see(pod)
@@ -169,9 +173,9 @@ class Kubelets:
     def pod_at(self, ip: str) -> Pod | None:
         """Return the Pod with this address."""
         kubelet = self.on.get(self.node_of(ip))
-        return (
-            kubelet.pods.get(kubelet.addresses.owners.get(ip, "")) if kubelet is not None else None
-        )
+        if kubelet is None:
+            return None
+        return kubelet.pods.get(kubelet.addresses.owners.get(ip, ""))
 
     def node_of(self, ip: str) -> str:
         """Return the node whose network contains a Pod's address, or an empty string if there is

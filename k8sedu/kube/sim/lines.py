@@ -77,13 +77,16 @@ class Lines(Shorthands[Fault]):
             return Fault("image", at_us, _image(words))
         if words.lower().startswith("request "):
             return Fault("request", at_us, _request(words))
-        if load := _REQUESTS.fullmatch(words.strip()):
-            check_digits(max(re.findall(r"\d+", load[2]), key=len, default=""))
-            return Fault("requests", at_us, _requests(load[1], load[2]))
-        if before := _BEFORE.fullmatch(words.strip()):
-            check_digits(before[1])
-            command = _command(before[3]).text
-            arguments = Frozen(count=int(before[1]), target=before[2], text=command)
+        if match := _REQUESTS.fullmatch(words.strip()):
+            service, load = match.groups()
+            longest_number = max(re.findall(r"\d+", load), key=len, default="")
+            check_digits(longest_number)
+            return Fault("requests", at_us, _requests(service, load))
+        if match := _BEFORE.fullmatch(words.strip()):
+            count, target, command_line = match.groups()
+            check_digits(count)
+            command = _command(command_line).text
+            arguments = Frozen(count=int(count), target=target, text=command)
             return Fault("before write", at_us, arguments)
         return Fault("command", at_us, _command(words))
 
@@ -169,10 +172,10 @@ def _write_request(said: Frozen) -> str:
 
 
 WRITERS: dict[str, Callable[[Frozen], str]] = {
-    "before write": lambda said: f"before write {said.count} of {said.target}: {said.text}",
-    "command": lambda said: str(said.text),
-    "image": lambda said: f"image {said.image} {said.behavior}",
+    "before write": lambda line: f"before write {line.count} of {line.target}: {line.text}",
+    "command": lambda line: str(line.text),
+    "image": lambda line: f"image {line.image} {line.behavior}",
     "request": _write_request,
-    "requests": lambda said: f"requests to {said.service}: {said.load}",
+    "requests": lambda line: f"requests to {line.service}: {line.load}",
 }
 """Kind of line, except faults → the function that returns its text after the time."""

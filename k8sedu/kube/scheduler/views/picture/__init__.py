@@ -2,6 +2,6 @@
 
 `film` turns boards into an animation, and `scene` draws one of them. `layout` measures a whole
 animation once, so that no node moves. The parts are in `header`, `cards`, `chips` and `footer`.
-`folding` joins the nodes of a large cluster, `names` shortens names, and `description` says the
-same board in words.
+`folding` merges the nodes of a large cluster, `names` shortens names, and `description` describes
+the same board in words.
 """

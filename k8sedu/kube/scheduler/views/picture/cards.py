@@ -25,6 +25,19 @@ UNIT_WIDTH = 36.0
 NUMBERS_WIDTH = 92.0
 OVERHANG = 6.0
 """How far a request that does not fit may stick out of its bar."""
+CARD_RADIUS = 7
+LINE_RADIUS = 3
+"""The corner radius of a node that is drawn as a single line."""
+BAR_HEIGHT = 8
+THIN_BAR_HEIGHT = 4
+"""The height of a bar that has no numbers beside it."""
+MIN_REQUEST_WIDTH = 2
+SIGN_SIZE = 13
+SIGN_CENTER_X = 6
+DIVIDER_GAP = 3
+"""The gap between a verdict and the line above it."""
+SCORE_GAP = 4
+"""The minimum gap between a total score and the plugin beside it."""
 
 
 class Style(NamedTuple):
@@ -34,14 +47,14 @@ class Style(NamedTuple):
     resources: tuple[str, ...]
     labels: Labels
     titles: Labels
-    """The names of the nodes, for the room in their own heading."""
+    """The names of the nodes, shortened to fit their headings."""
 
 
 @lru_cache(maxsize=1024)  # most nodes do not change from one step to the next
 def draw_node(
     row: Row, names: tuple[str, ...], corner: tuple[float, float], style: Style, request: Amounts
 ) -> tuple[Shape, ...]:
-    """Draw a node, or the sum of the nodes in `names`. `request` is what it has no room for."""
+    """Draw a node, or the sum of the nodes in `names`, and a `request` that does not fit on it."""
     own = f"node/{row.name}" if len(names) == 1 else f"rest/{row.name}"
     at_rest = row._replace(verdict=None, score=None, victims=())
     parts = list(_draw_state(own, at_rest, names, style))
@@ -65,20 +78,9 @@ def is_comparison(row: Row) -> bool:
 
 @lru_cache(maxsize=1024)
 def _draw_state(own: str, row: Row, names: tuple[str, ...], style: Style) -> tuple[Shape, ...]:
+    """Draw the parts of a node that do not depend on the current decision."""
     slots = style.slots
-    box = Rect(
-        f"{own}/box",
-        0,
-        0,
-        slots.w,
-        slots.h,
-        r=7 if slots.is_card else 3,
-        fill="wash:vermillion" if row.is_down else "paper",
-        stroke="vermillion" if row.is_down else "line",
-        width=1,
-        dashed=row.is_down,
-        layer=-1,  # the player would otherwise paint it over the Pods that have moved here
-    )
+    box = _draw_box(f"{own}/box", slots, is_down=row.is_down)
     name: str | Words = style.titles[row.name]
     tooltip = style.titles.tooltip(row.name)
     if len(names) > 1:
@@ -95,6 +97,22 @@ def _draw_state(own: str, row: Row, names: tuple[str, ...], style: Style) -> tup
         requests = _sum_by_color(row, place)
         parts += _draw_bar(f"{own}/{resource}", requests, row.capacity[place], place, style)
     return tuple(parts)
+
+
+def _draw_box(shape_id: str, slots: Slots, *, is_down: bool) -> Rect:
+    return Rect(
+        shape_id,
+        0,
+        0,
+        slots.w,
+        slots.h,
+        r=CARD_RADIUS if slots.is_card else LINE_RADIUS,
+        fill="wash:vermillion" if is_down else "paper",
+        stroke="vermillion" if is_down else "line",
+        width=1,
+        dashed=is_down,
+        layer=-1,  # the player would otherwise paint it over the Pods that have moved here
+    )
 
 
 def _draw_notes(own: str, row: Row, style: Style) -> Iterator[Shape]:
@@ -131,7 +149,7 @@ def _place_chips(row: Row, style: Style) -> Iterator[tuple[chips.Chip, float, fl
 def _draw_arrivals(
     own: str, row: Row, corner: tuple[float, float], style: Style
 ) -> Iterator[Shape]:
-    """A new Pod stands outside its node's group, so the player can move it here from the top."""
+    """Draw new Pods outside the node's group, so the player can move them here from the top."""
     for chip, x, y in _place_chips(row, style):
         if chip.state == "acting":
             name = chip.pods[0].name
@@ -142,12 +160,13 @@ def _draw_arrivals(
 def _locate_bar(place: int, slots: Slots) -> Area:
     x, y, width, _ = slots.bars
     if slots.has_numbers:
-        return Area(x + UNIT_WIDTH, y + LINE * place - 4, width - UNIT_WIDTH - NUMBERS_WIDTH, 8)
-    return Area(x, y + THIN_BAR * place - 2, width, 4)
+        top = y + LINE * place - BAR_HEIGHT // 2
+        return Area(x + UNIT_WIDTH, top, width - UNIT_WIDTH - NUMBERS_WIDTH, BAR_HEIGHT)
+    return Area(x, y + THIN_BAR * place - THIN_BAR_HEIGHT // 2, width, THIN_BAR_HEIGHT)
 
 
 def _sum_by_color(row: Row, place: int) -> tuple[tuple[str, int], ...]:
-    """A terminating Pod still counts, and a nominated one does not count yet."""
+    """Sum the requests by color. Terminating Pods still count, and nominated ones do not yet."""
     by_color: dict[str, int] = {}
     for pod in row.tasks:
         if pod.request[place] and pod.state not in {"planned", "lifted"}:
@@ -192,11 +211,14 @@ def format_amount(resource: str, value: int) -> str:
 def _draw_shortage(
     own: str, row: Row, verdict: Verdict, style: Style, request: Amounts
 ) -> Iterator[Shape]:
-    for place, used in verdict.asks if request else ():
+    """Draw the request after the used part of each bar in which it does not fit."""
+    if not request:
+        return
+    for place, used in verdict.asks:
         bar = _locate_bar(place, style.slots)
         scale = bar.w / max(row.capacity[place], used, 1)
         start = used * scale
-        width = max(min(request[place] * scale, bar.w + OVERHANG - start), 2)
+        width = max(min(request[place] * scale, bar.w + OVERHANG - start), MIN_REQUEST_WIDTH)
         name = f"{own}/request/{style.resources[place]}"
         box = Area(bar.x + start, bar.y, width, bar.h)
         if width < request[place] * scale:
@@ -217,10 +239,10 @@ def _draw_cut_request(own: str, box: Area) -> Iterator[Shape]:
 @lru_cache(maxsize=1024)
 def _draw_sign(own: str, sign: str, slots: Slots) -> tuple[Shape, ...]:
     x, y, width, _ = slots.verdict
-    icon = Icon(f"{own}/sign", x + 6, y, sign, size=13, fill=INKS[sign])
+    icon = Icon(f"{own}/sign", x + SIGN_CENTER_X, y, sign, size=SIGN_SIZE, fill=INKS[sign])
     if not slots.has_numbers:
         return (icon,)
-    edge = y - LINE / 2 - 3
+    edge = y - LINE / 2 - DIVIDER_GAP
     return icon, Line(f"{own}/verdict/edge", x, edge, x + width, edge, width=0.7)
 
 
@@ -230,14 +252,14 @@ def _draw_reasons(
 ) -> tuple[Shape, ...]:
     x, y, width, lines = style.slots.verdict
     fill = f"text:{INKS[verdict.sign]}"
-    if has_score:  # it takes the first line
+    if has_score:  # the score takes the first line
         y += LINE
         lines -= 1
         fill = "muted"
     if not lines:
         return ()
     whole = join_clauses(verdict.reasons)
-    # If the room is short, the names give way first, and then the last clauses.
+    # If the text does not fit, first shorten the names, and then drop the last clauses.
     fewer = (join_clauses(verdict.reasons[:count]) for count in range(len(verdict.reasons), 1, -1))
     briefs = map(style.labels.rewrite, (whole, *fewer, verdict.brief or verdict.reasons[0]))
     parts = []
@@ -254,7 +276,7 @@ def _draw_score(own: str, score: Score, slots: Slots) -> Group:
     x, y, width, _ = slots.verdict
     total = separated((score.name, score.total), both(" "))
     term = separated(score.terms[-1], both(" ")) if score.terms else None
-    room = width - SIGN_WIDTH - 4
+    room = width - SIGN_WIDTH - SCORE_GAP
     if term and widest(total, weight=600) + widest(term) > room:
         total = both(score.total)
     parts = [bold_text(f"{own}/total", x + SIGN_WIDTH, y, fit(total, room))]

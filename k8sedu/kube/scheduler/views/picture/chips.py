@@ -14,11 +14,15 @@ from k8sedu.workload.views.decision.board import Task
 
 HEIGHT = 19.0
 PITCH = 22.0
+"""The distance from one line of chips to the next."""
 GAP = 4.0
 PADDING = 10.0
 SLACK = 1.06
 """Digits and round letters are this much wider than their estimate in a wide font."""
 KEY_WIDTH = 17.0
+"""The room for the key icon, which marks Pods that a PodDisruptionBudget protects."""
+KEY_SIZE = 12
+KEY_CENTER_X = 12
 LONGEST_NAME = 14
 LONGEST_NUMBER = len("-10-2")
 """A longer name with a longer suffix is usually generated, so the Pod goes by its owner's name."""
@@ -27,7 +31,7 @@ DASHED = {"exposed": "vermillion", "victim": "vermillion", "planned": "orange", 
 
 Detail = Literal["names", "priorities", "owners"]
 DETAILS: tuple[Detail, ...] = ("names", "priorities", "owners")
-"""The most that a chip at rest says. On a crowded node, it says less."""
+"""The levels of detail of a chip without a state, highest first. Crowded nodes get less."""
 
 
 class Chip(NamedTuple):
@@ -95,7 +99,7 @@ def _has_plain_name(pod: Task) -> bool:
 
 
 def flow_chips(chips: Sequence[Chip], room: float) -> list[PlacedChip]:
-    """Set chips like the words of a paragraph."""
+    """Lay out chips like the words of a paragraph."""
     placed = []
     x = 0.0
     line = 0
@@ -112,7 +116,7 @@ def flow_chips(chips: Sequence[Chip], room: float) -> list[PlacedChip]:
 def fit_pods(
     pods: tuple[Task, ...], labels: Labels, room: float, lines: int
 ) -> tuple[PlacedChip, ...]:
-    """Set Pods into some lines, with as much detail as has room."""
+    """Lay out Pods in a number of lines, with as much detail as fits."""
     placed = flow_chips(group_pods(pods, NO_LABELS), room)
     if _has_room(placed, room, lines):
         return tuple(placed)
@@ -134,7 +138,7 @@ def _has_room(placed: Sequence[PlacedChip], room: float, lines: int) -> bool:
 
 
 def _count_rest(chips: Sequence[Chip], room: float, lines: int) -> tuple[PlacedChip, ...]:
-    """Replace the chips without room by a count. Small groups at rest give way first."""
+    """Replace the chips that do not fit with a count. Small groups without a state go first."""
     ranked = sorted(
         range(len(chips)),
         key=lambda n: (chips[n].state != "acting", not chips[n].state, -len(chips[n].pods)),
@@ -167,11 +171,10 @@ def draw_chip(own: str, chip: Chip, x: float, y: float) -> Group:
         names = f"{first.owner}: {names}"
     indent = KEY_WIDTH if chip.has_key else 0
     middle = (chip.width + indent) / 2
-    parts: list[Shape] = [
-        Rect(f"{own}/box", 0, -HEIGHT / 2, chip.width, HEIGHT, r=HEIGHT / 2, **box),
-        Label(f"{own}/name", middle, 0, chip.text, label=names, **letters),
-    ]
+    outline = Rect(f"{own}/box", 0, -HEIGHT / 2, chip.width, HEIGHT, r=HEIGHT / 2, **box)
+    text = Label(f"{own}/name", middle, 0, chip.text, label=names, **letters)
+    parts: list[Shape] = [outline, text]
     if chip.has_key:
-        parts.append(Icon(f"{own}/key", 12, 0, "key", size=12))
+        parts.append(Icon(f"{own}/key", KEY_CENTER_X, 0, "key", size=KEY_SIZE))
     about = first.about if len(chip.pods) == 1 else ""
     return Group(own, x, y, tuple(parts), label=about or names)

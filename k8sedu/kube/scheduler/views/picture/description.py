@@ -31,7 +31,7 @@ from k8sedu.workload.views.decision.board import (
 )
 
 MOST_NAMED_PODS = 4
-"""More Pods of one owner are counted."""
+"""If an owner has more Pods than this, they are counted instead of listed."""
 MOST_SIZED_GROUPS = 4
 """With more owners than this on a node, their shares of the bars are too small to read."""
 STAGE_PARTS = {FILTER: "filter", SCORE: "scores", OUTCOME: "placement"}
@@ -151,7 +151,7 @@ def _describe_pods(pods: tuple[Task, ...], resources: tuple[str, ...] = ()) -> F
     totals = {name: sum(pod.request[n] for pod in pods) for n, name in enumerate(resources)}
     if any(totals.values()):
         request = separated(amount(name, total) for name, total in totals.items() if total)
-        details.append(say("together {x}", "共 {x}", x=request) if pods[1:] else request)
+        details.append(say("together {x}", "共 {x}", x=request) if len(pods) > 1 else request)
     if not details:
         return Fact(names)
     return Fact(say("{x} ({y})", "{x}（{y}）", x=names, y=separated(details)))
@@ -177,7 +177,7 @@ def _describe_demand(demand: Demand) -> StateRow:
 
 
 def _name_nodes(names: tuple[str, ...]) -> str | Words:
-    """The row of a group has listed its nodes already."""
+    """Return a short name for a group of nodes; an earlier row has listed them all."""
     if len(names) == 1:
         return names[0]
     return say("{x} and {n} more", "{x} 及另外 {n} 个节点", x=names[0], n=len(names) - 1)

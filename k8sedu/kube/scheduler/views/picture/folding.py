@@ -43,7 +43,7 @@ def fold_nodes(rows: Sequence[Row], subjects: Container[str], most: int) -> list
     lines = _split_line(rows, lambda row: (row.zone, row.name if row.name in subjects else ""))
     for likeness in LIKENESSES:
         spare = most - len(lines)
-        # The lines with the most Pods are split first, because they say who is where.
+        # The lines with the most Pods are split first, because they show where the Pods run.
         ranked = sorted(lines, key=lambda line: (-sum(len(row.tasks) for row in line), len(line)))
         lines = []
         for line in ranked:
@@ -69,10 +69,13 @@ def _add_nodes(rows: Sequence[Row]) -> Row:
     first = rows[0]
     if len(rows) == 1:
         return first
+    capacities_by_resource = zip(*(row.capacity for row in rows), strict=True)
+    capacity = tuple(map(sum, capacities_by_resource))
+    pods = tuple(pod for row in rows for pod in row.tasks)
     return Row(
         first.name,
-        capacity=tuple(map(sum, zip(*(row.capacity for row in rows), strict=True))),
-        tasks=tuple(pod for row in rows for pod in row.tasks),
+        capacity=capacity,
+        tasks=pods,
         verdict=_add_verdicts(rows),
         score=_add_scores(rows),
         is_down=all(row.is_down for row in rows),
@@ -83,7 +86,7 @@ def _add_nodes(rows: Sequence[Row]) -> Row:
 
 
 def _count_notes(rows: Sequence[Row]) -> Iterator[Words]:
-    """A note that holds only for some of the nodes says for how many. Troubles come first."""
+    """Yield the notes, problems first. A note that applies to only some nodes gets a count."""
     ranked = sorted(rows, key=lambda row: (not row.is_down, not row.is_tainted))
     for note, count in Counter(note for row in ranked for note in row.notes).items():
         yield note if count == len(rows) else separated((f"{count}×", note), both(" "))
@@ -97,23 +100,26 @@ def count_hidden(hidden: Hidden) -> list[Words]:
 
 def count_verdicts(feasible: int, rejected: int) -> list[Words]:
     """Return the numbers of feasible and rejected nodes in words, unless they are zero."""
-    counts = [Words(f"{feasible} feasible", f"{feasible} 个可行")] if feasible else []
-    return counts + ([Words(f"{rejected} rejected", f"{rejected} 个被排除")] if rejected else [])
+    counts = []
+    if feasible:
+        counts.append(Words(f"{feasible} feasible", f"{feasible} 个可行"))
+    if rejected:
+        counts.append(Words(f"{rejected} rejected", f"{rejected} 个被排除"))
+    return counts
 
 
 def _add_verdicts(rows: Sequence[Row]) -> Verdict | None:
     verdict = rows[0].verdict
     if len(set(map(_reasons, rows))) == 1:
-        return verdict and verdict._replace(asks=())
+        return verdict._replace(asks=()) if verdict else None
     signs = list(map(_sign, rows))
     counts = count_verdicts(signs.count("check"), signs.count("cross") + signs.count("swap"))
     if all(row.verdict and row.verdict.sign == "cross" and row.verdict.asks for row in rows):
         counts = [Words("too little room on each", "每个都放不下")]
     if not counts:
         return None
-    return Verdict(
-        verdict.sign if verdict and len(set(signs)) == 1 else "dot", (separated(counts),)
-    )
+    sign = verdict.sign if verdict and len(set(signs)) == 1 else "dot"
+    return Verdict(sign, (separated(counts),))
 
 
 def _add_scores(rows: Sequence[Row]) -> Score | None:
@@ -125,4 +131,6 @@ def _add_scores(rows: Sequence[Row]) -> Score | None:
     if not all(score.total.isdecimal() for score in scores):
         return None
     totals = sorted((score.total for score in scores), key=int)
-    return Score("–".join(dict.fromkeys((totals[0], totals[-1]))), name=scores[0].name)
+    lowest = totals[0]
+    highest = totals[-1]
+    return Score(lowest if lowest == highest else f"{lowest}–{highest}", name=scores[0].name)

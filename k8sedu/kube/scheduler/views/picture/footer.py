@@ -1,4 +1,4 @@
-"""Draw the footnotes below the nodes. They get their lines before the nodes do."""
+"""Draw the footnotes below the nodes. Their space is reserved before the nodes are laid out."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stands around the nodes: the clock, the queue, the Pods' rules, and the plugins so far."""
+"""The parts around the nodes: the clock, the queue, the Pods' rules, and the plugins so far."""
 
 from __future__ import annotations
 
@@ -21,7 +21,15 @@ from k8sedu.workload.views.decision.scene import clock
 STRIP = 22.0
 """The height of the line with the clock and the queue. A phone has one line for each."""
 PITCH = 21.0
+"""The height of a line in the banner, which is the box with the rules."""
+BANNER_PADDING = 3
+BANNER_RADIUS = 7
+MAX_DEMAND_LINES = 6
+HIGHLIGHT_PADDING = 5
+HIGHLIGHT_HEIGHT = 18
+"""The height of the box behind the plugin that is running."""
 SPACE = 14.0
+"""The gap between two texts in one line."""
 QUEUE_WIDTH = 200.0
 WIDEST_NAME = 0.35
 """The share of the box with the rules that a whole name may take."""
@@ -35,17 +43,19 @@ def banner_top(form: Form) -> float:
 
 def banner_height(lines: int) -> float:
     """Return the height of the box with the rules."""
-    return PITCH * lines + 6
+    return PITCH * lines + 2 * BANNER_PADDING
 
 
 def count_banner_lines(demands: tuple[Demand, ...], form: Form, labels: Labels) -> int:
-    """Return how many lines these rules would like to have."""
-    return sum(len(_break_demand(demand, form, labels, 6)[1]) for demand in demands)
+    """Return how many lines these rules need."""
+    wrapped = (_break_demand(demand, form, labels, MAX_DEMAND_LINES) for demand in demands)
+    return sum(len(lines) for _, lines in wrapped)
 
 
 def _break_demand(
     demand: Demand, form: Form, labels: Labels, most: int
 ) -> tuple[chips.Chip, tuple[Words, ...]]:
+    """Return the chip of a Pod, and the lines of its rules."""
     chip = chips.Chip((demand.task,), demand.task.name)
     if chip.width > form.width * WIDEST_NAME:
         chip = chip._replace(text=labels[demand.task.name])
@@ -68,7 +78,7 @@ def draw_banner(
             0,
             form.width - 2 * MARGIN,
             banner_height(lines),
-            r=7,
+            r=BANNER_RADIUS,
             fill="wash:orange" if is_acting else "card",
             stroke="orange" if is_acting else "line",
             width=1,
@@ -122,7 +132,8 @@ def draw_strip(
     if any(pod.tag for row in board.rows for pod in row.tasks):
         yield muted_text("color", x, y, PRIORITY_KEY)
         x += widest(PRIORITY_KEY) + SPACE
-    if note := board.outcome if shows_outcome(board) else board.status:
+    note = board.outcome if shows_outcome(board) else board.status
+    if note:
         room = form.width - x - (0 if is_phone else QUEUE_WIDTH)
         text = fitting([note, labels.rewrite(both(note))], room)
         fill = "text:vermillion" if board.is_failing or board.is_harmful else "muted"
@@ -143,16 +154,15 @@ def _draw_queue(
         return (
             muted_right("queue/empty", right, y, Words("no Pod is pending", "没有 Pod 在等待")),
         )
-    titles = [
-        Words(f"pending, {part.title.en}:", f"等待中，{part.title.zh}：") for part in queue[:1]
-    ]
+    first_title = queue[0].title
+    titles = [Words(f"pending, {first_title.en}:", f"等待中，{first_title.zh}：")]
     titles += [Words(f"{part.title.en}:", f"{part.title.zh}：") for part in queue[1:]]
     groups = [part.tasks for part in queue]
     needed = sum(
         chip.width + chips.GAP for group in groups for chip in chips.group_pods(group, NO_LABELS)
     )
     if needed + sum(widest(title) + SPACE for title in titles) > right - left:
-        # Who waits matters more than the part of the queue in which it does.
+        # Which Pods are waiting matters more than which part of the queue they are in.
         titles = [Words("pending:", "等待中：")]
         groups = [tuple(pod for group in groups for pod in group)]
     shapes: list[Shape] = []
@@ -170,13 +180,14 @@ def draw_rules(rules: tuple[Rule, ...], form: Form) -> Iterator[Shape]:
     """Draw the plugins or criteria of the current stage in a line at the bottom."""
     texts = {number: word_rule(rule) for number, rule in select_rules(rules).items()}
     while len(texts) > 1 and sum(widest(text) + SPACE for text in texts.values()) > form.width:
-        del texts[list(texts)[1]]
+        del texts[list(texts)[1]]  # drop the earliest rule after the heading
     x = MARGIN
     y = form.height - STRIP / 2
     for number, text in texts.items():
         state = rules[number].state
         if state == "acting":
-            box = x - 5, y - 9, widest(text) + 10, 18
+            width = widest(text) + 2 * HIGHLIGHT_PADDING
+            box = x - HIGHLIGHT_PADDING, y - HIGHLIGHT_HEIGHT / 2, width, HIGHLIGHT_HEIGHT
             yield Rect(f"rule/{number}/box", *box, r=5, fill="tint:orange")
         write = muted_text if state in {"heading", "ahead"} else body_text
         yield write(f"rule/{number}/text", x, y, text)

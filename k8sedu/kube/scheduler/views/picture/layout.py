@@ -1,7 +1,7 @@
-"""Where the zones and nodes stand, and how a node divides its room.
+"""The positions of the zones and nodes, and the layout inside a node.
 
-Up to nine nodes are cards. If the paper is too low, their bars lose their numbers, and then
-their texts lose lines. If even that fails, or with more nodes, each node is one line.
+Up to nine nodes are cards. If the picture is not tall enough, their bars lose their numbers, and
+then their texts lose lines. If even that fails, or with more nodes, each node is one line.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ PADDING = 8.0
 ZONE_HEADING = 21.0
 NAME_HEIGHT = 22.0
 THIN_BAR = 5.0
+"""The distance from one bar without numbers to the next."""
 SIGN_WIDTH = 17.0
 COUNT_WIDTH = 74.0
 """The room for "50 nodes" in place of a name."""
@@ -34,7 +35,14 @@ VERDICT_WIDTH = 220.0
 PODS_WIDTH = 190.0
 """In a line, notes and names may grow until the Pods have only this room."""
 MOST_AIR = 60.0
-"""How much higher than its contents a card may be."""
+"""How much taller than its contents a card may be."""
+EXTRA_HEIGHT_SHARES = 5
+"""A card's extra height is divided into this many shares, which go between its parts."""
+VERDICT_PADDING = 3
+"""The gap above and below a verdict."""
+MAX_COLUMNS = 3
+MAX_NOTE_LINES = 3
+MAX_VERDICT_LINES = 4
 
 Zones = Mapping[str, Sequence[str]]
 """The title of a zone → its nodes. Without zones, the only title is empty."""
@@ -86,7 +94,7 @@ class Grid(NamedTuple):
 
 
 class _Contents(NamedTuple):
-    """The numbers of lines in a card. Without lines of their own, notes stand beside the name."""
+    """The numbers of lines in a card. Without lines of their own, notes go beside the name."""
 
     notes: int
     pods: int
@@ -101,7 +109,9 @@ class _Contents(NamedTuple):
     @property
     def height(self) -> float:
         texts = LINE * (self.notes + self.verdict)
-        return NAME_HEIGHT + texts + chips.PITCH * self.pods + self.bars_height + 6
+        return (
+            NAME_HEIGHT + texts + chips.PITCH * self.pods + self.bars_height + 2 * VERDICT_PADDING
+        )
 
 
 def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) -> Grid | None:
@@ -122,25 +132,28 @@ def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) 
         wanted = _measure(rows, width, labels)
         for losses, contents in enumerate(_shrink(wanted, has_scores=has_scores)):
             if contents.height <= height:
-                # On a phone, the cards stand in one column, so air only makes the reader scroll.
+                # On a phone, the cards form one column, so extra height only adds scrolling.
                 air = LINE if area.w < area.h else MOST_AIR
                 slots = _plan_card(contents, rows, width, min(height, contents.height + air))
-                plans.append(
-                    (losses, place_nodes(zones, area, slots, columns, is_beside=is_beside))
-                )
+                grid = place_nodes(zones, area, slots, columns, is_beside=is_beside)
+                plans.append((losses, grid))
                 break
-    return min(plans, key=lambda plan: plan[0])[1] if plans else None
+    if not plans:
+        return None
+    _, least_shrunk_grid = min(plans, key=lambda plan: plan[0])
+    return least_shrunk_grid
 
 
 def _list_arrangements(sizes: Sequence[int], area: Area) -> list[tuple[bool, int]]:
-    """Return pairs: whether the zones stand side by side, and the columns of cards in a zone."""
+    """Return pairs: whether the zones are side by side, and the columns of cards in a zone."""
     if area.w < area.h:
         return [(False, 1)]
-    columns = 2 if max(sizes) == 4 else min(max(sizes), 3)
+    columns = 2 if max(sizes) == 4 else min(max(sizes), MAX_COLUMNS)  # four cards form a square
     return [(True, 1), (False, columns)] if len(sizes) > 1 else [(False, columns)]
 
 
 def _divide(length: float, count: int) -> float:
+    """Return the length of each of `count` equal parts with gaps between them."""
     return (length - GAP * (count - 1)) // count
 
 
@@ -182,7 +195,7 @@ def _measure(rows: Collection[Row], width: float, labels: Labels) -> _Contents:
     notes = {join_clauses(row.notes) for row in rows if row.notes}
     note_lines = 0
     if any(widest(text) > room - _name_width(rows, labels) for text in notes):
-        note_lines = max(len(break_lines(text, room, 3)) for text in notes)
+        note_lines = max(len(break_lines(text, room, MAX_NOTE_LINES)) for text in notes)
     pod_lines = 1
     for pods in dict.fromkeys(row.tasks for row in rows if row.tasks):
         last = chips.flow_chips(chips.group_pods(pods, labels), room)[-1]
@@ -191,13 +204,14 @@ def _measure(rows: Collection[Row], width: float, labels: Labels) -> _Contents:
     unscored = (row.verdict.reasons for row in rows if row.verdict and not row.score)
     for reasons in dict.fromkeys(unscored):
         text = labels.rewrite(join_clauses(reasons))
-        verdict_lines = max(verdict_lines, len(break_lines(text, room - SIGN_WIDTH, 4)))
+        lines = break_lines(text, room - SIGN_WIDTH, MAX_VERDICT_LINES)
+        verdict_lines = max(verdict_lines, len(lines))
     bars = max(len(row.capacity) for row in rows)
     return _Contents(note_lines, pod_lines, bars, verdict_lines)
 
 
 def _shrink(contents: _Contents, *, has_scores: bool) -> Iterator[_Contents]:
-    """Yield ever lower contents. Who is where, and why, matters more than the bars' numbers."""
+    """Yield shorter and shorter contents. Pods and verdicts matter more than the bars' numbers."""
     # Below a score, one more line says in words why the node loses.
     yield contents._replace(verdict=max(contents.verdict, 2 if has_scores else 1))
     yield contents
@@ -213,13 +227,12 @@ def _shrink(contents: _Contents, *, has_scores: bool) -> Iterator[_Contents]:
 
 
 def _notes_width(rows: Collection[Row]) -> float:
-    return math.ceil(
-        max(widest(join_clauses(notes)) for notes in {(), *(row.notes for row in rows)})
-    )
+    distinct_notes = {(), *(row.notes for row in rows)}
+    return math.ceil(max(widest(join_clauses(notes)) for notes in distinct_notes))
 
 
 def _plan_card(contents: _Contents, rows: Collection[Row], width: float, height: float) -> Slots:
-    """The name gets all that the notes leave. They move down if it needs more, and there is air."""
+    """Lay out a card. Notes move below a name that needs their space, if the height allows it."""
     whole_line = width - PADDING
     beside_notes = width - 2 * PADDING - _notes_width(rows)
     has_notes = any(row.notes for row in rows)
@@ -234,7 +247,7 @@ def _plan_card(contents: _Contents, rows: Collection[Row], width: float, height:
 
 
 def _divide_card(contents: _Contents, width: float, height: float, name_width: float) -> Slots:
-    air = (height - contents.height) // 5
+    air = (height - contents.height) // EXTRA_HEIGHT_SHARES
     room = width - 2 * PADDING
     name = Slot(PADDING, air + NAME_HEIGHT / 2 + 1, name_width)
     y = air + NAME_HEIGHT
@@ -245,7 +258,7 @@ def _divide_card(contents: _Contents, width: float, height: float, name_width: f
     pods = Slot(PADDING, y + chips.PITCH / 2 - 1, room, contents.pods)
     y += chips.PITCH * contents.pods + air
     bars = Slot(PADDING, y + contents.bars_height / contents.bars / 2, room)
-    y += contents.bars_height + 1.5 * air + 3
+    y += contents.bars_height + 1.5 * air + VERDICT_PADDING
     verdict = Slot(PADDING, y + LINE / 2, room, contents.verdict)
     return Slots(
         w=width,
@@ -260,7 +273,7 @@ def _divide_card(contents: _Contents, width: float, height: float, name_width: f
 
 
 def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: bool) -> Slots:
-    """Return the slots of a node that is one line. A phone breaks that line."""
+    """Return the slots of a node that is one line. On a phone, that line wraps."""
     width = form.width - 2 * (MARGIN + GAP if has_zones else MARGIN)
     middle = chips.PITCH / 2
     name_width = max(_name_width(rows, labels), COUNT_WIDTH)
@@ -279,7 +292,7 @@ def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: b
     left = bars.x + bars.w + PADDING
     if form.name == "phone":
         pods = Slot(left, middle + 1, width - left - PADDING)
-        notes = Slot(PADDING, middle + LINE + 3, width - 2 * PADDING)
+        notes = Slot(PADDING, middle + LINE + VERDICT_PADDING, width - 2 * PADDING)
         verdict = notes._replace(y=notes.y + chips.PITCH) if notes_width else notes
     else:
         verdict = Slot(width - VERDICT_WIDTH - PADDING / 2, middle, VERDICT_WIDTH)

@@ -10,7 +10,7 @@ from k8sedu.workload.views.task_labels import label_replicas
 
 NARROW = 100.0
 WIDE = 140.0
-"""The least room for a name, in a cluster whose cards are wide."""
+"""The minimum width for a name, in a cluster whose cards are wide."""
 OWNER_WIDTH = 120.0
 MOST_WIDE_CARDS = 6
 MOST_WIDE_ZONES = 3

@@ -1,4 +1,4 @@
-"""The scheduling queue in the place of the nodes: a box for each of its parts."""
+"""The scheduling queue, drawn instead of the nodes: a box for each of its parts."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from k8sedu.workload.views.decision.board import Board, Section
 GAP = 24
 """The room for a note's arrow between two boxes."""
 PADDING = 10
+BOX_RADIUS = 8
 HEADING = 32
 TITLE_SIZE = 15
 LINES = 5
@@ -46,7 +47,7 @@ def draw_queues(
         box = Box(area.x + column * (width + GAP), area.y + row * (height + GAP), width, height)
         left = box.x + PADDING
         own = f"queue/part/{number}"
-        yield Rect(own, *box, r=8, fill=f"wash:{color}", stroke=color, width=1)
+        yield Rect(own, *box, r=BOX_RADIUS, fill=f"wash:{color}", stroke=color, width=1)
         yield bold_text(f"{own}/title", left, box.y + HEADING / 2, title, size=TITLE_SIZE)
         placed = chips.fit_pods(pods.get(title, ()), labels, width - 2 * PADDING, lines)
         for chip, x, line in placed:

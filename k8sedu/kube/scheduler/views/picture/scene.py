@@ -7,7 +7,7 @@ from functools import lru_cache, partial
 from typing import NamedTuple
 
 from k8sedu.kube.scheduler.views.picture import footer, header, layout, queues
-from k8sedu.kube.scheduler.views.picture.cards import Style, draw_node
+from k8sedu.kube.scheduler.views.picture.cards import CARD_RADIUS, Style, draw_node
 from k8sedu.kube.scheduler.views.picture.description import describe_board
 from k8sedu.kube.scheduler.views.picture.folding import NodeGroup, count_hidden, fold_nodes
 from k8sedu.kube.scheduler.views.picture.layout import GAP, MARGIN, Area, Grid, Slots
@@ -27,10 +27,13 @@ from k8sedu.workload.views.decision.film import DrawBoard
 BANNER_LINES = {"page": 4, "slide": 2, "phone": 5}
 HIGHEST_PHONE = 760.0
 LEAST_COUNTED_NAME = 36.0
+"""With less room than this, a zone shows its count without saying which Pods are counted."""
+ZONE_RADIUS = 9
+CHOSEN_OUTLINE_WIDTH = 2.5
 
 
 class Plan(NamedTuple):
-    """The measures of an animation in one form. Without `cards`, each node is a line."""
+    """The layout of an animation in one form. Without `cards`, each node is a line."""
 
     form: Form
     banner_lines: int
@@ -45,7 +48,7 @@ class Plan(NamedTuple):
 
 
 class Picture:
-    """Draws these boards. A lab (`is_live`) keeps the height of its page, so its buttons stay."""
+    """Draws these boards. A lab (`is_live`) has a fixed height, so its buttons do not move."""
 
     def __init__(self, boards: Sequence[Board], *, is_live: bool = False) -> None:
         self._boards = boards
@@ -81,10 +84,15 @@ class Picture:
         else:
             paper = form
             body = queues.draw_queues(board.queue, self._queues, plan.area, form, plan.labels)
+        shapes = (*_draw_header(board, plan._replace(form=paper), has_queue=has_nodes), *body)
+        if title:
+            title = fit_headline(both(title), self._names.all)
+        if caption:
+            caption = fit_caption(both(caption), self._names.all, form)
         return paper.scene(
-            (*_draw_header(board, plan._replace(form=paper), has_queue=has_nodes), *body),
-            title=title and fit_headline(both(title), self._names.all),
-            caption=caption and fit_caption(both(caption), self._names.all, form),
+            shapes,
+            title=title,
+            caption=caption,
             stages=() if board.stage is None else board.terms.stages,
             stage=board.stage or 0,
             description=describe_board(board, groups, list(dict.fromkeys(demands))),
@@ -111,6 +119,7 @@ class Picture:
         is_fixed = form.name == "slide" or (form.name == "page" and self._is_live)
         if self._rows and not is_fixed:
             height = min(height, grid.bottom + foot)
+        titles = label_names(self._names.nodes, grid.slots.name.w - layout.PADDING, weight=600)
         return Plan(
             form._replace(height=height),
             lines,
@@ -120,14 +129,17 @@ class Picture:
             cards=grid if grid.slots.is_card else None,
             slots=grid.slots,
             labels=labels,
-            titles=label_names(self._names.nodes, grid.slots.name.w - layout.PADDING, weight=600),
+            titles=titles,
         )
 
     def _plan_grid(self, form: Form, area: Area) -> Grid:
-        """Zones are areas if they are few, keep their nodes, and leave a line for each subject."""
+        """Lay out the nodes. Zones are drawn as areas if there are few, no node changes its zone,
+        and each node in focus still gets a line.
+        """
         places = {(row.name, row.zone) for row in self._rows if row.zone}
         zones = len({zone for _, zone in places})
-        if zones <= layout.MOST_ZONES and len(dict(places)) == len(places):
+        has_fixed_zones = len(dict(places)) == len(places)
+        if zones <= layout.MOST_ZONES and has_fixed_zones:
             grid = _place_rows(self._rows, form, area, self._names.labels)
             subjects = max(len(_list_subjects(board)) for board in self._boards)
             lines = min(zones + subjects, len(places))
@@ -216,7 +228,8 @@ def _draw_cluster(board: Board, groups: Sequence[NodeGroup], plan: Plan) -> Iter
         request = board.task.request if board.task and is_short else ()
         yield from draw_node(row, names, grid.corners[row.name], style, request)
     if corner := grid.corners.get(board.chosen):
-        yield Rect("chosen", *corner, grid.slots.w, grid.slots.h, r=7, stroke="orange", width=2.5)
+        box = Area(*corner, grid.slots.w, grid.slots.h)
+        yield Rect("chosen", *box, r=CARD_RADIUS, stroke="orange", width=CHOSEN_OUTLINE_WIDTH)
     y = grid.bottom
     if board.hidden.machines:
         yield muted_text("rest", MARGIN, y + LINE / 2 + 2, separated(count_hidden(board.hidden)))
@@ -241,7 +254,7 @@ def _draw_zone(title: str, count: ZoneCount | None, area: Area) -> Group:
         if spare < LEAST_COUNTED_NAME:
             text = number  # the rule above also says what is counted
     parts: list[Shape] = [
-        Rect(f"{own}/box", 0, 0, area.w, area.h, r=9, fill="tint:grey", opacity=0.5),
+        Rect(f"{own}/box", 0, 0, area.w, area.h, r=ZONE_RADIUS, fill="tint:grey", opacity=0.5),
         bold_text(f"{own}/title", inset, y, name, label=title),
     ]
     if count:

@@ -1,4 +1,4 @@
-"""Fit a text into a few lines, in each language by itself."""
+"""Fit a text into a few lines, separately for each language."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def fit_clauses(clauses: tuple[Words, ...], room: float, most: int) -> tuple[Wor
 
 
 def _cut_clause(clause: Words, width: float) -> Words:
-    """The middle goes first, because the end has a taint's effect or a label's value."""
+    """Shorten a clause in the middle, because its end has a taint's effect or a label's value."""
     texts = map(_drop_prefixes, clause)
     if width < LEAST_WITH_END:
         return Words(*(fit(text, width) for text in texts))
