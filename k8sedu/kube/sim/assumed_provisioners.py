@@ -31,9 +31,9 @@ class AssumedProvisioners:
         self.built_in = built_in
         self.claims = Informer(server, PersistentVolumeClaim)
         self.loop = Loop(self.sync, self.claims)
-        self.claims.handlers.append(self._claim_changed)
+        self.claims.handlers.append(self._on_claim_change)
 
-    def _claim_changed(self, change: Change[PersistentVolumeClaim]) -> None:
+    def _on_claim_change(self, change: Change[PersistentVolumeClaim]) -> None:
         if change.old is None or change.new is None:
             return
         if change.new.spec.volume_name and not change.old.spec.volume_name:

@@ -203,21 +203,23 @@ def autoscale(
     return run.recorder.trace()
 
 
-def _read_autoscaler(found: str | Mapping[str, Any]) -> HorizontalPodAutoscaler:
+def _read_autoscaler(source: str | Mapping[str, Any]) -> HorizontalPodAutoscaler:
     """Return the autoscaler from a manifest, as the API server would store it."""
-    objects = manifest.load(found, strict=True) if isinstance(found, str) else [kinds.read(found)]
-    chosen = next((item for item in objects if isinstance(item, HorizontalPodAutoscaler)), None)
-    if chosen is None:
+    objects = (
+        manifest.load(source, strict=True) if isinstance(source, str) else [kinds.read(source)]
+    )
+    hpa = next((item for item in objects if isinstance(item, HorizontalPodAutoscaler)), None)
+    if hpa is None:
         raise ClusterError("got a manifest without a HorizontalPodAutoscaler, expected one")
-    complete = with_defaults(chosen)
+    defaulted_hpa = with_defaults(hpa)
     # This simulation never looks the target up, so it also accepts one without an API group.
-    unused = "spec.scaleTargetRef.apiVersion"
-    problems = [problem for problem in problems_of(complete) if problem.field != unused]
+    ignored_field = "spec.scaleTargetRef.apiVersion"
+    problems = [problem for problem in problems_of(defaulted_hpa) if problem.field != ignored_field]
     if problems:
         raise ClusterError(
             f"the autoscaler is not valid: {'; '.join(problem.sentence for problem in problems)}"
         )
-    return complete
+    return defaulted_hpa
 
 
 class Run:
@@ -284,30 +286,30 @@ class Run:
     def tick(self, now_ms: int) -> None:
         """Simulate one second."""
         if now_ms:
-            working = len(self.members) - len(self._starting)
-            backends = Backends(working, self.cpu_milli)
+            ready_count = len(self.members) - len(self._starting)
+            backends = Backends(ready_count, self.cpu_milli)
             self.queue = self.queue.after(
                 self.load, backends, now_ms=now_ms - TICK_MS, step_ms=TICK_MS
             )
             if now_ms % TELL_MS == 0:
                 detail = told(SERVICE, self.load.per_s(now_ms), self.queue, backends)
-                self._note("traffic", "clients", now_ms, detail)
+                self._record_step("traffic", "clients", now_ms, detail)
         if self._starting:
             self.serve(now_ms)
         if now_ms % READ_MS == 0:
             self._last_reading = now_ms, self.queue.cpu_us
         if now_ms % self.metrics.resolution_ms == 0:
-            self.metrics.scrape(self._counters())
+            self.metrics.scrape(self._collect_readings())
         if now_ms and now_ms % (1_000 * self.delays.sync_period_s) == 0:
             self.look(now_ms)
 
-    def _counters(self) -> dict[str, PodReadings]:
+    def _collect_readings(self) -> dict[str, PodReadings]:
         """Return the last readings of the kubelets, for Pods that were ready at that time."""
-        at_ms, cpu_us = self._last_reading
+        reading_ms, cpu_us = self._last_reading
         readings = {}
-        for name, (_, served_ms, base_us) in self.members.items():
-            if served_ms <= at_ms and name not in self._starting:
-                reading = Reading(at_ms, served_ms, cpu_us - base_us)
+        for name, (_, ready_ms, base_us) in self.members.items():
+            if ready_ms <= reading_ms and name not in self._starting:
+                reading = Reading(reading_ms, ready_ms, cpu_us - base_us)
                 readings[f"default/{name}"] = PodReadings(LABELS, {"web": reading})
         return readings
 
@@ -328,25 +330,25 @@ class Run:
             now_ms=now_ms,
         )
         self.memory = decision.memory
-        wanted = replicas if decision.replicas is None else decision.replicas
+        desired = replicas if decision.replicas is None else decision.replicas
         # a huge max_replicas only means "no maximum" until the load reaches it
-        REPLICAS.check(f"the number of Pods that the load needs at {now_ms // 1_000} s", wanted)
-        if wanted != replicas:
+        REPLICAS.check(f"the number of Pods that the load needs at {now_ms // 1_000} s", desired)
+        if desired != replicas:
             self.memory = rescaled(
-                self.memory, behavior, before=replicas, after=wanted, now_ms=now_ms
+                self.memory, behavior, before=replicas, after=desired, now_ms=now_ms
             )
-            self.resize(wanted, now_ms)
-        self._tell(decision, wanted, now_ms)
+            self.resize(desired, now_ms)
+        self._record_decision(decision, desired, now_ms)
 
-    def _tell(self, decision: Decision, wanted: int, now_ms: int) -> None:
+    def _record_decision(self, decision: Decision, desired: int, now_ms: int) -> None:
         status = self.hpa.status.evolve(
-            desired_replicas=wanted,
+            desired_replicas=desired,
             conditions=decision.conditions,
             current_metrics=decision.recommendation.status,
         )
         self.hpa = self.hpa.evolve(status=status)
-        about = {"object": "HorizontalPodAutoscaler/default/web", **decision_of(self.hpa)}
-        self._note("status", "horizontal-pod-autoscaler", now_ms, about)
+        detail = {"object": "HorizontalPodAutoscaler/default/web", **decision_of(self.hpa)}
+        self._record_step("status", "horizontal-pod-autoscaler", now_ms, detail)
 
-    def _note(self, kind: str, actor: str, now_ms: int, detail: Mapping[str, Any]) -> None:
+    def _record_step(self, kind: str, actor: str, now_ms: int, detail: Mapping[str, Any]) -> None:
         self.recorder.record(1_000 * now_ms, kind, actor, detail, None)

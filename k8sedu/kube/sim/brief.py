@@ -156,15 +156,19 @@ class Trusted(WithoutEvents):
         """Like `ApiServer.update`."""
         if type(found) is not EndpointSlice:
             return super().update(found, **options)
-        return self._write("update", lambda server: _stored(server, found, lambda new, _: new))
+        return self._write(
+            "update", lambda server: _store_unvalidated(server, found, lambda new, _: new)
+        )
 
     def update_status(self, found: Any) -> Any:
         """Like `ApiServer.update_status`."""
-        return self._write("status", lambda server: _stored(server, found, with_status_of))
+        return self._write(
+            "status", lambda server: _store_unvalidated(server, found, with_status_of)
+        )
 
 
-def _stored(
-    server: ApiServer, found: ObjectT, merge: Callable[[ObjectT, ObjectT], ObjectT]
+def _store_unvalidated(
+    server: ApiServer, api_object: ObjectT, merge: Callable[[ObjectT, ObjectT], ObjectT]
 ) -> ObjectT | None:
     """Replace the stored version of an object with the result of `merge(api_object, stored)`.
 
@@ -172,11 +176,11 @@ def _stored(
         ConflictError: the object has changed since the client read it.
         NotFoundError: the object does not exist.
     """
-    cls = type(found)
-    meta = found.metadata
+    cls = type(api_object)
+    meta = api_object.metadata
     old = server.get(cls, meta.name, namespace=meta.namespace)
     same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
-    new = merge(found, old)
+    new = merge(api_object, old)
     return old if new == old else server.storage.replace(old, new)
 
 
@@ -227,10 +231,10 @@ class BriefCluster(Cluster):
     def controllers(self) -> Mapping[str, Make]:
         """Return controller name → function that creates it."""
 
-        def endpoints(server: ApiServer, _: EventRecorder) -> Controller:
+        def make_endpoints_controller(server: ApiServer, _: EventRecorder) -> Controller:
             return FirstEndpoints(server)
 
-        return {**super().controllers(), "endpoints-controller": endpoints}
+        return {**super().controllers(), "endpoints-controller": make_endpoints_controller}
 
 
 class BriefRun(LiveCluster):

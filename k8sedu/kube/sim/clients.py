@@ -53,11 +53,11 @@ class Client:
         cluster = self.clients.cluster
         if cluster.kubelets.on[self.node].has_power:
             for service, destination in self.clients.destinations().items():
-                self._ask(service, destination)
+                self._send_request(service, destination)
         pause_us = 1_000_000 // cluster.settings.requests_per_s
         cluster.later(self.times.randint(pause_us // 2, pause_us + pause_us // 2), self.ask)
 
-    def _ask(self, service: str, destination: Destination) -> None:
+    def _send_request(self, service: str, destination: Destination) -> None:
         proxy = self.clients.cluster.proxies.proxy(self.node)
         decision = route_connection(
             proxy, destination, client_node=self.node, client_ip=self.ip, rng=self.draws
@@ -91,10 +91,10 @@ class Clients:
         service_informer = self.cluster.proxies.informers[0]
         service_informer.handlers.append(lambda _: self._destinations.clear())
         self._listener = self.cluster.listen(
-            "client", self._begin, (Service,), stream(self.cluster.seed, "clients")
+            "client", self._start_clients, (Service,), stream(self.cluster.seed, "clients")
         )
 
-    def _begin(self) -> None:
+    def _start_clients(self) -> None:
         self.cluster.forget((self._listener,))
         self.works = True
         for name in self.cluster.kubelets.on:
@@ -111,10 +111,10 @@ class Clients:
         """Return the Services that clients can call: they have an address, a port and a
         selector.
         """
-        known = self.cluster.proxies.informers[0].cache
+        cached_services = self.cluster.proxies.informers[0].cache
         return [
             service
-            for service in known
+            for service in cached_services
             if service.namespace != SYSTEM
             and service.spec.selector
             and service.spec.ports

@@ -205,10 +205,10 @@ class Cluster:
         self.components: dict[str, Component] = {program.name: program for program in programs}
         self.kubelets.start()
         self.create_initial_objects()
-        self._add(custom_controllers)
-        self._start()
+        self._add_custom_controllers(custom_controllers)
+        self._start_components()
 
-    def _start(self) -> None:
+    def _start_components(self) -> None:
         """Start the remaining components, and begin the record when they have settled."""
         seed = self.seed
         self.proxies.start()
@@ -249,16 +249,16 @@ class Cluster:
         """Older name of `create_initial_objects`."""
         self.create_initial_objects()
 
-    def _add(self, controllers: Any) -> None:
+    def _add_custom_controllers(self, controllers: Any) -> None:
         """Add custom controllers, and define their kinds. If a controller is added twice, the
         second copy gets a name of its own.
         """
-        known = custom_controller.controllers_of(controllers)
-        definitions = {controller.definition: controller.defined for controller in known}
+        controller_list = custom_controller.controllers_of(controllers)
+        definitions = {controller.definition: controller.defined for controller in controller_list}
         for documents in definitions.values():
             self.define_kinds(documents)
         copies: Counter[str] = Counter()
-        for controller in known:
+        for controller in controller_list:
             if controller.defined:
                 for kind in controller.watches:
                     self.kind(kind)  # fail on a misspelled kind, or the function would never run
@@ -288,18 +288,18 @@ class Cluster:
 
     def controllers(self) -> Mapping[str, Make]:
         """Return controller name → function that creates it."""
-        left_out = () if self.settings.system_objects else DEFAULT_OBJECT_CONTROLLERS
+        omitted = () if self.settings.system_objects else DEFAULT_OBJECT_CONTROLLERS
         makers: dict[str, Make] = {
-            name: listed.make for name, listed in CONTROLLERS.items() if name not in left_out
+            name: descriptor.make for name, descriptor in CONTROLLERS.items() if name not in omitted
         }
-        makers["horizontal-pod-autoscaler"] = self._autoscaler
+        makers["horizontal-pod-autoscaler"] = self._create_autoscaler
         if self.capacity is not None:
-            kept = min(self.capacity.finished_pods, MOST_FINISHED)
-            makers[POD_COLLECTOR] = partial(CONTROLLERS[POD_COLLECTOR].make, most_finished=kept)
+            limit = min(self.capacity.finished_pods, MOST_FINISHED)
+            makers[POD_COLLECTOR] = partial(CONTROLLERS[POD_COLLECTOR].make, most_finished=limit)
         if self.clock_ms is not None:
             makers |= self._served_controllers(self.clock_ms)
         for name in FOR_CUSTOM_KINDS if self.clock_ms is None else FOR_ALL_KINDS:
-            makers[name] = partial(CONTROLLERS[name].make, more_kinds=self._more_kinds)
+            makers[name] = partial(CONTROLLERS[name].make, more_kinds=self._extra_kinds)
         return makers
 
     def _served_controllers(self, clock_ms: int) -> dict[str, Make]:
@@ -310,12 +310,13 @@ class Cluster:
         }
         if self.settings.system_objects:
             options["root-ca-certificate-publisher-controller"] = {"certificate": self.certificate}
-        apis: dict[str, Any] = {
+        api_options: dict[str, Any] = {
             "kind": self.kind("APIService"),
             "report": self.metrics.follow_api_service,
         }
         makers: dict[str, Make] = {
-            name: partial(CONTROLLERS[name].make, **own) for name, own in options.items()
+            name: partial(CONTROLLERS[name].make, **arguments)
+            for name, arguments in options.items()
         }
         make_aggregator = partial(AGGREGATION.make, built_in=system_roles())
         return {
@@ -323,13 +324,13 @@ class Cluster:
             "endpointslicemirroring-controller": MIRRORING.make,
             "serviceaccount-token-controller": TOKENS.make,
             "clusterrole-aggregation-controller": make_aggregator,
-            "apiservice-availability-controller": partial(AVAILABILITY.make, **apis),
+            "apiservice-availability-controller": partial(AVAILABILITY.make, **api_options),
             ASSUMED_PROVISIONERS: partial(AssumedProvisioners, built_in=PROVISIONER),
             IDLE_OPERATORS: partial(IdleOperators, catalog=self.catalog),
             PLACEHOLDERS: partial(PlaceholderSecrets, catalog=self.catalog),
         }
 
-    def _more_kinds(self) -> list[type[ApiObject]]:
+    def _extra_kinds(self) -> list[type[ApiObject]]:
         """Return the custom resources. A served cluster has objects of all kinds, so it includes
         those without a model.
         """
@@ -342,12 +343,12 @@ class Cluster:
             for name in FOR_ALL_KINDS:
                 manager.restart(name)
 
-    def _autoscaler(self, server: ApiServer, events: EventRecorder) -> Controller:
+    def _create_autoscaler(self, server: ApiServer, events: EventRecorder) -> Controller:
         """Create the autoscaler controller, the only one that needs metrics in addition to the API
         server.
         """
-        listed = CONTROLLERS["horizontal-pod-autoscaler"]
-        return listed.make(server, events, metrics=self.metrics)
+        descriptor = CONTROLLERS["horizontal-pod-autoscaler"]
+        return descriptor.make(server, events, metrics=self.metrics)
 
     # -- time --------------------------------------------------------------------------------------
 
@@ -364,7 +365,7 @@ class Cluster:
     def later(self, delay_us: int, action: Callable[[], object]) -> None:
         """Call `action` after a delay."""
 
-        def happen(_: simpy.Event) -> None:
+        def run_action(_: simpy.Event) -> None:
             try:
                 action()
             except Exception as error:
@@ -372,7 +373,7 @@ class Cluster:
                     raise
                 self.supervisor.failed(error, action)
 
-        self.env.schedule(cast(simpy.Event, Moment(happen)), delay=delay_us)
+        self.env.schedule(cast(simpy.Event, Moment(run_action)), delay=delay_us)
 
     def survives(self, error: Exception, part: str, about: ApiObject | None = None) -> bool:
         """Report a bug in k8sedu, and return whether the cluster can keep running. Only a cluster
@@ -439,14 +440,16 @@ class Cluster:
 
     def component_statuses(self) -> ApiServer:
         """Return a server with the current health of the control plane."""
-        works = {
+        health = {
             name.removeprefix("kube-"): self.components[name].works
             for name in (ControllerManager.name, Scheduler.name)
             if name in self.components
         }
         if self.etcd is None:
-            return component_statuses({**works, "etcd-0": True})
-        return component_statuses(works | {name: self.etcd.works(name) for name in self.etcd.names})
+            return component_statuses({**health, "etcd-0": True})
+        return component_statuses(
+            health | {name: self.etcd.works(name) for name in self.etcd.names}
+        )
 
     def storage_on(self, store: Store) -> Storage:
         """Return the storage of an API server, whose data is in this store."""
@@ -501,10 +504,10 @@ class Cluster:
                 late_us = places.late_us.get(kind.KIND, 0) if places is not None else 0
                 self.later(
                     listener.delay_us() + self._commit_us + late_us,
-                    lambda listener=listener: self._tell(listener),  # type: ignore[misc]  # binds the loop's value
+                    lambda listener=listener: self._notify_listener(listener),  # type: ignore[misc]  # binds the loop's value
                 )
 
-    def _tell(self, listener: Listener) -> None:
+    def _notify_listener(self, listener: Listener) -> None:
         listener.is_told = False
         listener.hear()
 
@@ -533,28 +536,28 @@ class ApiServers:
         """Start a server with the data in etcd. While no member of etcd is running, the server
         exits at once and is restarted.
         """
-        place = self.names.index(name)
+        index = self.names.index(name)
         etcd = self.cluster.etcd
         store: Any = self._store
         if etcd is not None:
             if not any(map(etcd.works, etcd.names)):
                 self._waiting[name] = None
-                self.cluster.later(RESTART_US, lambda: self._start_again(name))
+                self.cluster.later(RESTART_US, lambda: self._retry_start(name))
                 return
-            store = EtcdClient(etcd, etcd.names[place % len(etcd.names)])
-        made = ApiServer(
+            store = EtcdClient(etcd, etcd.names[index % len(etcd.names)])
+        server = ApiServer(
             self._rngs[name],
             store=self.cluster.storage_on(cast(Store, store)),
             now_ms=self.cluster.now_ms,
             addresses=self._addresses,
             kinds=self.cluster.catalog,
         )
-        made.policy = self.cluster.policies
+        server.policy = self.cluster.policies
         if self.cluster.capacity is not None:
-            made.capacity = CapacityCheck(self.cluster.capacity, made.storage)
-        self.running[name] = made
+            server.capacity = CapacityCheck(self.cluster.capacity, server.storage)
+        self.running[name] = server
 
-    def _start_again(self, name: str) -> None:
+    def _retry_start(self, name: str) -> None:
         if name in self._waiting:
             del self._waiting[name]
             self.start(name)
@@ -565,9 +568,9 @@ class ApiServers:
     def stop(self, name: str) -> None:
         """Stop a server and all its watches. Its clients connect to another server, or wait."""
         self._waiting.pop(name, None)
-        ended = self.running.pop(name, None)
-        if ended is not None:
-            for watch in ended.watches.values():
+        server = self.running.pop(name, None)
+        if server is not None:
+            for watch in server.watches.values():
                 watch.fail(UnavailableError())
 
     def connected(self, name: str) -> tuple[str, ApiServer]:

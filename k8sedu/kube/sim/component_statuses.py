@@ -34,12 +34,12 @@ def component_statuses(works: Mapping[str, bool]) -> ApiServer:
     kind = Catalog().of_kind("v1", "ComponentStatus")
     assert kind is not None, "the API has it"
     for name, is_healthy in works.items():
-        page = PAGES.get(name, "2379/health")
-        refused = f"dial tcp 127.0.0.1:{page.partition('/')[0]}: connect: connection refused"
+        endpoint = PAGES.get(name, "2379/health")
+        dial_error = f"dial tcp 127.0.0.1:{endpoint.partition('/')[0]}: connect: connection refused"
         condition = {
             "type": "Healthy",
             "status": str(is_healthy),
-            "message": "ok" if is_healthy else f'Get "https://127.0.0.1:{page}": {refused}',
+            "message": "ok" if is_healthy else f'Get "https://127.0.0.1:{endpoint}": {dial_error}',
         }
         status = {"metadata": {"name": name}, "conditions": [condition]}
         server.create(kind.cls.of(status), now_ms=0)

@@ -219,25 +219,27 @@ class Connection:
 
     def get(self, kind: Any, name: str, **options: Any) -> Any:
         """Like `ApiServer.get`."""
-        self._reach("request")
-        return self._reader(kind).get(kind, name, **options)
+        self._run_planned_actions("request")
+        return self._server_for_reading(kind).get(kind, name, **options)
 
     def list(self, kind: Any, **options: Any) -> Any:
         """Like `ApiServer.list`."""
-        past = self._past() if options.get("limit") else None  # only informers accept old lists
-        if past is not None and not options.get("continue_"):
-            revision = str(past.revision(self.cluster.now_us))
+        stale_server = (
+            self._find_stale_server() if options.get("limit") else None
+        )  # only informers accept old lists
+        if stale_server is not None and not options.get("continue_"):
+            revision = str(stale_server.revision(self.cluster.now_us))
             options |= {"resource_version": revision, "resource_version_match": "Exact"}
-        return self._reader(kind).list(kind, **options)
+        return self._server_for_reading(kind).list(kind, **options)
 
-    def _past(self) -> Past | None:
+    def _find_stale_server(self) -> Past | None:
         """Return the outdated API server from which the component lists its objects, or None if it
         lists current ones.
         """
         places = self.cluster.places.get(self.name)
         return places.behind if places is not None else None
 
-    def _reader(self, kind: Any) -> ApiServer:
+    def _server_for_reading(self, kind: Any) -> ApiServer:
         """Return the server that has the objects of this kind. Component statuses are the only
         objects that clients can read although they are not stored.
         """
@@ -251,9 +253,9 @@ class Connection:
     def watch(self, kind: Any, **options: Any) -> Watch:
         """Like `ApiServer.watch`."""
         watch: Any = self.server.watch(kind, **options)
-        past = self._past()
-        if past is not None:
-            end_us = self.cluster.now_us + past.delay_us
+        stale_server = self._find_stale_server()
+        if stale_server is not None:
+            end_us = self.cluster.now_us + stale_server.delay_us
             watch = LateEvents(watch, lambda: self.cluster.now_us < end_us)
         return cast(Watch, watch)
 
@@ -323,8 +325,8 @@ class Connection:
         current = server.storage.get(type(found), found.namespace, found.name)
         if current is None or current.metadata.uid != found.metadata.uid:
             return None
-        written: ObjectT = self.update_status(change(current))
-        return written
+        updated: ObjectT = self.update_status(change(current))
+        return updated
 
     @contextmanager
     def recording_refusals(self, request: ApiRequest) -> Iterator[None]:
@@ -333,7 +335,7 @@ class Connection:
         A run shows what the server says about an object. A missing permission or a misspelled
         field ends a request earlier, and is only in the answer of the command.
         """
-        sent = self.requests
+        requests_before = self.requests
         try:
             yield
         except (
@@ -344,14 +346,18 @@ class Connection:
             ServerTimeoutError,
         ) as error:
             is_write = request.place.subresource not in {"exec", "token"}
-            if self.requests == sent and is_write and not isinstance(error, StrictDecodingError):
+            if (
+                self.requests == requests_before
+                and is_write
+                and not isinstance(error, StrictDecodingError)
+            ):
                 self._note_refusal(VERBS.get(request.verb, "update"), error)
             raise
 
     def _note_refusal(self, verb: Verb, error: ApiError) -> None:
         self.cluster.recording.refused(self, verb, error)
 
-    def _reach(self, moment: Moment) -> None:
+    def _run_planned_actions(self, moment: Moment) -> None:
         """Run the faults and commands that are planned for this place.
 
         Raises:
@@ -374,10 +380,10 @@ class Connection:
         self.requests += 1
         try:
             if is_counted:
-                self._reach("request")
-                self._reach("before write")
-            before = server.storage.revision
-            answer = request(server)
+                self._run_planned_actions("request")
+                self._run_planned_actions("before write")
+            old_revision = server.storage.revision
+            result = request(server)
         except ApiError as error:
             self._note_refusal(verb, error)
             raise
@@ -385,27 +391,29 @@ class Connection:
             if not self.cluster.survives(error, "kube-apiserver"):
                 raise
             raise InternalError(f"{type(error).__name__}: {error}") from error
-        after = server.storage.revision
-        if after != before:
-            self.cluster.recording.written += after - before
-            may_be_gone = verb in {"delete", "evict"} or answer.metadata.deletion_timestamp
+        new_revision = server.storage.revision
+        if new_revision != old_revision:
+            self.cluster.recording.written += new_revision - old_revision
+            may_be_gone = verb in {"delete", "evict"} or result.metadata.deletion_timestamp
             is_gone = (
                 bool(may_be_gone)
-                and server.storage.get(type(answer), answer.namespace, answer.name) is None
+                and server.storage.get(type(result), result.namespace, result.name) is None
             )
-            self.cluster.recording.wrote(self, verb, answer, is_gone=is_gone)
-            self._remember(after)
-            self.cluster.announce(type(answer))
-            if after > before + 1:  # at admission, the API server also updates the usage of quotas
+            self.cluster.recording.wrote(self, verb, result, is_gone=is_gone)
+            self._record_revision_time(new_revision)
+            self.cluster.announce(type(result))
+            if (
+                new_revision > old_revision + 1
+            ):  # at admission, the API server also updates the usage of quotas
                 self.cluster.announce(ResourceQuota)
             if verb == "evict":
                 # The API server has also updated the budget that allowed the eviction.
                 self.cluster.announce(PodDisruptionBudget)
         if is_counted:
-            self._reach("write")
-        return answer
+            self._run_planned_actions("write")
+        return result
 
-    def _remember(self, revision: int) -> None:
+    def _record_revision_time(self, revision: int) -> None:
         """Record when a revision was written, for each outdated API server."""
         for places in self.cluster.places.values():
             if places.behind is not None:

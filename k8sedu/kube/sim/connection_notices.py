@@ -21,16 +21,18 @@ def connection_notices(
     target = listener(worker, port, None, now_ms=now_ms)
     if target is None:
         guess = f"assumes that port {port} is closed"
-        unknown = (_unknown(image, guess) for image in _unknown_programs(worker))
-        return (*unknown, *_other_configuration(worker))
-    notices = list(_other_configuration(worker))
+        program_notices = (
+            _describe_unknown_program(image, guess) for image in _list_unknown_images(worker)
+        )
+        return (*program_notices, *_warn_about_nginx_config(worker))
+    notices = list(_warn_about_nginx_config(worker))
     container = target.inside.site.container
     is_described = bool(worker.runtime.behavior(container.name).port)
     # Any server will do for a made-up image, but its port is still a guess.
     is_certain = is_placeholder(container.image) and (is_described or bool(container.ports))
     if target.server is None and not is_certain:
         guess = f"assumes that port {port} is open; any response is made up"
-        notices.append(_unknown(container.image, guess))
+        notices.append(_describe_unknown_program(container.image, guess))
     notices += (
         f"this simulation {guess}" for guess in redis.simplifications(target.inside, target.words)
     )
@@ -56,13 +58,13 @@ def lacks_tls(worker: PodWorker, port: int, *, now_ms: int) -> bool:
     return not nginx.has_tls(target.inside, port)
 
 
-def _other_configuration(worker: PodWorker) -> Iterator[str]:
+def _warn_about_nginx_config(worker: PodWorker) -> Iterator[str]:
     for container in worker.pod.spec.containers:
         if re.search(r"\bnginx (.* )?-c ", " ".join((*container.command, *container.args))):
             yield 'this simulation ignores -c in "nginx", and reads the usual configuration'
 
 
-def _unknown_programs(worker: PodWorker) -> list[str]:
+def _list_unknown_images(worker: PodWorker) -> list[str]:
     """Return the images of the running containers whose ports are not known."""
     from k8sedu.kube.images.image_servers.servers import server_of
 
@@ -76,5 +78,5 @@ def _unknown_programs(worker: PodWorker) -> list[str]:
     ]
 
 
-def _unknown(image: str, guess: str) -> str:
+def _describe_unknown_program(image: str, guess: str) -> str:
     return f'this simulation does not know the program in "{image}", and {guess}'

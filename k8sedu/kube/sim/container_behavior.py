@@ -83,11 +83,11 @@ def start_guesses(
 
     if not _is_guessed(pod, container, scenario, settings):
         return []
-    behavior, first = _behavior_and_guess(pod, container, scenario, settings)
-    about_probes = probe_guesses(container, has_script=bool(behavior.command))
+    behavior, start_guess = _behavior_and_guess(pod, container, scenario, settings)
+    probe_notices = probe_guesses(container, has_script=bool(behavior.command))
     # An attached client gets these notices when the commands run.
-    about_script = () if container.document().get("stdin") else script_guesses(container)
-    guesses = (*doubts(pod, container), first, *about_probes, *about_script)
+    script_notices = () if container.document().get("stdin") else script_guesses(container)
+    guesses = (*doubts(pod, container), start_guess, *probe_notices, *script_notices)
     return [guess for guess in guesses if guess]
 
 
@@ -96,7 +96,9 @@ def forecast_start(
 ) -> tuple[ImageSource, Behavior]:
     """Return how the registry and a container would behave on detailed nodes."""
     detailed = settings._replace(detailed_nodes=True)
-    behavior = _scenario_behavior(container, scenario) or _usual_of(pod, container, detailed)
+    behavior = _scenario_behavior(container, scenario) or _manifest_behavior(
+        pod, container, detailed
+    )
     return _image_source(container.image, scenario, detailed), behavior or Behavior()
 
 
@@ -109,13 +111,17 @@ def _behavior_and_guess(
     pod: Pod, container: Container, scenario: Scenario, settings: Settings
 ) -> tuple[Behavior, str]:
     """Return the behavior of a container, and the guess behind it or an empty string."""
-    own = _usual_of(pod, container, settings)
-    said = _scenario_behavior(container, scenario)
-    behavior = usual(said or own, _ends(pod, container, own, settings), settings.stop_ms)
-    if not settings.has_detailed_nodes or said is not None:
+    from_manifest = _manifest_behavior(pod, container, settings)
+    from_scenario = _scenario_behavior(container, scenario)
+    behavior = usual(
+        from_scenario or from_manifest,
+        _plan_finite_runs(pod, container, from_manifest, settings),
+        settings.stop_ms,
+    )
+    if not settings.has_detailed_nodes or from_scenario is not None:
         return behavior, ""
-    behavior = _with_sigterm(pod, container, behavior)
-    has_own_runs = own is not None and own.runs != (Run(),)
+    behavior = _add_sigterm_reaction(pod, container, behavior)
+    has_own_runs = from_manifest is not None and from_manifest.runs != (Run(),)
     if is_prompt(container) or has_own_runs:
         return behavior, ""
     return behavior, first_guess(container, behavior)
@@ -133,7 +139,7 @@ def _image_source(image: str, scenario: Scenario, settings: Settings) -> ImageSo
     return source._replace(size_bytes=size_of(image)) if settings.has_detailed_nodes else source
 
 
-def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavior:
+def _add_sigterm_reaction(pod: Pod, container: Container, behavior: Behavior) -> Behavior:
     """Add how a program without a handler reacts to SIGTERM: it dies, unless it is process 1. An
     interactive shell always ignores the signal.
     """
@@ -143,8 +149,8 @@ def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavio
         return behavior
     if pod.spec.share_process_namespace:
         return behavior._replace(stop_code=TERMINATED)
-    is_deaf = (container.command or container.args)[:1] == ("httpd",)
-    return behavior._replace(stops_after_ms=None) if is_deaf else behavior
+    ignores_sigterm = (container.command or container.args)[:1] == ("httpd",)
+    return behavior._replace(stops_after_ms=None) if ignores_sigterm else behavior
 
 
 def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Settings) -> bool:
@@ -163,33 +169,35 @@ def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Se
     )
 
 
-def _ends(
-    pod: Pod, container: Container, own: Behavior | None, settings: Settings
+def _plan_finite_runs(
+    pod: Pod, container: Container, behavior: Behavior | None, settings: Settings
 ) -> tuple[Run, ...]:
     """Return the run of a container that finishes by itself, or no run if it does not."""
-    works_ms = pod.metadata.annotations.get(RUNS_MS, "")
-    is_first = container in pod.spec.init_containers and not is_sidecar(container)
-    may_end = is_first or pod.spec.restart_policy not in {"", "Always"}
-    is_brief = (
-        is_task(pod, container, own) if settings.has_detailed_nodes else not is_server(container)
+    annotated_ms = pod.metadata.annotations.get(RUNS_MS, "")
+    is_init = container in pod.spec.init_containers and not is_sidecar(container)
+    may_end = is_init or pod.spec.restart_policy not in {"", "Always"}
+    is_short_lived = (
+        is_task(pod, container, behavior)
+        if settings.has_detailed_nodes
+        else not is_server(container)
     )
     if not may_end:
         return ()
-    if not works_ms and (not is_brief or is_prompt(container)):
+    if not annotated_ms and (not is_short_lived or is_prompt(container)):
         return ()
-    return (Run(int(works_ms) if works_ms.isdecimal() else settings.job_ms),)
+    return (Run(int(annotated_ms) if annotated_ms.isdecimal() else settings.job_ms),)
 
 
-def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | None:
+def _manifest_behavior(pod: Pod, container: Container, settings: Settings) -> Behavior | None:
     """Return the behavior that follows from a container's manifest. On a detailed node, well-known
     servers also write the first lines of their log.
     """
     is_debugger = container in debuggers(pod) and not container.command
-    own = None if is_debugger else behavior_of(container)
+    behavior = None if is_debugger else behavior_of(container)
     if not settings.has_detailed_nodes:
-        return own if is_debugger else own or greeting(container)
-    if own is not None and _waits_for_input(container, own):
-        return own._replace(command=("sleep", "infinity"))
+        return behavior if is_debugger else behavior or greeting(container)
+    if behavior is not None and _waits_for_input(container, behavior):
+        return behavior._replace(command=("sleep", "infinity"))
     if error := entrypoint_error(container):
         return Behavior(runs=(Run(0, 127),), prints=((0, error),))
     if errors := failed_start(pod, container):
@@ -197,12 +205,14 @@ def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | 
     if goes_to_background(container):
         return Behavior(runs=(Run(0),))
     if errors := failed_workers(pod, container):
-        return _hanging(container, (*(first_lines(container) or ()), *errors))
+        return _build_hanging_behavior(container, (*(first_lines(container) or ()), *errors))
     if (lines := first_lines(container)) is not None:
-        own = (own or Behavior())._replace(prints=tuple((0, line) for line in lines))
-    if own is not None and own.answers:
-        own = own._replace(error_status=own.error_status if own.command or own.port else 404)
-    return own
+        behavior = (behavior or Behavior())._replace(prints=tuple((0, line) for line in lines))
+    if behavior is not None and behavior.answers:
+        behavior = behavior._replace(
+            error_status=behavior.error_status if behavior.command or behavior.port else 404
+        )
+    return behavior
 
 
 def _waits_for_input(container: Container, behavior: Behavior) -> bool:
@@ -210,12 +220,12 @@ def _waits_for_input(container: Container, behavior: Behavior) -> bool:
     return behavior.command in {("cat",), ("/bin/cat",)} and bool(container.document().get("tty"))
 
 
-def _hanging(container: Container, lines: tuple[str, ...]) -> Behavior:
+def _build_hanging_behavior(container: Container, lines: tuple[str, ...]) -> Behavior:
     """Return the behavior of a server that accepts connections, but never responds."""
-    never: tuple[tuple[int, Answer], ...] = ((0, None),)
+    no_response: tuple[tuple[int, Answer], ...] = ((0, None),)
     probes = {"liveness": container.liveness_probe, "startup": container.startup_probe}
     kinds = [kind for kind, probe in probes.items() if probe is not None and probe.exec is None]
-    answers = dict.fromkeys(("readiness", *kinds), never)
+    answers = dict.fromkeys(("readiness", *kinds), no_response)
     return Behavior(answers=answers, prints=tuple((0, line) for line in lines))
 
 
@@ -242,7 +252,7 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
     manifest has none.
     """
 
-    def probed(container: Container) -> Container:
+    def add_probe(container: Container) -> Container:
         behavior = _scenario_behavior(container, scenario)
         needs_probe = (
             container.readiness_probe is None
@@ -253,7 +263,7 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
 
     if not scenario.behaviors:
         return pod
-    containers = tuple(map(probed, pod.spec.containers))
+    containers = tuple(map(add_probe, pod.spec.containers))
     return pod.evolve(spec=pod.spec.evolve(containers=containers))
 
 
@@ -261,8 +271,10 @@ def with_others(status: PodStatus, stored: PodStatus) -> PodStatus:
     """Return a kubelet's status together with the conditions that other components have written in
     the meantime.
     """
-    own = {*TYPES, *(condition.type for condition in status.conditions)}
-    other_conditions = [condition for condition in stored.conditions if condition.type not in own]
+    kubelet_types = {*TYPES, *(condition.type for condition in status.conditions)}
+    other_conditions = [
+        condition for condition in stored.conditions if condition.type not in kubelet_types
+    ]
     return status.evolve(conditions=(*status.conditions, *other_conditions))
 
 

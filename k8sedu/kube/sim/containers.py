@@ -50,7 +50,7 @@ class Containers:
         """The data of metrics-server, or None if it is not running."""
         return self.cluster.metrics.server if self.cluster.metrics.works else None
 
-    def _kubelet(self, node: str, asked: type[Node | Pod] = Pod) -> Kubelet:
+    def _connect_to_kubelet(self, node: str, requested_kind: type[Node | Pod] = Pod) -> Kubelet:
         """Return the kubelet of a node. Like a real API server, report a missing node under the
         kind that the client has requested: `pods "node-9" not found`.
 
@@ -59,21 +59,21 @@ class Containers:
         """
         kubelet = self.cluster.kubelets.on.get(node)
         if kubelet is None:
-            raise NotFoundError.of(asked, node)
+            raise NotFoundError.of(requested_kind, node)
         if not kubelet.can_speak:
-            why = (
+            reason = (
                 "connect: connection refused"
                 if kubelet.has_power and kubelet.is_reachable
                 else "i/o timeout"
             )
             raise ApiError(
-                f"error dialing backend: dial tcp {node_ip(kubelet.number)}:10250: {why}"
+                f"error dialing backend: dial tcp {node_ip(kubelet.number)}:10250: {reason}"
             )
         return kubelet
 
     def execute(self, pod: Pod, container: str, words: list[str]) -> Output | None:
         """Run a command in a container. Return None if the container is not running."""
-        kubelet = self._kubelet(pod.spec.node_name)
+        kubelet = self._connect_to_kubelet(pod.spec.node_name)
         self._output = kubelet.execute(pod.metadata.uid, container, words)
         return self._output
 
@@ -85,14 +85,14 @@ class Containers:
 
     def logs(self, pod: Pod, container_id: str) -> list[str] | None:
         """Return the logs of a container, or None if it was removed."""
-        worker = self._kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
+        worker = self._connect_to_kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
         if worker is None:
             return None
         return worker.runtime.logs(container_id, now_ms=self.cluster.now_ms)
 
     def timed_logs(self, pod: Pod, container_id: str) -> list[str] | None:
         """Return the logs of a container, with a timestamp for each line."""
-        worker = self._kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
+        worker = self._connect_to_kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
         if worker is None:
             return None
         return worker.runtime.timed_logs(container_id, now_ms=self.cluster.now_ms)
@@ -110,7 +110,7 @@ class Containers:
             return guesses  # no program has run, so the real log is empty, too
         for spec in all_containers(pod):
             if spec.name == container:
-                guesses += _log_gaps(spec, worker.runtime.behavior(container))
+                guesses += _describe_log_gaps(spec, worker.runtime.behavior(container))
         if (
             record
             and record.state == "running"
@@ -123,7 +123,7 @@ class Containers:
         """Return what a container has printed, and for how long it has been running in
         milliseconds, or None if it is not running.
         """
-        worker = self._kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
+        worker = self._connect_to_kubelet(pod.spec.node_name).workers.workers.get(pod.metadata.uid)
         name = container or pod.spec.containers[0].name
         record = worker.runtime.seen.find(name) if worker is not None else None
         if worker is None or record is None:
@@ -146,7 +146,7 @@ class Containers:
         Raises:
             NotFoundError: the kubelet does not serve this path.
         """
-        kubelet = self._kubelet(node, Node)
+        kubelet = self._connect_to_kubelet(node, Node)
         now_ms = self.cluster.now_ms
         pods = kubelet.workers.eviction.runtimes
         if path == "stats/summary":
@@ -158,7 +158,7 @@ class Containers:
         raise NotFoundError("the server could not find the requested resource")
 
 
-def _log_gaps(spec: Container, behavior: Behavior) -> list[str]:
+def _describe_log_gaps(spec: Container, behavior: Behavior) -> list[str]:
     """Return a notice if the real container's log may have lines that the simulated log lacks."""
     if is_prompt(spec):
         return ["this simulation leaves the session in an attached shell out of the log"]

@@ -29,14 +29,14 @@ from k8sedu.trace import Frozen
 Make = Callable[[ApiServer, EventRecorder], Controller]
 
 
-def _waits_for(name: str) -> tuple[type[ApiObject], ...]:
+def _awaited_kinds(name: str) -> tuple[type[ApiObject], ...]:
     """Return the kinds that a controller waits for. The controller starts when an object of one of
     these kinds exists.
     """
     return CONTROLLERS[name].waits_for if name in CONTROLLERS else ()
 
 
-def _exists(connection: Connection, kinds: tuple[type[ApiObject], ...]) -> bool:
+def _has_objects(connection: Connection, kinds: tuple[type[ApiObject], ...]) -> bool:
     """Return whether an object of these kinds exists, or True if the API server does not
     respond.
     """
@@ -74,10 +74,10 @@ class ControllerManager:
         """Start every controller, which first lists its objects."""
         self.works = True
         for name, make in self.cluster.controllers().items():
-            if _waits_for(name):
+            if _awaited_kinds(name):
                 begin = partial(self.begin, name, make)
                 self._waiting[name] = self.cluster.listen(
-                    name, begin, _waits_for(name), stream(self.cluster.seed, name)
+                    name, begin, _awaited_kinds(name), stream(self.cluster.seed, name)
                 )
             self.begin(name, make)
 
@@ -86,8 +86,8 @@ class ControllerManager:
         if not self.works or name in self.workers:  # a notification for an earlier process
             return
         connection = self.cluster.connect(name)
-        kinds = _waits_for(name)
-        if kinds and not _exists(connection, kinds):
+        kinds = _awaited_kinds(name)
+        if kinds and not _has_objects(connection, kinds):
             return
         listener = self._waiting.pop(name, None)
         self.cluster.forget([] if listener is None else [listener])

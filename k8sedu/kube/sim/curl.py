@@ -167,7 +167,7 @@ class Curl:
         self._rng = stream(cluster.seed, "curl")
         self.api: Callable[[Pod, HttpRequest], HttpResponse] | None = None
         """Sends the request of a Pod to the API server."""
-        self._names = NameLookup(cluster, self._rng, self._resolver)
+        self._names = NameLookup(cluster, self._rng, self._build_resolver)
         self._proxy_depth = 0
         """The number of requests that are waiting for a proxy."""
 
@@ -176,52 +176,52 @@ class Curl:
         name, and `given` is its input.
         """
         if words[0] == "nslookup":
-            plain = [word for word in words[1:] if not word.startswith("-")]
-            found = self._names.look_up(source, plain[0]) if plain else Output(code=1)
-            return found._replace(notices=(ONLY_NAME,) if len(words) > 2 else ())
+            operands = [word for word in words[1:] if not word.startswith("-")]
+            output = self._names.look_up(source, operands[0]) if operands else Output(code=1)
+            return output._replace(notices=(ONLY_NAME,) if len(words) > 2 else ())
         if words[0] == "dig":
             return self._names.dig(source, *words[1:3])
         if words[0] == "nc":
-            return self._connect(source, words[1:], given)
+            return self._run_netcat(source, words[1:], given)
         call = read_call(words)
         if (error := usage_error(words)) or call is None:
             return error or Output(code=1)
         if self._proxy_depth >= MOST_PROXIES:
-            return self._problem(call, REFUSED, "")
+            return self._format_error(call, REFUSED, "")
         self._proxy_depth += 1
         try:
-            return self._follow(source, words, call)
+            return self._follow_redirects(source, words, call)
         finally:
             self._proxy_depth -= 1
 
-    def _follow(self, source: Pod, words: list[str], call: Call) -> Output:
+    def _follow_redirects(self, source: Pod, words: list[str], call: Call) -> Output:
         """Send a request, and follow the redirects if the client does so."""
-        output = self._call(source, call)
+        output = self._send_request(source, call)
         for _ in range(MOST_REDIRECTS):
             if not isinstance(output, str):
                 return output
-            following = read_call(words, redirected_to=output)
-            if following is None:
+            next_call = read_call(words, redirected_to=output)
+            if next_call is None:
                 return usage_error([words[0], output]) or Output(code=1)
-            call = following
-            output = self._call(source, call)
+            call = next_call
+            output = self._send_request(source, call)
         if call.program == "wget":
             return Output(error="wget: too many redirections\n", code=1)
         return Output(error="curl: (47) Maximum (50) redirects followed\n", code=47)
 
-    def _call(self, source: Pod, call: Call) -> Output | str:
+    def _send_request(self, source: Pod, call: Call) -> Output | str:
         """Send a request. Return the output, or the URL to which the server redirects."""
         address = self._names.address(source, call.host)
         if not address:
-            return self._problem(call, NO_NAME, address)
+            return self._format_error(call, NO_NAME, address)
         reached = self._reach_host(source, call.host, address, call.port)
         self._report_call(address, call.port, reached)
         if call.scheme == "https" and self._lacks_tls(reached):
-            return self._problem(call, NO_TLS, address)
+            return self._format_error(call, NO_TLS, address)
         notices = self.notices(reached, is_tls=call.scheme == "https") + call_notices(call)
         if reached.is_outside and not reached.problem:
             notices += (MADE_UP.format(call.host),)
-        output = self._answer(source, call, address, reached)
+        output = self._read_response(source, call, address, reached)
         if isinstance(output, str):
             return output
         return output._replace(notices=output.notices + notices)
@@ -247,70 +247,74 @@ class Curl:
         if pod is None or not self.cluster.settings.has_detailed_nodes:
             return ()
         return connection_notices(
-            self._worker(pod), reached.port, is_tls=is_tls, now_ms=self.cluster.now_ms
+            self._worker_of(pod), reached.port, is_tls=is_tls, now_ms=self.cluster.now_ms
         )
 
-    def _worker(self, pod: Pod) -> PodWorker:
+    def _worker_of(self, pod: Pod) -> PodWorker:
         return self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid]
 
     def _lacks_tls(self, reached: Reached) -> bool:
         if reached.pod is None or not self.cluster.settings.has_detailed_nodes:
             return False
-        return lacks_tls(self._worker(reached.pod), reached.port, now_ms=self.cluster.now_ms)
+        return lacks_tls(self._worker_of(reached.pod), reached.port, now_ms=self.cluster.now_ms)
 
-    def _answer(self, source: Pod, call: Call, address: str, reached: Reached) -> Output | str:
+    def _read_response(
+        self, source: Pod, call: Call, address: str, reached: Reached
+    ) -> Output | str:
         """Return the output for a connection attempt, or the URL to which the server redirects."""
         if reached.pod is None:
-            return self._without_pod(source, call, address, reached)
+            return self._respond_without_pod(source, call, address, reached)
         client = "127.0.0.1" if is_loopback(call.host) else source.status.pod_ip
         host = call.request.headers.get("host", call.request.host)
         request = call.request._replace(client=f"{client}:{CLIENT_PORT}", host=host)
         response = self.respond(reached.pod, reached.port, request)
         if response is None:
-            return self._problem(call, REFUSED, address)
+            return self._format_error(call, REFUSED, address)
         if response.status == NO_REPLY:
-            return self._problem(call, HUNG_UP, address)
-        where = dict(response.headers).get("Location", "")
-        if where and ("location" in call.options or call.program == "wget"):
-            return urljoin(f"{call.scheme}://{call.request.host}{call.request.target}", where)
+            return self._format_error(call, HUNG_UP, address)
+        location = dict(response.headers).get("Location", "")
+        if location and ("location" in call.options or call.program == "wget"):
+            return urljoin(f"{call.scheme}://{call.request.host}{call.request.target}", location)
         text, error, code = printed(call, response)
-        output = Output(text, error, code, takes_ms=self._takes_ms(reached.pod))
-        return self._with_progress(call, output, address)
+        output = Output(text, error, code, takes_ms=self._response_time_ms(reached.pod))
+        return self._add_progress(call, output, address)
 
-    def _without_pod(self, source: Pod, call: Call, address: str, reached: Reached) -> Output:
+    def _respond_without_pod(
+        self, source: Pod, call: Call, address: str, reached: Reached
+    ) -> Output:
         """Return the output for a request that fails, or that a server other than a Pod answers."""
         if reached.problem:
-            output = self._problem(call, reached.problem, address)
+            output = self._format_error(call, reached.problem, address)
         elif reached.is_outside:
             output = Output(
                 *printed(call, HttpResponse(f"{call.host} answers (outside of the cluster)\n"))
             )
         else:
-            return self._ask_api(source, call)
-        guess = self._guess(source, call.host, address, call.port, "TCP")
-        return output._replace(error=guess + output.error)
+            return self._call_api_server(source, call)
+        notice = self._explain_assumption(source, call.host, address, call.port, "TCP")
+        return output._replace(error=notice + output.error)
 
-    def _guess(self, source: Pod, host: str, address: str, port: int, protocol: str) -> str:
+    def _explain_assumption(
+        self, source: Pod, host: str, address: str, port: int, protocol: str
+    ) -> str:
         """Return a notice if a connection's result depends on the assumed address of a host."""
         if address != INTERNET_IP or host == address:
             return ""
-        matters = depends_on_address(source, self._policies(), port, protocol)
+        matters = depends_on_address(source, self._list_policies(), port, protocol)
         return ASSUMED.format(host, address) if matters else ""
 
-    def _with_progress(self, call: Call, output: Output, address: str) -> Output:
+    def _add_progress(self, call: Call, output: Output, address: str) -> Output:
         """Add the progress display of a request, which small clusters leave out."""
         if not self.cluster.settings.has_detailed_nodes:
             return output
         return with_progress(call, output, address)
 
-    def _problem(self, call: Call, problem: str, address: str) -> Output:
+    def _format_error(self, call: Call, problem: str, address: str) -> Output:
         output = PROBLEMS[call.program, problem]
-        patience_ms = PATIENCE_MS if call.patience_ms is None else call.patience_ms
+        timeout_ms = PATIENCE_MS if call.patience_ms is None else call.patience_ms
         output = output._replace(
-            error=output.error.format(
-                call.host, call.port, address, patience_ms, call.request.host
-            ),
-            takes_ms=patience_ms if problem == SILENT else 0,
+            error=output.error.format(call.host, call.port, address, timeout_ms, call.request.host),
+            takes_ms=timeout_ms if problem == SILENT else 0,
         )
         output = output._replace(text=written_out(call, None, takes_ms=output.takes_ms or 0))
         if call.program == "curl" and "silent" in call.options and "show-error" not in call.options:
@@ -320,15 +324,15 @@ class Curl:
             output = output._replace(
                 error=f"*   Trying {address}:{call.port}...\n{cause}{output.error}"
             )
-        return self._with_progress(call, output, address)
+        return self._add_progress(call, output, address)
 
-    def _ask_api(self, source: Pod, call: Call) -> Output:
+    def _call_api_server(self, source: Pod, call: Call) -> Output:
         """Send a request to the API server. `curl` needs an option to trust the server's
         certificate.
         """
         is_trusted = "cacert" in call.options or "insecure" in call.options
         if call.scheme == "https" and call.program == "curl" and not is_trusted:
-            return self._problem(call, UNTRUSTED, "")
+            return self._format_error(call, UNTRUSTED, "")
         if call.scheme == "http":
             refusal = HttpResponse("Client sent an HTTP request to an HTTPS server.\n", 400)
             return Output(*printed(call, refusal))
@@ -347,12 +351,12 @@ class Curl:
         The rules of the client's node replace a Service's address with an endpoint. For a node
         port, the rules of the node with this port do so.
         """
-        server, reached = self._arrive(source, address, port, protocol)
+        server, reached = self._route_to_server(source, address, port, protocol)
         if server is None:
             return reached
         client = Party(OUTSIDE_IP) if source is None else Party.of(source)
         seen_as = self._masquerading_node(reached.decision, server)
-        verdict = self._policies().ask(client, server, reached.port, protocol, seen_as=seen_as)
+        verdict = self._list_policies().ask(client, server, reached.port, protocol, seen_as=seen_as)
         return reached if verdict.is_allowed else Reached(problem=SILENT, decision=reached.decision)
 
     def reach_node_port(self, port: int) -> Reached:
@@ -394,8 +398,12 @@ class Curl:
     ) -> Reached:
         """Connect from a Pod. Only `localhost` leads to a server at the loopback address."""
         kubelet = self.cluster.kubelets.on.get(source.spec.node_name)
-        is_own = is_loopback(host) and self.cluster.settings.has_detailed_nodes
-        if is_own and kubelet is not None and kubelet.listens_privately(source.metadata.uid, port):
+        is_local = is_loopback(host) and self.cluster.settings.has_detailed_nodes
+        if (
+            is_local
+            and kubelet is not None
+            and kubelet.listens_privately(source.metadata.uid, port)
+        ):
             return Reached(source, port)
         reached = self.reach(source, address, port, protocol)
         if address != source.status.pod_ip:
@@ -403,52 +411,52 @@ class Curl:
                 observer.on_connection(source, f"{host}:{port}", is_open=not reached.problem)
         return reached
 
-    def _arrive(
+    def _route_to_server(
         self, source: Pod | None, address: str, port: int, protocol: str
     ) -> tuple[Party | None, Reached]:
         """Return the server as NetworkPolicies see it, and the result if they allow the connection.
         There is no server if the connection ends before they apply.
         """
         kubelets = self.cluster.kubelets
-        nodes = {node_ip(kubelet.number): name for name, kubelet in kubelets.on.items()}
-        home = NO_NODE if source is None else source.spec.node_name
-        name = nodes.get(address) or home or entry_node(kubelets)
-        if name not in kubelets.on or (source is not None and home not in kubelets.on):
+        nodes = {node_ip(kubelet.number): rules_node for rules_node, kubelet in kubelets.on.items()}
+        client_node = NO_NODE if source is None else source.spec.node_name
+        rules_node = nodes.get(address) or client_node or entry_node(kubelets)
+        if rules_node not in kubelets.on or (source is not None and client_node not in kubelets.on):
             return None, Reached(problem=SILENT)
         decision = route_connection(
-            self.cluster.proxies.proxy(name),
+            self.cluster.proxies.proxy(rules_node),
             (address, port, protocol),
-            client_node=home,
+            client_node=client_node,
             client_ip=OUTSIDE_IP if source is None else source.status.pod_ip,
             rng=self._rng,
         )
-        if (address, port) == (API_IP, 443) and kubelets.is_reachable(name):
+        if (address, port) == (API_IP, 443) and kubelets.is_reachable(rules_node):
             return API_SERVER, Reached(port=API_PORT)
         if decision.endpoint is not None:
             endpoint = decision.endpoint
-            server, reached = self._at(source, endpoint.ip, endpoint.port, decision.failure)
+            server, reached = self._deliver_to(source, endpoint.ip, endpoint.port, decision.failure)
         elif decision.failure == "no rule":
-            server, reached = self._without_rule(source, address, port, node=name)
+            server, reached = self._route_directly(source, address, port, node=rules_node)
         else:
             server = None
             reached = Reached(problem=REFUSED if decision.failure == "no endpoints" else SILENT)
         return server, reached._replace(decision=decision)
 
-    def _without_rule(
+    def _route_directly(
         self, source: Pod | None, ip: str, port: int, *, node: str
     ) -> tuple[Party | None, Reached]:
         """Follow a connection that no Service on this node applies to."""
         kubelets = self.cluster.kubelets
         if ip == node_ip(kubelets.on[node].number):
-            endpoint = self._host_port(node, port)
+            endpoint = self._find_host_port_endpoint(node, port)
             if not endpoint:
-                reached = self._in_host_network(node, port, source)
+                reached = self._reach_host_network_pod(node, port, source)
                 return Party(ip, node=node), reached._replace(port=port)
             ip, _, number = endpoint.rpartition(":")
             port = int(number)
-        return self._at(source, ip, port, delivery_failure(kubelets, ip, port, source=node))
+        return self._deliver_to(source, ip, port, delivery_failure(kubelets, ip, port, source=node))
 
-    def _at(
+    def _deliver_to(
         self, source: Pod | None, ip: str, port: int, failure: Failure
     ) -> tuple[Party | None, Reached]:
         """Return the owner of a connection's final address, and what the client sees."""
@@ -463,7 +471,7 @@ class Curl:
             return Party.of(pod), Reached(port=port, problem=REFUSED, refused_by=pod)
         return Party.of(pod), Reached(pod, port)
 
-    def _host_port(self, node: str, port: int) -> str:
+    def _find_host_port_endpoint(self, node: str, port: int) -> str:
         """Return the endpoint of the Pod that publishes a port of its node with `hostPort`."""
         for pod in self.cluster.kubelets.on[node].running:
             if pod.spec.host_network:
@@ -474,19 +482,19 @@ class Curl:
                         return f"{pod.status.pod_ip}:{mapping.container_port}"
         return ""
 
-    def _in_host_network(self, node: str, port: int, source: Pod | None) -> Reached:
+    def _reach_host_network_pod(self, node: str, port: int, source: Pod | None) -> Reached:
         """Return the Pod that listens on a port in the network of its node. If several Pods may
         listen on it, because their programs are unknown, return the client's own Pod.
         """
         kubelet = self.cluster.kubelets.on[node]
-        own = source.metadata.uid if source else ""
-        pods = sorted(kubelet.running, key=lambda pod: pod.metadata.uid != own)
+        client_uid = source.metadata.uid if source else ""
+        pods = sorted(kubelet.running, key=lambda pod: pod.metadata.uid != client_uid)
         for pod in pods:
             if pod.spec.host_network and kubelet.listens(pod.metadata.uid, port):
                 return Reached(pod, port)
         return Reached(problem=REFUSED)
 
-    def _policies(self) -> NetworkPolicies:
+    def _list_policies(self) -> NetworkPolicies:
         connection = self.cluster.connect("curl")
         policies = connection.list(NetworkPolicy).items
         return NetworkPolicies([*policies, *connection.list(Namespace).items] if policies else ())
@@ -498,15 +506,15 @@ class Curl:
             return kubelet.respond(pod.metadata.uid, port, request)
         return HttpResponse(f"{self.page(pod)}\n")
 
-    def _takes_ms(self, pod: Pod) -> int:
+    def _response_time_ms(self, pod: Pod) -> int:
         """Return the response time of a Pod."""
-        runtime = self._worker(pod).runtime
+        runtime = self._worker_of(pod).runtime
         if not runtime.seen.running:  # the request has ended the container
             return 0
-        first = main_container(pod.spec, runtime.seen.running)
+        container = main_container(pod.spec, runtime.seen.running)
         return (
-            runtime.delay_ms(first.id, port=ANY_PORT)
-            + self.cluster.traffic.ask(pod, first) // 1_000
+            runtime.delay_ms(container.id, port=ANY_PORT)
+            + self.cluster.traffic.ask(pod, container) // 1_000
         )
 
     def page(self, pod: Pod) -> str:
@@ -526,65 +534,65 @@ class Curl:
 
     # -- names and ports ---------------------------------------------------------------------------
 
-    def _resolver(self, source: Pod) -> Resolver:
+    def _build_resolver(self, source: Pod) -> Resolver:
         """Return what the DNS queries of a Pod reach. A small cluster shows no CoreDNS Pods, so one
         is assumed.
         """
         servers = [assumed_server(POD_NETWORK)]
         services = self.cluster.proxies.informers[0].cache
         if any(service.spec.cluster_ip == CLUSTER_DNS for service in services):
-            _, reached = self._arrive(source, CLUSTER_DNS, 53, "UDP")
+            _, reached = self._route_to_server(source, CLUSTER_DNS, 53, "UDP")
             servers = [] if reached.pod is None else [Party.of(reached.pod)]
-        return resolver_of(source, self._policies(), servers)
+        return resolver_of(source, self._list_policies(), servers)
 
-    def _connect(self, source: Pod, words: list[str], given: str) -> Output:
+    def _run_netcat(self, source: Pod, words: list[str], stdin: str) -> Output:
         """Return the output of `nc host port`: the server's response to the input. With `-z`, `nc`
         only checks whether the port is open.
         """
-        letters = "".join(word[1:] for word in words if word.startswith("-"))
+        flags = "".join(word[1:] for word in words if word.startswith("-"))
         # The options -w, -p, -i, -s and -q take a value, which is not an operand.
-        plain = [
+        operands = [
             word
-            for before, word in zip(["", *words], words, strict=False)
-            if not word.startswith("-") and not re.fullmatch(r"-[a-z]*[wpisq]", before)
+            for previous, word in zip(["", *words], words, strict=False)
+            if not word.startswith("-") and not re.fullmatch(r"-[a-z]*[wpisq]", previous)
         ]
-        if len(plain) < 2 or not plain[1].isdecimal():
+        if len(operands) < 2 or not operands[1].isdecimal():
             notice = 'this simulation knows only the form "nc HOST PORT", with one port number'
             return Output(error="nc: expected a host and a port\n", code=1, notices=(notice,))
-        host = plain[0]
-        port = int(plain[1])
+        host = operands[0]
+        port = int(operands[1])
         address = self._names.address(source, host)
         if not address:
             return Output(error=f"nc: bad address '{host}'\n", code=1)
-        protocol = "UDP" if "u" in letters else "TCP"
+        protocol = "UDP" if "u" in flags else "TCP"
         reached = self._reach_host(source, host, address, port, protocol)
-        guess = self._guess(source, host, address, port, protocol)
+        guess = self._explain_assumption(source, host, address, port, protocol)
         notices = self.notices(reached) if protocol == "TCP" else (NO_UDP,)
         if reached.problem:
-            why = "timed out" if reached.problem == SILENT else "refused"
-            error = f"nc: {host} ({address}:{port}): Connection {why}\n" if "v" in letters else ""
-            patience_ms = _wait_ms(words) if reached.problem == SILENT else 0
-            return Output(error=guess + error, code=1, takes_ms=patience_ms, notices=notices)
-        opened = f"{host} ({address}:{port}) open\n" if "v" in letters else ""
+            reason = "timed out" if reached.problem == SILENT else "refused"
+            error = f"nc: {host} ({address}:{port}): Connection {reason}\n" if "v" in flags else ""
+            timeout_ms = _parse_netcat_timeout_ms(words) if reached.problem == SILENT else 0
+            return Output(error=guess + error, code=1, takes_ms=timeout_ms, notices=notices)
+        open_message = f"{host} ({address}:{port}) open\n" if "v" in flags else ""
         if reached.is_outside:
-            return Output(error=guess + opened + ASSUMED_OPEN.format(host))
-        if reached.pod is None or "z" in letters or not self.cluster.settings.has_detailed_nodes:
-            return Output(error=opened, notices=notices)
+            return Output(error=guess + open_message + ASSUMED_OPEN.format(host))
+        if reached.pod is None or "z" in flags or not self.cluster.settings.has_detailed_nodes:
+            return Output(error=open_message, notices=notices)
         kubelet = self.cluster.kubelets.on[reached.pod.spec.node_name]
         text = kubelet.converse(
             reached.pod.metadata.uid,
             reached.port,
-            given,
+            stdin,
             client=f"{source.status.pod_ip}:{CLIENT_PORT}",
-            is_udp="u" in letters,
+            is_udp="u" in flags,
         )
-        return Output(text or "", opened, code=1 if text is None else 0, notices=notices)
+        return Output(text or "", open_message, code=1 if text is None else 0, notices=notices)
 
 
-def _wait_ms(words: list[str]) -> int:
+def _parse_netcat_timeout_ms(words: list[str]) -> int:
     """Return how long `nc` waits for a connection."""
-    found = re.search(r"(?:^| )-[a-z]*w ?(\d{1,6})\b", " ".join(words))
-    return int(found[1]) * 1000 if found else PATIENCE_MS
+    match = re.search(r"(?:^| )-[a-z]*w ?(\d{1,6})\b", " ".join(words))
+    return int(match[1]) * 1000 if match else PATIENCE_MS
 
 
 def _is_outside(ip: str) -> bool:

@@ -25,11 +25,11 @@ class DiskPictures:
             self._cached_frame = None
         elif isinstance(found, VolumeAttachment):
             spec = found.spec
-            is_done = found.status.attached and not found.metadata.deletion_timestamp
+            is_attached = found.status.attached and not found.metadata.deletion_timestamp
             self._attachments[found.name] = (
                 spec.source.persistent_volume_name,
                 spec.node_name,
-                is_done,
+                is_attached,
             )
             self._cached_frame = None
 
@@ -45,14 +45,14 @@ class DiskPictures:
     def frame(self) -> Frozen:
         """Return claim → volume, phase, the disk's node, and whether the disk is attached there."""
         if self._cached_frame is None:
-            places = {
-                volume: Frozen(node=node, attached=is_done, attachment=name)
-                for name, (volume, node, is_done) in self._attachments.items()
+            locations = {
+                volume: Frozen(node=node, attached=is_attached, attachment=name)
+                for name, (volume, node, is_attached) in self._attachments.items()
             }
-            nowhere = Frozen(node="", attached=False, attachment="")
+            detached = Frozen(node="", attached=False, attachment="")
             self._cached_frame = Frozen(
                 {
-                    key: places.get(volume, nowhere).evolve(volume=volume, phase=phase)
+                    key: locations.get(volume, detached).evolve(volume=volume, phase=phase)
                     for key, (volume, phase) in self._claims.items()
                 }
             )

@@ -72,10 +72,10 @@ class Disks:
     def __init__(self, cluster: ComponentContext, tell: Callable[[str], None]) -> None:
         self.cluster = cluster
         self.tell = tell
-        self.files = Files(self._texts, has_disks=self.mount)
+        self.files = Files(self._read_source_data, has_disks=self.mount)
         """The files of containers, including ConfigMaps and Secrets from the API server."""
         if cluster.settings.has_detailed_nodes:
-            self.files.services = self._services
+            self.files.services = self._list_linked_services
             self.files.now_ms = lambda: cluster.now_ms
             self.files.clock_ms = cluster.clock_ms or 0
         self.token_of: Callable[[str, str], str] | None = None
@@ -87,7 +87,7 @@ class Disks:
         server: Any = cluster.connect(NAME)
         self.server = cast(ApiServer, server)
         self.volumes = Informer(self.server, PersistentVolume)
-        self.volumes.handlers.append(self._hear)
+        self.volumes.handlers.append(self._on_volume_change)
 
     def start(self) -> None:
         """Start watching the volumes."""
@@ -102,7 +102,7 @@ class Disks:
         except ApiError:
             self.cluster.later(RETRY_US, self.sync_caches)
 
-    def _hear(self, change: Change[PersistentVolume]) -> None:
+    def _on_volume_change(self, change: Change[PersistentVolume]) -> None:
         """Hand the files of a volume to its new owner, or delete them with the volume."""
         volume = change.object
         has_storage = _storage_of(volume) != volume.name
@@ -110,12 +110,12 @@ class Disks:
         if change.new is None and not is_retained:
             self.files.drop("claim", owner_of(volume))
             return
-        old = owner_of(change.old) if change.old is not None else _storage_of(volume)
-        new = owner_of(change.new) if change.new is not None else _storage_of(volume)
-        if old != new:
-            self.files.move("claim", old, new)
+        old_owner = owner_of(change.old) if change.old is not None else _storage_of(volume)
+        new_owner = owner_of(change.new) if change.new is not None else _storage_of(volume)
+        if old_owner != new_owner:
+            self.files.move("claim", old_owner, new_owner)
 
-    def _services(self, pod: Pod) -> list[Service]:
+    def _list_linked_services(self, pod: Pod) -> list[Service]:
         """Return the Services for a Pod's environment variables: the Services in the Pod's
         namespace, unless disabled, and always the one of the API server.
         """
@@ -123,14 +123,14 @@ class Disks:
             services = self.server.list(Service).items
         except ApiError:
             return []
-        own = pod.namespace if pod.spec.enable_service_links is not False else ""
+        linked_namespace = pod.namespace if pod.spec.enable_service_links is not False else ""
         return [
             service
             for service in services
-            if service.namespace == own or service.key == "default/kubernetes"
+            if service.namespace == linked_namespace or service.key == "default/kubernetes"
         ]
 
-    def _texts(self, kind: str, namespace: str, name: str) -> Mapping[str, str] | None:
+    def _read_source_data(self, kind: str, namespace: str, name: str) -> Mapping[str, str] | None:
         """Return the data of a ConfigMap or Secret, the resources of a Node, or the `hostPath`
         behind a claim, or None if it does not exist or the API server does not respond.
         """
@@ -142,12 +142,12 @@ class Disks:
             if kind == "Node":
                 node = self.server.get(Node, name)
                 return {key: str(amount) for key, amount in node.status.allocatable.items()}
-            found = self.server.get(
+            source = self.server.get(
                 ConfigMap if kind == "ConfigMap" else Secret, name, namespace=namespace
             )
         except ApiError:
             return None
-        return texts(kind, found.document())
+        return texts(kind, source.document())
 
     # -- mounting ----------------------------------------------------------------------------------
 
@@ -157,10 +157,12 @@ class Disks:
         node = pod.spec.node_name
         if not keys or pod.metadata.uid in self.mounted.get(node, {}):
             return True
-        mounted = [self._volume_of(key) for key in keys]
-        volumes = [volume for volume in mounted if volume is not None]
+        claimed_volumes = [self._volume_of(key) for key in keys]
+        volumes = [volume for volume in claimed_volumes if volume is not None]
         disks = [volume for volume in volumes if is_attached(volume)]
-        if len(volumes) < len(keys) or not all(self._is_at(volume, node) for volume in disks):
+        if len(volumes) < len(keys) or not all(
+            self._is_attached_to(volume, node) for volume in disks
+        ):
             return False
         if disks:
             self.mounted.setdefault(node, {})[pod.metadata.uid] = tuple(map(unique_name, disks))
@@ -197,7 +199,7 @@ class Disks:
         is_pinned = spec.get("nodeAffinity") or self.cluster.settings.nodes == 1
         return None if is_pinned and only_unpinned else spec.get("hostPath")
 
-    def _is_at(self, volume: PersistentVolume, node: str) -> bool:
+    def _is_attached_to(self, volume: PersistentVolume, node: str) -> bool:
         """Return whether a volume is attached to this node."""
         attachment = self.server.storage.get(VolumeAttachment, "", attachment_name(volume, node))
         return (

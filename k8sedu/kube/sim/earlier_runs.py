@@ -44,23 +44,25 @@ def _record_earlier_runs(runtime: ContainerRuntime, pod: Pod, now_ms: int) -> No
     for container in (*pod.spec.init_containers, *pod.spec.containers):
         if container.name in started:
             runtime.create(container, restart_count=started[container.name].restart_count)
-    records = (_ended(record, started[record.name], now_ms) for record in runtime.seen.containers)
+    records = (
+        _mark_exited(record, started[record.name], now_ms) for record in runtime.seen.containers
+    )
     runtime.seen = runtime.seen._replace(containers=tuple(records))
     runtime.lose_sandbox()
 
 
-def _ended(record: ContainerRecord, status: ContainerStatus, now_ms: int) -> ContainerRecord:
+def _mark_exited(record: ContainerRecord, status: ContainerStatus, now_ms: int) -> ContainerRecord:
     """Return the record of a container's last run. One that was still running ends now."""
     if status.state.running is not None:
         started_at = status.state.running.started_at
         finished_at = None
         code = UNSEEN
         reason = "Unknown"
-    elif (end := status.state.terminated or status.last_state.terminated) is not None:
-        started_at = end.started_at
-        finished_at = end.finished_at
-        code = end.exit_code
-        reason = end.reason
+    elif (termination := status.state.terminated or status.last_state.terminated) is not None:
+        started_at = termination.started_at
+        finished_at = termination.finished_at
+        code = termination.exit_code
+        reason = termination.reason
     else:
         started_at = None
         finished_at = None

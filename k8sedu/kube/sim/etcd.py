@@ -51,7 +51,7 @@ class Etcd:
         self.group = Group(
             {name: MemoryDisk(voters) for name in voters},
             seed=cluster.seed,
-            told=self._told,
+            told=self._on_member_event,
             # An observer must see when a follower would have copied each entry.
             followers_wait=not cluster.recording.observers,
             release=ETCD_RELEASE,
@@ -71,7 +71,7 @@ class Etcd:
         leader = self.group.leader()
         if leader is None or leader.name in self.group.cut_off or not self._has_majority():
             return ""
-        return _name(leader.name)
+        return _member_name(leader.name)
 
     @property
     def commit_ms(self) -> int:
@@ -97,15 +97,17 @@ class Etcd:
         self._frame = None
         member = {_raft_name(name)}
         self.group.cut_off = self.group.cut_off - member if is_back else self.group.cut_off | member
-        away = [each for each in self.names if _raft_name(each) in self.group.cut_off]
-        self._told(_raft_name(name), "heal" if is_back else "partition", {"cut_off": away})
-        self._watch_clock()
+        disconnected = [peer for peer in self.names if _raft_name(peer) in self.group.cut_off]
+        self._on_member_event(
+            _raft_name(name), "heal" if is_back else "partition", {"cut_off": disconnected}
+        )
+        self._start_ticking()
 
     def start(self, name: str) -> None:
         """Restart a member with the data on its disk."""
         if _raft_name(name) not in self.group.running:
             self.group.start(_raft_name(name))
-            self._watch_clock()
+            self._start_ticking()
 
     def stop(self, name: str) -> None:
         """Stop a member. If this member was the leader, the others notice that its heartbeats are
@@ -113,7 +115,7 @@ class Etcd:
         """
         if _raft_name(name) in self.group.running:
             self.group.stop(_raft_name(name))
-            self._watch_clock()
+            self._start_ticking()
 
     def ask(self, member: str, request: Any) -> Any:
         """Send a request to a member and return the response.
@@ -140,22 +142,22 @@ class Etcd:
             )
         return self._frame
 
-    def _is_calm(self) -> bool:
+    def _is_stable(self) -> bool:
         """Return whether every running member follows a running leader. If so, nothing changes
         without a request.
         """
-        reached = [
+        reachable = [
             replica
             for name, replica in self.group.running.items()
             if name not in self.group.cut_off
         ]
-        names = {replica.name for replica in reached}
-        return self._has_majority() and all(replica.node.leader in names for replica in reached)
+        names = {replica.name for replica in reachable}
+        return self._has_majority() and all(replica.node.leader in names for replica in reachable)
 
     def _has_majority(self) -> bool:
         return 2 * sum(map(self.works, self.names)) > len(self.names)
 
-    def _watch_clock(self) -> None:
+    def _start_ticking(self) -> None:
         """Run Raft's timers only while a member is missing. While all members are running, the
         leader's heartbeats reach them, so it remains the leader.
         """
@@ -165,17 +167,17 @@ class Etcd:
 
     def _tick(self) -> None:
         self.group.tick(now_ms=self.cluster.now_ms)
-        self._is_ticking = not self._is_calm()
+        self._is_ticking = not self._is_stable()
         if self._is_ticking:
             self.cluster.later(TICK_US, self._tick)
 
-    def _told(self, member: str, kind: str, detail: dict[str, Any]) -> None:
+    def _on_member_event(self, member: str, kind: str, detail: dict[str, Any]) -> None:
         for observer in self.cluster.recording.observers:
-            observer.on_etcd(_name(member), kind, detail)
+            observer.on_etcd(_member_name(member), kind, detail)
         if kind not in {"commit", "apply"}:
             self._frame = None
         if kind == "become_leader":
-            self.cluster.recording.note("elected", _name(member), term=detail.get("term", 0))
+            self.cluster.recording.note("elected", _member_name(member), term=detail.get("term", 0))
 
 
 class EtcdClient:
@@ -234,8 +236,8 @@ class EtcdClient:
     def txn(self, request: TxnRequest) -> TxnResponse:
         """Write through the Raft group. This raises the errors of `Etcd.ask`."""
         assert self._store is not None  # reading `_store` switches to a reachable member
-        answer: TxnResponse = self._etcd.ask(self._member, request)
-        return answer
+        response: TxnResponse = self._etcd.ask(self._member, request)
+        return response
 
     def compact(self, revision: int) -> None:
         """Compact the history before a revision on all members."""
@@ -247,5 +249,5 @@ def _raft_name(name: str) -> str:
     return f"n{name.removeprefix(PREFIX)}"
 
 
-def _name(raft_name: str) -> str:
+def _member_name(raft_name: str) -> str:
     return f"{PREFIX}{raft_name.removeprefix('n')}"

@@ -62,40 +62,40 @@ class Evictor:
         self.scheduler.tell("nominate", nomination)
         if has(self.scheduler.settings.release, "async_preemption"):
             self._preemptor_uids[pod.metadata.uid] = None
-            self.scheduler.env.process(self._send(pod, node, victims))
+            self.scheduler.env.process(self._evict_victims(pod, node, victims))
         else:
-            yield from self._send(pod, node, victims)
+            yield from self._evict_victims(pod, node, victims)
 
-    def _send(
+    def _evict_victims(
         self, pod: Pod, node: str, victims: Sequence[Pod]
     ) -> Generator[simpy.Event, Any, None]:
         generation = self.loop.generation
         yield self.scheduler.env.timeout(self.scheduler.settings.bind_ms * 1_000)
         if generation != self.loop.generation:
             return
-        for lower in self.loop.nominator.below(pod, node):
-            self.loop.nominator.delete(lower)
-            self.scheduler.tell("denominate", {"pod": lower.key, "node": node, "by": pod.key})
-            self.scheduler.try_to_patch(lower, {"status": {"nominatedNodeName": ""}})
+        for nominee in self.loop.nominator.below(pod, node):
+            self.loop.nominator.delete(nominee)
+            self.scheduler.tell("denominate", {"pod": nominee.key, "node": node, "by": pod.key})
+            self.scheduler.try_to_patch(nominee, {"status": {"nominatedNodeName": ""}})
         try:
             for victim in victims:
-                self._delete(victim, pod)
+                self._delete_victim(victim, pod)
         except ApiError:
             # The Pod is retried at once, and the scheduler selects the same or different victims.
             self._preemptor_uids.pop(pod.metadata.uid, None)
             self.loop.tell_moves(self.loop.queue.activate(pod))
         self._preemptor_uids.pop(pod.metadata.uid, None)
 
-    def _delete(self, victim: Pod, preemptor: Pod) -> None:
-        known = self.scheduler.ask_for(victim)
-        if known is None or known.metadata.deletion_timestamp:
+    def _delete_victim(self, victim: Pod, preemptor: Pod) -> None:
+        current = self.scheduler.ask_for(victim)
+        if current is None or current.metadata.deletion_timestamp:
             return  # the victim is already terminating, perhaps for a different reason
         message = "default-scheduler: preempting to accommodate a higher priority pod"
-        target = {
+        condition = {
             "type": "DisruptionTarget",
             "status": "True",
             "reason": BY_SCHEDULER,
             "message": message,
         }
-        self.scheduler.patch(known, {"status": {"conditions": [target]}})
-        self.scheduler.preempt(known, by=preemptor)
+        self.scheduler.patch(current, {"status": {"conditions": [condition]}})
+        self.scheduler.preempt(current, by=preemptor)

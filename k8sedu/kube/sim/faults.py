@@ -63,9 +63,9 @@ START_IT = Words("start it", "启动它")
 ).does
 def start(cluster: Cluster, *, target: str) -> None:
     """Start a stopped machine or process again."""
-    _known(cluster, "start", target)
+    _check_target(cluster, "start", target)
     node = target.partition("/")[2]
-    _switch(cluster, target, is_on=True)
+    _set_running(cluster, target, is_on=True)
     cluster.recording.fault(target, f"start {target}")
     _catch_up(cluster, node or target)
 
@@ -81,8 +81,8 @@ def start(cluster: Cluster, *, target: str) -> None:
 ).does
 def stop(cluster: Cluster, *, target: str) -> None:
     """Turn off a machine with all its containers, or stop one process."""
-    _known(cluster, "stop", target)
-    _switch(cluster, target, is_on=False)
+    _check_target(cluster, "stop", target)
+    _set_running(cluster, target, is_on=False)
     cluster.recording.fault(target, f"stop {target}")
 
 
@@ -113,36 +113,44 @@ def targets(cluster: Cluster) -> tuple[str, ...]:
     scheduler, the controller manager, nodes, and the kubelet and kube-proxy of each node.
     """
     nodes = tuple(cluster.kubelets.on)
-    parts = tuple(f"{part}/{node}" for node in nodes for part in ("kubelet", "kube-proxy"))
-    return (*cluster.api_servers.names, *_members(cluster), *cluster.components, *nodes, *parts)
+    node_processes = tuple(
+        f"{process}/{node}" for node in nodes for process in ("kubelet", "kube-proxy")
+    )
+    return (
+        *cluster.api_servers.names,
+        *_etcd_members(cluster),
+        *cluster.components,
+        *nodes,
+        *node_processes,
+    )
 
 
-def _members(cluster: Cluster) -> tuple[str, ...]:
+def _etcd_members(cluster: Cluster) -> tuple[str, ...]:
     return cluster.etcd.names if cluster.etcd is not None else ()
 
 
-def _known(cluster: Cluster, change: str, target: str) -> None:
+def _check_target(cluster: Cluster, action: str, target: str) -> None:
     """Check that the target of a fault exists.
 
     Raises:
         ClusterError: no machine or process has this name.
     """
     if target not in targets(cluster):
-        known = ", ".join(name for name in targets(cluster) if "/" not in name)
+        names = ", ".join(name for name in targets(cluster) if "/" not in name)
         raise ClusterError(
-            f"there is no {target!r} to {change}, expected one of {known}, kubelet/NODE,"
+            f"there is no {target!r} to {action}, expected one of {names}, kubelet/NODE,"
             " kube-proxy/NODE"
         )
 
 
-def _switch(cluster: Cluster, target: str, *, is_on: bool) -> None:
+def _set_running(cluster: Cluster, target: str, *, is_on: bool) -> None:
     """Start or stop the machine or process with this name, unless it is already in that state."""
-    part, _, node = target.partition("/")
+    process, _, node = target.partition("/")
     if target in cluster.kubelets.on:
         _switch_node(cluster.kubelets.on[target], is_on=is_on)
-    elif part == "kubelet":
+    elif process == "kubelet":
         _switch_kubelet(cluster.kubelets.on[node], is_on=is_on)
-    elif part == "kube-proxy":
+    elif process == "kube-proxy":
         cluster.proxies.switch(node, works=is_on)
     elif cluster.etcd is not None and target in cluster.etcd.names:
         switch_member = cluster.etcd.start if is_on else cluster.etcd.stop
@@ -196,7 +204,7 @@ def _catch_up(cluster: Cluster, name: str) -> None:
 ).does
 def reconnect(cluster: Cluster, *, target: str) -> None:
     """Reconnect a node or a member of etcd."""
-    _connect(cluster, "reconnect", target, is_reachable=True)
+    _set_reachable(cluster, "reconnect", target, is_reachable=True)
     _catch_up(cluster, target)
 
 
@@ -215,26 +223,26 @@ def reconnect(cluster: Cluster, *, target: str) -> None:
 ).does
 def cut_off(cluster: Cluster, *, target: str) -> None:
     """Disconnect a node or a member of etcd, which keeps running."""
-    _connect(cluster, "cut off", target, is_reachable=False)
+    _set_reachable(cluster, "cut off", target, is_reachable=False)
 
 
-def _connect(cluster: Cluster, change: str, target: str, *, is_reachable: bool) -> None:
+def _set_reachable(cluster: Cluster, action: str, target: str, *, is_reachable: bool) -> None:
     """Connect or disconnect a node or a member of etcd.
 
     Raises:
         ClusterError: the target is neither of them.
     """
-    _known(cluster, change, target)
+    _check_target(cluster, action, target)
     if target in cluster.kubelets.on:
         cluster.kubelets.on[target].is_reachable = is_reachable
     elif cluster.etcd is not None and target in cluster.etcd.names:
         cluster.etcd.cut_off(target, is_back=is_reachable)
     else:
-        known = ", ".join((*cluster.kubelets.on, *_members(cluster)))
+        names = ", ".join((*cluster.kubelets.on, *_etcd_members(cluster)))
         raise ClusterError(
-            f"got {change!r} for {target}, expected a node or a member of etcd: {known}"
+            f"got {action!r} for {target}, expected a node or a member of etcd: {names}"
         )
-    cluster.recording.fault(target, f"{change} {target}")
+    cluster.recording.fault(target, f"{action} {target}")
 
 
 # -- disks -----------------------------------------------------------------------------------------
@@ -257,7 +265,7 @@ digest.
 ).does
 def fast_disk(cluster: Cluster, *, target: str) -> None:
     """Reset the write duration of an etcd member's disk."""
-    _set_delay(cluster, target, 0)
+    _set_disk_delay(cluster, target, 0)
     cluster.recording.fault(target, FAST_AGAIN.format(target))
 
 
@@ -279,19 +287,19 @@ def slow_disk(cluster: Cluster, *, target: str, takes_us: int) -> None:
     if not delay_ms:
         fast_disk.do(cluster, target=target)
         return
-    _set_delay(cluster, target, delay_ms)
+    _set_disk_delay(cluster, target, delay_ms)
     cluster.recording.fault(target, f"slow disk {target} takes {delay_ms}ms")
 
 
-def _set_delay(cluster: Cluster, target: str, delay_ms: int) -> None:
+def _set_disk_delay(cluster: Cluster, target: str, delay_ms: int) -> None:
     """Set the additional duration of a write to an etcd member's disk.
 
     Raises:
         ClusterError: the target is not a member of etcd.
     """
     if cluster.etcd is None or target not in cluster.etcd.names:
-        known = choices(_members(cluster), nothing="this cluster has no etcd")
-        raise ClusterError(f"{target} is not a member of etcd{known}")
+        hint = choices(_etcd_members(cluster), nothing="this cluster has no etcd")
+        raise ClusterError(f"{target} is not a member of etcd{hint}")
     cluster.etcd.disk_ms[target] = delay_ms
 
 
@@ -309,7 +317,7 @@ def _set_delay(cluster: Cluster, target: str, delay_ms: int) -> None:
 ).does
 def free_disk(cluster: Cluster, *, target: str) -> None:
     """Delete the files that filled the disk of a node."""
-    kubelet = _node(cluster, "free disk", target)
+    kubelet = _find_kubelet(cluster, "free disk", target)
     kubelet.workers.disk.system_bytes = 0
     cluster.recording.fault(target, f"free disk of {target}")
     kubelet.change()
@@ -332,24 +340,24 @@ def fill_disk(cluster: Cluster, *, target: str) -> None:
     """Fill the disk of a node to 95 % with files that do not belong to any Pod, such as system
     logs.
     """
-    kubelet = _node(cluster, "fill disk", target)
+    kubelet = _find_kubelet(cluster, "fill disk", target)
     disk = kubelet.workers.disk
     runtimes = kubelet.workers.eviction.runtimes
-    free = disk.left(runtimes, cluster.now_ms)
-    disk.system_bytes += max(free - disk.capacity // 20, 0)
+    free_bytes = disk.left(runtimes, cluster.now_ms)
+    disk.system_bytes += max(free_bytes - disk.capacity // 20, 0)
     cluster.recording.fault(target, f"fill disk of {target}")
     kubelet.change()
 
 
-def _node(cluster: Cluster, change: str, target: str) -> Kubelet:
+def _find_kubelet(cluster: Cluster, action: str, target: str) -> Kubelet:
     """Return the kubelet of a node.
 
     Raises:
         ClusterError: the target is not a node.
     """
     if target not in cluster.kubelets.on:
-        known = ", ".join(cluster.kubelets.on)
-        raise ClusterError(f"got {change!r} for {target}, expected a node: {known}")
+        names = ", ".join(cluster.kubelets.on)
+        raise ClusterError(f"got {action!r} for {target}, expected a node: {names}")
     return cluster.kubelets.on[target]
 
 
@@ -374,15 +382,15 @@ RESTART_US = 1_000_000
 ).does
 def restart_after_write(cluster: Cluster, *, count: int, target: str) -> None:
     """Restart a process immediately after this write, in the middle of its work."""
-    process = _process(cluster, target)
+    process = _find_process(cluster, target)
 
-    def happen(connection: Connection) -> None:
+    def restart(connection: Connection) -> None:
         connection.is_closed = True
         cluster.recording.fault(target, f"restart after write {count} of {target}")
         process.stop()
         cluster.later(RESTART_US, process.start)
 
-    cluster.places[target].plan("write", count, happen)
+    cluster.places[target].plan("write", count, restart)
 
 
 @Kind(
@@ -417,16 +425,16 @@ def lose_response(cluster: Cluster, *, count: int, target: str) -> None:
 
 
 def _answer_with_error(
-    cluster: Cluster, change: str, moment: Moment, count: int, target: str
+    cluster: Cluster, action: str, moment: Moment, count: int, target: str
 ) -> None:
     """Respond with an error to the request with which a component reaches this place."""
-    _process(cluster, target)
+    _find_process(cluster, target)
 
-    def happen(_: Connection) -> bool:
-        cluster.recording.fault(target, f"{change} {count} of {target}")
+    def fail(_: Connection) -> bool:
+        cluster.recording.fault(target, f"{action} {count} of {target}")
         return True
 
-    cluster.places[target].plan(moment, count, happen)
+    cluster.places[target].plan(moment, count, fail)
 
 
 @Kind(
@@ -446,7 +454,7 @@ def _answer_with_error(
 ).does
 def delay_notifications(cluster: Cluster, *, target: str, about: str, delay_us: int) -> None:
     """Notify a component later than usual of changes to objects of one kind."""
-    _process(cluster, target)
+    _find_process(cluster, target)
     cluster.places[target].late_us[about] = delay_us
     delay = format_time(delay_us)
     cluster.recording.fault(target, f"delay notifications to {target} about {about} by {delay}")
@@ -465,15 +473,15 @@ def delay_notifications(cluster: Cluster, *, target: str, about: str, delay_us: 
 ).does
 def delay_lists(cluster: Cluster, *, target: str, delay_us: int) -> None:
     """Whenever a component starts, fill its caches from an API server with outdated data."""
-    process = _process(cluster, target)
+    process = _find_process(cluster, target)
     cluster.places[target].behind = Past(delay_us, first=cluster.recording.written)
     cluster.recording.fault(target, f"delay lists to {target} by {format_time(delay_us)}")
 
-    def look() -> None:
+    def sync_periodically() -> None:
         process.sync_caches()
-        cluster.later(delay_us, look)
+        cluster.later(delay_us, sync_periodically)
 
-    cluster.later(delay_us, look)
+    cluster.later(delay_us, sync_periodically)
 
 
 @Kind(
@@ -489,7 +497,7 @@ def delay_lists(cluster: Cluster, *, target: str, delay_us: int) -> None:
 ).does
 def repeat_notifications(cluster: Cluster, *, target: str, every_us: int) -> None:
     """Notify a custom controller of all objects at regular intervals (a resync)."""
-    process: Any = _own(cluster, target)
+    process: Any = _find_custom_controller(cluster, target)
 
     def repeat() -> None:
         informers = process.caller.loop.informers if process.caller is not None else ()
@@ -518,26 +526,26 @@ def repeat_notifications(cluster: Cluster, *, target: str, every_us: int) -> Non
 ).does
 def run_two_copies(cluster: Cluster, *, target: str) -> None:
     """Start a second copy of a custom controller."""
-    process: Any = _own(cluster, target)
+    process: Any = _find_custom_controller(cluster, target)
     copy = type(process)(process.cluster, process.controller, f"{target}-2")
     cluster.components[copy.name] = copy
     cluster.recording.fault(target, f"run two copies of {target}")
     copy.start()
 
 
-def _own(cluster: Cluster, target: str) -> Component:
+def _find_custom_controller(cluster: Cluster, target: str) -> Component:
     """Return the process of a custom controller.
 
     Raises:
         ClusterError: the target is part of Kubernetes.
     """
-    process = _process(cluster, target)
+    process = _find_process(cluster, target)
     if not hasattr(process, "controller"):
         raise ClusterError(f"{target} is part of Kubernetes, expected a controller of your own")
     return process
 
 
-def _process(cluster: Cluster, target: str) -> Component:
+def _find_process(cluster: Cluster, target: str) -> Component:
     """Return the process of a component. For a controller of Kubernetes, this is
     kube-controller-manager.
 
@@ -549,8 +557,8 @@ def _process(cluster: Cluster, target: str) -> Component:
         return cluster.components[target]
     if manager is not None and target in cluster.controllers():
         return cast("Component", manager)
-    known = ", ".join((*cluster.components, *(cluster.controllers() if manager else ())))
-    raise ClusterError(f"there is no component {target!r}, expected one of {known}")
+    names = ", ".join((*cluster.components, *(cluster.controllers() if manager else ())))
+    raise ClusterError(f"there is no component {target!r}, expected one of {names}")
 
 
 # -- all of them -----------------------------------------------------------------------------------

@@ -12,13 +12,13 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
 from k8sedu.text.decoding import TextInputError
 
-_NAMED = re.compile(
+_FILE_ARGUMENT = re.compile(
     r"(?:-f[ =]?|--filename[ =]|\bapply )\s*([^\s=-]\S*\.(?:ya?ml|json))", re.IGNORECASE
 )
 """The name of a manifest among the arguments of a command."""
-_FILE = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
+_FILE_NAME = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
 """The name of a manifest, as opposed to its text."""
-_NAME = re.compile(r".+?(?:\.(?:ya?ml|json)(?=\s)|$)", re.IGNORECASE)
+_LISTED_NAME = re.compile(r".+?(?:\.(?:ya?ml|json)(?=\s)|$)", re.IGNORECASE)
 """One of several names, which may contain spaces and be separated by spaces."""
 
 
@@ -29,12 +29,12 @@ def manifests_of(lines: Iterable[Fault], folder: Path) -> dict[str, str]:
         ClusterError: a file does not exist or is not a text file.
     """
     names = [name for line in lines for name in names_in(line)]
-    return {name: _read(folder, name) for name in dict.fromkeys(names)}
+    return {name: _read_manifest(folder, name) for name in dict.fromkeys(names)}
 
 
 def names_in(line: Fault) -> list[str]:
     """Return the names of the manifests that a line uses."""
-    return _NAMED.findall(line.arguments.text) if line.kind == "command" else []
+    return _FILE_ARGUMENT.findall(line.arguments.text) if line.kind == "command" else []
 
 
 def locate_manifests(value: object, scenario: Scenario | str | Path) -> list[Path | str]:
@@ -50,10 +50,10 @@ def locate_manifests(value: object, scenario: Scenario | str | Path) -> list[Pat
     sources: list[Path | str] = []
     items = value if isinstance(value, tuple) else [value]
     for item in map(str, items):
-        if ":" in item and not _FILE.fullmatch(item):
+        if ":" in item and not _FILE_NAME.fullmatch(item):
             sources.append(item)
         else:
-            sources += [folder / name.strip() for name in _NAME.findall(item)]
+            sources += [folder / name.strip() for name in _LISTED_NAME.findall(item)]
     return sources
 
 
@@ -63,15 +63,18 @@ def read_manifests(sources: Iterable[Path | str]) -> str:
     Raises:
         ClusterError: a file does not exist or is not a text file.
     """
-    texts = (_read(each.parent, each.name) if isinstance(each, Path) else each for each in sources)
+    texts = (
+        _read_manifest(source.parent, source.name) if isinstance(source, Path) else source
+        for source in sources
+    )
     return "\n---\n".join(texts)
 
 
-def _read(folder: Path, name: str) -> str:
+def _read_manifest(folder: Path, name: str) -> str:
     try:
         return read_text(folder / name)
     except (OSError, TextInputError) as error:
-        place = "scenario's" if folder.parts else "current"
+        which = "scenario's" if folder.parts else "current"
         raise ClusterError(
-            f"{name} is not in the {place} folder or cannot be read, expected a manifest ({error})"
+            f"{name} is not in the {which} folder or cannot be read, expected a manifest ({error})"
         ) from None

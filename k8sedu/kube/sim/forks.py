@@ -32,10 +32,10 @@ def _applies_manifest(line: Fault) -> bool:
 
 
 def _rebuild_call(run: Trace) -> Call:
-    stored = run.parameters
+    parameters = run.parameters
     return create_call(
-        Settings(**{name: stored[name] for name in Settings._fields if name in stored}),
-        read_faults(stored["lines"], SYSTEM),
-        files=stored["files"],
-        without=stored["without"],
+        Settings(**{name: parameters[name] for name in Settings._fields if name in parameters}),
+        read_faults(parameters["lines"], SYSTEM),
+        files=parameters["files"],
+        without=parameters["without"],
     )

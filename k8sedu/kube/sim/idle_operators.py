@@ -31,9 +31,9 @@ class IdleOperators:
         self.access = Access(server, catalog)
         self.pods = Informer(server, Pod)
         self.loop = Loop(self.sync, self.pods)
-        self.pods.handlers.append(self._pod_changed)
+        self.pods.handlers.append(self._on_pod_change)
 
-    def _pod_changed(self, change: Change[Pod]) -> None:
+    def _on_pod_change(self, change: Change[Pod]) -> None:
         if change.old is None or change.new is None:
             return
         has_started = change.old.status.phase == "Pending" and change.new.status.phase == "Running"
@@ -45,12 +45,14 @@ class IdleOperators:
         """Write an event for each object that a Pod seems to be responsible for."""
         pod = self.pods.cache.get(key)
         storage = self.server.storage
-        resources = {each.cls: each for each in self.access.catalog if needs_controller(each)}
+        resources = {entry.cls: entry for entry in self.access.catalog if needs_controller(entry)}
         waiting = {cls: list(filter(awaits_controller, storage.all(cls))) for cls in resources}
         in_use = [resource for cls, resource in resources.items() if waiting[cls]]
         if pod is None or not in_use:
             return
         for resource in handled_by(pod, in_use, self.access):
-            for found in waiting[resource.cls][:MOST_OBJECTS]:
-                self.events.write(found, "Simplified", IDLE.format(key, found.KIND), now_ms=now_ms)
+            for api_object in waiting[resource.cls][:MOST_OBJECTS]:
+                self.events.write(
+                    api_object, "Simplified", IDLE.format(key, api_object.KIND), now_ms=now_ms
+                )
             yield f"report {resource.name}"

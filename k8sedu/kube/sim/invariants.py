@@ -42,7 +42,7 @@ class Invariant(NamedTuple):
     """A function that is called with a step, the frame before it and the frame after it."""
 
 
-def _live(frame: Frozen) -> Counter[str]:
+def _count_active_pods(frame: Frozen) -> Counter[str]:
     """Return the number of Pods that count for each ReplicaSet."""
     return Counter(
         [
@@ -53,53 +53,53 @@ def _live(frame: Frozen) -> Counter[str]:
     )
 
 
-def _sizes(frame: Frozen, now: Frozen) -> dict[str, int]:
+def _count_deployment_pods(frame: Frozen, current: Frozen) -> dict[str, int]:
     """Return the number of Pods for each Deployment, without those that a ReplicaSet still has to
-    delete. The Pods of a ReplicaSet count for the Deployment that owns it in the `now` frame,
+    delete. The Pods of a ReplicaSet count for the Deployment that owns it in the `current` frame,
     because an adopted Pod is not a new one.
     """
-    live = _live(frame)
-    sizes = dict.fromkeys(now.deployments, 0)
-    for key, replica_set in now.sets.items():
+    active_pods = _count_active_pods(frame)
+    sizes = dict.fromkeys(current.deployments, 0)
+    for key, replica_set in current.sets.items():
         name = replica_set.owner.removeprefix("Deployment/")
         if name in sizes and key in frame.sets:
-            sizes[name] += min(live.get(f"ReplicaSet/{key}", 0), frame.sets[key].replicas)
+            sizes[name] += min(active_pods.get(f"ReplicaSet/{key}", 0), frame.sets[key].replicas)
     return sizes
 
 
-def _within_surge(step: Step, before: Frozen, after: Frozen) -> str:
+def _check_surge(step: Step, before: Frozen, after: Frozen) -> str:
     if step.kind not in {"create", "update"}:  # only these steps add Pods
         return ""
     if all(after[group] is before[group] for group in ("deployments", "sets", "pods")):
         return ""
-    for name, size in _sizes(after, after).items():
-        most = after.deployments[name].most
+    for name, size in _count_deployment_pods(after, after).items():
+        max_pods = after.deployments[name].most
         if not after.deployments[name].observed:
             continue  # it may have adopted ReplicaSets that it has not yet scaled
-        if size > most and size > _sizes(before, after)[name]:
-            return f"{name} has {size} Pods, expected at most {most}"
+        if size > max_pods and size > _count_deployment_pods(before, after)[name]:
+            return f"{name} has {size} Pods, expected at most {max_pods}"
     return ""
 
 
-def _no_more_than_wanted(step: Step, before: Frozen, after: Frozen) -> str:
+def _check_replica_count(step: Step, before: Frozen, after: Frozen) -> str:
     """Check that a ReplicaSet does not get more Pods than desired. If the controller has not yet
     been notified that fewer Pods are desired, it may still create a Pod, which it deletes later.
     """
     if step.kind != "create" or after.pods is before.pods:
         return ""
-    for name, count in _live(after).items():
-        wanted = after.sets.get(name.removeprefix("ReplicaSet/"))
+    for name, count in _count_active_pods(after).items():
+        replica_set = after.sets.get(name.removeprefix("ReplicaSet/"))
         if (
-            wanted is not None
-            and wanted.get("is_observed", True)
-            and count > wanted.replicas
-            and count > _live(before)[name]
+            replica_set is not None
+            and replica_set.get("is_observed", True)
+            and count > replica_set.replicas
+            and count > _count_active_pods(before)[name]
         ):
-            return f"{name} has {count} Pods, expected {wanted.replicas}"
+            return f"{name} has {count} Pods, expected {replica_set.replicas}"
     return ""
 
 
-def _available(step: Step, before: Frozen, after: Frozen) -> str:
+def _check_availability(step: Step, before: Frozen, after: Frozen) -> str:
     """Check that a Deployment keeps enough available Pods. Only the Deployment controller's own
     changes count: a crash or a user may remove more.
 
@@ -111,15 +111,19 @@ def _available(step: Step, before: Frozen, after: Frozen) -> str:
     if step.kind != "update" or step.actor != "deployment-controller" or after.sets is before.sets:
         return ""
     for name, deployment in after.deployments.items():
-        kept = _reported(after, before, name)
-        was = _reported(before, before, name)
-        is_known = deployment.observed == deployment.generation
-        if is_known and kept < was and kept < deployment.least <= deployment.replicas:
-            return f"{name} keeps {kept} available Pods, expected at least {deployment.least}"
+        available = _count_reported_available(after, before, name)
+        previously_available = _count_reported_available(before, before, name)
+        is_observed = deployment.observed == deployment.generation
+        if (
+            is_observed
+            and available < previously_available
+            and available < deployment.least <= deployment.replicas
+        ):
+            return f"{name} keeps {available} available Pods, expected at least {deployment.least}"
     return ""
 
 
-def _reported(frame: Frozen, before: Frozen, deployment: str) -> int:
+def _count_reported_available(frame: Frozen, before: Frozen, deployment: str) -> int:
     """Return the number of Pods that a Deployment's ReplicaSets have reported as available, without
     those that this step removes.
     """
@@ -135,17 +139,17 @@ def _reported(frame: Frozen, before: Frozen, deployment: str) -> int:
     return count
 
 
-def _one_owner(step: Step, before: Frozen, after: Frozen) -> str:
+def _check_one_owner(step: Step, before: Frozen, after: Frozen) -> str:
     if step.kind != "update":
         return ""
     for key, pod in after.pods.items():
-        was = before.pods.get(key)
-        if was is not None and was.owner and pod.owner and was.owner != pod.owner:
-            return f"Pod {key} belongs to {pod.owner}, expected {was.owner}, which has it"
+        old_pod = before.pods.get(key)
+        if old_pod is not None and old_pod.owner and pod.owner and old_pod.owner != pod.owner:
+            return f"Pod {key} belongs to {pod.owner}, expected {old_pod.owner}, which has it"
     return ""
 
 
-def _one_node(_: Step, before: Frozen, after: Frozen) -> str:
+def _check_one_node(_: Step, before: Frozen, after: Frozen) -> str:
     """Check that no Pod starts on a second node. After a forced deletion, the containers of the
     deleted Pod may still be running when the new Pod with its name starts on its own node.
     """
@@ -154,24 +158,24 @@ def _one_node(_: Step, before: Frozen, after: Frozen) -> str:
     running = [pod for node in after.nodes.values() for pod in node["runs"]]
     if len(set(running)) == len(running):
         return ""
-    places: dict[str, str] = {}
+    node_by_pod: dict[str, str] = {}
     for name, node in after.nodes.items():
         started = set(node.runs) - set(before.nodes[name].runs if name in before.nodes else ())
         for pod in dict.fromkeys(node.runs):
-            other = places.setdefault(pod, name)
+            first_node = node_by_pod.setdefault(pod, name)
             is_bound = after.pods[pod].get("node") == name if pod in after.pods else True
-            if other != name and pod in started and not is_bound:
-                return f"Pod {pod} runs on {name}, expected only {other}"
+            if first_node != name and pod in started and not is_bound:
+                return f"Pod {pod} runs on {name}, expected only {first_node}"
     return ""
 
 
-def _one_door(_: Step, __: Frozen, after: Frozen) -> str:
+def _check_etcd_writers(_: Step, __: Frozen, after: Frozen) -> str:
     if after.etcd.foreign:
         return f"{after.etcd.foreign} changes in etcd were not made by an API server, expected none"
     return ""
 
 
-def _observed(_: Step, __: Frozen, after: Frozen) -> str:
+def _check_observed_generation(_: Step, __: Frozen, after: Frozen) -> str:
     for name, deployment in after.deployments.items():
         generation = deployment.generation
         if deployment.observed > generation:
@@ -185,34 +189,36 @@ INVARIANTS = {
             "A rollout never has more Pods than replicas plus surge.",
             "滚动更新时，Pod 数不超过副本数加 surge。",
         ),
-        _within_surge,
+        _check_surge,
     ),
     "wanted": Invariant(
         Words("A ReplicaSet never creates too many Pods.", "ReplicaSet 不会多建 Pod。"),
-        _no_more_than_wanted,
+        _check_replica_count,
     ),
     "available": Invariant(
         Words(
             "A rollout never removes available Pods that it still needs.",
             "滚动更新不会删除仍需要的可用 Pod。",
         ),
-        _available,
+        _check_availability,
     ),
     "one owner": Invariant(
-        Words("A Pod has at most one controller.", "一个 Pod 至多属于一个控制器。"), _one_owner
+        Words("A Pod has at most one controller.", "一个 Pod 至多属于一个控制器。"),
+        _check_one_owner,
     ),
     "one node": Invariant(
-        Words("A Pod runs on one node only.", "一个 Pod 只在一个节点上运行。"), _one_node
+        Words("A Pod runs on one node only.", "一个 Pod 只在一个节点上运行。"), _check_one_node
     ),
     "one door": Invariant(
-        Words("Only the API server writes to etcd.", "只有 API 服务器写入 etcd。"), _one_door
+        Words("Only the API server writes to etcd.", "只有 API 服务器写入 etcd。"),
+        _check_etcd_writers,
     ),
     "observed": Invariant(
         Words(
             "The observed generation is never newer than the object.",
             "已观察到的 generation 不会超过对象本身。",
         ),
-        _observed,
+        _check_observed_generation,
     ),
 }
 """Name → invariant."""

@@ -143,7 +143,7 @@ class Kubelet:
         """Schedule the events about what was just assumed about a Pod's ports."""
         if worker.runtime.commands.guesses.pending:
             self.workers.report_guesses(worker.pod.metadata.uid, now_ms=self.cluster.now_ms)
-            self._plan()
+            self._schedule_workers()
 
     @property
     def version(self) -> tuple[bool, bool, bool, int]:
@@ -185,22 +185,22 @@ class Kubelet:
             self.pods[uid] = pod
         node = self._read_node() if is_new else None
         if node is not None:
-            self._learn_resources(pod, node)
-        ip = self._address_for(pod) if is_new else ""
-        probed = with_probes(pod, self.cluster.scenario)
+            self._refresh_allocatable(pod, node)
+        ip = self._allocate_address(pod) if is_new else ""
+        probed_pod = with_probes(pod, self.cluster.scenario)
         now_ms = self.cluster.now_ms
-        happened = []
+        actions = []
         if is_new and has_earlier_runs(pod):
-            resume(self.workers, probed, now_ms=now_ms, pod_ip=ip)
+            resume(self.workers, probed_pod, now_ms=now_ms, pod_ip=ip)
         else:
-            happened = self.workers.update(probed, now_ms=now_ms, pod_ip=ip, node=node)
+            actions = self.workers.update(probed_pod, now_ms=now_ms, pod_ip=ip, node=node)
         if uid not in self.workers.workers:  # admission rejected the Pod
-            self._release(uid)
+            self._release_resources(uid)
         elif is_new or has_new_image or pod.spec.ephemeral_containers:
             self._set_behaviors(self.workers.workers[uid].runtime, pod)
-        self._follow(happened)
+        self._report_actions(actions)
 
-    def _address_for(self, pod: Pod) -> str:
+    def _allocate_address(self, pod: Pod) -> str:
         """Allocate an address. Finished Pods give up theirs when there is no other."""
         if self.addresses.is_full:
             for uid, worker in self.workers.workers.items():
@@ -218,7 +218,7 @@ class Kubelet:
             return None
         return node
 
-    def _learn_resources(self, pod: Pod, node: Node) -> None:
+    def _refresh_allocatable(self, pod: Pod, node: Node) -> None:
         """Read the node's resources again if a Pod requests one that the node did not have when it
         was registered, such as a device.
         """
@@ -233,8 +233,8 @@ class Kubelet:
             return
         self._removed[pod.metadata.uid] = None
         self.workers.forget(pod.metadata.uid, now_ms=self.cluster.now_ms)
-        self._release(pod.metadata.uid)
-        self._plan()
+        self._release_resources(pod.metadata.uid)
+        self._schedule_workers()
         self._drop_removed()
 
     def _drop_removed(self) -> None:
@@ -254,19 +254,19 @@ class Kubelet:
         for container in pod.spec.containers:
             runtime.start(runtime.create(container, restart_count=0), now_ms=now_ms)
         self.workers.adopt(pod, runtime, now_ms=now_ms, pod_ip=self.addresses.allocate(uid))
-        self._follow(self.workers.step(now_ms))
+        self._report_actions(self.workers.step(now_ms))
 
     def kill(self, pod: Pod) -> None:
         """Kill all processes of a Pod at once."""
         self.workers.kill(pod.metadata.uid, now_ms=self.cluster.now_ms)
-        self._follow(self.workers.step(self.cluster.now_ms))
+        self._report_actions(self.workers.step(self.cluster.now_ms))
 
     def change(self) -> None:
         """Apply the new behavior after the scenario has changed how containers behave."""
         self.workers.change(self.cluster.scenario, now_ms=self.cluster.now_ms)
         for uid, worker in self.workers.workers.items():
             self._set_behaviors(worker.runtime, self.pods[uid])
-        self._plan()
+        self._schedule_workers()
 
     def execute(self, uid: str, container: str, words: list[str]) -> Output | None:
         """Run a command in a container. Return None if the container is not running."""
@@ -276,13 +276,13 @@ class Kubelet:
         if all(record.name != container for record in worker.runtime.seen.running):
             return None
         result = self.workers.execute(uid, container, words, now_ms=self.cluster.now_ms)
-        self._plan()
+        self._schedule_workers()
         return result
 
     def respond(self, uid: str, port: int, request: HttpRequest) -> HttpResponse | None:
         """Return a Pod's response to a request, or None if no container listens on the port."""
         response = self.workers.respond(uid, port, request, now_ms=self.cluster.now_ms)
-        self._plan()
+        self._schedule_workers()
         return response
 
     def listens(self, uid: str, port: int) -> bool:
@@ -303,7 +303,7 @@ class Kubelet:
         self, uid: str, port: int, text: str, *, client: str, is_udp: bool = False
     ) -> str | None:
         """Return a Pod's response to plain text on a port, or None if it does not respond."""
-        answer = converse(
+        response = converse(
             self.workers.workers[uid],
             port,
             text,
@@ -313,7 +313,7 @@ class Kubelet:
             now_ms=self.cluster.now_ms,
         )
         self._report_guesses(self.workers.workers[uid])
-        return answer
+        return response
 
     def _set_behaviors(self, runtime: ContainerRuntime, pod: Pod) -> None:
         """Set the behavior of a Pod's containers in its runtime, and how long their images take to
@@ -323,41 +323,41 @@ class Kubelet:
 
     # -- time --------------------------------------------------------------------------------------
 
-    def _plan(self) -> None:
+    def _schedule_workers(self) -> None:
         """Schedule the workers for the next time at which they have something to do."""
         due_ms = self.workers.next_ms
         if due_ms is not None and (self._planned_ms is None or due_ms < self._planned_ms):
             self._planned_ms = due_ms
             delay_us = max(0, due_ms * 1_000 - self.cluster.now_us)
-            self.cluster.later(delay_us, lambda: self._run(due_ms))
+            self.cluster.later(delay_us, lambda: self._run_workers(due_ms))
 
-    def _run(self, due_ms: int) -> None:
+    def _run_workers(self, due_ms: int) -> None:
         if self._planned_ms != due_ms:  # an earlier run has replaced this one
             return
         self._planned_ms = None
         if not (self.has_power and self.works):
             return
-        before = self.workers.conditions
-        happened = self.workers.step(self.cluster.now_ms)
-        if self.workers.conditions != before:
+        old_conditions = self.workers.conditions
+        actions = self.workers.step(self.cluster.now_ms)
+        if self.workers.conditions != old_conditions:
             # A real kubelet may report the pressure up to ten seconds later, and rejects Pods in
             # the meantime.
             self.renew()
-            self.node_status.write_events(before, self.workers.conditions)
-        self._follow(happened)
+            self.node_status.write_events(old_conditions, self.workers.conditions)
+        self._report_actions(actions)
         self._drop_removed()
 
-    def _follow(self, happened: Iterable[Happening]) -> None:
+    def _report_actions(self, actions: Iterable[Happening]) -> None:
         """Report the workers' actions to the API server."""
-        for uid, done in happened:
-            if isinstance(done, Reported):
-                self.reporter.send_status(uid, done.status)
-            elif isinstance(done, ContainerEvent) and self.writes_pod_events:
-                self.reporter.write_event(uid, done)
-            elif isinstance(done, Released):
-                self._release(uid)
+        for uid, action in actions:
+            if isinstance(action, Reported):
+                self.reporter.send_status(uid, action.status)
+            elif isinstance(action, ContainerEvent) and self.writes_pod_events:
+                self.reporter.write_event(uid, action)
+            elif isinstance(action, Released):
+                self._release_resources(uid)
                 self.reporter.remove(self.pods[uid])
-        self._plan()
+        self._schedule_workers()
 
     def say(self, uid: str) -> None:
         """Send the status of a Pod again, even if it has not changed."""
@@ -375,7 +375,7 @@ class Kubelet:
         if self.can_speak:
             self.node_status.renew(self.workers.conditions, self.disks.in_use(self.name))
 
-    def _release(self, uid: str) -> None:
+    def _release_resources(self, uid: str) -> None:
         """Release the volumes and the address of a Pod."""
         self.disks.unmount(self.name, uid)
         self.addresses.release(uid)
@@ -389,7 +389,7 @@ class Kubelet:
         def restart() -> None:
             if uid in self.workers.workers:
                 self.workers.restart_worker(uid, now_ms=self.cluster.now_ms)
-                self._plan()
+                self._schedule_workers()
 
         self.cluster.later(WORKER_BACKOFF_US, restart)
 
@@ -405,4 +405,4 @@ class Kubelet:
     def begin_anew(self) -> None:
         """Restart the kubelet. It has lost its state, but resumes managing running containers."""
         self.workers.restart(now_ms=self.cluster.now_ms)
-        self._plan()
+        self._schedule_workers()

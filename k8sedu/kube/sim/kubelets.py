@@ -47,25 +47,25 @@ class Kubelets:
         """Node → its kubelet."""
         self._by_network: dict[str, str] = {}
         self.disks = Disks(cluster, lambda node: self.on[node].renew())
-        self.pods: Informer[Pod] = self._informer()
+        self.pods: Informer[Pod] = self._create_pod_informer()
         self._frame = Shared(self._build_frame)
 
-    def _informer(self) -> Informer[Pod]:
+    def _create_pod_informer(self) -> Informer[Pod]:
         server: Any = self.cluster.connect(self.name)
         informer = Informer(
             cast(ApiServer, server),
             Pod,
             indexes={"node": lambda pod: [pod.spec.node_name] if pod.spec.node_name else []},
         )
-        informer.handlers.append(self._see)
+        informer.handlers.append(self._on_pod_change)
         return informer
 
     def start(self) -> None:
         """Start every kubelet, which registers its node."""
-        own = self.cluster.own_nodes
-        for number, node in enumerate(own, start=1):
+        manifest_nodes = self.cluster.own_nodes
+        for number, node in enumerate(manifest_nodes, start=1):
             self.join(node.name, number, own_document(node, number))
-        for number in range(len(own) + 1, self.cluster.settings.nodes + 1):
+        for number in range(len(manifest_nodes) + 1, self.cluster.settings.nodes + 1):
             self.join(self.node_name(number), number)
         self.cluster.listen(
             self.name, self.sync_caches, (Pod,), stream(self.cluster.seed, self.name)
@@ -81,16 +81,18 @@ class Kubelets:
         """Add the additional nodes among the stored objects of an earlier cluster, because their
         Pods are still there. A node without a lease never had a kubelet.
         """
-        numbers = {f"{pod_network(number)}.0/24": number for number in range(1, MOST_NODES + 1)}
+        number_by_cidr = {
+            f"{pod_network(number)}.0/24": number for number in range(1, MOST_NODES + 1)
+        }
         for key, value in objects.items():
             name = key.rpartition(b"/")[2].decode()
             if key != registry_key(Node, "", name).encode() or name in self.on:
                 continue
             if registry_key(Lease, LEASES, name).encode() in objects:
-                taken = {kubelet.number for kubelet in self.on.values()}
-                number = numbers.get(json.loads(value).get("spec", {}).get("podCIDR"))
-                if number is None or number in taken:
-                    number = max(taken) + 1
+                used_numbers = {kubelet.number for kubelet in self.on.values()}
+                number = number_by_cidr.get(json.loads(value).get("spec", {}).get("podCIDR"))
+                if number is None or number in used_numbers:
+                    number = max(used_numbers) + 1
                 self.join(name, number)
 
     def join(self, name: str, number: int, document: Mapping[str, Any] | None = None) -> Node:
@@ -100,7 +102,7 @@ class Kubelets:
         self._by_network[pod_network(number)] = name
         describe = whole_document if self.cluster.settings.has_detailed_nodes else node_document
         node = kubelet.register(document or describe(name, number))
-        self._beat(kubelet, stream(self.cluster.seed, name))
+        self._start_heartbeats(kubelet, stream(self.cluster.seed, name))
         return node
 
     def register(self, name: str) -> None:
@@ -117,15 +119,15 @@ class Kubelets:
 
         attempt()
 
-    def _beat(self, kubelet: Kubelet, rng: Random) -> None:
+    def _start_heartbeats(self, kubelet: Kubelet, rng: Random) -> None:
         """Send heartbeats periodically, each kubelet at its own time."""
-        every_ms = self.cluster.settings.heartbeat_ms
+        interval_ms = self.cluster.settings.heartbeat_ms
 
-        def beat() -> None:
+        def send_heartbeat() -> None:
             kubelet.renew()
-            self.cluster.later(every_ms * 1_000, beat)
+            self.cluster.later(interval_ms * 1_000, send_heartbeat)
 
-        self.cluster.later(rng.randrange(every_ms) * 1_000, beat)
+        self.cluster.later(rng.randrange(interval_ms) * 1_000, send_heartbeat)
 
     def stop(self) -> None:
         """Stop all kubelets. The module `faults` can also stop a single kubelet."""
@@ -138,7 +140,7 @@ class Kubelets:
         except ApiError:
             self.cluster.later(RETRY_US, self.sync_caches)
 
-    def _see(self, change: Change[Pod]) -> None:
+    def _on_pod_change(self, change: Change[Pod]) -> None:
         kubelet = self.on.get(change.object.spec.node_name)
         if kubelet is None:
             return
@@ -150,15 +152,15 @@ class Kubelets:
     def catch_up(self, name: str) -> None:
         """Process all Pods on the node of a restarted or reconnected kubelet."""
         kubelet = self.on[name]
-        mine = {pod.metadata.uid: pod for pod in self.pods.cache.by("node", name)}
+        bound_pods = {pod.metadata.uid: pod for pod in self.pods.cache.by("node", name)}
         removed_uids = [
             uid
             for uid in kubelet.workers.workers
-            if uid not in mine and uid not in kubelet.static.uids
+            if uid not in bound_pods and uid not in kubelet.static.uids
         ]
         for uid in removed_uids:
             kubelet.forget(kubelet.pods[uid])
-        for pod in mine.values():
+        for pod in bound_pods.values():
             kubelet.see(pod)
 
     def is_reachable(self, node: str) -> bool:

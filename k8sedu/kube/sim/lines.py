@@ -46,10 +46,8 @@ PHRASES = {"cut TARGET off": "cut off TARGET", "undo TARGET": "rollout undo TARG
 _REQUEST = re.compile(
     r"request\s+(POST|PUT|PATCH|DELETE)\s+(/\S*)(?:\s+as\s+(\S+))?(?:\s+by\s+(\S+))?(?:\s+(\S.*))?"
 )
-_REQUESTS = re.compile(
-    r"requests to (?:service/|svc/)?([a-z0-9./-]+)\s*[:：]\s*(.+)", re.IGNORECASE
-)
-_BEFORE = re.compile(r"before write (\d+) of (\S+?)\s*[:：]\s*(\S.*)", re.IGNORECASE)
+_LOAD = re.compile(r"requests to (?:service/|svc/)?([a-z0-9./-]+)\s*[:：]\s*(.+)", re.IGNORECASE)
+_BEFORE_WRITE = re.compile(r"before write (\d+) of (\S+?)\s*[:：]\s*(\S.*)", re.IGNORECASE)
 
 
 class Lines(Shorthands[Fault]):
@@ -74,21 +72,21 @@ class Lines(Shorthands[Fault]):
         if FAULTS.name_in(words):
             return FAULTS.read(words, at_us)
         if words.lower().startswith("image "):
-            return Fault("image", at_us, _image(words))
+            return Fault("image", at_us, _parse_image(words))
         if words.lower().startswith("request "):
-            return Fault("request", at_us, _request(words))
-        if match := _REQUESTS.fullmatch(words.strip()):
+            return Fault("request", at_us, _parse_request(words))
+        if match := _LOAD.fullmatch(words.strip()):
             service, load = match.groups()
             longest_number = max(re.findall(r"\d+", load), key=len, default="")
             check_digits(longest_number)
-            return Fault("requests", at_us, _requests(service, load))
-        if match := _BEFORE.fullmatch(words.strip()):
+            return Fault("requests", at_us, _parse_load(service, load))
+        if match := _BEFORE_WRITE.fullmatch(words.strip()):
             count, target, command_line = match.groups()
             check_digits(count)
-            command = _command(command_line).text
+            command = _parse_command(command_line).text
             arguments = Frozen(count=int(count), target=target, text=command)
             return Fault("before write", at_us, arguments)
-        return Fault("command", at_us, _command(words))
+        return Fault("command", at_us, _parse_command(words))
 
     def read_each(self, text: str, at_us: int) -> list[Fault]:
         """Parse a line; a fault may have several targets."""
@@ -107,9 +105,9 @@ LINES = Lines()
 # -- kinds of lines ------------------------------------------------------------------------------
 
 
-def _image(words: str) -> Frozen:
+def _parse_image(text: str) -> Frozen:
     """Parse the behavior of an image's containers."""
-    image, _, behavior = words[len("image ") :].strip().partition(" ")
+    image, _, behavior = text[len("image ") :].strip().partition(" ")
     try:
         read_scenario(f"image {image}: {behavior}")
     except BehaviorError as error:
@@ -117,7 +115,7 @@ def _image(words: str) -> Frozen:
     return Frozen(image=image, behavior=behavior.strip())
 
 
-def _requests(service: str, load: str) -> Frozen:
+def _parse_load(service: str, load: str) -> Frozen:
     """Parse the rate of requests to a Service from outside."""
     try:
         read_load(load)
@@ -126,32 +124,32 @@ def _requests(service: str, load: str) -> Frozen:
     return Frozen(service=service, load=" ".join(load.split()))
 
 
-def _request(words: str) -> Frozen:
+def _parse_request(text: str) -> Frozen:
     """Parse a program's request to the API server."""
-    match = _REQUEST.fullmatch(words.strip())
+    match = _REQUEST.fullmatch(text.strip())
     if match is None:
         example = "request DELETE /api/v1/namespaces/default/pods/web"
         raise FaultError(
-            f"got {words[:80]!r}, expected a method, a path and a body, such as {example!r}"
+            f"got {text[:80]!r}, expected a method, a path and a body, such as {example!r}"
         )
-    method, target, kind, program, body = (part or "" for part in match.groups())
-    return Frozen(method=method, target=target, type=kind, program=program, body=body)
+    method, target, content_type, program, body = (part or "" for part in match.groups())
+    return Frozen(method=method, target=target, type=content_type, program=program, body=body)
 
 
-def _command(words: str) -> Frozen:
+def _parse_command(text: str) -> Frozen:
     """Parse a user's command."""
-    verb = words.lower().removeprefix("kubectl ").split()[0]
+    verb = text.lower().removeprefix("kubectl ").split()[0]
     if verb in {"scp", "ssh"}:
-        read_copy(words)
-    if verb not in (*FIRST, *ELSEWHERE) and not _is_command(words):
+        read_copy(text)
+    if verb not in (*FIRST, *ELSEWHERE) and not _is_command(text):
         lines = (*FAULTS.list_lines(), *PHRASES, *(f"{name} …" for name in (*FIRST, "image")))
-        meant = nearest(verb, (*FIRST, *FAULTS.names, "image"))
-        hint = f"did you mean {meant!r}?" if meant else f"expected {suggest_lines(verb, lines)}"
-        raise FaultError(f"got {words.strip()!r}; {hint}")
-    return Frozen(text=words.strip())
+        match = nearest(verb, (*FIRST, *FAULTS.names, "image"))
+        hint = f"did you mean {match!r}?" if match else f"expected {suggest_lines(verb, lines)}"
+        raise FaultError(f"got {text.strip()!r}; {hint}")
+    return Frozen(text=text.strip())
 
 
-def _is_command(words: str) -> bool:
+def _is_command(text: str) -> bool:
     """Return whether the line is a kubectl command written differently, such as `$ k get pods` or
     `help`.
 
@@ -159,16 +157,16 @@ def _is_command(words: str) -> bool:
     (True, True, False)
     """
     try:
-        parts = words_of(words)
-        return read_copy(words) is not None or help_about(parts) is not None or bool(verb_of(parts))
+        parts = words_of(text)
+        return read_copy(text) is not None or help_about(parts) is not None or bool(verb_of(parts))
     except K8sEduError:
         return False
 
 
-def _write_request(said: Frozen) -> str:
-    parts = (("as", said.type), ("by", said.program), ("", said.body))
-    more = [f"{word} {part}".strip() for word, part in parts if part]
-    return " ".join([f"request {said.method} {said.target}", *more])
+def _write_request(request: Frozen) -> str:
+    parts = (("as", request.type), ("by", request.program), ("", request.body))
+    clauses = [f"{keyword} {part}".strip() for keyword, part in parts if part]
+    return " ".join([f"request {request.method} {request.target}", *clauses])
 
 
 WRITERS: dict[str, Callable[[Frozen], str]] = {

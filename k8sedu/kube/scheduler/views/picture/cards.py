@@ -55,20 +55,22 @@ def draw_node(
     row: Row, names: tuple[str, ...], corner: tuple[float, float], style: Style, request: Amounts
 ) -> tuple[Shape, ...]:
     """Draw a node, or the sum of the nodes in `names`, and a `request` that does not fit on it."""
-    own = f"node/{row.name}" if len(names) == 1 else f"rest/{row.name}"
-    at_rest = row._replace(verdict=None, score=None, victims=())
-    parts = list(_draw_state(own, at_rest, names, style))
+    shape_id = f"node/{row.name}" if len(names) == 1 else f"rest/{row.name}"
+    undecided_row = row._replace(verdict=None, score=None, victims=())
+    parts = list(_draw_state(shape_id, undecided_row, names, style))
     if row.verdict:
-        parts += _draw_shortage(own, row, row.verdict, style, request)
-        parts += _draw_sign(own, row.verdict.sign, style.slots)
+        parts += _draw_shortage(shape_id, row, row.verdict, style, request)
+        parts += _draw_sign(shape_id, row.verdict.sign, style.slots)
         topic = "comparison" if is_comparison(row) else "verdict"
         verdict = row.verdict._replace(asks=())
-        parts += _draw_reasons(f"{own}/{topic}", verdict, style, has_score=row.score is not None)
+        parts += _draw_reasons(
+            f"{shape_id}/{topic}", verdict, style, has_score=row.score is not None
+        )
     if row.score:
         parts.append(_draw_score(f"score/{row.name}", row.score, style.slots))
     label = separated((Words("node", "节点"), ", ".join(names)), both(" "))
-    node = Group(own, *corner, tuple(parts), label=label, details=row.details, menu=row.menu)
-    return node, *_draw_arrivals(own, row, corner, style)
+    node = Group(shape_id, *corner, tuple(parts), label=label, details=row.details, menu=row.menu)
+    return node, *_draw_arrivals(shape_id, row, corner, style)
 
 
 def is_comparison(row: Row) -> bool:
@@ -77,25 +79,27 @@ def is_comparison(row: Row) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _draw_state(own: str, row: Row, names: tuple[str, ...], style: Style) -> tuple[Shape, ...]:
+def _draw_state(shape_id: str, row: Row, names: tuple[str, ...], style: Style) -> tuple[Shape, ...]:
     """Draw the parts of a node that do not depend on the current decision."""
     slots = style.slots
-    box = _draw_box(f"{own}/box", slots, is_down=row.is_down)
+    box = _draw_box(f"{shape_id}/box", slots, is_down=row.is_down)
     name: str | Words = style.titles[row.name]
     tooltip = style.titles.tooltip(row.name)
     if len(names) > 1:
         name = Words(f"{len(names)} nodes", f"{len(names)} 个节点")
         tooltip = ", ".join(names)
-    parts = [box, bold_text(f"{own}/name", slots.name.x, slots.name.y, name, label=tooltip)]
-    parts += _draw_notes(own, row, style)
+    parts = [box, bold_text(f"{shape_id}/name", slots.name.x, slots.name.y, name, label=tooltip)]
+    parts += _draw_notes(shape_id, row, style)
     if not row.tasks:
-        parts.append(muted_text(f"{own}/empty", slots.pods.x, slots.pods.y, NO_PODS))
+        parts.append(muted_text(f"{shape_id}/empty", slots.pods.x, slots.pods.y, NO_PODS))
     for chip, x, y in _place_chips(row, style):
         if chip.state != "acting":
-            parts.append(chips.draw_chip(f"{own}/pod/{chip.pods[0].name}", chip, x, y))
-    for place, resource in enumerate(style.resources):
-        requests = _sum_by_color(row, place)
-        parts += _draw_bar(f"{own}/{resource}", requests, row.capacity[place], place, style)
+            parts.append(chips.draw_chip(f"{shape_id}/pod/{chip.pods[0].name}", chip, x, y))
+    for resource_index, resource in enumerate(style.resources):
+        requests = _sum_by_color(row, resource_index)
+        parts += _draw_bar(
+            f"{shape_id}/{resource}", requests, row.capacity[resource_index], resource_index, style
+        )
     return tuple(parts)
 
 
@@ -115,23 +119,27 @@ def _draw_box(shape_id: str, slots: Slots, *, is_down: bool) -> Rect:
     )
 
 
-def _draw_notes(own: str, row: Row, style: Style) -> Iterator[Shape]:
+def _draw_notes(shape_id: str, row: Row, style: Style) -> Iterator[Shape]:
     if not row.notes:
         return
     slot = style.slots.notes
-    whole = join_clauses(row.notes)
+    full_text = join_clauses(row.notes)
     if slot.y == style.slots.pods.y:
         # In a line, long notes also take the room that the Pods leave.
-        ends = (x + chip.width for chip, x, _ in _place_chips(row, style))
-        free = slot.x - max(ends, default=style.slots.pods.x + widest(NO_PODS)) - PADDING
-        extra = max(min(math.ceil(widest(whole) - slot.w), free), 0)
-        slot = slot._replace(x=slot.x - extra, w=slot.w + extra)
+        right_edges = (x + chip.width for chip, x, _ in _place_chips(row, style))
+        free_width = (
+            slot.x - max(right_edges, default=style.slots.pods.x + widest(NO_PODS)) - PADDING
+        )
+        extra_width = max(min(math.ceil(widest(full_text) - slot.w), free_width), 0)
+        slot = slot._replace(x=slot.x - extra_width, w=slot.w + extra_width)
     is_beside_name = style.slots.is_card and slot.y == style.slots.name.y
-    write = muted_right if is_beside_name else muted_text
+    draw_text = muted_right if is_beside_name else muted_text
     x = slot.x + slot.w if is_beside_name else slot.x
     fill = "text:vermillion" if row.is_down or row.is_tainted else "muted"
     for number, text in enumerate(fit_clauses(row.notes, slot.w, slot.lines)):
-        yield write(f"{own}/note/{number}", x, slot.y + LINE * number, text, fill=fill, label=whole)
+        yield draw_text(
+            f"{shape_id}/note/{number}", x, slot.y + LINE * number, text, fill=fill, label=full_text
+        )
 
 
 def _place_chips(row: Row, style: Style) -> Iterator[tuple[chips.Chip, float, float]]:
@@ -147,57 +155,66 @@ def _place_chips(row: Row, style: Style) -> Iterator[tuple[chips.Chip, float, fl
 
 
 def _draw_arrivals(
-    own: str, row: Row, corner: tuple[float, float], style: Style
+    shape_id: str, row: Row, corner: tuple[float, float], style: Style
 ) -> Iterator[Shape]:
     """Draw new Pods outside the node's group, so the player can move them here from the top."""
     for chip, x, y in _place_chips(row, style):
         if chip.state == "acting":
             name = chip.pods[0].name
-            drawn = chips.draw_chip(f"{own}/pod/{name}", chip, 0, 0)
-            yield Group(f"moving/{name}", corner[0] + x, corner[1] + y, (drawn,), layer=1)
+            chip_shape = chips.draw_chip(f"{shape_id}/pod/{name}", chip, 0, 0)
+            yield Group(f"moving/{name}", corner[0] + x, corner[1] + y, (chip_shape,), layer=1)
 
 
-def _locate_bar(place: int, slots: Slots) -> Area:
+def _locate_bar(resource_index: int, slots: Slots) -> Area:
     x, y, width, _ = slots.bars
     if slots.has_numbers:
-        top = y + LINE * place - BAR_HEIGHT // 2
+        top = y + LINE * resource_index - BAR_HEIGHT // 2
         return Area(x + UNIT_WIDTH, top, width - UNIT_WIDTH - NUMBERS_WIDTH, BAR_HEIGHT)
-    return Area(x, y + THIN_BAR * place - THIN_BAR_HEIGHT // 2, width, THIN_BAR_HEIGHT)
+    return Area(x, y + THIN_BAR * resource_index - THIN_BAR_HEIGHT // 2, width, THIN_BAR_HEIGHT)
 
 
-def _sum_by_color(row: Row, place: int) -> tuple[tuple[str, int], ...]:
+def _sum_by_color(row: Row, resource_index: int) -> tuple[tuple[str, int], ...]:
     """Sum the requests by color. Terminating Pods still count, and nominated ones do not yet."""
     by_color: dict[str, int] = {}
     for pod in row.tasks:
-        if pod.request[place] and pod.state not in {"planned", "lifted"}:
-            by_color[pod.role] = by_color.get(pod.role, 0) + pod.request[place]
+        if pod.request[resource_index] and pod.state not in {"planned", "lifted"}:
+            by_color[pod.role] = by_color.get(pod.role, 0) + pod.request[resource_index]
     return tuple(by_color.items())
 
 
 @lru_cache(maxsize=1024)
 def _draw_bar(
-    own: str, requests: tuple[tuple[str, int], ...], capacity: int, place: int, style: Style
+    shape_id: str,
+    requests: tuple[tuple[str, int], ...],
+    capacity: int,
+    resource_index: int,
+    style: Style,
 ) -> tuple[Shape, ...]:
-    bar = _locate_bar(place, style.slots)
-    resource = style.resources[place]
+    bar = _locate_bar(resource_index, style.slots)
+    resource = style.resources[resource_index]
     used = sum(amount for _, amount in requests)
-    part = format_amount(resource, used)
-    whole = format_amount(resource, capacity)
+    used_text = format_amount(resource, used)
+    capacity_text = format_amount(resource, capacity)
     unit = both("GiB") if resource == "memory" else name_of(resource)
-    about = Words(f"{unit.en}: {part} of {whole} requested", f"{unit.zh}：已请求 {part}/{whole}")
-    parts: list[Shape] = [Rect(own, *bar, r=2, fill="tint:grey", opacity=0.6, label=about)]
+    tooltip = Words(
+        f"{unit.en}: {used_text} of {capacity_text} requested",
+        f"{unit.zh}：已请求 {used_text}/{capacity_text}",
+    )
+    parts: list[Shape] = [Rect(shape_id, *bar, r=2, fill="tint:grey", opacity=0.6, label=tooltip)]
     x = bar.x
     for role, amount in requests:
         width = bar.w * amount / max(capacity, used)
-        parts.append(Rect(f"{own}/{role}", x, bar.y, width, bar.h, r=1, fill=role))
+        parts.append(Rect(f"{shape_id}/{role}", x, bar.y, width, bar.h, r=1, fill=role))
         x += width
     if style.slots.has_numbers:
         slot = style.slots.bars
         y = bar.y + bar.h / 2
-        wordings: list[str | Words] = [Words(f"{part} of {whole}", f"{part} / {whole}")]
-        text = fitting([*wordings, f"{part}/{whole}"], NUMBERS_WIDTH - OVERHANG)
-        parts.append(muted_text(f"{own}/unit", slot.x, y, fit(unit, UNIT_WIDTH)))
-        parts.append(muted_right(f"{own}/used", slot.x + slot.w, y, text))
+        wordings: list[str | Words] = [
+            Words(f"{used_text} of {capacity_text}", f"{used_text} / {capacity_text}")
+        ]
+        text = fitting([*wordings, f"{used_text}/{capacity_text}"], NUMBERS_WIDTH - OVERHANG)
+        parts.append(muted_text(f"{shape_id}/unit", slot.x, y, fit(unit, UNIT_WIDTH)))
+        parts.append(muted_right(f"{shape_id}/used", slot.x + slot.w, y, text))
     return tuple(parts)
 
 
@@ -209,46 +226,50 @@ def format_amount(resource: str, value: int) -> str:
 
 
 def _draw_shortage(
-    own: str, row: Row, verdict: Verdict, style: Style, request: Amounts
+    shape_id: str, row: Row, verdict: Verdict, style: Style, request: Amounts
 ) -> Iterator[Shape]:
     """Draw the request after the used part of each bar in which it does not fit."""
     if not request:
         return
-    for place, used in verdict.asks:
-        bar = _locate_bar(place, style.slots)
-        scale = bar.w / max(row.capacity[place], used, 1)
+    for resource_index, used in verdict.asks:
+        bar = _locate_bar(resource_index, style.slots)
+        scale = bar.w / max(row.capacity[resource_index], used, 1)
         start = used * scale
-        width = max(min(request[place] * scale, bar.w + OVERHANG - start), MIN_REQUEST_WIDTH)
-        name = f"{own}/request/{style.resources[place]}"
+        width = max(
+            min(request[resource_index] * scale, bar.w + OVERHANG - start), MIN_REQUEST_WIDTH
+        )
+        name = f"{shape_id}/request/{style.resources[resource_index]}"
         box = Area(bar.x + start, bar.y, width, bar.h)
-        if width < request[place] * scale:
+        if width < request[resource_index] * scale:
             yield from _draw_cut_request(name, box)
         else:
             yield Rect(name, *box, stroke="bad", width=1, dashed=True)
 
 
-def _draw_cut_request(own: str, box: Area) -> Iterator[Shape]:
+def _draw_cut_request(shape_id: str, box: Area) -> Iterator[Shape]:
     """A closed box would look like a smaller request, so this one ends in an arrow."""
     outline = f"M{box.w:.1f} 0 L0 0 L0 {box.h:g} L{box.w:.1f} {box.h:g}"
     head = "M-5 0 L4 0 M1 -3 L4 0 L1 3"
-    yield Rect(own, *box, fill="tint:vermillion")
-    yield Path(f"{own}/outline", outline, x=box.x, y=box.y, stroke="bad", width=1, dashed=True)
-    yield Path(f"{own}/arrow", head, x=box.x + box.w, y=box.y + box.h / 2, stroke="bad", width=1.2)
+    yield Rect(shape_id, *box, fill="tint:vermillion")
+    yield Path(f"{shape_id}/outline", outline, x=box.x, y=box.y, stroke="bad", width=1, dashed=True)
+    yield Path(
+        f"{shape_id}/arrow", head, x=box.x + box.w, y=box.y + box.h / 2, stroke="bad", width=1.2
+    )
 
 
 @lru_cache(maxsize=1024)
-def _draw_sign(own: str, sign: str, slots: Slots) -> tuple[Shape, ...]:
+def _draw_sign(shape_id: str, sign: str, slots: Slots) -> tuple[Shape, ...]:
     x, y, width, _ = slots.verdict
-    icon = Icon(f"{own}/sign", x + SIGN_CENTER_X, y, sign, size=SIGN_SIZE, fill=INKS[sign])
+    icon = Icon(f"{shape_id}/sign", x + SIGN_CENTER_X, y, sign, size=SIGN_SIZE, fill=INKS[sign])
     if not slots.has_numbers:
         return (icon,)
-    edge = y - LINE / 2 - DIVIDER_GAP
-    return icon, Line(f"{own}/verdict/edge", x, edge, x + width, edge, width=0.7)
+    divider_y = y - LINE / 2 - DIVIDER_GAP
+    return icon, Line(f"{shape_id}/verdict/edge", x, divider_y, x + width, divider_y, width=0.7)
 
 
 @lru_cache(maxsize=1024)
 def _draw_reasons(
-    own: str, verdict: Verdict, style: Style, *, has_score: bool
+    shape_id: str, verdict: Verdict, style: Style, *, has_score: bool
 ) -> tuple[Shape, ...]:
     x, y, width, lines = style.slots.verdict
     fill = f"text:{INKS[verdict.sign]}"
@@ -258,20 +279,24 @@ def _draw_reasons(
         fill = "muted"
     if not lines:
         return ()
-    whole = join_clauses(verdict.reasons)
+    full_text = join_clauses(verdict.reasons)
     # If the text does not fit, first shorten the names, and then drop the last clauses.
-    fewer = (join_clauses(verdict.reasons[:count]) for count in range(len(verdict.reasons), 1, -1))
-    briefs = map(style.labels.rewrite, (whole, *fewer, verdict.brief or verdict.reasons[0]))
+    truncated_texts = (
+        join_clauses(verdict.reasons[:count]) for count in range(len(verdict.reasons), 1, -1)
+    )
+    shorter_texts = map(
+        style.labels.rewrite, (full_text, *truncated_texts, verdict.brief or verdict.reasons[0])
+    )
     parts = []
-    for text in break_lines(whole, width - SIGN_WIDTH, lines, *briefs):
-        parts.append(body_text(own, x + SIGN_WIDTH, y, text, fill=fill, label=whole))
-        own += "/more"
+    for text in break_lines(full_text, width - SIGN_WIDTH, lines, *shorter_texts):
+        parts.append(body_text(shape_id, x + SIGN_WIDTH, y, text, fill=fill, label=full_text))
+        shape_id += "/more"
         y += LINE
     return tuple(parts)
 
 
 @lru_cache(maxsize=1024)
-def _draw_score(own: str, score: Score, slots: Slots) -> Group:
+def _draw_score(shape_id: str, score: Score, slots: Slots) -> Group:
     """Draw the total, and beside it the plugin that makes the difference."""
     x, y, width, _ = slots.verdict
     total = separated((score.name, score.total), both(" "))
@@ -279,10 +304,10 @@ def _draw_score(own: str, score: Score, slots: Slots) -> Group:
     room = width - SIGN_WIDTH - SCORE_GAP
     if term and widest(total, weight=600) + widest(term) > room:
         total = both(score.total)
-    parts = [bold_text(f"{own}/total", x + SIGN_WIDTH, y, fit(total, room))]
+    parts = [bold_text(f"{shape_id}/total", x + SIGN_WIDTH, y, fit(total, room))]
     if term:
         name, points = score.terms[-1]
         room -= widest(total, weight=600) + widest(f" {points}")
         text = separated((fit(name, room), points), both(" "))
-        parts.append(muted_right(f"{own}/term", x + width, y, text))
-    return Group(own, 0, 0, tuple(parts), label=score.about or score.total)
+        parts.append(muted_right(f"{shape_id}/term", x + width, y, text))
+    return Group(shape_id, 0, 0, tuple(parts), label=score.about or score.total)

@@ -125,7 +125,7 @@ def fit_pods(
         placed = flow_chips(chips, room)
         if _has_room(placed, room, lines):
             return tuple(placed)
-    return _count_rest(chips, room, lines)
+    return _collapse_overflow(chips, room, lines)
 
 
 def _narrow_chip(chip: Chip, room: float) -> Chip:
@@ -137,18 +137,22 @@ def _has_room(placed: Sequence[PlacedChip], room: float, lines: int) -> bool:
     return all(line < lines and x + chip.width <= room for chip, x, line in placed)
 
 
-def _count_rest(chips: Sequence[Chip], room: float, lines: int) -> tuple[PlacedChip, ...]:
+def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[PlacedChip, ...]:
     """Replace the chips that do not fit with a count. Small groups without a state go first."""
     ranked = sorted(
         range(len(chips)),
-        key=lambda n: (chips[n].state != "acting", not chips[n].state, -len(chips[n].pods)),
+        key=lambda index: (
+            chips[index].state != "acting",
+            not chips[index].state,
+            -len(chips[index].pods),
+        ),
     )
-    most = min(len(chips), lines * max(int(room // (2 * PADDING)), 0))
-    for count in range(most, -1, -1):
-        kept = [chips[number] for number in sorted(ranked[:count])]
-        if rest := tuple(pod for number in ranked[count:] for pod in chips[number].pods):
-            kept.append(Chip(rest, f"+{len(rest)}", is_rest=True))
-        placed = flow_chips(kept, room)
+    max_chips = min(len(chips), lines * max(int(room // (2 * PADDING)), 0))
+    for count in range(max_chips, -1, -1):
+        visible_chips = [chips[index] for index in sorted(ranked[:count])]
+        if hidden_pods := tuple(pod for index in ranked[count:] for pod in chips[index].pods):
+            visible_chips.append(Chip(hidden_pods, f"+{len(hidden_pods)}", is_rest=True))
+        placed = flow_chips(visible_chips, room)
         if _has_room(placed, room, lines):
             break
     return tuple(placed)
@@ -159,22 +163,22 @@ def draw_chip(own: str, chip: Chip, x: float, y: float) -> Group:
     """Draw a chip that begins at `x`, with its middle at `y`. Pointing at it lists its Pods."""
     first = chip.pods[0]
     role = "grey" if chip.is_rest else first.role
-    box: dict[str, Any] = {"fill": f"tint:{role}", "stroke": role, "width": 1}
-    letters: dict[str, Any] = {}
+    box_style: dict[str, Any] = {"fill": f"tint:{role}", "stroke": role, "width": 1}
+    text_style: dict[str, Any] = {}
     if chip.state == "acting":
-        box = {"fill": role, "stroke": "orange", "width": 2}
-        letters = {"fill": f"on:{role}", "weight": 600}
+        box_style = {"fill": role, "stroke": "orange", "width": 2}
+        text_style = {"fill": f"on:{role}", "weight": 600}
     elif chip.state:
-        box = {"fill": f"wash:{role}", "stroke": DASHED[chip.state], "dashed": True}
+        box_style = {"fill": f"wash:{role}", "stroke": DASHED[chip.state], "dashed": True}
     names = ", ".join(pod.name for pod in chip.pods)
     if len(chip.pods) > 1 and not chip.is_rest:
         names = f"{first.owner}: {names}"
     indent = KEY_WIDTH if chip.has_key else 0
     middle = (chip.width + indent) / 2
-    outline = Rect(f"{own}/box", 0, -HEIGHT / 2, chip.width, HEIGHT, r=HEIGHT / 2, **box)
-    text = Label(f"{own}/name", middle, 0, chip.text, label=names, **letters)
+    outline = Rect(f"{own}/box", 0, -HEIGHT / 2, chip.width, HEIGHT, r=HEIGHT / 2, **box_style)
+    text = Label(f"{own}/name", middle, 0, chip.text, label=names, **text_style)
     parts: list[Shape] = [outline, text]
     if chip.has_key:
         parts.append(Icon(f"{own}/key", KEY_CENTER_X, 0, "key", size=KEY_SIZE))
-    about = first.about if len(chip.pods) == 1 else ""
-    return Group(own, x, y, tuple(parts), label=about or names)
+    tooltip = first.about if len(chip.pods) == 1 else ""
+    return Group(own, x, y, tuple(parts), label=tooltip or names)

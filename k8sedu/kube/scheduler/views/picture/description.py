@@ -58,11 +58,11 @@ def describe_board(
     """Return the rows of a board whose nodes are drawn in these groups, below these demands."""
     rows = list(_describe_status(board))
     for names, row in groups:
-        at_rest = Row(row.name, row.capacity, row.tasks, notes=row.notes, zone=row.zone)
-        rows.append(_describe_node(names, at_rest, board.resources))
+        undecided_row = Row(row.name, row.capacity, row.tasks, notes=row.notes, zone=row.zone)
+        rows.append(_describe_node(names, undecided_row, board.resources))
     if board.hidden.machines:
-        more, *verdicts = count_hidden(board.hidden)
-        rows.append(StateRow(more, tuple(map(Fact, verdicts)), "nodes"))
+        hidden_count, *verdicts = count_hidden(board.hidden)
+        rows.append(StateRow(hidden_count, tuple(map(Fact, verdicts)), "nodes"))
     rows += map(_describe_zone, board.zone_counts)
     for note in board.footnotes:
         facts = tuple(map(Fact, note.wordings[0]))
@@ -108,26 +108,26 @@ def _describe_decision(board: Board) -> Iterator[StateRow]:
 def _describe_node(names: tuple[str, ...], row: Row, resources: tuple[str, ...]) -> StateRow:
     subject = say("Node {x}", "节点 {x}", x=row.name)
     if len(names) > 1:
-        forms = "{n} nodes together ({x})", "{n} 个节点合计（{x}）"
-        subject = say(*forms, n=len(names), x=joined(names))
+        templates = "{n} nodes together ({x})", "{n} 个节点合计（{x}）"
+        subject = say(*templates, n=len(names), x=joined(names))
     notes: list[str | Words] = [row.zone, *row.notes]
     facts = [Fact(note) for note in notes if note]
-    counted = [pod for pod in row.tasks if pod.state not in {"planned", "lifted"}]
-    for place, resource in enumerate(resources):
+    present_pods = [pod for pod in row.tasks if pod.state not in {"planned", "lifted"}]
+    for index, resource in enumerate(resources):
         unit = " GiB" if resource.startswith(IN_BYTES) else ""
         usage = say(
             "{name} {part} of {whole} requested",
             "{name} 已请求 {part} / {whole}",
             name=name_of(resource),
-            part=format_amount(resource, sum(pod.request[place] for pod in counted)),
-            whole=format_amount(resource, row.capacity[place]) + unit,
+            part=format_amount(resource, sum(pod.request[index] for pod in present_pods)),
+            whole=format_amount(resource, row.capacity[index]) + unit,
         )
         facts.append(Fact(usage))
-    total = Words(f"{plural(len(counted), 'Pod')} in all", f"共 {len(counted)} 个 Pod")
-    facts.append(Fact(total if counted else NO_PODS))
+    total = Words(f"{plural(len(present_pods), 'Pod')} in all", f"共 {len(present_pods)} 个 Pod")
+    facts.append(Fact(total if present_pods else NO_PODS))
     chips = group_pods(row.tasks, NO_LABELS)
-    sized = resources if len(chips) <= MOST_SIZED_GROUPS else ()
-    facts += (_describe_pods(chip.pods, sized) for chip in chips)
+    listed_resources = resources if len(chips) <= MOST_SIZED_GROUPS else ()
+    facts += (_describe_pods(chip.pods, listed_resources) for chip in chips)
     return StateRow(subject, tuple(facts), "nodes")
 
 
@@ -138,8 +138,8 @@ def _describe_pods(pods: tuple[Task, ...], resources: tuple[str, ...] = ()) -> F
     names = joined(pod.name for pod in pods)
     details = []
     if len(pods) > MOST_NAMED_PODS:
-        forms = "{n} Pods of {owner} including {pod}", "{owner} 的 {pod} 等 {n} 个 Pod"
-        names = say(*forms, n=len(pods), owner=first.owner, pod=first.name)
+        templates = "{n} Pods of {owner} including {pod}", "{owner} 的 {pod} 等 {n} 个 Pod"
+        names = say(*templates, n=len(pods), owner=first.owner, pod=first.name)
     elif not first.name.startswith(first.owner):
         details.append(say("of {x}", "属于 {x}", x=first.owner))
     if first.state:

@@ -10,21 +10,21 @@ from k8sedu.language import Words, both, plural, separated
 from k8sedu.workload.views.decision.board import Hidden, Row, Score, Verdict
 
 
-def _sign(row: Row) -> str:
+def _verdict_sign(row: Row) -> str:
     return row.verdict.sign if row.verdict else ""
 
 
-def _reasons(row: Row) -> tuple[Words, ...]:
+def _verdict_reasons(row: Row) -> tuple[Words, ...]:
     return row.verdict.reasons if row.verdict else ()
 
 
 Likeness = Callable[[Row], Hashable]
 LIKENESSES: tuple[Likeness, ...] = (
     lambda row: row.is_down,
-    _sign,
+    _verdict_sign,
     lambda row: row.is_tainted,
     lambda row: row.notes,
-    _reasons,
+    _verdict_reasons,
     lambda row: (row.score, *sorted(pod.owner for pod in row.tasks)),
     lambda row: row.name,
 )
@@ -41,30 +41,30 @@ class NodeGroup(NamedTuple):
 def fold_nodes(rows: Sequence[Row], subjects: Container[str], most: int) -> list[NodeGroup]:
     """Return the nodes of each line. Zones never mix, and each of the `subjects` stays alone."""
     lines = _split_line(rows, lambda row: (row.zone, row.name if row.name in subjects else ""))
-    for likeness in LIKENESSES:
-        spare = most - len(lines)
+    for grouping_key in LIKENESSES:
+        spare_lines = most - len(lines)
         # The lines with the most Pods are split first, because they show where the Pods run.
         ranked = sorted(lines, key=lambda line: (-sum(len(row.tasks) for row in line), len(line)))
         lines = []
         for line in ranked:
-            parts = _split_line(line, likeness)
-            if len(parts) - 1 > spare:
+            parts = _split_line(line, grouping_key)
+            if len(parts) - 1 > spare_lines:
                 parts = [line]
-            spare -= len(parts) - 1
+            spare_lines -= len(parts) - 1
             lines += parts
     order = {row.name: number for number, row in enumerate(rows)}
     lines.sort(key=lambda line: order[line[0].name])
-    return [NodeGroup(tuple(row.name for row in line), _add_nodes(line)) for line in lines]
+    return [NodeGroup(tuple(row.name for row in line), _merge_nodes(line)) for line in lines]
 
 
-def _split_line(rows: Sequence[Row], likeness: Likeness) -> list[list[Row]]:
-    alike: dict[Hashable, list[Row]] = {}
+def _split_line(rows: Sequence[Row], grouping_key: Likeness) -> list[list[Row]]:
+    groups: dict[Hashable, list[Row]] = {}
     for row in rows:
-        alike.setdefault(likeness(row), []).append(row)
-    return list(alike.values())
+        groups.setdefault(grouping_key(row), []).append(row)
+    return list(groups.values())
 
 
-def _add_nodes(rows: Sequence[Row]) -> Row:
+def _merge_nodes(rows: Sequence[Row]) -> Row:
     """Return several nodes as one."""
     first = rows[0]
     if len(rows) == 1:
@@ -76,8 +76,8 @@ def _add_nodes(rows: Sequence[Row]) -> Row:
         first.name,
         capacity=capacity,
         tasks=pods,
-        verdict=_add_verdicts(rows),
-        score=_add_scores(rows),
+        verdict=_merge_verdicts(rows),
+        score=_merge_scores(rows),
         is_down=all(row.is_down for row in rows),
         notes=tuple(_count_notes(rows)),
         zone=first.zone,
@@ -94,8 +94,8 @@ def _count_notes(rows: Sequence[Row]) -> Iterator[Words]:
 
 def count_hidden(hidden: Hidden) -> list[Words]:
     """Return how many nodes are not drawn, and then their verdicts."""
-    more = Words(f"+{plural(hidden.machines, 'more node')}", f"另有节点 {hidden.machines} 个")
-    return [more, *count_verdicts(hidden.feasible, hidden.rejected)]
+    total = Words(f"+{plural(hidden.machines, 'more node')}", f"另有节点 {hidden.machines} 个")
+    return [total, *count_verdicts(hidden.feasible, hidden.rejected)]
 
 
 def count_verdicts(feasible: int, rejected: int) -> list[Words]:
@@ -108,11 +108,11 @@ def count_verdicts(feasible: int, rejected: int) -> list[Words]:
     return counts
 
 
-def _add_verdicts(rows: Sequence[Row]) -> Verdict | None:
+def _merge_verdicts(rows: Sequence[Row]) -> Verdict | None:
     verdict = rows[0].verdict
-    if len(set(map(_reasons, rows))) == 1:
+    if len(set(map(_verdict_reasons, rows))) == 1:
         return verdict._replace(asks=()) if verdict else None
-    signs = list(map(_sign, rows))
+    signs = list(map(_verdict_sign, rows))
     counts = count_verdicts(signs.count("check"), signs.count("cross") + signs.count("swap"))
     if all(row.verdict and row.verdict.sign == "cross" and row.verdict.asks for row in rows):
         counts = [Words("too little room on each", "每个都放不下")]
@@ -122,7 +122,7 @@ def _add_verdicts(rows: Sequence[Row]) -> Verdict | None:
     return Verdict(sign, (separated(counts),))
 
 
-def _add_scores(rows: Sequence[Row]) -> Score | None:
+def _merge_scores(rows: Sequence[Row]) -> Score | None:
     scores = [row.score for row in rows if row.score]
     if len(scores) < len(rows):
         return None

@@ -24,9 +24,9 @@ def count_lines(footnotes: Iterable[Footnote], form: Form) -> dict[str, int]:
     lines: dict[str, int] = {}
     for note in dict.fromkeys(footnotes):
         room = form.width - MARGIN - INDENT
-        whole = break_lines(join_clauses(note.wordings[0]), room, USUAL_LINES[form.name])
+        longest = break_lines(join_clauses(note.wordings[0]), room, USUAL_LINES[form.name])
         shortest = break_lines(join_clauses(note.wordings[-1]), room, MOST_LINES[form.name])
-        lines[note.topic] = max(lines.get(note.topic, 0), len(whole), len(shortest))
+        lines[note.topic] = max(lines.get(note.topic, 0), len(longest), len(shortest))
     return lines
 
 
@@ -49,15 +49,19 @@ def draw_footnotes(
 
 @lru_cache(maxsize=256)
 def _draw_footnote(note: Footnote, lines: int, y: float, form: Form, labels: Labels) -> Group:
-    own = f"foot/{note.topic}"
+    shape_id = f"foot/{note.topic}"
     wordings = []
     for text in map(join_clauses, note.wordings):
         wordings += [text, labels.rewrite(text)]
-    whole, *briefs = wordings
+    full_text, *shorter_texts = wordings
     fill = "text:vermillion" if note.is_alarming else "ink"
-    parts = [muted_text(f"{own}/heading", MARGIN, 0, note.heading)]
-    for number, text in enumerate(break_lines(whole, form.width - MARGIN - INDENT, lines, *briefs)):
+    parts = [muted_text(f"{shape_id}/heading", MARGIN, 0, note.heading)]
+    for number, text in enumerate(
+        break_lines(full_text, form.width - MARGIN - INDENT, lines, *shorter_texts)
+    ):
         parts.append(
-            body_text(f"{own}/{number}", INDENT, LINE * number, text, fill=fill, label=whole)
+            body_text(
+                f"{shape_id}/{number}", INDENT, LINE * number, text, fill=fill, label=full_text
+            )
         )
-    return Group(own, 0, y, tuple(parts))
+    return Group(shape_id, 0, y, tuple(parts))

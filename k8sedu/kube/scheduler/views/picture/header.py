@@ -48,12 +48,12 @@ def banner_height(lines: int) -> float:
 
 def count_banner_lines(demands: tuple[Demand, ...], form: Form, labels: Labels) -> int:
     """Return how many lines these rules need."""
-    wrapped = (_break_demand(demand, form, labels, MAX_DEMAND_LINES) for demand in demands)
+    wrapped = (_wrap_demand(demand, form, labels, MAX_DEMAND_LINES) for demand in demands)
     return sum(len(lines) for _, lines in wrapped)
 
 
-def _break_demand(
-    demand: Demand, form: Form, labels: Labels, most: int
+def _wrap_demand(
+    demand: Demand, form: Form, labels: Labels, max_lines: int
 ) -> tuple[chips.Chip, tuple[Words, ...]]:
     """Return the chip of a Pod, and the lines of its rules."""
     chip = chips.Chip((demand.task,), demand.task.name)
@@ -61,8 +61,8 @@ def _break_demand(
         chip = chip._replace(text=labels[demand.task.name])
     room = form.width - 2 * MARGIN - 3 * PADDING - chip.width
     # The first clause is the request, which the nodes repeat if it matters.
-    brief = join_clauses(demand.clauses[1:] or demand.clauses)
-    return chip, break_lines(join_clauses(demand.clauses), room, most, brief)
+    shorter_text = join_clauses(demand.clauses[1:] or demand.clauses)
+    return chip, break_lines(join_clauses(demand.clauses), room, max_lines, shorter_text)
 
 
 @lru_cache(maxsize=256)
@@ -88,13 +88,13 @@ def draw_banner(
     for number, demand in enumerate(demands):
         if line == lines:
             break
-        chip, texts = _break_demand(demand, form, labels, lines - line)
+        chip, texts = _wrap_demand(demand, form, labels, lines - line)
         y = banner_height(1) / 2 + PITCH * line
         parts.append(chips.draw_chip(f"pill/pod/{number}", chip, PADDING, y))
-        whole = join_clauses(demand.clauses)
+        full_text = join_clauses(demand.clauses)
         for text in texts:
             x = 2 * PADDING + chip.width
-            parts.append(body_text(f"pill/rules/{line}", x, y, text, label=whole))
+            parts.append(body_text(f"pill/rules/{line}", x, y, text, label=full_text))
             line += 1
             y += PITCH
     return Group("pill", MARGIN, banner_top(form), tuple(parts), label=about or None)
@@ -156,12 +156,12 @@ def _draw_queue(
         )
     first_title = queue[0].title
     titles = [Words(f"pending, {first_title.en}:", f"等待中，{first_title.zh}：")]
-    titles += [Words(f"{part.title.en}:", f"{part.title.zh}：") for part in queue[1:]]
-    groups = [part.tasks for part in queue]
-    needed = sum(
+    titles += [Words(f"{section.title.en}:", f"{section.title.zh}：") for section in queue[1:]]
+    groups = [section.tasks for section in queue]
+    chips_width = sum(
         chip.width + chips.GAP for group in groups for chip in chips.group_pods(group, NO_LABELS)
     )
-    if needed + sum(widest(title) + SPACE for title in titles) > right - left:
+    if chips_width + sum(widest(title) + SPACE for title in titles) > right - left:
         # Which Pods are waiting matters more than which part of the queue they are in.
         titles = [Words("pending:", "等待中：")]
         groups = [tuple(pod for group in groups for pod in group)]
@@ -189,8 +189,8 @@ def draw_rules(rules: tuple[Rule, ...], form: Form) -> Iterator[Shape]:
             width = widest(text) + 2 * HIGHLIGHT_PADDING
             box = x - HIGHLIGHT_PADDING, y - HIGHLIGHT_HEIGHT / 2, width, HIGHLIGHT_HEIGHT
             yield Rect(f"rule/{number}/box", *box, r=5, fill="tint:orange")
-        write = muted_text if state in {"heading", "ahead"} else body_text
-        yield write(f"rule/{number}/text", x, y, text)
+        draw_text = muted_text if state in {"heading", "ahead"} else body_text
+        yield draw_text(f"rule/{number}/text", x, y, text)
         x += widest(text) + SPACE
 
 

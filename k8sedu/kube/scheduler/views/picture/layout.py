@@ -124,19 +124,25 @@ def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) 
     inset = GAP if any(zones) else 0
     heading = ZONE_HEADING if any(zones) else 0
     for is_beside, columns in _list_arrangements(sizes, area):
-        depths = [math.ceil(size / columns) for size in sizes]
-        zone_width = _divide(area.w, len(zones) if is_beside else 1)
-        width = _divide(zone_width - 2 * inset, columns)
+        rows_per_zone = [math.ceil(size / columns) for size in sizes]
+        zone_width = _divide_length(area.w, len(zones) if is_beside else 1)
+        width = _divide_length(zone_width - 2 * inset, columns)
         headings = (heading + inset) * (1 if is_beside else len(zones))
-        height = _divide(area.h - headings, max(depths) if is_beside else sum(depths))
-        wanted = _measure(rows, width, labels)
-        for losses, contents in enumerate(_shrink(wanted, has_scores=has_scores)):
+        height = _divide_length(
+            area.h - headings, max(rows_per_zone) if is_beside else sum(rows_per_zone)
+        )
+        full_contents = _measure_contents(rows, width, labels)
+        for shrink_steps, contents in enumerate(
+            _shrink_contents(full_contents, has_scores=has_scores)
+        ):
             if contents.height <= height:
                 # On a phone, the cards form one column, so extra height only adds scrolling.
-                air = LINE if area.w < area.h else MOST_AIR
-                slots = _plan_card(contents, rows, width, min(height, contents.height + air))
+                extra_height = LINE if area.w < area.h else MOST_AIR
+                slots = _plan_card(
+                    contents, rows, width, min(height, contents.height + extra_height)
+                )
                 grid = place_nodes(zones, area, slots, columns, is_beside=is_beside)
-                plans.append((losses, grid))
+                plans.append((shrink_steps, grid))
                 break
     if not plans:
         return None
@@ -152,7 +158,7 @@ def _list_arrangements(sizes: Sequence[int], area: Area) -> list[tuple[bool, int
     return [(True, 1), (False, columns)] if len(sizes) > 1 else [(False, columns)]
 
 
-def _divide(length: float, count: int) -> float:
+def _divide_length(length: float, count: int) -> float:
     """Return the length of each of `count` equal parts with gaps between them."""
     return (length - GAP * (count - 1)) // count
 
@@ -166,7 +172,7 @@ def place_nodes(
     gap = GAP if slots.is_card else 0
     x = area.x
     y = area.y
-    width = _divide(area.w, len(zones) if is_beside else 1)
+    width = _divide_length(area.w, len(zones) if is_beside else 1)
     for title, names in zones.items():
         inset = GAP if title else 0
         heading = ZONE_HEADING if title else 0
@@ -189,7 +195,7 @@ def _name_width(rows: Collection[Row], labels: Labels) -> float:
     return math.ceil(max((widest(name, weight=600) for name in names), default=0)) + PADDING
 
 
-def _measure(rows: Collection[Row], width: float, labels: Labels) -> _Contents:
+def _measure_contents(rows: Collection[Row], width: float, labels: Labels) -> _Contents:
     """Return the lines that the fullest states of the nodes need."""
     room = width - 2 * PADDING
     notes = {join_clauses(row.notes) for row in rows if row.notes}
@@ -210,7 +216,7 @@ def _measure(rows: Collection[Row], width: float, labels: Labels) -> _Contents:
     return _Contents(note_lines, pod_lines, bars, verdict_lines)
 
 
-def _shrink(contents: _Contents, *, has_scores: bool) -> Iterator[_Contents]:
+def _shrink_contents(contents: _Contents, *, has_scores: bool) -> Iterator[_Contents]:
     """Yield shorter and shorter contents. Pods and verdicts matter more than the bars' numbers."""
     # Below a score, one more line says in words why the node loses.
     yield contents._replace(verdict=max(contents.verdict, 2 if has_scores else 1))
@@ -221,8 +227,8 @@ def _shrink(contents: _Contents, *, has_scores: bool) -> Iterator[_Contents]:
     contents = contents._replace(has_numbers=False)
     yield contents
     limits = ("pods", 3), ("notes", 2), ("verdict", 1), ("pods", 2), ("notes", 1), ("pods", 1)
-    for part, most in limits:
-        contents = contents._replace(**{part: min(getattr(contents, part), most)})
+    for part, max_lines in limits:
+        contents = contents._replace(**{part: min(getattr(contents, part), max_lines)})
         yield contents
 
 
@@ -247,18 +253,18 @@ def _plan_card(contents: _Contents, rows: Collection[Row], width: float, height:
 
 
 def _divide_card(contents: _Contents, width: float, height: float, name_width: float) -> Slots:
-    air = (height - contents.height) // EXTRA_HEIGHT_SHARES
+    spacing = (height - contents.height) // EXTRA_HEIGHT_SHARES
     room = width - 2 * PADDING
-    name = Slot(PADDING, air + NAME_HEIGHT / 2 + 1, name_width)
-    y = air + NAME_HEIGHT
+    name = Slot(PADDING, spacing + NAME_HEIGHT / 2 + 1, name_width)
+    y = spacing + NAME_HEIGHT
     notes = Slot(PADDING + name_width, name.y, room - name_width)
     if contents.notes:
         notes = Slot(PADDING, y + LINE / 2 - 1, room, contents.notes)
-    y += LINE * contents.notes + air
+    y += LINE * contents.notes + spacing
     pods = Slot(PADDING, y + chips.PITCH / 2 - 1, room, contents.pods)
-    y += chips.PITCH * contents.pods + air
+    y += chips.PITCH * contents.pods + spacing
     bars = Slot(PADDING, y + contents.bars_height / contents.bars / 2, room)
-    y += contents.bars_height + 1.5 * air + VERDICT_PADDING
+    y += contents.bars_height + 1.5 * spacing + VERDICT_PADDING
     verdict = Slot(PADDING, y + LINE / 2, room, contents.verdict)
     return Slots(
         w=width,
@@ -278,17 +284,17 @@ def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: b
     middle = chips.PITCH / 2
     name_width = max(_name_width(rows, labels), COUNT_WIDTH)
     notes_width = _notes_width(rows)
-    spare = width - name_width - BAR_WIDTH - PODS_WIDTH - 3 * PADDING
+    spare_width = width - name_width - BAR_WIDTH - PODS_WIDTH - 3 * PADDING
     if form.name != "phone":
-        spare -= VERDICT_WIDTH + 2 * GAP
-        notes_width = min(notes_width, max(spare, NOTES_WIDTH))
-        spare -= notes_width
+        spare_width -= VERDICT_WIDTH + 2 * GAP
+        notes_width = min(notes_width, max(spare_width, NOTES_WIDTH))
+        spare_width -= notes_width
     titles = label_names(
-        {row.name for row in rows}, name_width + max(spare, 0) - PADDING, weight=600
+        {row.name for row in rows}, name_width + max(spare_width, 0) - PADDING, weight=600
     )
     name = Slot(PADDING, middle, max(name_width, _name_width(rows, titles)))
-    count = max((len(row.capacity) for row in rows), default=1)
-    bars = Slot(name.x + name.w, middle - THIN_BAR * (count - 1) / 2, BAR_WIDTH)
+    resource_count = max((len(row.capacity) for row in rows), default=1)
+    bars = Slot(name.x + name.w, middle - THIN_BAR * (resource_count - 1) / 2, BAR_WIDTH)
     left = bars.x + bars.w + PADDING
     if form.name == "phone":
         pods = Slot(left, middle + 1, width - left - PADDING)

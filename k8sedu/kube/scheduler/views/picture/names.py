@@ -20,20 +20,25 @@ class Names:
     """The names on some boards, whose distinct nodes are `rows`."""
 
     def __init__(self, boards: Sequence[Board], rows: Sequence[Row]) -> None:
-        pods = {pod.name: pod.owner for row in rows for pod in row.tasks}
+        owner_by_pod = {pod.name: pod.owner for row in rows for pod in row.tasks}
         for board in boards:
-            pods.update({pod.name: pod.owner for part in board.queue for pod in part.tasks})
-            pods.update({pod.name: pod.owner for pod, _ in board.demands})
-        owners = set(filter(None, pods.values()))
-        zones = {row.name: row.zone for row in rows}
-        is_wide = len(zones) <= MOST_WIDE_CARDS and len(set(zones.values())) <= MOST_WIDE_ZONES
+            owner_by_pod.update(
+                {pod.name: pod.owner for section in board.queue for pod in section.tasks}
+            )
+            owner_by_pod.update({pod.name: pod.owner for pod, _ in board.demands})
+        owners = set(filter(None, owner_by_pod.values()))
+        zone_by_node = {row.name: row.zone for row in rows}
+        is_wide = (
+            len(zone_by_node) <= MOST_WIDE_CARDS
+            and len(set(zone_by_node.values())) <= MOST_WIDE_ZONES
+        )
         width = WIDE if is_wide else NARROW
         labels = (
-            label_replicas(pods.keys() - owners, width)
+            label_replicas(owner_by_pod.keys() - owners, width)
             | label_names(owners, max(width, OWNER_WIDTH))
-            | label_names(zones, width, weight=600)
+            | label_names(zone_by_node, width, weight=600)
         )
-        self.nodes = frozenset(zones)
+        self.nodes = frozenset(zone_by_node)
         self.labels = Labels({name: label for name, label in labels.items() if label != name})
         """The labels for the smallest boxes. Names that fit everywhere are left out."""
         self.all = frozenset(labels)

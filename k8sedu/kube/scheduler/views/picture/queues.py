@@ -28,7 +28,7 @@ USUAL = ("active", "backoff", "unschedulable")
 
 def list_queues(boards: Sequence[Board]) -> dict[Words, str]:
     """Return the title and the color of the three usual parts, and of any other one in use."""
-    used = {part.title: part.role for board in boards for part in board.queue}
+    used = {section.title: section.role for board in boards for section in board.queue}
     return dict(QUEUES[name] for name in USUAL) | used
 
 
@@ -41,14 +41,14 @@ def draw_queues(
     lines = PHONE_LINES if is_phone else LINES
     width = (area.w + GAP) // columns - GAP
     height = HEADING + lines * chips.PITCH + PADDING / 2
-    pods = {part.title: part.tasks for part in queue}
+    pods = {section.title: section.tasks for section in queue}
     for number, (title, color) in enumerate(colors.items()):
         row, column = divmod(number, columns)
         box = Box(area.x + column * (width + GAP), area.y + row * (height + GAP), width, height)
         left = box.x + PADDING
-        own = f"queue/part/{number}"
-        yield Rect(own, *box, r=BOX_RADIUS, fill=f"wash:{color}", stroke=color, width=1)
-        yield bold_text(f"{own}/title", left, box.y + HEADING / 2, title, size=TITLE_SIZE)
+        shape_id = f"queue/part/{number}"
+        yield Rect(shape_id, *box, r=BOX_RADIUS, fill=f"wash:{color}", stroke=color, width=1)
+        yield bold_text(f"{shape_id}/title", left, box.y + HEADING / 2, title, size=TITLE_SIZE)
         placed = chips.fit_pods(pods.get(title, ()), labels, width - 2 * PADDING, lines)
         for chip, x, line in placed:
             y = box.y + HEADING + (line + 0.5) * chips.PITCH

@@ -74,22 +74,22 @@ class Picture:
     ) -> Scene:
         """Return one of the boards as a scene."""
         if form.name not in self._plans:
-            self._plans[form.name] = self._plan(form)
+            self._plans[form.name] = self._plan_layout(form)
         plan = self._plans[form.name]
         groups = _group_nodes(board, plan)
-        demands = board.demands[: plan.banner_lines] + _essential(board.demands)
-        paper = plan.form
+        demands = board.demands[: plan.banner_lines] + _select_essential_demands(board.demands)
+        sized_form = plan.form
         if has_nodes:
             body = _draw_cluster(board, groups, plan)
         else:
-            paper = form
+            sized_form = form
             body = queues.draw_queues(board.queue, self._queues, plan.area, form, plan.labels)
-        shapes = (*_draw_header(board, plan._replace(form=paper), has_queue=has_nodes), *body)
+        shapes = (*_draw_header(board, plan._replace(form=sized_form), has_queue=has_nodes), *body)
         if title:
             title = fit_headline(both(title), self._names.all)
         if caption:
             caption = fit_caption(both(caption), self._names.all, form)
-        return paper.scene(
+        return sized_form.scene(
             shapes,
             title=title,
             caption=caption,
@@ -98,31 +98,31 @@ class Picture:
             description=describe_board(board, groups, list(dict.fromkeys(demands))),
         )
 
-    def _plan(self, form: Form) -> Plan:
+    def _plan_layout(self, form: Form) -> Plan:
         boards = self._boards
         labels = self._names.labels
-        demands = {_essential(board.demands) for board in boards}
-        wanted = max(header.count_banner_lines(group, form, labels) for group in demands)
-        lines = min(max(wanted, 1), BANNER_LINES[form.name])
-        top = header.banner_top(form) + header.banner_height(lines) + GAP
+        demands = {_select_essential_demands(board.demands) for board in boards}
+        needed_lines = max(header.count_banner_lines(group, form, labels) for group in demands)
+        banner_lines = min(max(needed_lines, 1), BANNER_LINES[form.name])
+        top = header.banner_top(form) + header.banner_height(banner_lines) + GAP
         footer_lines = footer.count_lines(
             (note for board in boards for note in board.footnotes), form
         )
-        foot = MARGIN + footer.measure_height(footer_lines)
+        footer_height = MARGIN + footer.measure_height(footer_lines)
         if any(board.hidden.machines for board in boards):
-            foot += LINE
+            footer_height += LINE
         if form.name == "page" and any(board.rules for board in boards):
-            foot += header.STRIP
+            footer_height += header.STRIP
         height = HIGHEST_PHONE if form.name == "phone" else form.height
-        area = Area(MARGIN, top, form.width - 2 * MARGIN, height - top - foot)
+        area = Area(MARGIN, top, form.width - 2 * MARGIN, height - top - footer_height)
         grid = self._plan_grid(form, area)
         is_fixed = form.name == "slide" or (form.name == "page" and self._is_live)
         if self._rows and not is_fixed:
-            height = min(height, grid.bottom + foot)
+            height = min(height, grid.bottom + footer_height)
         titles = label_names(self._names.nodes, grid.slots.name.w - layout.PADDING, weight=600)
         return Plan(
             form._replace(height=height),
-            lines,
+            banner_lines,
             footer_lines,
             area,
             has_zones=any(grid.zones),
@@ -136,16 +136,16 @@ class Picture:
         """Lay out the nodes. Zones are drawn as areas if there are few, no node changes its zone,
         and each node in focus still gets a line.
         """
-        places = {(row.name, row.zone) for row in self._rows if row.zone}
-        zones = len({zone for _, zone in places})
-        has_fixed_zones = len(dict(places)) == len(places)
-        if zones <= layout.MOST_ZONES and has_fixed_zones:
+        node_zone_pairs = {(row.name, row.zone) for row in self._rows if row.zone}
+        zone_count = len({zone for _, zone in node_zone_pairs})
+        has_fixed_zones = len(dict(node_zone_pairs)) == len(node_zone_pairs)
+        if zone_count <= layout.MOST_ZONES and has_fixed_zones:
             grid = _place_rows(self._rows, form, area, self._names.labels)
-            subjects = max(len(_list_subjects(board)) for board in self._boards)
-            lines = min(zones + subjects, len(places))
-            if grid.slots.is_card or lines <= _count_lines(area, grid.slots, zones):
+            focus_count = max(len(_list_nodes_in_focus(board)) for board in self._boards)
+            lines = min(zone_count + focus_count, len(node_zone_pairs))
+            if grid.slots.is_card or lines <= _count_lines(area, grid.slots, zone_count):
                 return grid
-        rows = [row for board in self._boards for row in _note_zones(board)]
+        rows = [row for board in self._boards for row in _move_zones_to_notes(board)]
         return _place_rows(rows, form, area, self._names.labels)
 
 
@@ -158,15 +158,15 @@ def _place_rows(rows: Sequence[Row], form: Form, area: Area, labels: Labels) -> 
     return layout.place_nodes(zones, area, line)
 
 
-def _count_lines(area: Area, line: Slots, zones: int) -> int:
-    return int((area.h - layout.ZONE_HEADING * zones) // line.h)
+def _count_lines(area: Area, line: Slots, zone_count: int) -> int:
+    return int((area.h - layout.ZONE_HEADING * zone_count) // line.h)
 
 
-def _list_subjects(board: Board) -> set[str]:
+def _list_nodes_in_focus(board: Board) -> set[str]:
     return {board.chosen, *board.subjects} - {""}
 
 
-def _note_zones(board: Board) -> Iterator[Row]:
+def _move_zones_to_notes(board: Board) -> Iterator[Row]:
     """Yield the nodes with their zones as notes, each with what a rule counts there."""
     notes = {
         zone: say("{x} ({n})", "{x}（{n}）", x=zone, n=number)
@@ -180,14 +180,16 @@ def _note_zones(board: Board) -> Iterator[Row]:
 
 
 def _group_nodes(board: Board, plan: Plan) -> list[NodeGroup]:
-    rows = board.rows if plan.has_zones else tuple(_note_zones(board))
+    rows = board.rows if plan.has_zones else tuple(_move_zones_to_notes(board))
     if plan.cards:
         return [NodeGroup((row.name,), row) for row in rows]
-    zones = len({row.zone for row in rows if row.zone})
-    return fold_nodes(rows, _list_subjects(board), _count_lines(plan.area, plan.slots, zones))
+    zone_count = len({row.zone for row in rows if row.zone})
+    return fold_nodes(
+        rows, _list_nodes_in_focus(board), _count_lines(plan.area, plan.slots, zone_count)
+    )
 
 
-def _essential(demands: tuple[Demand, ...]) -> tuple[Demand, ...]:
+def _select_essential_demands(demands: tuple[Demand, ...]) -> tuple[Demand, ...]:
     """Return the demands that are worth a line: the first, and those with more than a request."""
     return *demands[:1], *(demand for demand in demands[1:] if len(demand.clauses) > 1)
 
@@ -205,8 +207,8 @@ def _list_zones(rows: Iterable[Row]) -> dict[str, list[str]]:
 def _draw_header(board: Board, plan: Plan, *, has_queue: bool) -> Iterator[Shape]:
     yield from header.draw_strip(board, plan.form, plan.labels, has_queue=has_queue)
     if board.demands:
-        about = board.task.about if board.task else ""
-        yield header.draw_banner(board.demands, plan.form, plan.labels, plan.banner_lines, about)
+        tooltip = board.task.about if board.task else ""
+        yield header.draw_banner(board.demands, plan.form, plan.labels, plan.banner_lines, tooltip)
     arrived = (pod.name for row in board.rows for pod in row.tasks if pod.state == "acting")
     if board.demands and board.task and board.task.name not in arrived:
         yield header.draw_departure(board.task.name, plan.form)
@@ -224,8 +226,8 @@ def _draw_cluster(board: Board, groups: Sequence[NodeGroup], plan: Plan) -> Iter
             yield _draw_zone(title, counts.get(title), area)
     style = Style(grid.slots, board.resources, plan.labels, plan.titles)
     for names, row in groups:
-        is_short = row.verdict and row.verdict.sign == "cross" and row.verdict.asks
-        request = board.task.request if board.task and is_short else ()
+        lacks_resources = row.verdict and row.verdict.sign == "cross" and row.verdict.asks
+        request = board.task.request if board.task and lacks_resources else ()
         yield from draw_node(row, names, grid.corners[row.name], style, request)
     if corner := grid.corners.get(board.chosen):
         box = Area(*corner, grid.slots.w, grid.slots.h)
@@ -239,7 +241,7 @@ def _draw_cluster(board: Board, groups: Sequence[NodeGroup], plan: Plan) -> Iter
 
 @lru_cache(maxsize=256)
 def _draw_zone(title: str, count: ZoneCount | None, area: Area) -> Group:
-    own = f"zone/{title}"
+    shape_id = f"zone/{title}"
     y = layout.ZONE_HEADING / 2 + 1
     inset = layout.PADDING
     room = (area.w - 3 * inset) / BOLD
@@ -249,14 +251,14 @@ def _draw_zone(title: str, count: ZoneCount | None, area: Area) -> Group:
     if widest(title) + widest(text) > room:
         name = label_name(title.partition("=")[2], room - widest(number))
     if count and widest(name) + widest(text) > room:
-        spare = room - widest(name) - widest(number) - widest(": ")
-        text = separated((fit(count.pods, spare), number), both(": "))
-        if spare < LEAST_COUNTED_NAME:
+        spare_width = room - widest(name) - widest(number) - widest(": ")
+        text = separated((fit(count.pods, spare_width), number), both(": "))
+        if spare_width < LEAST_COUNTED_NAME:
             text = number  # the rule above also says what is counted
     parts: list[Shape] = [
-        Rect(f"{own}/box", 0, 0, area.w, area.h, r=ZONE_RADIUS, fill="tint:grey", opacity=0.5),
-        bold_text(f"{own}/title", inset, y, name, label=title),
+        Rect(f"{shape_id}/box", 0, 0, area.w, area.h, r=ZONE_RADIUS, fill="tint:grey", opacity=0.5),
+        bold_text(f"{shape_id}/title", inset, y, name, label=title),
     ]
     if count:
-        parts.append(bold_right(f"{own}/count", area.w - inset, y, text, fill="text:blue"))
-    return Group(own, area.x, area.y, tuple(parts), layer=-1)
+        parts.append(bold_right(f"{shape_id}/count", area.w - inset, y, text, fill="text:blue"))
+    return Group(shape_id, area.x, area.y, tuple(parts), layer=-1)

@@ -46,11 +46,13 @@ def fit_clauses(clauses: tuple[Words, ...], room: float, most: int) -> tuple[Wor
     True
     """
     widths = [room, *(width for width in CLAUSE_WIDTHS if width < room)]
-    briefs = [join_clauses(_cut_clause(clause, width) for clause in clauses) for width in widths]
+    shorter_texts = [
+        join_clauses(_cut_clause(clause, width) for clause in clauses) for width in widths
+    ]
     for count in range(len(clauses) - 1, 0, -1):
-        kept = [_cut_clause(clause, CLAUSE_WIDTHS[-1]) for clause in clauses[:count]]
-        briefs.append(join_clauses([*kept, f"+{len(clauses) - count}"]))
-    return break_lines(join_clauses(clauses), room, most, *briefs)
+        first_clauses = [_cut_clause(clause, CLAUSE_WIDTHS[-1]) for clause in clauses[:count]]
+        shorter_texts.append(join_clauses([*first_clauses, f"+{len(clauses) - count}"]))
+    return break_lines(join_clauses(clauses), room, most, *shorter_texts)
 
 
 def _cut_clause(clause: Words, width: float) -> Words:
@@ -65,23 +67,23 @@ def _drop_prefixes(text: str) -> str:
     return KEY_PREFIX.sub("…/", text)
 
 
-def _break_text(text: str, room: float, most: int) -> list[str]:
+def _break_text(text: str, room: float, max_lines: int) -> list[str]:
     """Return no lines if the text does not fit."""
     if text_width(text) <= room:
         return [text]
     for lines in (_pack_clauses(text, room), wrap(text, room)):
-        if len(lines) <= most and max(map(text_width, lines)) <= room:
+        if len(lines) <= max_lines and max(map(text_width, lines)) <= room:
             return lines
     return []
 
 
-def _break_first_fitting(wordings: Sequence[str], room: float, most: int) -> list[str]:
+def _break_first_fitting(wordings: Sequence[str], room: float, max_lines: int) -> list[str]:
     for text in wordings:
-        if lines := _break_text(_drop_prefixes(text), room, most):
+        if lines := _break_text(_drop_prefixes(text), room, max_lines):
             return _break_text(text, room, len(lines)) or lines
     lines = wrap(_drop_prefixes(wordings[-1]), room)
-    kept = [*lines[: most - 1], " ".join(lines[most - 1 :])]
-    return [fit(line, room) for line in kept if line]
+    limited_lines = [*lines[: max_lines - 1], " ".join(lines[max_lines - 1 :])]
+    return [fit(line, room) for line in limited_lines if line]
 
 
 def _pack_clauses(text: str, room: float) -> list[str]:
