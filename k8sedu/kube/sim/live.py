@@ -1,4 +1,4 @@
-"""A cluster that you can pause and continue, for example in a laboratory.
+"""A cluster that you can pause and continue, for example in a lab.
 
 A run is the same no matter where you pause it, because an action is processed before all other
 events at the same time.
@@ -54,8 +54,16 @@ UPGRADES = ("/exec", "/attach", "/portforward")
 """Paths whose requests only open a bidirectional stream and do not change anything themselves."""
 PODS_PER_NODE = 110
 ACCESSES = Accesses(
-    *(Value, Quantity, Rules, Entry, Proposal, Revision, KeyValue, Generation),
-    *(EventSeries, AggregateRecord),
+    Value,
+    Quantity,
+    Rules,
+    Entry,
+    Proposal,
+    Revision,
+    KeyValue,
+    Generation,
+    EventSeries,
+    AggregateRecord,
 )
 """How a checkpoint saves a cluster."""
 
@@ -77,11 +85,11 @@ class Reader(Connection):
 
     wants_to_write = False
 
-    def _write(self, verb: Verb, request: Any, *, about: Any = None) -> Any:  # noqa: ARG002 (the form of its base)
+    def _write(self, verb: Verb, request: Any, *, about: Any = None) -> Any:  # noqa: ARG002 (an override)
         self.wants_to_write = True
         raise UnavailableError
 
-    def _note_refusal(self, verb: Verb, error: ApiError) -> None:  # noqa: ARG002 (the form of its base)
+    def _note_refusal(self, verb: Verb, error: ApiError) -> None:  # noqa: ARG002 (an override)
         self.wants_to_write = True
 
 
@@ -94,7 +102,7 @@ class ReadOnlyContainers(Containers):
         super().__init__(cluster)
         self.reader = reader
 
-    def execute(self, pod: Pod, container: str, words: list[str]) -> Output | None:  # noqa: ARG002 (the form of its base)
+    def execute(self, pod: Pod, container: str, words: list[str]) -> Output | None:  # noqa: ARG002 (an override)
         """Do not run the command, but record that it may write, so that it is executed as a line of
         the run.
         """
@@ -164,6 +172,7 @@ class LiveCluster:
                 own_nodes=read_own_nodes(files or {}),
             )
         self.people = KubectlUser(self.cluster, files or {})
+        """The user who runs the lines of the scenario."""
 
     @property
     def all_lines(self) -> tuple[Fault, ...]:
@@ -280,7 +289,9 @@ class LiveCluster:
         if it was deleted.
         """
         server = next(iter(self.cluster.api_servers.running.values()), None)
-        for _, kv in server.storage.hub.changes(revision + 1) if server is not None else ():
+        if server is None:
+            return
+        for _, kv in server.storage.hub.changes(revision + 1):
             yield kv.key, kv.value if kv.version else None
 
     def ask(self, text: str) -> Result | None:
@@ -321,17 +332,15 @@ class LiveCluster:
         if is_ended and not self.is_over:
             recording = self.cluster.recording
             frame = recording.frame() if self._recorder.frames else None
-            steps = (
-                *steps,
-                Step(
-                    index=len(steps),
-                    time_us=self.now_us,
-                    kind="end",
-                    actor="",
-                    detail=Frozen(because=NOTHING),
-                    frame=frame,
-                ),
+            end_step = Step(
+                index=len(steps),
+                time_us=self.now_us,
+                kind="end",
+                actor="",
+                detail=Frozen(because=NOTHING),
+                frame=frame,
             )
+            steps = (*steps, end_step)
         parameters = self._parameters(self.all_lines if lines is None else lines)
         return Trace(SYSTEM, self.seed, Frozen(parameters), steps)
 

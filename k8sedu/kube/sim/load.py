@@ -101,34 +101,41 @@ def read_load(text: str) -> Load:
         LoadError: the text is not valid.
     """
     points: list[Point] = []
-    now_ms = 0
     period_ms = 0
     request_us = REQUEST_US
     normalized = " ".join(normalize("NFKC", text).replace("、", ",").lower().split())
-    for part in filter(
-        None, (part.strip().removeprefix("then ") for part in re.split(r"[,;]", normalized))
-    ):
-        answering, wave, step = (form.fullmatch(part) for form in (_EACH, _WAVE, _STEP))
-        if answering is not None:
-            request_us = 1_000 * _ms(answering[1], text)
+    clauses = (part.strip().removeprefix("then ") for part in re.split(r"[,;]", normalized))
+    for clause in filter(None, clauses):
+        cost = _EACH.fullmatch(clause)
+        wave = _WAVE.fullmatch(clause)
+        step = _STEP.fullmatch(clause)
+        if cost is not None:
+            request_us = 1_000 * _ms(cost[1], text)
         elif wave is not None and not points:
-            low = _milli(wave[1])
-            high = _milli(wave[2])
-            period_ms = _ms(wave[3], text)
+            low_rate, high_rate, period = wave.groups()
+            low = _milli(low_rate)
+            high = _milli(high_rate)
+            period_ms = _ms(period, text)
             points = [Point(0, low), Point(period_ms // 2, high), Point(period_ms, low)]
         elif step is not None and not period_ms and (step[1] or points):
-            points.append(Point(now_ms, _milli(step[1]) if step[1] else points[-1].per_s))
-            now_ms += _ms(step[3] or step[4], text) if step[3] or step[4] else 0
-            points += (
-                [Point(now_ms, _milli(step[2]) if step[2] else points[-1].per_s)]
-                if step[3] or step[4]
-                else []
-            )
+            # Only the first step must state the rate at which it starts.
+            points += _parse_step(step, points[-1] if points else Point(0, 0), text)
         else:
             raise _unknown(text)
     if not points or request_us <= 0:
         raise _unknown(text)
     return Load(tuple(points), period_ms, request_us)
+
+
+def _parse_step(step: re.Match[str], previous: Point, text: str) -> list[Point]:
+    """Return the start of a step, and its end if the step has a duration."""
+    start_rate, end_rate, ramp_time, hold_time = step.groups()
+    start = Point(previous.at_ms, _milli(start_rate) if start_rate else previous.per_s)
+    duration = ramp_time or hold_time
+    if not duration:
+        return [start]
+    end_ms = start.at_ms + _ms(duration, text)
+    return [start, Point(end_ms, _milli(end_rate) if end_rate else start.per_s)]
 
 
 def _unknown(text: str) -> LoadError:
@@ -139,6 +146,7 @@ def _unknown(text: str) -> LoadError:
 
 
 def _milli(rate: str) -> int:
+    """Parse a decimal number into thousandths."""
     whole, _, rest = rate.partition(".")
     return int(whole) * 1_000 + int(rest.ljust(3, "0"))
 
@@ -205,8 +213,7 @@ class Queue(NamedTuple):
         )
         alone_us = load.request_us * 1_000 // backends.cpu_milli
         spare = max(FULL, 1_000 - (comes - missed) * 1_000 // able)
-        return Queue(
-            queue,
-            self.cpu_us + worked_us,
-            alone_us * 1_000 // spare + queue.waiting * 1_000 // able,
-        )
+        # In an M/M/1 queue, the response time is the service time divided by the spare capacity.
+        response_us = alone_us * 1_000 // spare
+        backlog_us = queue.waiting * 1_000 // able
+        return Queue(queue, self.cpu_us + worked_us, response_us + backlog_us)

@@ -28,7 +28,8 @@ API_SERVICE_NAME = "v1beta1.metrics.k8s.io"
 READ_MS = 10_000
 """The interval at which a kubelet reads its counters."""
 AWAY = "unable to fetch metrics from resource metrics API: the server {} (get pods.metrics.k8s.io)"
-SYSTEM_MILLI, SYSTEM_MIB = 35, 480
+SYSTEM_MILLI = 35
+SYSTEM_MIB = 480
 """The CPU and memory usage of a node's own programs: the operating system, the kubelet and the
 container runtime. This and the following numbers are estimates, not measurements.
 """
@@ -76,7 +77,7 @@ class Metrics(NoMetrics):
         self.works = False
         self.is_installed = True
         self.server = MetricsServer(resolution_ms=cluster.settings.metrics_ms)
-        self._read: dict[str, tuple[Mapping[str, PodReadings], Reading]] = {}
+        self._readings: dict[str, tuple[Mapping[str, PodReadings], Reading]] = {}
         """Node → the last readings from its kubelet."""
         self._generation = 0
         self._is_available: bool | None = None
@@ -120,21 +121,21 @@ class Metrics(NoMetrics):
         """Read the counters of a node periodically, as its kubelet does, while the node exists."""
         kubelet = self.cluster.kubelets.on.get(name)
         if kubelet is None:
-            del self._read[name]
+            del self._readings[name]
             return
-        self._read[name] = readings(self.cluster, kubelet)
+        self._readings[name] = readings(self.cluster, kubelet)
         self.cluster.later(READ_MS * 1_000, partial(self._read_counters, name))
 
     def _ask_again(self, generation: int) -> None:
         """Scrape all reachable kubelets, and schedule the next scrape."""
         if generation != self._generation:
             return
-        for name in [name for name in self.cluster.kubelets.on if name not in self._read]:
-            self._read[name] = {}, Reading(-1, -1, 0)
+        for name in [name for name in self.cluster.kubelets.on if name not in self._readings]:
+            self._readings[name] = {}, Reading(-1, -1, 0)
             first_ms = stream(self.cluster.seed, "cadvisor", name).randrange(READ_MS)
             self.cluster.later(first_ms * 1_000, partial(self._read_counters, name))
         usages = {
-            name: self._read[name]
+            name: self._readings[name]
             for name, kubelet in self.cluster.kubelets.on.items()
             if kubelet.can_speak
         }
@@ -144,13 +145,13 @@ class Metrics(NoMetrics):
 
     # -- API -----------------------------------------------------------------------------------
 
-    def resource(self, name: str, **asked: Any) -> Mapping[str, Sample]:
+    def resource(self, name: str, **query: Any) -> Mapping[str, Sample]:
         """Like `MetricsServer.resource`, but raises an error while metrics-server is not
         running.
         """
         if not self.works:
             raise MetricsError(AWAY.format(STOPPED if self.is_installed else NEVER))
-        return self.server.resource(name, **asked)
+        return self.server.resource(name, **query)
 
     def frame(self) -> Frozen:
         """Return whether metrics-server is running."""
@@ -164,7 +165,8 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
     total_us = 0
     total_bytes = 0
     is_whole = cluster.settings.has_detailed_nodes
-    for uid, worker in kubelet.workers.workers.items() if kubelet.has_power else ():
+    workers = kubelet.workers.workers if kubelet.has_power else {}
+    for uid, worker in workers.items():
         pod = kubelet.pods[uid]
         runtime = worker.runtime
         memory = runtime.memory_bytes(now_ms)
@@ -176,8 +178,8 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
             if is_whole:
                 used_bytes = used_bytes or _idle_mib(record.image) * 2**20
             containers[record.name] = Reading(now_ms, record.started_ms, used_us, used_bytes)
-            total_us = total_us + used_us
-            total_bytes = total_bytes + used_bytes
+            total_us += used_us
+            total_bytes += used_bytes
         if containers:
             by_pod[pod.key] = PodReadings(pod.labels, containers)
     if is_whole:

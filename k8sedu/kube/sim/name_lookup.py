@@ -39,7 +39,7 @@ class NameLookup:
         self, cluster: ClientContext, draws: Random, resolver: Callable[[Pod], Resolver]
     ) -> None:
         self.cluster = cluster
-        self._draws = draws
+        self._rng = draws
         self._resolver = resolver
 
     def address(self, source: Pod, host: str) -> str:
@@ -58,7 +58,7 @@ class NameLookup:
         records = self._records(source, host) if resolver.knows_cluster else ()
         addresses = [record.value for record in records if record.type in ADDRESSES]
         if addresses:
-            return addresses[self._draws.randrange(len(addresses))]
+            return addresses[self._rng.randrange(len(addresses))]
         name = records[-1].value if records else host
         return INTERNET_IP if self._is_on_internet(name) else ""
 
@@ -128,7 +128,7 @@ class NameLookup:
         if records is None:
             return Output(";; connection timed out; no servers could be reached\n", code=1)
         if re.fullmatch(r"[\d.]+", host) and dns.name_of(host):  # a reverse lookup
-            records = (Record(host, "A", host),) * self._resolver(source).knows_cluster
+            records = (Record(host, "A", host),) if self._resolver(source).knows_cluster else ()
         addresses = [record.value for record in records if record.type in ADDRESSES]
         if records and not addresses:
             words = {"CNAME": "canonical name", "SRV": "service"}
@@ -139,13 +139,14 @@ class NameLookup:
         lines = [
             f"Address {number}: {ip} {dns.name_of(ip)}" for number, ip in enumerate(addresses, 1)
         ]
-        aliases = [
-            f"{each.name}\tcanonical name = {each.value}"
-            for each in records
-            if each.type == "CNAME"
-        ]
-        is_outside = bool(aliases) and addresses == [INTERNET_IP]
-        text = "\n".join([server, *aliases * is_outside, f"Name:      {host}", *lines, ""])
+        aliases = []
+        if addresses == [INTERNET_IP]:
+            aliases = [
+                f"{each.name}\tcanonical name = {each.value}"
+                for each in records
+                if each.type == "CNAME"
+            ]
+        text = "\n".join([server, *aliases, f"Name:      {host}", *lines, ""])
         return Output(text, _assumptions(records))
 
 

@@ -71,19 +71,21 @@ def node_document(name: str, number: int) -> dict[str, Any]:
         "allocatable": AMOUNTS,
         "addresses": [{"type": "InternalIP", "address": node_ip(number)}],
         "nodeInfo": SOFTWARE,
-        "conditions": [
-            {
-                "type": kind,
-                "status": is_so,
-                "reason": reason,
-                "message": message,
-                "lastHeartbeatTime": moment,
-                "lastTransitionTime": moment,
-            }
-            for kind, (is_so, reason, message) in FINE.items()
-        ],
+        "conditions": [_build_condition(kind, state, moment) for kind, state in FINE.items()],
     }
     return {**plain_node(name), "status": status}
+
+
+def _build_condition(kind: str, state: tuple[str, str, str], timestamp: str) -> dict[str, str]:
+    status, reason, message = state
+    return {
+        "type": kind,
+        "status": status,
+        "reason": reason,
+        "message": message,
+        "lastHeartbeatTime": timestamp,
+        "lastTransitionTime": timestamp,
+    }
 
 
 def with_hostname(node: Node) -> Node:
@@ -115,12 +117,13 @@ def whole_document(name: str, number: int) -> dict[str, Any]:
         "bootID": machine,
         "kubeProxyVersion": "",
     }
+    addresses = [*document["status"]["addresses"], {"type": "Hostname", "address": name}]
     status = {
         **document["status"],
         "capacity": amounts,
         "allocatable": amounts,
         "nodeInfo": {**SOFTWARE, **identity},
-        "addresses": [*document["status"]["addresses"], {"type": "Hostname", "address": name}],
+        "addresses": addresses,
         "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}},
     }
     notes = {
@@ -141,7 +144,8 @@ def node_ip(number: int) -> str:
     >>> node_ip(1), node_ip(250)
     ('192.168.10.11', '192.168.11.20')
     """
-    return f"192.168.{10 + (number - 1) // 240}.{11 + (number - 1) % 240}"
+    subnet, host = divmod(number - 1, 240)
+    return f"192.168.{10 + subnet}.{11 + host}"
 
 
 def pod_network(number: int) -> str:
@@ -186,32 +190,20 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     known = {condition.type: condition for condition in node.status.conditions}
     made = []
     for kind, fine in FINE.items():
-        is_so, reason, message = PRESSED[kind] if kind in pressures else fine
+        state = PRESSED[kind] if kind in pressures else fine
+        is_so, reason, _ = state
         old = known.pop(kind, None)
         if old is not None and (old.status, old.reason) == (is_so, reason):
             made.append(old)
         else:
-            made.append(
-                Condition.of(
-                    {
-                        "type": kind,
-                        "status": is_so,
-                        "reason": reason,
-                        "message": message,
-                        "lastHeartbeatTime": now,
-                        "lastTransitionTime": now,
-                    }
-                )
-            )
+            made.append(Condition.of(_build_condition(kind, state, now)))
     conditions = (*made, *known.values())
     status = node.status
     devices = {name: amount for name, amount in status.capacity.items() if "/" in name}
     allocatable = {**status.allocatable, **devices}
-    return (
-        node
-        if conditions == status.conditions and allocatable == status.allocatable
-        else node.evolve(status=status.evolve(conditions=conditions, allocatable=allocatable))
-    )
+    if conditions == status.conditions and allocatable == status.allocatable:
+        return node
+    return node.evolve(status=status.evolve(conditions=conditions, allocatable=allocatable))
 
 
 def is_node_ready(node: Node) -> str:

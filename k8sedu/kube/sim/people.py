@@ -127,13 +127,11 @@ class KubectlUser:
         """Copy a manifest into a node's folder for static Pods, or remove it."""
         kubelet = self.cluster.kubelets.on.get(copied.node)
         if kubelet is None or not self.cluster.kubelets.is_reachable(copied.node):
-            why = "Could not resolve hostname" if kubelet is None else "connect to host"
-            more = (
-                "Name or service not known" if kubelet is None else "port 22: Connection timed out"
-            )
-            return Result(
-                (), f"ssh: {why} {copied.node}{': ' if kubelet is None else ' '}{more}", 255
-            )
+            if kubelet is None:
+                problem = f"Could not resolve hostname {copied.node}: Name or service not known"
+            else:
+                problem = f"connect to host {copied.node} port 22: Connection timed out"
+            return Result((), f"ssh: {problem}", 255)
         if copied.source and copied.source not in self.kubectl.files:
             return Result((), f'scp: stat local "{copied.source}": No such file or directory', 255)
         if not copied.source and copied.name not in kubelet.static.files:
@@ -170,17 +168,18 @@ class KubectlUser:
         finally:
             self.connection.wants_latest = False
 
-    def _answered(self, answer: Any, step: int) -> None:
-        if answer.lines or answer.problem:
+    def _answered(self, result: Any, step: int) -> None:
+        """Record a command's output, and poll again later if the command is still waiting."""
+        if result.lines or result.problem:
             self.cluster.recording.note(
-                "answer", NAME, lines=answer.lines, problem=answer.problem, because=step
+                "answer", NAME, lines=result.lines, problem=result.problem, because=step
             )
-        if answer.waits:
-            self.cluster.later(AGAIN_US, lambda: self._go_on(answer, step))
+        if result.waits:
+            self.cluster.later(AGAIN_US, lambda: self._go_on(result, step))
 
-    def _go_on(self, answer: Any, step: int) -> None:
+    def _go_on(self, result: Any, step: int) -> None:
         self.connection.because = step
-        later = self.kubectl.go_on(answer, now_ms=self.cluster.now_ms)
+        later = self.kubectl.go_on(result, now_ms=self.cluster.now_ms)
         if self.on_progress is not None:
             self.on_progress(step, later)
         self._answered(later, step)

@@ -80,23 +80,24 @@ def _owner(found: ApiObject) -> str:
 
 def _pod(found: Pod, now_us: int) -> Frozen:
     statuses = found.status.container_statuses
+    restarts = sum(container_status.restart_count for container_status in statuses)
+    is_daemon = found.controller is not None and found.controller.kind == "DaemonSet"
+    daemon_fields = {"only_for": node_of(found)} if is_daemon else {}
+    template_hash = found.labels.get(HASH_LABEL, "")
+    mounts = tuple(_mounts(found))
     return Frozen(
         owner=_owner(found),
         node=found.spec.node_name,
         phase=phase_of(found),
         ready=is_ready(found),
-        restarts=sum(container_status.restart_count for container_status in statuses),
+        restarts=restarts,
         images=images_of(found.spec),
-        hash=found.labels.get(HASH_LABEL, ""),
+        hash=template_hash,
         ip=found.status.pod_ip,
         created_us=now_us,
-        mounts=tuple(_mounts(found)),
+        mounts=mounts,
         counts=is_active(found),
-        **(
-            {"only_for": node_of(found)}
-            if found.controller is not None and found.controller.kind == "DaemonSet"
-            else {}
-        ),
+        **daemon_fields,
     )
 
 
@@ -104,7 +105,8 @@ def _mounts(found: Pod) -> Iterator[str]:
     """Yield the objects that a Pod mounts as volumes."""
     for volume in found.spec.volumes:
         if volume.persistent_volume_claim is not None:
-            yield f"PersistentVolumeClaim/{found.namespace}/{volume.persistent_volume_claim.claim_name}"
+            claim_name = volume.persistent_volume_claim.claim_name
+            yield f"PersistentVolumeClaim/{found.namespace}/{claim_name}"
         for kind, source, name in (
             ("ConfigMap", volume.config_map, "name"),
             ("Secret", volume.secret, "secretName"),
@@ -115,16 +117,19 @@ def _mounts(found: Pod) -> Iterator[str]:
 
 def _set(found: ReplicaSet, _: int) -> Frozen:
     status = found.status
+    revision = found.metadata.annotations.get(REVISION, "")
+    template_hash = found.labels.get(HASH_LABEL, "")
+    is_observed = status.observed_generation == found.metadata.generation
     return Frozen(
         owner=_owner(found),
         replicas=found.spec.replicas or 0,
         there=status.replicas,
         ready=status.ready_replicas,
         available=status.available_replicas,
-        revision=found.metadata.annotations.get(REVISION, ""),
-        hash=found.labels.get(HASH_LABEL, ""),
+        revision=revision,
+        hash=template_hash,
         images=images_of(found.spec.template.spec),
-        is_observed=status.observed_generation == found.metadata.generation,
+        is_observed=is_observed,
     )
 
 
@@ -136,16 +141,20 @@ def _deployment(found: Deployment, _: int) -> Frozen:
         (condition for condition in status.conditions if condition.type == "Progressing"), None
     )
     is_rolling = found.spec.strategy.type != "Recreate"
+    max_pods = wanted + bounds.surge if is_rolling else wanted
+    min_available = wanted - bounds.unavailable if is_rolling else 0
+    revision = found.metadata.annotations.get(REVISION, "")
+    images = images_of(found.spec.template.spec)
     return Frozen(
         replicas=wanted,
         updated=status.updated_replicas,
         ready=status.ready_replicas,
         available=status.available_replicas,
-        most=wanted + bounds.surge * is_rolling,
-        least=(wanted - bounds.unavailable) * is_rolling,
-        revision=found.metadata.annotations.get(REVISION, ""),
+        most=max_pods,
+        least=min_available,
+        revision=revision,
         paused=found.spec.paused,
-        images=images_of(found.spec.template.spec),
+        images=images,
         condition=progress.reason if progress else "",
         generation=found.metadata.generation,
         observed=status.observed_generation,
@@ -179,15 +188,17 @@ def _job(found: Job, _: int) -> Frozen:
         ),
         None,
     )
+    completions = 1 if spec.completions is None else spec.completions
+    scheduled_us = 1_000 * to_ms(planned) if planned else None
     return Frozen(
         owner=_owner(found),
-        completions=1 if spec.completions is None else spec.completions,
+        completions=completions,
         active=status.active,
         succeeded=status.succeeded,
         failed=status.failed,
         end=end.type if end else "",
         reason=end.reason if end else "",
-        planned_us=1_000 * to_ms(planned) if planned else None,
+        planned_us=scheduled_us,
     )
 
 
@@ -209,6 +220,7 @@ def _node(found: Node, _: int) -> Frozen:
 
 def _stateful(found: StatefulSet, _: int) -> Frozen:
     status = found.status
+    claims = tuple(template.name for template in found.spec.volume_claim_templates)
     return Frozen(
         replicas=size_of(found),
         start=ordinals_of(found).start,
@@ -218,7 +230,7 @@ def _stateful(found: StatefulSet, _: int) -> Frozen:
         current=status.current_revision,
         update=status.update_revision,
         images=images_of(found.spec.template.spec),
-        claims=tuple(template.name for template in found.spec.volume_claim_templates),
+        claims=claims,
     )
 
 
@@ -236,23 +248,29 @@ def _whole_node(node: Frozen, machine: Frozen, proxy: bool, slots: tuple[str, ..
 
 def _whole_service(service: Frozen, ready: tuple[str, ...], requests: tuple[int, int]) -> Frozen:
     """Return a Service with its ready Pods, and the numbers of answered and lost requests."""
-    return service.evolve(endpoints=ready, answered=requests[0], lost=requests[1])
+    answered, lost = requests
+    return service.evolve(endpoints=ready, answered=answered, lost=lost)
 
 
 MOST_FIELDS = 4
 """The maximum number of fields in the picture of a custom resource."""
-SOON_MS, LATE_MS = 0, 10**9
+SOON_MS = 0
+LATE_MS = 10**9
+"""A column that differs between these two times shows an age."""
+
+
+def _service_key(endpoint_slice: EndpointSlice) -> str:
+    return f"{endpoint_slice.namespace}/{endpoint_slice.labels.get(SERVICE_NAME, '')}"
 
 
 def _custom(found: ApiObject) -> Frozen:
     """Return the columns of a custom resource, or its first plain fields if it has none. Ages are
     left out, because they change all the time.
     """
-    fields = {
-        column.title.lower(): str(column.cell(found, SOON_MS))
-        for column in found.COLUMNS
-        if column.title != "NAME" and column.cell(found, SOON_MS) == column.cell(found, LATE_MS)
-    }
+    fields = {}
+    for column in found.COLUMNS:
+        if column.title != "NAME" and column.cell(found, SOON_MS) == column.cell(found, LATE_MS):
+            fields[column.title.lower()] = str(column.cell(found, SOON_MS))
     if not found.COLUMNS:
         document = found.document()
         halves = [document.get("spec"), document.get("status")]
@@ -292,8 +310,9 @@ class Pictures:
         self.disks = DiskPictures()
         self.scaled: dict[str, str] = {}
         """Autoscaler → the object that it scales."""
-        self._made: dict[str, Frozen] = {}
-        self._nodes, self._services = Shared(_whole_node), Shared(_whole_service)
+        self._frozen_groups: dict[str, Frozen] = {}
+        self._nodes = Shared(_whole_node)
+        self._services = Shared(_whole_service)
         self._all_nodes = Shared(self._whole_nodes)
         self._deleted: dict[str, Frozen] = {}
         """Nodes that were deleted from the API server, but whose machines keep running."""
@@ -301,20 +320,14 @@ class Pictures:
     def put(self, found: ApiObject, now_us: int) -> None:
         """Add or update an object."""
         if isinstance(found, EndpointSlice):
-            ready = (
-                endpoint
-                for endpoint in found.endpoints
-                if endpoint.conditions.ready is not False and endpoint.target_ref is not None
-            )
-            keys = tuple(
+            ready_pods = tuple(
                 f"{endpoint.target_ref.namespace}/{endpoint.target_ref.name}"
-                for endpoint in ready
-                if endpoint.target_ref
+                for endpoint in found.endpoints
+                if endpoint.conditions.ready is not False and endpoint.target_ref
             )
-            self._endpoints.setdefault(
-                f"{found.namespace}/{found.labels.get(SERVICE_NAME, '')}", {}
-            )[found.name] = keys
-            self._made.pop("services", None)
+            slices = self._endpoints.setdefault(_service_key(found), {})
+            slices[found.name] = ready_pods
+            self._frozen_groups.pop("services", None)
         elif isinstance(found, Service) and found.key == API_SERVER:
             return
         elif type(found) in PICTURES:
@@ -326,7 +339,7 @@ class Pictures:
                 self._seat(found)
             if made != before:  # otherwise the next frame shares the whole group
                 self.groups[name][found.key] = made
-                self._made.pop(name, None)
+                self._frozen_groups.pop(name, None)
         elif (found.KIND or found.kind) not in HIDDEN:
             self.others[found.KIND or found.kind, found.key] = None
             if found.IS_CUSTOM:
@@ -342,17 +355,17 @@ class Pictures:
     def drop(self, found: ApiObject) -> None:
         """Remove an object."""
         if isinstance(found, EndpointSlice):
-            key = f"{found.namespace}/{found.labels.get(SERVICE_NAME, '')}"
+            key = _service_key(found)
             self._endpoints.get(key, {}).pop(found.name, None)
             if not self._endpoints.get(key):
                 self._endpoints.pop(key, None)
-            self._made.pop("services", None)
+            self._frozen_groups.pop("services", None)
         elif type(found) in PICTURES:
             name = GROUPS[found.KIND]
             last = self.groups[name].pop(found.key, None)
             if isinstance(found, Node) and last is not None:
                 self._deleted[found.key] = last.evolve(is_deleted=True)
-            self._made.pop(name, None)
+            self._frozen_groups.pop(name, None)
             if isinstance(found, Pod):
                 self._leave_seat(found)
             elif isinstance(found, Service):
@@ -385,9 +398,9 @@ class Pictures:
 
     def group(self, name: str) -> Frozen:
         """Return the pictures of all objects in a group."""
-        made = self._made.get(name)
+        made = self._frozen_groups.get(name)
         if made is None:
-            made = self._made[name] = Frozen(self.groups[name])
+            made = self._frozen_groups[name] = Frozen(self.groups[name])
         return made
 
     def frame(
@@ -404,15 +417,18 @@ class Pictures:
         others = {
             name: self.group(name) for name in self.groups if name not in {"nodes", "services"}
         }
-        return {
-            "nodes": self._all_nodes.get("", self.group("nodes"), kubelets, proxies, self.slots),
+        nodes = self._all_nodes.get("", self.group("nodes"), kubelets, proxies, self.slots)
+        groups: dict[str, Any] = {
+            "nodes": nodes,
             "services": Frozen(services),
             **others,
             "others": tuple(self.others),
             "disks": self.disks.frame(),
             "scaled": tuple(self.scaled.items()),
-            **({"custom": self.custom} if self.custom else {}),
         }
+        if self.custom:
+            groups["custom"] = self.custom
+        return groups
 
     def _whole_nodes(
         self,
@@ -423,16 +439,10 @@ class Pictures:
     ) -> Frozen:
         """Return all nodes, including deleted ones that still run Pods."""
         left = {name: node for name, node in self._deleted.items() if any(slots.get(name, ()))}
-        return Frozen(
-            {
-                name: self._nodes.get(
-                    name,
-                    node,
-                    kubelets[name],
-                    proxies[name].works if name in proxies else True,
-                    slots.get(name, ()),
-                )
-                for name, node in {**left, **known}.items()
-                if name in kubelets
-            }
-        )
+        nodes = {}
+        for name, node in {**left, **known}.items():
+            if name in kubelets:
+                has_proxy = proxies[name].works if name in proxies else True
+                pod_slots = slots.get(name, ())
+                nodes[name] = self._nodes.get(name, node, kubelets[name], has_proxy, pod_slots)
+        return Frozen(nodes)

@@ -76,7 +76,9 @@ class PlaceholderSecrets:
                     guess = GUESS.format(container=container.name, pod=pod.name, secret=name)
                     self._assumed.setdefault(namespace, {}).setdefault(name, guess)
         self._programs.pop(namespace, None)
-        for pod in list(self.pods.cache) if namespace in self._assumed else ():
+        if namespace not in self._assumed:
+            return
+        for pod in list(self.pods.cache):
             if pod.namespace == namespace and pod.status.phase == "Pending":
                 for name, keys in _needed_keys(pod):
                     yield from self._provide(pod, name, keys, now_ms)
@@ -117,11 +119,11 @@ class PlaceholderSecrets:
 
 
 def _working_programs(pod: Pod) -> list[Container]:
-    """Return the containers with unknown images that have succeeded, or that run for good."""
+    """Return the containers with unknown images that have succeeded, or that run permanently."""
     statuses = (*pod.status.init_container_statuses, *pod.status.container_statuses)
     ends = {status.name: status.state.terminated for status in statuses}
     names = {name for name, end in ends.items() if end is not None and end.exit_code == 0}
-    # Only a Pod with its own account counts; this spares large Deployments a look at all roles.
+    # Only a Pod with its own account counts, so the roles of other Pods need no costly check.
     has_account = pod.spec.service_account_name not in {"", "default"}
     if has_account and pod.spec.restart_policy == "Always":
         running = (each for each in pod.status.container_statuses if each.state.running is not None)
@@ -150,8 +152,11 @@ def _references(pod: Pod) -> Iterator[Mapping[str, Any] | None]:
     """Yield the field for a Secret in each volume and each source of variables."""
     for volume in pod.spec.volumes:
         document = volume.document()
-        for source in (document.get("projected") or {}).get("sources") or [document]:
+        projected = document.get("projected") or {}
+        for source in projected.get("sources") or [document]:
             yield source.get("secret")
     for container in (*pod.spec.init_containers, *pod.spec.containers):
         yield from (source.get("secretRef") for source in container.env_from)
-        yield from ((variable.value_from or {}).get("secretKeyRef") for variable in container.env)
+        for variable in container.env:
+            value_source = variable.value_from or {}
+            yield value_source.get("secretKeyRef")

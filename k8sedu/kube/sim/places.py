@@ -63,6 +63,7 @@ class Places:
             self.passed[moment] = self.passed["write"]
         self.passed[moment] += 1
         actions = self._planned.pop((moment, self.passed[moment]), ())
+        # A list, because every action must run even if an earlier one drops the response.
         is_lost = [action(connection) for action in actions]
         return any(is_lost)
 

@@ -83,7 +83,7 @@ class Proxy:
             self.catch_up()
 
     def catch_up(self) -> None:
-        """Handle the changes that the node has not heard of, if it can be reached."""
+        """Handle the changes that the node has not received yet, if it can be reached."""
         if not (self.unheard and self.works and self.cluster.kubelets.is_reachable(self.name)):
             return
         for change in self.unheard.values():
@@ -113,7 +113,8 @@ class Proxy:
         period_us = self._period_us
         allowance_us = min(BURST * period_us, self._allowance_us + now_us - self._since_us)
         wait_us = max(0, period_us - allowance_us)
-        self._allowance_us, self._since_us = max(0, allowance_us - period_us), now_us + wait_us
+        self._allowance_us = max(0, allowance_us - period_us)
+        self._since_us = now_us + wait_us
         return wait_us
 
     def sync(self) -> None:
@@ -143,7 +144,7 @@ class Proxy:
     @property
     def table(self) -> dict[tuple[str, int], tuple[str, ...]]:
         """The `targets` by address and port."""
-        return {destination[:2]: endpoints for destination, endpoints in self.targets.items()}
+        return {(ip, port): endpoints for (ip, port, _), endpoints in self.targets.items()}
 
     def endpoint(self, ip: str, port: int, rng: Random) -> str:
         """Return the endpoint for the first connection of a Pod on this node, or an empty string if
@@ -162,12 +163,14 @@ class Proxies:
         self.cluster = cluster
         self.works = True
         self.on: dict[str, Proxy] = {}
+        """Node → its kube-proxy."""
         self.rewrite: Callable[[Service], Service] | None = None
         """Changes each Service before the kube-proxies see it."""
         server: Any = cluster.connect(self.name)
         self.informers: tuple[Informer[Any], ...] = tuple(
             Informer(cast(ApiServer, server), kind) for kind in (Service, EndpointSlice)
         )
+        """The informer of Services, and then the informer of EndpointSlices."""
         for informer in self.informers:
             informer.handlers.append(self._hear)
         self._frame = Shared(_frame_of)
@@ -184,8 +187,9 @@ class Proxies:
 
     def join(self, node: str) -> None:
         """Start the kube-proxy of a new node with all existing Services."""
-        for item in (item for informer in self.informers for item in informer.cache):
-            self.proxy(node).hear(self._apply_rewrite(Change("added", item, None)))
+        for informer in self.informers:
+            for api_object in informer.cache:
+                self.proxy(node).hear(self._apply_rewrite(Change("added", api_object, None)))
 
     def switch(self, node: str, *, works: bool) -> None:
         """Start or stop the kube-proxy of one node."""
@@ -238,12 +242,8 @@ class Proxies:
 
     def frame(self) -> Frozen:
         """Return the number of times that each kube-proxy has programmed its node."""
-        return self._frame.get(
-            "",
-            tuple(
-                [(name, node_proxy.works, node_proxy.syncs) for name, node_proxy in self.on.items()]
-            ),
-        )
+        states = tuple([(name, proxy.works, proxy.syncs) for name, proxy in self.on.items()])
+        return self._frame.get("", states)
 
 
 def _frame_of(proxies: tuple[tuple[str, bool, int], ...]) -> Frozen:

@@ -87,7 +87,7 @@ class Reconciliation:
             now_ms=0,
         )
         self.controller = ReplicaSetController(self.server)
-        self._before = 0
+        self._previous_count = 0
 
     @property
     def pods(self) -> tuple[Copy, ...]:
@@ -129,9 +129,13 @@ class Reconciliation:
     ) -> Moment:
         replica_set = self.server.get(ReplicaSet, NAME)
         moment = Moment(
-            kind, names, wanted=replica_set.spec.replicas or 0, before=self._before, pods=self.pods
+            kind,
+            names,
+            wanted=replica_set.spec.replicas or 0,
+            before=self._previous_count,
+            pods=self.pods,
         )
-        self._before = moment.there
+        self._previous_count = moment.there
         return moment
 
     def _settle(self) -> Iterator[Moment]:
@@ -182,7 +186,6 @@ def tell(orders: Iterable[int | str], rng: Random) -> list[list[Moment]]:
         if isinstance(order, int):
             moments.append(story.ask(order))
         else:
-            moments.append(
-                story.delete(story.pods[0].name if order == "oldest" and story.pods else order)
-            )
+            name = story.pods[0].name if order == "oldest" and story.pods else order
+            moments.append(story.delete(name))
     return moments

@@ -118,10 +118,12 @@ def decision_of(found: HorizontalPodAutoscaler) -> dict[str, Any]:
     spec = found.spec
     shares = (metric.source.current.average_utilization for metric in status.current_metrics)
     targets = (metric.source.target.average_utilization for metric in spec.metrics)
+    utilization = next((share for share in shares if share is not None), None)
+    first_target = next((target for target in targets if target is not None), None)
     return {
         "wanted": status.desired_replicas,
-        "utilization": next((share for share in shares if share is not None), None),
-        "target": next((target for target in targets if target is not None), None),
+        "utilization": utilization,
+        "target": first_target,
         "least": spec.min_replicas,
         "most": spec.max_replicas,
         "reasons": tuple(condition.reason for condition in status.conditions),
@@ -146,7 +148,7 @@ class Recording:
         self.has_begun = False
         self.alarm: Callable[[Violation], None] | None = None
         """Called for each violated invariant. Without it, a violation ends the run."""
-        self._last: Frozen | None = None
+        self._last_frame: Frozen | None = None
         self.written = 0
         """The revision of etcd, counting only the writes of API servers."""
         self.unsure = 0
@@ -199,23 +201,33 @@ class Recording:
             self.recorder.note_silent_work()
             return
         if self.recorder.frames:
-            self.pictures.drop(found) if is_gone else self.pictures.put(found, self.cluster.now_us)
+            if is_gone:
+                self.pictures.drop(found)
+            else:
+                self.pictures.put(found, self.cluster.now_us)
         if self.has_begun:
-            because = (
-                connection.because if connection.because != NOTHING else self._fault_behind(found)
-            )
-            detail = {"object": named(found), "revision": found.metadata.resource_version} | (
-                {"gone": True} if is_gone else {}
-            )
-            if verb == "status" and isinstance(found, HorizontalPodAutoscaler):
-                detail |= decision_of(found)
-            self.note(verb, connection.name, because=because, **detail)
-            self._steps[found.metadata.resource_version] = len(self.recorder) - 1
+            self._record_write(connection, verb, found, is_gone=is_gone)
+
+    def _record_write(
+        self, connection: Connection, verb: Verb, api_object: ApiObject, *, is_gone: bool
+    ) -> None:
+        because = connection.because
+        if because == NOTHING:
+            because = self._fault_behind(api_object)
+        version = api_object.metadata.resource_version
+        detail: dict[str, Any] = {"object": named(api_object), "revision": version}
+        if is_gone:
+            detail["gone"] = True
+        if verb == "status" and isinstance(api_object, HorizontalPodAutoscaler):
+            detail |= decision_of(api_object)
+        self.note(verb, connection.name, because=because, **detail)
+        self._steps[version] = len(self.recorder) - 1
 
     def refused(self, connection: Connection, verb: Verb, error: ApiError) -> None:
         """Record that the API server has rejected a write."""
         if self.has_begun:
-            self.unsure += isinstance(error, ServerTimeoutError)
+            if isinstance(error, ServerTimeoutError):
+                self.unsure += 1
             kind = "conflict" if isinstance(error, ConflictError) else "refused"
             self.note(
                 kind, connection.name, verb=verb, message=str(error), because=connection.because
@@ -241,24 +253,22 @@ class Recording:
             for observer in self.observers:
                 observer.on_step(kind, actor, details)
             if frame is not None:
-                self._judge(
-                    Step(
-                        index=len(self.recorder) - 1,
-                        time_us=self.cluster.now_us,
-                        kind=kind,
-                        actor=actor,
-                        detail=details,
-                        frame=frame,
-                    ),
-                    frame,
+                step = Step(
+                    index=len(self.recorder) - 1,
+                    time_us=self.cluster.now_us,
+                    kind=kind,
+                    actor=actor,
+                    detail=details,
+                    frame=frame,
                 )
+                self._judge(step, frame)
 
     def _judge(self, step: Step, frame: Frozen) -> None:
         """Check the invariants after a step. The first violation ends the run, unless there is an
         alarm.
         """
-        before = self._last
-        self._last = frame
+        before = self._last_frame
+        self._last_frame = frame
         violation = broken_by(step, before, frame) if before is not None else None
         if violation is not None and self.alarm is not None:
             self.alarm(violation)
@@ -285,7 +295,8 @@ class Recording:
         """Forget which steps wrote the oldest object versions, so that no more than `MOST_VERSIONS`
         are remembered.
         """
-        for version in list(self._steps)[: max(0, len(self._steps) - MOST_VERSIONS)]:
+        excess = max(0, len(self._steps) - MOST_VERSIONS)
+        for version in list(self._steps)[:excess]:
             del self._steps[version]
 
     def fault_of(self, name: str, otherwise: int) -> int:
@@ -298,11 +309,11 @@ class Recording:
         """Return the fault that caused a write without a command, such as the new status of a
         failed node or of a Pod on it.
         """
-        name = (
-            found.name
-            if isinstance(found, Node)
-            else getattr(getattr(found, "spec", None), "node_name", "")
-        )
+        if isinstance(found, Node):
+            name = found.name
+        else:
+            spec = getattr(found, "spec", None)
+            name = getattr(spec, "node_name", "")
         return self._faults.get(name, NOTHING)
 
     # -- frames ------------------------------------------------------------------------------------
@@ -316,12 +327,14 @@ class Recording:
         }
         components |= {name: component.frame() for name, component in cluster.components.items()}
         etcd = cluster.etcd.frame() if cluster.etcd else Frozen(members=Frozen(), leader="", term=0)
+        foreign_writes = max(0, self._revision() - self.written - self.unsure)
+        groups = self.pictures.frame(
+            cluster.kubelets.frame(), cluster.proxies.frame(), cluster.clients.frame()
+        )
         return Frozen(
             components=Frozen(components),
-            etcd=Frozen(etcd, foreign=max(0, self._revision() - self.written - self.unsure)),
-            **self.pictures.frame(
-                cluster.kubelets.frame(), cluster.proxies.frame(), cluster.clients.frame()
-            ),
+            etcd=Frozen(etcd, foreign=foreign_writes),
+            **groups,
             events=tuple(self._events),
         )
 

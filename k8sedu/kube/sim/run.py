@@ -35,6 +35,7 @@ from k8sedu.workload.sim.reruns import Call
 
 USUAL_MS = 60_000
 REST_MS = 30_000
+"""How long a run continues by default after its last line."""
 STARTING = Words("Starting the cluster", "正在启动集群")
 
 
@@ -46,7 +47,7 @@ def _creates_service(run: Trace, _: object) -> bool:
     Need("proxy_sync_ms", _creates_service, "the cluster has no Service"),
     Need(
         "requests_per_s",
-        lambda run, given: not given["requests_per_s"] or _creates_service(run, given),
+        lambda run, options: not options["requests_per_s"] or _creates_service(run, options),
         "the cluster has no Service",
     ),
     more=Settings._field_defaults,
@@ -151,7 +152,7 @@ def simulate(
 
 
 def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> Call:
-    """Return the call that runs a cluster, which a fork repeats. `inputs` are those of `_run`."""
+    """Return the call that runs a cluster, which a fork repeats. `inputs` go to `_run`."""
     read_script = partial(read_faults, system=SYSTEM)
     run = partial(_run, settings, **inputs)
     return Call(
@@ -220,14 +221,10 @@ def run_scenario(
     settings = settings_of(plan)
     named = [settings.pop(name) for name in ("objects", "manifests") if name in settings]
     objects = [source for value in named for source in locate_manifests(value, scenario)]
-    known = (
-        manifests_of(
-            plan.faults, Path() if isinstance(scenario, Scenario) else Path(scenario).parent
-        )
-        if files is None
-        else files
-    )
-    return simulate(known, objects=objects, faults=plan.faults, frames=frames, **settings)
+    if files is None:
+        folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
+        files = manifests_of(plan.faults, folder)
+    return simulate(files, objects=objects, faults=plan.faults, frames=frames, **settings)
 
 
 def _read_duration_ms(

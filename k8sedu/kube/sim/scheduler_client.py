@@ -11,9 +11,7 @@ from typing import Any, Protocol, cast
 import simpy
 
 from k8sedu.kube.api.errors import ApiError
-from k8sedu.kube.api.objects import (
-    Pod,
-)
+from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -40,7 +38,8 @@ class SchedulerClient:
     name = "kube-scheduler"
 
     def __init__(self, cluster: SchedulerContext) -> None:
-        self.cluster, self.seed = cluster, cluster.seed
+        self.cluster = cluster
+        self.seed = cluster.seed
         self.env: simpy.Environment = cluster.env
         self.settings = self.configured()
         self.connection = cluster.connect(self.name)
@@ -136,7 +135,7 @@ class SchedulerClient:
             now_ms=self.now_ms,
         )
 
-    def refused(self, pod: Pod, decision: Decision, *, message: str, **more: Any) -> None:  # noqa: ARG002 (for those who show it)
+    def refused(self, pod: Pod, decision: Decision, *, message: str, **detail: Any) -> None:  # noqa: ARG002 (a subclass shows them)
         """Report that this Pod currently fits on no node."""
         self._because(pod)
         self.cluster.recording.note(

@@ -50,14 +50,17 @@ class SchedulerLoop:
     """One scheduler: its queue, its cache, and the Pod in its scheduling cycle."""
 
     def __init__(self, scheduler: SchedulerClient) -> None:
-        self.scheduler, self.env, self.settings = scheduler, scheduler.env, scheduler.settings
-        self.works, self.generation = True, 0
-        """Whether the scheduler is running, and a number that increases with each restart, so that
-        unfinished work of the old process is ignored.
-        """
+        self.scheduler = scheduler
+        self.env = scheduler.env
+        self.settings = scheduler.settings
+        self.works = True
+        """Whether the scheduler is running."""
+        self.generation = 0
+        """Increases with each restart, so that unfinished work of the old process is ignored."""
         self.ties: TieBreak = _tie_break(self.settings, scheduler.seed)
         self.rng = stream(scheduler.seed, "preemption")
         self.alarm = self.env.event()
+        """The event on which the loop waits while its queue is empty."""
         self._loops: dict[str, simpy.Process] = {}
         self._next_request_us = 0
         self._begin()
@@ -75,15 +78,17 @@ class SchedulerLoop:
             max_backoff_ms=settings.max_backoff_ms,
             pre_enqueue=self._gate,
         )
-        self.nominator, self.tree, self.rotation = Nominator(), NodeTree(), Rotation()
-        self.thinking, self.messages = "", dict[str, str]()
-        """The Pod in the scheduling cycle, and for each Pod the reason why it was last found
-        unschedulable.
-        """
+        self.nominator = Nominator()
+        self.tree = NodeTree()
+        self.rotation = Rotation()
+        self.thinking = ""
+        """The key of the Pod in the scheduling cycle."""
+        self.messages: dict[str, str] = {}
+        """Pod → the reason why it was last found unschedulable."""
         self.decision: Decision | None = None
         """The decision of the last attempt."""
         self._order: Rows | None = None
-        self._ordered_at = -1
+        self._order_version = -1
 
     def _gate(self, pod: Pod) -> str:
         """Return what keeps a Pod out of the active queue, which is a plugin or its own preemption
@@ -104,7 +109,8 @@ class SchedulerLoop:
 
     def stop(self) -> None:
         """Stop and lose all state. Requests that were already sent still arrive."""
-        self.works, self.generation = False, self.generation + 1
+        self.works = False
+        self.generation += 1
         self._begin()
 
     def wake(self) -> None:
@@ -170,9 +176,8 @@ class SchedulerLoop:
         yield self.env.timeout(self.settings.cycle_us + self.settings.node_us * decision.evaluated)
         if generation != self.generation:
             return
-        if not scheduler.is_waiting(
-            queued.pod
-        ):  # the Pod was deleted, or another scheduler bound it
+        if not scheduler.is_waiting(queued.pod):
+            # The Pod was deleted, or another scheduler bound it.
             self.thinking = ""
             self.queue.done(queued.pod.metadata.uid)
             return
@@ -211,9 +216,9 @@ class SchedulerLoop:
     def _visits(self) -> Rows:
         """The rows of the nodes in the order of the search, recomputed when a node has changed."""
         table = self.cluster.table
-        if self._order is None or self._ordered_at != table.nodes_version:
+        if self._order is None or self._order_version != table.nodes_version:
             self._order = table.rows_of(self.tree.order())
-            self._ordered_at = table.nodes_version
+            self._order_version = table.nodes_version
         return self._order
 
     # -- a node fits -------------------------------------------------------------------------------
@@ -309,7 +314,7 @@ class SchedulerLoop:
         return max(0, self._next_request_us - self.settings.client_burst * every_us - now_us)
 
     def _take_back(
-        self, queued: QueuedPod, decision: Decision, why: str, plugins: list[str]
+        self, queued: QueuedPod, decision: Decision, reason: str, plugins: list[str]
     ) -> None:
         """Remove the assumed Pod after a failed binding, and wake Pods that may use its
         resources.
@@ -327,10 +332,10 @@ class SchedulerLoop:
         to = ""
         if self.scheduler.is_waiting(pod):
             to = self.queue.return_unschedulable(queued, plugins, now_ms=self.scheduler.now_ms)
-            self.messages[pod.key] = why
+            self.messages[pod.key] = reason
         else:
             self.queue.done(pod.metadata.uid)
-        self.scheduler.tell("bind_failed", {"pod": pod.key, "node": node, "why": why, "to": to})
+        self.scheduler.tell("bind_failed", {"pod": pod.key, "node": node, "why": reason, "to": to})
         self.tell_moves(moves)
         self.wake()
 
@@ -344,9 +349,8 @@ class SchedulerLoop:
         pod = queued.pod
         generation = self.generation
         candidates = decision.diagnosis.candidates()
-        decision.cycle.state[f"{PREEMPTION}.offset"] = (
-            self.rng.randrange(len(candidates)) if candidates else 0
-        )
+        offset = self.rng.randrange(len(candidates)) if candidates else 0
+        decision.cycle.state[f"{PREEMPTION}.offset"] = offset
         result = self.framework.post_filter(decision)
         message = decision.message
         self._notify_observers(decision)
@@ -400,11 +404,8 @@ class SchedulerLoop:
         elif change.new is not None:
             self.cluster.update(change.new)
             if isinstance(change.new, PersistentVolumeClaim):
-                self.move(
-                    events.CLAIM_UPDATE if change.old is not None else events.CLAIM_ADD,
-                    change.old,
-                    change.new,
-                )
+                event = events.CLAIM_UPDATE if change.old is not None else events.CLAIM_ADD
+                self.move(event, change.old, change.new)
         else:
             self.cluster.remove(change.object)
 
@@ -422,10 +423,11 @@ class SchedulerLoop:
         is_new = new.name not in self.tree
         self.tree.update(new)
         self.cache.add_node(new)
-        for event in (
-            (events.NODE_ADD,) if is_new or old is None else tuple(events.node_changes(old, new))
-        ):
-            self.move(event, None if is_new else old, new)
+        if is_new or old is None:
+            self.move(events.NODE_ADD, None, new)
+            return
+        for event in tuple(events.node_changes(old, new)):
+            self.move(event, old, new)
 
     def _hear_pod(self, old: Pod | None, new: Pod | None) -> None:
         if new is not None and has_node(new):
@@ -487,9 +489,9 @@ def has_node(pod: Pod) -> bool:
 
 
 def _tie_break(settings: SchedulerSettings, seed: int) -> TieBreak:
-    chosen = settings.tie_break or (
-        "heap" if minor(settings.release) >= minor("1.35") else "random"
-    )
+    chosen = settings.tie_break
+    if not chosen:
+        chosen = "heap" if minor(settings.release) >= minor("1.35") else "random"
     if chosen == "random":
         return ties.at_random(stream(seed, "ties"))
     return ties.first if chosen == "first" else ties.heap_order

@@ -24,6 +24,7 @@ def is_script(first: object) -> bool:
     if isinstance(first, list | tuple):
         return bool(first) and is_script(first[0])
     lines = split_script(first[:10_000]) if isinstance(first, str) else []
+    # A command has several words, and its first word is not a YAML key.
     if not lines or " " not in lines[0] or lines[0].split()[0].endswith(":"):
         return False
     with suppress(OSError, ValueError):  # a long script is not a valid path
@@ -40,5 +41,9 @@ def read_named_files(script: Iterable[Fault | str], known: Mapping[str, str]) ->
     Raises:
         ClusterError: such a file cannot be read.
     """
-    lines = [line for line in read_faults(script, SYSTEM) if not known.keys() >= {*names_in(line)}]
+    lines = [
+        line
+        for line in read_faults(script, SYSTEM)
+        if any(name not in known for name in names_in(line))
+    ]
     return {**manifests_of(lines, Path()), **known}

@@ -53,6 +53,7 @@ TARGETS = (
 )
 SPAN_MS = 20_000
 LINES = (3, 9)
+"""The minimum and maximum number of lines in one try."""
 SEARCHING = Words("Searching", "正在搜索")
 RUNS = Words("runs", "次运行")
 
@@ -67,11 +68,13 @@ def invented(rng: Random) -> tuple[str, ...]:
     for _ in range(rng.randint(*LINES)):
         at_ms = rng.randrange(SPAN_MS)
         if rng.random() < 0.6:
-            lines.append(f"at {at_ms}ms {rng.choice(COMMANDS).format(rng.randint(0, 6))}")
+            template = rng.choice(COMMANDS)
+            replicas = rng.randint(0, 6)
+            lines.append(f"at {at_ms}ms {template.format(replicas)}")
         else:
-            lines.append(
-                f"at {at_ms}ms stop {rng.choice(TARGETS)} until {at_ms + rng.randint(500, 8_000)}ms"
-            )
+            target = rng.choice(TARGETS)
+            until_ms = at_ms + rng.randint(500, 8_000)
+            lines.append(f"at {at_ms}ms stop {target} until {until_ms}ms")
     return tuple(lines)
 
 
@@ -129,7 +132,8 @@ def _search(
 ) -> Trace | None:
     for number in range(tries):
         rng = stream(seed, "search", str(number))
-        lines, watch_ms = invented(rng), rng.choice((5, 60, 300))
+        lines = invented(rng)
+        watch_ms = rng.choice((5, 60, 300))
 
         def run(
             lines: Sequence[str], number: int = number, watch_ms: int = watch_ms

@@ -1,6 +1,6 @@
 """The settings of a cluster's run: its size and its delays.
 
-This module does not import the simulation, so views and laboratories can read the same defaults.
+This module does not import the simulation, so views and labs can read the same defaults.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Decide when a cluster has settled: when a longer run would not change the fate of any Pod.
 
 A cluster is never silent, because leases are renewed and failing containers restart forever. So
-the run waits only for what can still be news: a start, a probe's result, a retry or a first Job.
+the run waits only for what can still change: a start, a probe's result, a retry or a first Job.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ QUIET_MS = 10_000
 AUTOSCALER_S = 30
 """An autoscaler needs this much longer, because it waits for two scrapes of the metrics."""
 WATCHED_MS = 60_000
-"""How long a Pod is watched at least if it has a problem, or runs a script that may cause one."""
+"""The minimum time to watch a Pod that has a problem, or runs a script that may cause one."""
 CHECK_EVERY_US = 5_000_000
 
 
@@ -80,6 +80,7 @@ class Settling(Observer):
             self._progress_ms = now_ms
 
     def _is_repetition(self, pod: Any) -> bool:
+        """Return whether a Pod belongs to the second or a later Job of a CronJob."""
         return pod.controller is not None and pod.controller.uid in self._repeated_jobs
 
     def _expects_news(self, now_ms: int, limit_ms: int) -> bool:

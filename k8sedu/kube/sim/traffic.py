@@ -114,11 +114,8 @@ class Traffic:
                 key = pod.metadata.uid, container.id
                 self._used_us[key] = self._used_us.get(key, 0) + queue.cpu_us - before.cpu_us
             if self._ticks * TICK_MS % TELL_MS == 0:
-                self.cluster.recording.note(
-                    "traffic",
-                    self.name,
-                    **told(service, load.per_s(now_ms - began_ms), queue, backends),
-                )
+                detail = told(service, load.per_s(now_ms - began_ms), queue, backends)
+                self.cluster.recording.note("traffic", self.name, **detail)
         self.cluster.later(TICK_MS * 1_000, self._tick)
 
     def _pods(self, service: str) -> list[tuple[Pod, ContainerRecord | None]]:
@@ -128,7 +125,8 @@ class Traffic:
         kubelets = self.cluster.kubelets
         destination = self.cluster.clients.destinations().get(service)
         pods: list[tuple[Pod, ContainerRecord | None]] = []
-        for endpoint in self.endpoints(destination) if destination else ():
+        endpoints = self.endpoints(destination) if destination else ()
+        for endpoint in endpoints:
             if delivery_failure(kubelets, endpoint.ip, endpoint.port, source=NO_NODE):
                 pods.append((Pod(), None))
             else:

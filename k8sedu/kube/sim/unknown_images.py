@@ -98,9 +98,8 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     from k8sedu.kube.images.image_servers.servers import server_in
 
     is_modeled = bool(behavior.memory_bytes or behavior.cpu_milli)  # `stress`
-    is_plain = short_name(container.image) in PLAIN - LANGUAGES and (
-        is_modeled or not container.command
-    )
+    is_plain_image = short_name(container.image) in PLAIN - LANGUAGES
+    is_plain = is_plain_image and (is_modeled or not container.command)
     if behavior.command or is_plain:
         return ""
     about = f'the image "{container.image}"'
@@ -117,5 +116,5 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     is_known = server_in(container) is not None and not is_rebuilt(container.image)
     if is_known or (is_made_up and not is_probed):
         return ""
-    health = " and passes the probes that reach it" * is_probed
+    health = " and passes the probes that reach it" if is_probed else ""
     return f"does not know {about}, and assumes that it runs until it is stopped{health}"

@@ -28,7 +28,8 @@ from k8sedu.kube.sim.connection import Connection
 Reserved = Iterable[tuple[PersistentVolumeClaim, PersistentVolume | None]]
 """Claims, each with its reserved volume, or None if a new one must be provisioned."""
 PLUGIN = "VolumeBinding"
-LOOK_US, TIMEOUT_US = 1_000_000, 600 * 1_000_000
+LOOK_US = 1_000_000
+TIMEOUT_US = 600 * 1_000_000
 
 
 class BindingScheduler(Protocol):

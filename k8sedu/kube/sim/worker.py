@@ -19,8 +19,10 @@ from k8sedu.kube.sim.connection import NOTHING, Connection
 from k8sedu.sim.seeds import stream
 
 THINK_US = 500
+"""The duration of a sync without its requests."""
 RETRY_US = 1_000_000
-BURST, QPS = 100, 20
+BURST = 100
+QPS = 20
 """In a served cluster, a sync creates or deletes at most `BURST` Pods. After so many requests, the
 controller waits as long as they take at `QPS` requests per second (`--kube-api-qps` of
 kube-controller-manager). Real clients get their responses in between.
@@ -52,7 +54,9 @@ class Worker:
         """Key → the step that caused its sync."""
         self._busy_until_us = 0
         self._planned_us: int | None = None
-        self._sync, loop.sync = loop.sync, self._look
+        # Wrap the controller's sync function, so that each write is recorded with its cause.
+        self._sync = loop.sync
+        loop.sync = self._look
         loop.queue.noticed = self._notice
         self._listeners: list[Listener] = []
         self._rng = stream(cluster.seed, connection.name)
@@ -116,10 +120,11 @@ class Worker:
         """Schedule the loop for the next time at which it has something to do."""
         queue = self.loop.queue
         now_us = self.cluster.now_us
-        due_us = (
-            now_us if len(queue) else queue.next_ms * 1_000 if queue.next_ms is not None else None
-        )
-        if due_us is None:
+        if len(queue):
+            due_us = now_us
+        elif queue.next_ms is not None:
+            due_us = queue.next_ms * 1_000
+        else:
             return
         at_us = max(due_us, self._busy_until_us, now_us)
         if self._planned_us is None or at_us < self._planned_us:
@@ -134,9 +139,9 @@ class Worker:
         self.connection.because = NOTHING
         actions = self.loop.work(now_ms=self.cluster.now_ms)
         sent = self.connection.requests - before
-        self._busy_until_us = (
-            self.cluster.now_us + THINK_US + sent.bit_length() * self.cluster.request_us
-        )
+        # The time grows as if the requests were sent in parallel batches of 1, 2, 4 and so on.
+        batches = sent.bit_length()
+        self._busy_until_us = self.cluster.now_us + THINK_US + batches * self.cluster.request_us
         if sent >= BURST and self.cluster.clock_ms is not None:
             only_deletes = actions and all(action.startswith("delete ") for action in actions)
             self._busy_until_us += sent * 1_000_000 // (DELETE_QPS if only_deletes else QPS)
