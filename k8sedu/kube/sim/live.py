@@ -194,7 +194,7 @@ class LiveCluster:
         """What a checkpoint leaves out: SimPy's counter only orders events, so it need not go
         back.
         """
-        return [each for each in vars(self.cluster.env).values() if isinstance(each, count)]
+        return [value for value in vars(self.cluster.env).values() if isinstance(value, count)]
 
     @property
     def files(self) -> dict[str, str]:
@@ -203,19 +203,19 @@ class LiveCluster:
 
     def go_on(self, lines: Iterable[str | Fault] = (), *, until_us: int) -> None:
         """Run each line at its time, and simulate everything else up to `until_us`."""
-        planned = tuple(
+        new_lines = tuple(
             line if isinstance(line, Fault) else Fault.parse(line, SYSTEM) for line in lines
         )
-        self.lines += planned
+        self.lines += new_lines
         self._end_us = until_us
         if self.is_over:
             return
         with collector_asleep():
             try:
-                for line in planned:
-                    self._run(line.at_us)
+                for line in new_lines:
+                    self._run_until(line.at_us)
                     self.people.do(line)
-                self._run(until_us)
+                self._run_until(until_us)
             except BrokenPromiseError:
                 self.is_over = True
 
@@ -225,33 +225,33 @@ class LiveCluster:
         """
         with collector_asleep():
             while self.now_us < until_us and not self.is_over and has_time():
-                self.go_on(until_us=min(until_us, self._next_us() + 1))
+                self.go_on(until_us=min(until_us, self._next_event_us() + 1))
 
     def finish_scheduling(self) -> None:
         """Simulate until the scheduler waits for Pods, but at most for a second. Only then can the
         cluster return to a checkpoint, because the scheduler's loop is a generator.
         """
         scheduler = self.cluster.components.get(Scheduler.name)
-        last_us = self.now_us + 1_000_000
+        deadline_us = self.now_us + 1_000_000
         while isinstance(scheduler, Scheduler) and scheduler.loop.alarm.triggered:
-            if self.is_over or self.now_us >= last_us:
+            if self.is_over or self.now_us >= deadline_us:
                 return
             self.go_on(until_us=self.now_us + 10_000)
 
-    def _next_us(self) -> int:
+    def _next_event_us(self) -> int:
         """Return the time of the next event. Heartbeats make sure that there always is one."""
         env = self.cluster.env
         # At each pause, SimPy leaves an empty event at the current time, which hides the next one.
         if env.peek() == env.now:
-            self._supervised(self.cluster.step)
+            self._run_supervised(self.cluster.step)
         return int(env.peek())
 
-    def _run(self, until_us: int) -> None:
+    def _run_until(self, until_us: int) -> None:
         """Simulate up to a time, without the events at exactly that time."""
         while until_us > self.now_us:
-            self._supervised(lambda: self.cluster.env.run(until=until_us))
+            self._run_supervised(lambda: self.cluster.env.run(until=until_us))
 
-    def _supervised(self, simulate: Callable[[], object]) -> None:
+    def _run_supervised(self, simulate: Callable[[], object]) -> None:
         """Simulate, and leave an error in k8sedu to the supervisor if the cluster has one."""
         try:
             simulate()
@@ -281,8 +281,8 @@ class LiveCluster:
         """Run a kubectl command now, as a line of the run. Return its first output."""
         self.lines += (Fault("command", self.now_us, Frozen(text=text)),)
         with collector_asleep():
-            answer: Result = self.people.type(text)
-        return answer
+            result: Result = self.people.type(text)
+        return result
 
     def changes(self, revision: int) -> Iterator[tuple[bytes, bytes | None]]:
         """Yield the etcd keys that have changed after a revision, each with its value, or with None
@@ -341,7 +341,7 @@ class LiveCluster:
                 frame=frame,
             )
             steps = (*steps, end_step)
-        parameters = self._parameters(self.all_lines if lines is None else lines)
+        parameters = self._collect_parameters(self.all_lines if lines is None else lines)
         return Trace(SYSTEM, self.seed, Frozen(parameters), steps)
 
     def finish(self) -> Trace:
@@ -350,7 +350,7 @@ class LiveCluster:
         self.cluster.close()
         return trace
 
-    def _parameters(self, lines: tuple[Fault, ...]) -> dict[str, Any]:
+    def _collect_parameters(self, lines: tuple[Fault, ...]) -> dict[str, Any]:
         settings = self.settings._replace(duration_ms=self._end_us // 1_000)._asdict()
         if not self.settings.detailed_nodes:
             del settings["detailed_nodes"]  # the digest of a stored run covers its parameters

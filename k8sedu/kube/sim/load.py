@@ -41,7 +41,7 @@ _STEP = re.compile(
     rf"(?:{_RATE} ?)?(?:(?:rising|falling) to {_RATE} (?:in|within|over) {_TIME}|for {_TIME})?"
 )
 _WAVE = re.compile(rf"between {_RATE} and {_RATE} every {_TIME}")
-_EACH = re.compile(rf"each (?:takes|needs) {_TIME}")
+_REQUEST_COST = re.compile(rf"each (?:takes|needs) {_TIME}")
 _UNITS = ((r"min(ute)?s?", "m"), (r"sec(ond)?s?", "s"), (r"h(ou)?rs?", "h"))
 
 
@@ -106,60 +106,60 @@ def read_load(text: str) -> Load:
     normalized = " ".join(normalize("NFKC", text).replace("、", ",").lower().split())
     clauses = (part.strip().removeprefix("then ") for part in re.split(r"[,;]", normalized))
     for clause in filter(None, clauses):
-        cost = _EACH.fullmatch(clause)
+        cost = _REQUEST_COST.fullmatch(clause)
         wave = _WAVE.fullmatch(clause)
         step = _STEP.fullmatch(clause)
         if cost is not None:
-            request_us = 1_000 * _ms(cost[1], text)
+            request_us = 1_000 * _parse_duration_ms(cost[1], text)
         elif wave is not None and not points:
             low_rate, high_rate, period = wave.groups()
-            low = _milli(low_rate)
-            high = _milli(high_rate)
-            period_ms = _ms(period, text)
+            low = _parse_rate(low_rate)
+            high = _parse_rate(high_rate)
+            period_ms = _parse_duration_ms(period, text)
             points = [Point(0, low), Point(period_ms // 2, high), Point(period_ms, low)]
         elif step is not None and not period_ms and (step[1] or points):
             # Only the first step must state the rate at which it starts.
             points += _parse_step(step, points[-1] if points else Point(0, 0), text)
         else:
-            raise _unknown(text)
+            raise _build_load_error(text)
     if not points or request_us <= 0:
-        raise _unknown(text)
+        raise _build_load_error(text)
     return Load(tuple(points), period_ms, request_us)
 
 
 def _parse_step(step: re.Match[str], previous: Point, text: str) -> list[Point]:
     """Return the start of a step, and its end if the step has a duration."""
     start_rate, end_rate, ramp_time, hold_time = step.groups()
-    start = Point(previous.at_ms, _milli(start_rate) if start_rate else previous.per_s)
+    start = Point(previous.at_ms, _parse_rate(start_rate) if start_rate else previous.per_s)
     duration = ramp_time or hold_time
     if not duration:
         return [start]
-    end_ms = start.at_ms + _ms(duration, text)
-    return [start, Point(end_ms, _milli(end_rate) if end_rate else start.per_s)]
+    end_ms = start.at_ms + _parse_duration_ms(duration, text)
+    return [start, Point(end_ms, _parse_rate(end_rate) if end_rate else start.per_s)]
 
 
-def _unknown(text: str) -> LoadError:
+def _build_load_error(text: str) -> LoadError:
     return LoadError(
         f'the load is "{text.strip()}", expected one such as "50/s rising to 400/s in 2 min, then'
         ' 20/s"'
     )
 
 
-def _milli(rate: str) -> int:
+def _parse_rate(rate: str) -> int:
     """Parse a decimal number into thousandths."""
-    whole, _, rest = rate.partition(".")
-    return int(whole) * 1_000 + int(rest.ljust(3, "0"))
+    integer, _, fraction = rate.partition(".")
+    return int(integer) * 1_000 + int(fraction.ljust(3, "0"))
 
 
-def _ms(time: str, text: str) -> int:
-    for long, short in _UNITS:
-        time = re.sub(rf"(?<=[0-9 ]){long}(?![a-z])", short, time)
+def _parse_duration_ms(time: str, text: str) -> int:
+    for unit_pattern, symbol in _UNITS:
+        time = re.sub(rf"(?<=[0-9 ]){unit_pattern}(?![a-z])", symbol, time)
     try:
         duration = duration_ms(time.replace(" ", ""))
     except TimeError:
         duration = 0
     if not duration:
-        raise _unknown(text)
+        raise _build_load_error(text)
     return duration
 
 
@@ -201,19 +201,27 @@ class Queue(NamedTuple):
         >>> over.requests.served // MILLION, over.requests.waiting // MILLION, over.latency_us
         (50, 50, 1400000)
         """
-        comes = load.per_s(now_ms)
-        missed = comes * backends.dead // (backends.working + backends.dead) if backends.dead else 0
-        able = backends.working * backends.cpu_milli * 1_000_000 // load.request_us
-        after = flow(self.requests, comes_per_s=comes - missed, answers_per_s=able, ms=step_ms)
-        queue = after._replace(lost=after.lost + missed * step_ms)
-        if not able:
-            return Queue(queue, self.cpu_us)
-        worked_us = (
-            (queue.served - self.requests.served) * load.request_us // (MILLION * backends.working)
+        arrival_rate = load.per_s(now_ms)
+        dead_rate = (
+            arrival_rate * backends.dead // (backends.working + backends.dead)
+            if backends.dead
+            else 0
         )
-        alone_us = load.request_us * 1_000 // backends.cpu_milli
-        spare = max(FULL, 1_000 - (comes - missed) * 1_000 // able)
+        capacity = backends.working * backends.cpu_milli * 1_000_000 // load.request_us
+        advanced = flow(
+            self.requests, comes_per_s=arrival_rate - dead_rate, answers_per_s=capacity, ms=step_ms
+        )
+        requests = advanced._replace(lost=advanced.lost + dead_rate * step_ms)
+        if not capacity:
+            return Queue(requests, self.cpu_us)
+        used_cpu_us = (
+            (requests.served - self.requests.served)
+            * load.request_us
+            // (MILLION * backends.working)
+        )
+        service_us = load.request_us * 1_000 // backends.cpu_milli
+        spare_capacity = max(FULL, 1_000 - (arrival_rate - dead_rate) * 1_000 // capacity)
         # In an M/M/1 queue, the response time is the service time divided by the spare capacity.
-        response_us = alone_us * 1_000 // spare
-        backlog_us = queue.waiting * 1_000 // able
-        return Queue(queue, self.cpu_us + worked_us, response_us + backlog_us)
+        response_us = service_us * 1_000 // spare_capacity
+        backlog_us = requests.waiting * 1_000 // capacity
+        return Queue(requests, self.cpu_us + used_cpu_us, response_us + backlog_us)

@@ -88,7 +88,7 @@ class Metrics(NoMetrics):
         self.works = True
         self.server = MetricsServer(resolution_ms=self.server.resolution_ms)
         self._generation += 1
-        self._ask_again(self._generation)
+        self._scrape_periodically(self._generation)
 
     def stop(self) -> None:
         """Stop the process."""
@@ -126,7 +126,7 @@ class Metrics(NoMetrics):
         self._readings[name] = readings(self.cluster, kubelet)
         self.cluster.later(READ_MS * 1_000, partial(self._read_counters, name))
 
-    def _ask_again(self, generation: int) -> None:
+    def _scrape_periodically(self, generation: int) -> None:
         """Scrape all reachable kubelets, and schedule the next scrape."""
         if generation != self._generation:
             return
@@ -139,9 +139,11 @@ class Metrics(NoMetrics):
             for name, kubelet in self.cluster.kubelets.on.items()
             if kubelet.can_speak
         }
-        pods = {key: pod for of_pods, _ in usages.values() for key, pod in of_pods.items()}
+        pods = {key: pod for by_pod, _ in usages.values() for key, pod in by_pod.items()}
         self.server.scrape(pods, {name: node for name, (_, node) in usages.items()})
-        self.cluster.later(self.server.resolution_ms * 1_000, partial(self._ask_again, generation))
+        self.cluster.later(
+            self.server.resolution_ms * 1_000, partial(self._scrape_periodically, generation)
+        )
 
     # -- API -----------------------------------------------------------------------------------
 
@@ -164,7 +166,7 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
     by_pod = {}
     total_us = 0
     total_bytes = 0
-    is_whole = cluster.settings.has_detailed_nodes
+    is_detailed = cluster.settings.has_detailed_nodes
     workers = kubelet.workers.workers if kubelet.has_power else {}
     for uid, worker in workers.items():
         pod = kubelet.pods[uid]
@@ -172,17 +174,17 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
         memory = runtime.memory_bytes(now_ms)
         containers = {}
         for record in runtime.seen.running:
-            own_us = runtime.cpu_milli(record.name) * (now_ms - record.started_ms)
-            used_us = own_us + cluster.traffic.used_us(uid, record)
+            background_us = runtime.cpu_milli(record.name) * (now_ms - record.started_ms)
+            used_us = background_us + cluster.traffic.used_us(uid, record)
             used_bytes = memory[record.name]
-            if is_whole:
+            if is_detailed:
                 used_bytes = used_bytes or _idle_mib(record.image) * 2**20
             containers[record.name] = Reading(now_ms, record.started_ms, used_us, used_bytes)
             total_us += used_us
             total_bytes += used_bytes
         if containers:
             by_pod[pod.key] = PodReadings(pod.labels, containers)
-    if is_whole:
+    if is_detailed:
         total_us += SYSTEM_MILLI * now_ms
         total_bytes += (SYSTEM_MIB + POD_MIB * len(by_pod)) * 2**20
     return by_pod, Reading(now_ms, -1, total_us, total_bytes)

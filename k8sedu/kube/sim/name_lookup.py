@@ -55,7 +55,7 @@ class NameLookup:
         resolver = self._resolver(source)
         if not resolver.is_answered:
             return ""
-        records = self._records(source, host) if resolver.knows_cluster else ()
+        records = self._find_records(source, host) if resolver.knows_cluster else ()
         addresses = [record.value for record in records if record.type in ADDRESSES]
         if addresses:
             return addresses[self._rng.randrange(len(addresses))]
@@ -66,33 +66,33 @@ class NameLookup:
         services = self.cluster.proxies.informers[0].cache
         return is_on_internet(name, {service.namespace for service in services})
 
-    def _query(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...] | None:
+    def _send_query(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...] | None:
         """Return the answer to a query, or None if no server answers."""
         resolver = self._resolver(source)
         if not resolver.is_answered:
             return None
-        records = self._records(source, name, kind) if resolver.knows_cluster else ()
+        records = self._find_records(source, name, kind) if resolver.knows_cluster else ()
         is_alias = bool(records) and records[-1].type == "CNAME"
-        last = records[-1].value if is_alias else name
-        if (is_alias or not records) and kind in {"", "A"} and self._is_on_internet(last):
-            return (*records, Record(last.removesuffix("."), "A", INTERNET_IP))
+        final_name = records[-1].value if is_alias else name
+        if (is_alias or not records) and kind in {"", "A"} and self._is_on_internet(final_name):
+            return (*records, Record(final_name.removesuffix("."), "A", INTERNET_IP))
         return records
 
-    def _dns(self) -> Dns:
+    def _build_dns(self) -> Dns:
         connection = self.cluster.connect("curl")
         return Dns([*connection.list(Service).items, *connection.list(EndpointSlice).items])
 
-    def _records(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...]:
+    def _find_records(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...]:
         """Return the DNS records that a Pod receives for a name, including the name of a Pod's
         address, such as `10-244-1-5.shop.pod.cluster.local`.
         """
         if kind == "PTR":
             ip = ".".join(reversed(name.partition(".in-addr")[0].split(".")))
-            owner = self._dns().name_of(ip)
+            owner = self._build_dns().name_of(ip)
             return (Record(name, "PTR", f"{owner}."),) if owner else ()
-        dns = self._dns()
+        dns = self._build_dns()
         names = pod_dns(source.spec, source.namespace or "default").names(name)
-        records = next(filter(None, (records_of(dns, full, kind) for full in names)), ())
+        records = next(filter(None, (records_of(dns, full_name, kind) for full_name in names)), ())
         for observer in self.cluster.recording.observers:
             observer.on_lookup(
                 source, name, is_resolved=bool(records) or self._is_on_internet(name)
@@ -113,44 +113,50 @@ class NameLookup:
 
     def dig(self, source: Pod, name: str, kind: str) -> Output:
         """Return one line for each DNS record: its name, type and value."""
-        records = self._query(source, name, kind)
+        records = self._send_query(source, name, kind)
         if records is None:
             return Output(error=";; no servers could be reached\n", code=9)
         lines = (f"{record.name} {record.type} {record.value}\n" for record in records)
-        return Output("".join(lines), _assumptions(records))
+        return Output("".join(lines), _describe_assumptions(records))
 
     def look_up(self, source: Pod, host: str) -> Output:
         """Return the output of BusyBox's `nslookup`, which lists every address with its name."""
-        dns = self._dns()
-        asked = next(iter(pod_dns(source.spec, source.namespace).nameservers), CLUSTER_DNS)
-        server = DNS_SERVER if asked == CLUSTER_DNS else f"Server:    {asked}\nAddress 1: {asked}\n"
-        records = self._query(source, host)
+        dns = self._build_dns()
+        nameserver = next(iter(pod_dns(source.spec, source.namespace).nameservers), CLUSTER_DNS)
+        header = (
+            DNS_SERVER
+            if nameserver == CLUSTER_DNS
+            else f"Server:    {nameserver}\nAddress 1: {nameserver}\n"
+        )
+        records = self._send_query(source, host)
         if records is None:
             return Output(";; connection timed out; no servers could be reached\n", code=1)
         if re.fullmatch(r"[\d.]+", host) and dns.name_of(host):  # a reverse lookup
             records = (Record(host, "A", host),) if self._resolver(source).knows_cluster else ()
         addresses = [record.value for record in records if record.type in ADDRESSES]
         if records and not addresses:
-            words = {"CNAME": "canonical name", "SRV": "service"}
-            found = (f"{each.name}\t{words[each.type]} = {each.value}" for each in records)
-            return Output("\n".join([server, *found, ""]))
+            type_names = {"CNAME": "canonical name", "SRV": "service"}
+            record_lines = (
+                f"{record.name}\t{type_names[record.type]} = {record.value}" for record in records
+            )
+            return Output("\n".join([header, *record_lines, ""]))
         if not addresses:
-            return Output(server, f"nslookup: can't resolve '{host}'\n", 1)
+            return Output(header, f"nslookup: can't resolve '{host}'\n", 1)
         lines = [
             f"Address {number}: {ip} {dns.name_of(ip)}" for number, ip in enumerate(addresses, 1)
         ]
         aliases = []
         if addresses == [INTERNET_IP]:
             aliases = [
-                f"{each.name}\tcanonical name = {each.value}"
-                for each in records
-                if each.type == "CNAME"
+                f"{record.name}\tcanonical name = {record.value}"
+                for record in records
+                if record.type == "CNAME"
             ]
-        text = "\n".join([server, *aliases, f"Name:      {host}", *lines, ""])
-        return Output(text, _assumptions(records))
+        text = "\n".join([header, *aliases, f"Name:      {host}", *lines, ""])
+        return Output(text, _describe_assumptions(records))
 
 
-def _assumptions(records: tuple[Record, ...]) -> str:
+def _describe_assumptions(records: tuple[Record, ...]) -> str:
     """Return a notice for each record whose address is assumed."""
     return "".join(
         ASSUMED.format(record.name, record.value)

@@ -89,11 +89,11 @@ class NodeStatusReporter:
 
     def write_events(self, before: Collection[str], conditions: Collection[str]) -> None:
         """Write the events of conditions that have changed."""
-        about = Node.of({"metadata": {"name": self.name, "uid": self.name}})
+        node = Node.of({"metadata": {"name": self.name, "uid": self.name}})
         changed = set(before) ^ set(conditions)
         for condition in sorted(EVENTS.keys() & changed):
             has_begun = condition in conditions
             for kind, reason, message in EVENTS[condition][has_begun]:
                 text = message.format(self.name)
                 now_ms = self.cluster.now_ms
-                self.events.write(about, reason, text, type=kind, now_ms=now_ms)
+                self.events.write(node, reason, text, type=kind, now_ms=now_ms)

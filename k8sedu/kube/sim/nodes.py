@@ -65,13 +65,13 @@ releases.
 
 def node_document(name: str, number: int) -> dict[str, Any]:
     """Return the Node that a kubelet registers."""
-    moment = times.to_text(0)
+    timestamp = times.to_text(0)
     status = {
         "capacity": AMOUNTS,
         "allocatable": AMOUNTS,
         "addresses": [{"type": "InternalIP", "address": node_ip(number)}],
         "nodeInfo": SOFTWARE,
-        "conditions": [_build_condition(kind, state, moment) for kind, state in FINE.items()],
+        "conditions": [_build_condition(kind, state, timestamp) for kind, state in FINE.items()],
     }
     return {**plain_node(name), "status": status}
 
@@ -98,8 +98,8 @@ def with_hostname(node: Node) -> Node:
 def own_document(node: Node, number: int) -> dict[str, Any]:
     """Return a user's Node with the address and the conditions that its kubelet has in a run."""
     document = with_hostname(node).document()
-    usual = node_document(node.name, number)["status"]
-    status = {**usual, **document["status"], "addresses": usual["addresses"]}
+    default_status = node_document(node.name, number)["status"]
+    status = {**default_status, **document["status"], "addresses": default_status["addresses"]}
     status["capacity"] = node.status.capacity or node.status.allocatable
     status["allocatable"] = node.status.allocatable or node.status.capacity
     return {**document, "status": status}
@@ -109,12 +109,12 @@ def whole_document(name: str, number: int) -> dict[str, Any]:
     """Return the Node with all fields of a real kubelet, for clients that display these fields."""
     document = node_document(name, number)
     network = f"{pod_network(number)}.0/24"
-    machine = md5(name.encode(), usedforsecurity=False).hexdigest()
+    machine_id = md5(name.encode(), usedforsecurity=False).hexdigest()
     amounts = {**AMOUNTS, "ephemeral-storage": "100Gi", "hugepages-1Gi": "0", "hugepages-2Mi": "0"}
     identity = {
-        "machineID": machine,
-        "systemUUID": machine,
-        "bootID": machine,
+        "machineID": machine_id,
+        "systemUUID": machine_id,
+        "bootID": machine_id,
         "kubeProxyVersion": "",
     }
     addresses = [*document["status"]["addresses"], {"type": "Hostname", "address": name}]
@@ -126,11 +126,11 @@ def whole_document(name: str, number: int) -> dict[str, Any]:
         "addresses": addresses,
         "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}},
     }
-    notes = {
+    annotations = {
         "node.alpha.kubernetes.io/ttl": "0",
         "volumes.kubernetes.io/controller-managed-attach-detach": "true",
     }
-    metadata = {**document["metadata"], "annotations": notes}
+    metadata = {**document["metadata"], "annotations": annotations}
     spec = {
         "podCIDR": network,
         "podCIDRs": [network],
@@ -159,11 +159,11 @@ def pod_network(number: int) -> str:
 
 def proxy_settings(name: str, number: int) -> ProxySettings:
     """Return the machine settings of a node's kube-proxy."""
-    own = node_ip(number)
+    ip = node_ip(number)
     network = pod_network(number)
-    interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{own}/16",), "cbr0": (f"{network}.1/24",)}
+    interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{ip}/16",), "cbr0": (f"{network}.1/24",)}
     return ProxySettings(
-        node_name=name, node_ip=own, interfaces=interfaces, local_value="10.244.0.0/14"
+        node_name=name, node_ip=ip, interfaces=interfaces, local_value="10.244.0.0/14"
     )
 
 
@@ -187,17 +187,17 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     '2026-01-01T00:00:00Z')]
     """
     now = times.to_text(now_ms)
-    known = {condition.type: condition for condition in node.status.conditions}
-    made = []
-    for kind, fine in FINE.items():
-        state = PRESSED[kind] if kind in pressures else fine
-        is_so, reason, _ = state
-        old = known.pop(kind, None)
-        if old is not None and (old.status, old.reason) == (is_so, reason):
-            made.append(old)
+    stored_conditions = {condition.type: condition for condition in node.status.conditions}
+    kubelet_conditions = []
+    for kind, healthy_state in FINE.items():
+        state = PRESSED[kind] if kind in pressures else healthy_state
+        new_status, reason, _ = state
+        old = stored_conditions.pop(kind, None)
+        if old is not None and (old.status, old.reason) == (new_status, reason):
+            kubelet_conditions.append(old)
         else:
-            made.append(Condition.of(_build_condition(kind, state, now)))
-    conditions = (*made, *known.values())
+            kubelet_conditions.append(Condition.of(_build_condition(kind, state, now)))
+    conditions = (*kubelet_conditions, *stored_conditions.values())
     status = node.status
     devices = {name: amount for name, amount in status.capacity.items() if "/" in name}
     allocatable = {**status.allocatable, **devices}

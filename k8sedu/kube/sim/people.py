@@ -38,7 +38,7 @@ whole files, which would otherwise be in every update of the film.
 """
 
 
-def _shortened(text: str) -> str:
+def _truncate_text(text: str) -> str:
     return text if len(text) <= LONGEST_SHOWN else f"{text[:LONGEST_SHOWN]}…"
 
 
@@ -86,7 +86,7 @@ class KubectlUser:
             self.type(arguments.text)
         elif line.kind == "before write":
             self.cluster.places[arguments.target].plan(
-                "before write", arguments.count, lambda _: self._interrupt(arguments.text)
+                "before write", arguments.count, lambda _: self._run_between_steps(arguments.text)
             )
         elif line.kind == "request":
             self.send(request_of(line))
@@ -95,7 +95,7 @@ class KubectlUser:
             end = FAULTS.end(line)
             self.plan([end] if end is not None else [])
 
-    def _interrupt(self, text: str) -> None:
+    def _run_between_steps(self, text: str) -> None:
         """Run a command between two steps of a component."""
         self.type(text)
 
@@ -103,45 +103,45 @@ class KubectlUser:
         """Run a command. Return kubectl's first output."""
         recording = self.cluster.recording
         is_transfer = self.cluster.clock_ms is not None and text.startswith("exec ")
-        recording.note("command", NAME, text=_shortened(text) if is_transfer else text)
+        recording.note("command", NAME, text=_truncate_text(text) if is_transfer else text)
         step = self.connection.because = len(recording.recorder) - 1
         self.connection.wants_latest = True
-        copied = read_copy(text)
-        answer = (
+        copy = read_copy(text)
+        result = (
             self.kubectl.run(text, now_ms=self.cluster.now_ms)
-            if copied is None
-            else self._copy(copied)
+            if copy is None
+            else self._copy_manifest(copy)
         )
         self.connection.wants_latest = False  # a waiting command watches the object
-        shown = answer
-        if is_transfer and sum(map(len, answer.lines)) > LONGEST_SHOWN:
-            shown = answer._replace(lines=tuple(_shortened("\n".join(answer.lines)).split("\n")))
-        self._answered(shown, step)
-        return answer
+        recorded_result = result
+        if is_transfer and sum(map(len, result.lines)) > LONGEST_SHOWN:
+            recorded_result = result._replace(
+                lines=tuple(_truncate_text("\n".join(result.lines)).split("\n"))
+            )
+        self._record_result(recorded_result, step)
+        return result
 
     def _report_change(self, request: ApiRequest, error: ApiError | None) -> None:
         for observer in self.cluster.recording.observers:
             observer.on_change(request, error)
 
-    def _copy(self, copied: Copy) -> Result:
+    def _copy_manifest(self, copy: Copy) -> Result:
         """Copy a manifest into a node's folder for static Pods, or remove it."""
-        kubelet = self.cluster.kubelets.on.get(copied.node)
-        if kubelet is None or not self.cluster.kubelets.is_reachable(copied.node):
+        kubelet = self.cluster.kubelets.on.get(copy.node)
+        if kubelet is None or not self.cluster.kubelets.is_reachable(copy.node):
             if kubelet is None:
-                problem = f"Could not resolve hostname {copied.node}: Name or service not known"
+                problem = f"Could not resolve hostname {copy.node}: Name or service not known"
             else:
-                problem = f"connect to host {copied.node} port 22: Connection timed out"
+                problem = f"connect to host {copy.node} port 22: Connection timed out"
             return Result((), f"ssh: {problem}", 255)
-        if copied.source and copied.source not in self.kubectl.files:
-            return Result((), f'scp: stat local "{copied.source}": No such file or directory', 255)
-        if not copied.source and copied.name not in kubelet.static.files:
+        if copy.source and copy.source not in self.kubectl.files:
+            return Result((), f'scp: stat local "{copy.source}": No such file or directory', 255)
+        if not copy.source and copy.name not in kubelet.static.files:
             return Result(
-                (), f"rm: cannot remove '{FOLDER}/{copied.name}': No such file or directory", 1
+                (), f"rm: cannot remove '{FOLDER}/{copy.name}': No such file or directory", 1
             )
-        items = (
-            manifest.load(self.kubectl.files[copied.source], copied.source) if copied.source else ()
-        )
-        kubelet.static.put(copied.name, tuple(item for item in items if isinstance(item, Pod)))
+        items = manifest.load(self.kubectl.files[copy.source], copy.source) if copy.source else ()
+        kubelet.static.put(copy.name, tuple(item for item in items if isinstance(item, Pod)))
         return Result()
 
     @cached_property
@@ -168,18 +168,18 @@ class KubectlUser:
         finally:
             self.connection.wants_latest = False
 
-    def _answered(self, result: Any, step: int) -> None:
+    def _record_result(self, result: Any, step: int) -> None:
         """Record a command's output, and poll again later if the command is still waiting."""
         if result.lines or result.problem:
             self.cluster.recording.note(
                 "answer", NAME, lines=result.lines, problem=result.problem, because=step
             )
         if result.waits:
-            self.cluster.later(AGAIN_US, lambda: self._go_on(result, step))
+            self.cluster.later(AGAIN_US, lambda: self._poll_command(result, step))
 
-    def _go_on(self, result: Any, step: int) -> None:
+    def _poll_command(self, result: Any, step: int) -> None:
         self.connection.because = step
-        later = self.kubectl.go_on(result, now_ms=self.cluster.now_ms)
+        new_result = self.kubectl.go_on(result, now_ms=self.cluster.now_ms)
         if self.on_progress is not None:
-            self.on_progress(step, later)
-        self._answered(later, step)
+            self.on_progress(step, new_result)
+        self._record_result(new_result, step)

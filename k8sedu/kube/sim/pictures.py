@@ -73,114 +73,114 @@ def images_of(spec: Any) -> tuple[str, ...]:
     return tuple(container.image for container in spec.containers)
 
 
-def _owner(found: ApiObject) -> str:
-    owner = found.controller
-    return f"{owner.kind}/{found.namespace}/{owner.name}" if owner is not None else ""
+def _owner_key(api_object: ApiObject) -> str:
+    owner = api_object.controller
+    return f"{owner.kind}/{api_object.namespace}/{owner.name}" if owner is not None else ""
 
 
-def _pod(found: Pod, now_us: int) -> Frozen:
-    statuses = found.status.container_statuses
+def _summarize_pod(pod: Pod, now_us: int) -> Frozen:
+    statuses = pod.status.container_statuses
     restarts = sum(container_status.restart_count for container_status in statuses)
-    is_daemon = found.controller is not None and found.controller.kind == "DaemonSet"
-    daemon_fields = {"only_for": node_of(found)} if is_daemon else {}
-    template_hash = found.labels.get(HASH_LABEL, "")
-    mounts = tuple(_mounts(found))
+    is_daemon = pod.controller is not None and pod.controller.kind == "DaemonSet"
+    daemon_fields = {"only_for": node_of(pod)} if is_daemon else {}
+    template_hash = pod.labels.get(HASH_LABEL, "")
+    mounts = tuple(_list_mounts(pod))
     return Frozen(
-        owner=_owner(found),
-        node=found.spec.node_name,
-        phase=phase_of(found),
-        ready=is_ready(found),
+        owner=_owner_key(pod),
+        node=pod.spec.node_name,
+        phase=phase_of(pod),
+        ready=is_ready(pod),
         restarts=restarts,
-        images=images_of(found.spec),
+        images=images_of(pod.spec),
         hash=template_hash,
-        ip=found.status.pod_ip,
+        ip=pod.status.pod_ip,
         created_us=now_us,
         mounts=mounts,
-        counts=is_active(found),
+        counts=is_active(pod),
         **daemon_fields,
     )
 
 
-def _mounts(found: Pod) -> Iterator[str]:
+def _list_mounts(pod: Pod) -> Iterator[str]:
     """Yield the objects that a Pod mounts as volumes."""
-    for volume in found.spec.volumes:
+    for volume in pod.spec.volumes:
         if volume.persistent_volume_claim is not None:
             claim_name = volume.persistent_volume_claim.claim_name
-            yield f"PersistentVolumeClaim/{found.namespace}/{claim_name}"
-        for kind, source, name in (
+            yield f"PersistentVolumeClaim/{pod.namespace}/{claim_name}"
+        for kind, source, name_field in (
             ("ConfigMap", volume.config_map, "name"),
             ("Secret", volume.secret, "secretName"),
         ):
             if source:
-                yield f"{kind}/{found.namespace}/{source[name]}"
+                yield f"{kind}/{pod.namespace}/{source[name_field]}"
 
 
-def _set(found: ReplicaSet, _: int) -> Frozen:
-    status = found.status
-    revision = found.metadata.annotations.get(REVISION, "")
-    template_hash = found.labels.get(HASH_LABEL, "")
-    is_observed = status.observed_generation == found.metadata.generation
+def _summarize_replica_set(replica_set: ReplicaSet, _: int) -> Frozen:
+    status = replica_set.status
+    revision = replica_set.metadata.annotations.get(REVISION, "")
+    template_hash = replica_set.labels.get(HASH_LABEL, "")
+    is_observed = status.observed_generation == replica_set.metadata.generation
     return Frozen(
-        owner=_owner(found),
-        replicas=found.spec.replicas or 0,
+        owner=_owner_key(replica_set),
+        replicas=replica_set.spec.replicas or 0,
         there=status.replicas,
         ready=status.ready_replicas,
         available=status.available_replicas,
         revision=revision,
         hash=template_hash,
-        images=images_of(found.spec.template.spec),
+        images=images_of(replica_set.spec.template.spec),
         is_observed=is_observed,
     )
 
 
-def _deployment(found: Deployment, _: int) -> Frozen:
-    wanted = wanted_by(found)
-    bounds = bounds_for(found)
-    status = found.status
+def _summarize_deployment(deployment: Deployment, _: int) -> Frozen:
+    replicas = wanted_by(deployment)
+    bounds = bounds_for(deployment)
+    status = deployment.status
     progress = next(
         (condition for condition in status.conditions if condition.type == "Progressing"), None
     )
-    is_rolling = found.spec.strategy.type != "Recreate"
-    max_pods = wanted + bounds.surge if is_rolling else wanted
-    min_available = wanted - bounds.unavailable if is_rolling else 0
-    revision = found.metadata.annotations.get(REVISION, "")
-    images = images_of(found.spec.template.spec)
+    is_rolling = deployment.spec.strategy.type != "Recreate"
+    max_pods = replicas + bounds.surge if is_rolling else replicas
+    min_available = replicas - bounds.unavailable if is_rolling else 0
+    revision = deployment.metadata.annotations.get(REVISION, "")
+    images = images_of(deployment.spec.template.spec)
     return Frozen(
-        replicas=wanted,
+        replicas=replicas,
         updated=status.updated_replicas,
         ready=status.ready_replicas,
         available=status.available_replicas,
         most=max_pods,
         least=min_available,
         revision=revision,
-        paused=found.spec.paused,
+        paused=deployment.spec.paused,
         images=images,
         condition=progress.reason if progress else "",
-        generation=found.metadata.generation,
+        generation=deployment.metadata.generation,
         observed=status.observed_generation,
     )
 
 
-def _service(found: Service, _: int) -> Frozen:
-    return Frozen(selector=Frozen(found.spec.selector), ip=found.spec.cluster_ip, endpoints=())
+def _summarize_service(service: Service, _: int) -> Frozen:
+    return Frozen(selector=Frozen(service.spec.selector), ip=service.spec.cluster_ip, endpoints=())
 
 
-def _daemons(found: DaemonSet, _: int) -> Frozen:
-    status = found.status
+def _summarize_daemon_set(daemon_set: DaemonSet, _: int) -> Frozen:
+    status = daemon_set.status
     return Frozen(
         replicas=status.desired_number_scheduled,
         ready=status.number_ready,
         updated=status.updated_number_scheduled,
         available=status.number_available,
-        images=images_of(found.spec.template.spec),
+        images=images_of(daemon_set.spec.template.spec),
     )
 
 
-def _job(found: Job, _: int) -> Frozen:
-    spec = found.spec
-    status = found.status
-    planned = found.metadata.annotations.get(SCHEDULED, "")
-    end = next(
+def _summarize_job(job: Job, _: int) -> Frozen:
+    spec = job.spec
+    status = job.status
+    scheduled_time = job.metadata.annotations.get(SCHEDULED, "")
+    outcome = next(
         (
             condition
             for condition in status.conditions
@@ -189,52 +189,54 @@ def _job(found: Job, _: int) -> Frozen:
         None,
     )
     completions = 1 if spec.completions is None else spec.completions
-    scheduled_us = 1_000 * to_ms(planned) if planned else None
+    scheduled_us = 1_000 * to_ms(scheduled_time) if scheduled_time else None
     return Frozen(
-        owner=_owner(found),
+        owner=_owner_key(job),
         completions=completions,
         active=status.active,
         succeeded=status.succeeded,
         failed=status.failed,
-        end=end.type if end else "",
-        reason=end.reason if end else "",
+        end=outcome.type if outcome else "",
+        reason=outcome.reason if outcome else "",
         planned_us=scheduled_us,
     )
 
 
-def _node(found: Node, _: int) -> Frozen:
+def _summarize_node(node: Node, _: int) -> Frozen:
     ready = next(
-        (condition.status for condition in found.status.conditions if condition.type == "Ready"),
+        (condition.status for condition in node.status.conditions if condition.type == "Ready"),
         "Unknown",
     )
-    taints = tuple(f"{taint.key}:{taint.effect}" for taint in found.spec.taints)
+    taints = tuple(f"{taint.key}:{taint.effect}" for taint in node.spec.taints)
     pressure = tuple(
         condition.type
-        for condition in found.status.conditions
+        for condition in node.status.conditions
         if condition.type.endswith("Pressure") and condition.status == "True"
     )
     return Frozen(
-        ready=ready, unschedulable=found.spec.unschedulable, taints=taints, pressure=pressure
+        ready=ready, unschedulable=node.spec.unschedulable, taints=taints, pressure=pressure
     )
 
 
-def _stateful(found: StatefulSet, _: int) -> Frozen:
-    status = found.status
-    claims = tuple(template.name for template in found.spec.volume_claim_templates)
+def _summarize_stateful_set(stateful_set: StatefulSet, _: int) -> Frozen:
+    status = stateful_set.status
+    claims = tuple(template.name for template in stateful_set.spec.volume_claim_templates)
     return Frozen(
-        replicas=size_of(found),
-        start=ordinals_of(found).start,
-        service=found.spec.service_name,
+        replicas=size_of(stateful_set),
+        start=ordinals_of(stateful_set).start,
+        service=stateful_set.spec.service_name,
         ready=status.ready_replicas,
         updated=status.updated_replicas,
         current=status.current_revision,
         update=status.update_revision,
-        images=images_of(found.spec.template.spec),
+        images=images_of(stateful_set.spec.template.spec),
         claims=claims,
     )
 
 
-def _whole_node(node: Frozen, machine: Frozen, proxy: bool, slots: tuple[str, ...]) -> Frozen:  # noqa: FBT001 (the values of `Shared.get`)
+def _add_machine_state(
+    node: Frozen, machine: Frozen, proxy: bool, slots: tuple[str, ...]
+) -> Frozen:  # noqa: FBT001 (the values of `Shared.get`)
     """Return a node as the API server stores it, with the actual state of its machine."""
     return node.evolve(
         has_power=machine.has_power,
@@ -246,7 +248,7 @@ def _whole_node(node: Frozen, machine: Frozen, proxy: bool, slots: tuple[str, ..
     )
 
 
-def _whole_service(service: Frozen, ready: tuple[str, ...], requests: tuple[int, int]) -> Frozen:
+def _add_traffic(service: Frozen, ready: tuple[str, ...], requests: tuple[int, int]) -> Frozen:
     """Return a Service with its ready Pods, and the numbers of answered and lost requests."""
     answered, lost = requests
     return service.evolve(endpoints=ready, answered=answered, lost=lost)
@@ -263,32 +265,36 @@ def _service_key(endpoint_slice: EndpointSlice) -> str:
     return f"{endpoint_slice.namespace}/{endpoint_slice.labels.get(SERVICE_NAME, '')}"
 
 
-def _custom(found: ApiObject) -> Frozen:
+def _summarize_custom_resource(resource: ApiObject) -> Frozen:
     """Return the columns of a custom resource, or its first plain fields if it has none. Ages are
     left out, because they change all the time.
     """
     fields = {}
-    for column in found.COLUMNS:
-        if column.title != "NAME" and column.cell(found, SOON_MS) == column.cell(found, LATE_MS):
-            fields[column.title.lower()] = str(column.cell(found, SOON_MS))
-    if not found.COLUMNS:
-        document = found.document()
-        halves = [document.get("spec"), document.get("status")]
-        parts = [item for half in halves if isinstance(half, dict) for item in half.items()]
-        fields = {name: str(value) for name, value in parts if not isinstance(value, dict | list)}
-    shown = tuple((name, value) for name, value in fields.items() if value)[:MOST_FIELDS]
-    return Frozen(fields=shown, is_leaving=bool(found.metadata.deletion_timestamp))
+    for column in resource.COLUMNS:
+        if column.title != "NAME" and column.cell(resource, SOON_MS) == column.cell(
+            resource, LATE_MS
+        ):
+            fields[column.title.lower()] = str(column.cell(resource, SOON_MS))
+    if not resource.COLUMNS:
+        document = resource.document()
+        sections = [document.get("spec"), document.get("status")]
+        items = [
+            item for section in sections if isinstance(section, dict) for item in section.items()
+        ]
+        fields = {name: str(value) for name, value in items if not isinstance(value, dict | list)}
+    first_fields = tuple((name, value) for name, value in fields.items() if value)[:MOST_FIELDS]
+    return Frozen(fields=first_fields, is_leaving=bool(resource.metadata.deletion_timestamp))
 
 
 PICTURES: dict[type[ApiObject], Callable[[Any, int], Frozen]] = {
-    Node: _node,
-    Deployment: _deployment,
-    ReplicaSet: _set,
-    Pod: _pod,
-    Service: _service,
-    DaemonSet: _daemons,
-    Job: _job,
-    StatefulSet: _stateful,
+    Node: _summarize_node,
+    Deployment: _summarize_deployment,
+    ReplicaSet: _summarize_replica_set,
+    Pod: _summarize_pod,
+    Service: _summarize_service,
+    DaemonSet: _summarize_daemon_set,
+    Job: _summarize_job,
+    StatefulSet: _summarize_stateful_set,
 }
 """Kind → the function that creates the picture of an object. A frame contains the picture in the
 group of this kind.
@@ -311,9 +317,9 @@ class Pictures:
         self.scaled: dict[str, str] = {}
         """Autoscaler → the object that it scales."""
         self._frozen_groups: dict[str, Frozen] = {}
-        self._nodes = Shared(_whole_node)
-        self._services = Shared(_whole_service)
-        self._all_nodes = Shared(self._whole_nodes)
+        self._nodes = Shared(_add_machine_state)
+        self._services = Shared(_add_traffic)
+        self._all_nodes = Shared(self._build_nodes)
         self._deleted: dict[str, Frozen] = {}
         """Nodes that were deleted from the API server, but whose machines keep running."""
 
@@ -332,19 +338,19 @@ class Pictures:
             return
         elif type(found) in PICTURES:
             name = GROUPS[found.KIND]
-            made = PICTURES[type(found)](found, now_us)
-            before = self.groups[name].get(found.key)
+            picture = PICTURES[type(found)](found, now_us)
+            previous = self.groups[name].get(found.key)
             if isinstance(found, Pod):
-                made = made.evolve(created_us=before.created_us) if before else made
-                self._seat(found)
-            if made != before:  # otherwise the next frame shares the whole group
-                self.groups[name][found.key] = made
+                picture = picture.evolve(created_us=previous.created_us) if previous else picture
+                self._assign_slot(found)
+            if picture != previous:  # otherwise the next frame shares the whole group
+                self.groups[name][found.key] = picture
                 self._frozen_groups.pop(name, None)
         elif (found.KIND or found.kind) not in HIDDEN:
             self.others[found.KIND or found.kind, found.key] = None
             if found.IS_CUSTOM:
                 name = f"{found.KIND}/{found.key}"
-                self.custom = Frozen({**self.custom, name: _custom(found)})
+                self.custom = Frozen({**self.custom, name: _summarize_custom_resource(found)})
             self.disks.put(found)
             if isinstance(found, HorizontalPodAutoscaler):
                 target = found.spec.scale_target_ref
@@ -362,34 +368,36 @@ class Pictures:
             self._frozen_groups.pop("services", None)
         elif type(found) in PICTURES:
             name = GROUPS[found.KIND]
-            last = self.groups[name].pop(found.key, None)
-            if isinstance(found, Node) and last is not None:
-                self._deleted[found.key] = last.evolve(is_deleted=True)
+            picture = self.groups[name].pop(found.key, None)
+            if isinstance(found, Node) and picture is not None:
+                self._deleted[found.key] = picture.evolve(is_deleted=True)
             self._frozen_groups.pop(name, None)
             if isinstance(found, Pod):
-                self._leave_seat(found)
+                self._free_slot(found)
             elif isinstance(found, Service):
                 self._services.forget(found.key)
         else:
             self.others.pop((found.KIND or found.kind, found.key), None)
-            gone = f"{found.KIND}/{found.key}"
-            if gone in self.custom:
-                left = {name: item for name, item in self.custom.items() if name != gone}
-                self.custom = Frozen(left)
+            removed_name = f"{found.KIND}/{found.key}"
+            if removed_name in self.custom:
+                remaining = {
+                    name: item for name, item in self.custom.items() if name != removed_name
+                }
+                self.custom = Frozen(remaining)
             self.disks.drop(found)
             self.scaled.pop(f"{found.KIND}/{found.key}", None)
 
-    def _seat(self, pod: Pod) -> None:
+    def _assign_slot(self, pod: Pod) -> None:
         """Assign a Pod permanently to the first free slot on its node."""
         if not pod.spec.node_name:
             return
         slots = self.slots.get(pod.spec.node_name, ())
         if pod.key not in slots:
-            place = slots.index("") if "" in slots else len(slots)
-            taken = {pod.spec.node_name: (*slots[:place], pod.key, *slots[place + 1 :])}
-            self.slots = self.slots | taken
+            index = slots.index("") if "" in slots else len(slots)
+            updated = {pod.spec.node_name: (*slots[:index], pod.key, *slots[index + 1 :])}
+            self.slots = self.slots | updated
 
-    def _leave_seat(self, pod: Pod) -> None:
+    def _free_slot(self, pod: Pod) -> None:
         """Free the slot of a Pod."""
         self.slots = {
             node: tuple(["" if key == pod.key else key for key in slots])
@@ -398,10 +406,10 @@ class Pictures:
 
     def group(self, name: str) -> Frozen:
         """Return the pictures of all objects in a group."""
-        made = self._frozen_groups.get(name)
-        if made is None:
-            made = self._frozen_groups[name] = Frozen(self.groups[name])
-        return made
+        group = self._frozen_groups.get(name)
+        if group is None:
+            group = self._frozen_groups[name] = Frozen(self.groups[name])
+        return group
 
     def frame(
         self,
@@ -414,14 +422,14 @@ class Pictures:
         for key, service in self.groups["services"].items():
             ready = tuple(pod for slice_ in self._endpoints.get(key, {}).values() for pod in slice_)
             services[key] = self._services.get(key, service, ready, requests.get(key, (0, 0)))
-        others = {
+        other_groups = {
             name: self.group(name) for name in self.groups if name not in {"nodes", "services"}
         }
         nodes = self._all_nodes.get("", self.group("nodes"), kubelets, proxies, self.slots)
         groups: dict[str, Any] = {
             "nodes": nodes,
             "services": Frozen(services),
-            **others,
+            **other_groups,
             "others": tuple(self.others),
             "disks": self.disks.frame(),
             "scaled": tuple(self.scaled.items()),
@@ -430,17 +438,17 @@ class Pictures:
             groups["custom"] = self.custom
         return groups
 
-    def _whole_nodes(
+    def _build_nodes(
         self,
-        known: Mapping[str, Frozen],
+        registered: Mapping[str, Frozen],
         kubelets: Mapping[str, Frozen],
         proxies: Mapping[str, Frozen],
         slots: Mapping[str, tuple[str, ...]],
     ) -> Frozen:
         """Return all nodes, including deleted ones that still run Pods."""
-        left = {name: node for name, node in self._deleted.items() if any(slots.get(name, ()))}
+        deleted = {name: node for name, node in self._deleted.items() if any(slots.get(name, ()))}
         nodes = {}
-        for name, node in {**left, **known}.items():
+        for name, node in {**deleted, **registered}.items():
             if name in kubelets:
                 has_proxy = proxies[name].works if name in proxies else True
                 pod_slots = slots.get(name, ())

@@ -44,7 +44,7 @@ class PlaceholderSecrets:
         self.access = Access(server, catalog)
         self.pods = Informer(server, Pod)
         self.loop = Loop(self.sync, self.pods)
-        self.pods.handlers.append(self._pod_changed)
+        self.pods.handlers.append(self._on_pod_change)
         self._programs: dict[str, list[tuple[Pod, Container]]] = {}
         """Namespace → the programs that have done their work since its last sync."""
         self._assumed: dict[str, dict[str, str]] = {}
@@ -54,14 +54,16 @@ class PlaceholderSecrets:
         self._reported: dict[str, set[str]] = {}
         """The key of a Pod → the placeholders about which it has an event."""
 
-    def _pod_changed(self, change: Change[Pod]) -> None:
+    def _on_pod_change(self, change: Change[Pod]) -> None:
         pod = change.new
         if pod is None:
             self._reported.pop(change.object.key, None)
             return
-        before = _working_programs(change.old or pod)
+        old_programs = _working_programs(change.old or pod)
         programs = [
-            (pod, container) for container in _working_programs(pod) if container not in before
+            (pod, container)
+            for container in _working_programs(pod)
+            if container not in old_programs
         ]
         if programs:
             self._programs.setdefault(pod.namespace, []).extend(programs)
@@ -71,7 +73,7 @@ class PlaceholderSecrets:
     def sync(self, namespace: str, now_ms: int) -> Iterator[str]:
         """Store the placeholders that the waiting Pods of a namespace need."""
         for pod, container in self._programs.get(namespace, ()):
-            for name in self._created_by(pod, container):
+            for name in self._list_created_secrets(pod, container):
                 if self.server.storage.get(Secret, namespace, name) is None:
                     guess = GUESS.format(container=container.name, pod=pod.name, secret=name)
                     self._assumed.setdefault(namespace, {}).setdefault(name, guess)
@@ -81,9 +83,9 @@ class PlaceholderSecrets:
         for pod in list(self.pods.cache):
             if pod.namespace == namespace and pod.status.phase == "Pending":
                 for name, keys in _needed_keys(pod):
-                    yield from self._provide(pod, name, keys, now_ms)
+                    yield from self._provide_placeholder(pod, name, keys, now_ms)
 
-    def _created_by(self, pod: Pod, container: Container) -> list[str]:
+    def _list_created_secrets(self, pod: Pod, container: Container) -> list[str]:
         """Return the Secrets that a program names, if it may create Secrets."""
         rules = list(self.access.rules(user_of_pod(pod), pod.namespace))
         if not any(covers(rule, Attributes("create", "", "secrets")) for rule in rules):
@@ -94,15 +96,17 @@ class PlaceholderSecrets:
                 names += rule.get("resourceNames") or ()
         return names
 
-    def _provide(self, pod: Pod, name: str, keys: list[str], now_ms: int) -> Iterator[str]:
+    def _provide_placeholder(
+        self, pod: Pod, name: str, keys: list[str], now_ms: int
+    ) -> Iterator[str]:
         """Create a placeholder for a Pod, or add the keys that this Pod needs."""
         assumed = self._assumed[pod.namespace]
         data = dict.fromkeys(keys, VALUE)
         secret = self.server.storage.get(Secret, pod.namespace, name)
         if secret is None and name in assumed:
             metadata = {"name": name, "annotations": {ANNOTATION: assumed[name]}}
-            new = Secret.of({"metadata": metadata, "data": data})
-            secret = self.server.create(new, namespace=pod.namespace, now_ms=now_ms)
+            placeholder = Secret.of({"metadata": metadata, "data": data})
+            secret = self.server.create(placeholder, namespace=pod.namespace, now_ms=now_ms)
             yield f"create {secret.key}"
         # The guess holds once for each start, so a Secret that is deleted later stays missing.
         assumed.pop(name, None)
@@ -126,7 +130,9 @@ def _working_programs(pod: Pod) -> list[Container]:
     # Only a Pod with its own account counts, so the roles of other Pods need no costly check.
     has_account = pod.spec.service_account_name not in {"", "default"}
     if has_account and pod.spec.restart_policy == "Always":
-        running = (each for each in pod.status.container_statuses if each.state.running is not None)
+        running = (
+            status for status in pod.status.container_statuses if status.state.running is not None
+        )
         names |= {status.name for status in running}
     return [
         container
@@ -141,14 +147,14 @@ def _needed_keys(pod: Pod) -> Iterator[tuple[str, list[str]]]:
     >>> list(_needed_keys(Pod.of({"spec": {"volumes": [{"secret": {"secretName": "tls"}}]}})))
     [('tls', [])]
     """
-    for reference in _references(pod):
+    for reference in _list_secret_references(pod):
         if reference and not reference.get("optional"):
             items = (reference, *(reference.get("items") or ()))
             keys = [item["key"] for item in items if "key" in item]
             yield reference.get("secretName") or reference.get("name", ""), keys
 
 
-def _references(pod: Pod) -> Iterator[Mapping[str, Any] | None]:
+def _list_secret_references(pod: Pod) -> Iterator[Mapping[str, Any] | None]:
     """Yield the field for a Secret in each volume and each source of variables."""
     for volume in pod.spec.volumes:
         document = volume.document()

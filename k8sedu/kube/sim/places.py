@@ -50,8 +50,8 @@ class Places:
         """Call a function when the component passes this kind of place for the `count`-th time from
         now on.
         """
-        before = self.passed["write" if moment == "before write" else moment]
-        self._planned.setdefault((moment, before + count), []).append(action)
+        passed_count = self.passed["write" if moment == "before write" else moment]
+        self._planned.setdefault((moment, passed_count + count), []).append(action)
 
     def reach(self, moment: Moment, connection: object) -> bool:
         """Count a place, and call the functions that are planned for this place. Return whether the

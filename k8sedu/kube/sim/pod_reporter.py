@@ -66,9 +66,9 @@ class PodReporter:
     def send_status(self, uid: str, status: PodStatus) -> None:
         """Send the status of a Pod."""
         self._unsent[uid] = status
-        self._send(uid)
+        self._flush_status(uid)
 
-    def _send(self, uid: str) -> None:
+    def _flush_status(self, uid: str) -> None:
         status = self._unsent.get(uid)
         pod = self.pods.get(uid)
         if status is None or pod is None:  # it was sent, or the Pod was removed in the meantime
@@ -80,7 +80,7 @@ class PodReporter:
                 pod, lambda stored: stored.evolve(status=with_others(status, stored.status))
             )
         except ApiError:
-            self.cluster.later(RETRY_US, lambda: self._send(uid))
+            self.cluster.later(RETRY_US, lambda: self._flush_status(uid))
             return
         del self._unsent[uid]
 

@@ -103,9 +103,9 @@ class Proxy:
         """Schedule a sync for the earliest allowed time."""
         if not self.is_planned:
             self.is_planned = True
-            self.cluster.later(self._wait_us(), self.sync)
+            self.cluster.later(self._reserve_sync_us(), self.sync)
 
-    def _wait_us(self) -> int:
+    def _reserve_sync_us(self) -> int:
         """Return the time until the next allowed sync. It is computed with a token bucket, in which
         each sync costs one sync period.
         """
@@ -150,8 +150,8 @@ class Proxy:
         """Return the endpoint for the first connection of a Pod on this node, or an empty string if
         the rules contain no endpoint.
         """
-        known = self.table.get((ip, port), ())
-        return known[rng.randrange(len(known))] if known else ""
+        endpoints = self.table.get((ip, port), ())
+        return endpoints[rng.randrange(len(endpoints))] if endpoints else ""
 
 
 class Proxies:
@@ -172,7 +172,7 @@ class Proxies:
         )
         """The informer of Services, and then the informer of EndpointSlices."""
         for informer in self.informers:
-            informer.handlers.append(self._hear)
+            informer.handlers.append(self._broadcast_change)
         self._frame = Shared(_frame_of)
 
     def start(self) -> None:
@@ -230,7 +230,7 @@ class Proxies:
             )
         return node_proxy
 
-    def _hear(self, change: Change[Any]) -> None:
+    def _broadcast_change(self, change: Change[Any]) -> None:
         change = self._apply_rewrite(change)
         for name in self.cluster.kubelets.on:
             self.proxy(name).hear(change)

@@ -92,10 +92,10 @@ class Reconciliation:
     @property
     def pods(self) -> tuple[Copy, ...]:
         """The current Pods, the oldest first."""
-        pod_list = sorted(self.server.list(Pod).items, key=self._age)
-        return tuple(Copy(pod.name, pod.spec.node_name, _state(pod)) for pod in pod_list)
+        pod_list = sorted(self.server.list(Pod).items, key=self._create_revision_of)
+        return tuple(Copy(pod.name, pod.spec.node_name, _classify_pod(pod)) for pod in pod_list)
 
-    def _age(self, pod: Pod) -> int:
+    def _create_revision_of(self, pod: Pod) -> int:
         kv = self.server.storage.store.get(f"/registry/pods/{pod.namespace}/{pod.name}")
         return kv.create_revision if kv is not None else 0
 
@@ -108,7 +108,7 @@ class Reconciliation:
         if not 0 <= wanted <= MOST:
             raise ReconciliationError(f"{wanted} Pods were requested, expected 0 to {MOST}")
         self.server.patch(ReplicaSet, NAME, {"spec": {"replicas": wanted}})
-        return [self._moment("ask"), *self._settle()]
+        return [self._record_moment("ask"), *self._run_until_settled()]
 
     def delete(self, name: str) -> list[Moment]:
         """Delete a Pod. Return all steps until nothing is left to do.
@@ -122,9 +122,9 @@ class Reconciliation:
                 f"{choices((pod.name for pod in self.pods), nothing='no Pod exists')}"
             )
         self.server.delete(Pod, name, now_ms=0)
-        return [self._moment("delete", name), *self._settle()]
+        return [self._record_moment("delete", name), *self._run_until_settled()]
 
-    def _moment(
+    def _record_moment(
         self, kind: Literal["ask", "delete", "create", "remove", "bind", "run"], *names: str
     ) -> Moment:
         replica_set = self.server.get(ReplicaSet, NAME)
@@ -138,37 +138,37 @@ class Reconciliation:
         self._previous_count = moment.there
         return moment
 
-    def _settle(self) -> Iterator[Moment]:
+    def _run_until_settled(self) -> Iterator[Moment]:
         """Run the controller, the scheduler and the kubelets until none of them has anything to
         do.
         """
         actions = [line.split() for line in self.controller.run(now_ms=0)]
         for verb, kind in (("create", "create"), ("delete", "remove")):
-            if names := [name for did, name in actions if did == verb]:
-                yield self._moment(kind, *names)  # type: ignore[arg-type]  # both are kinds
+            if names := [name for action, name in actions if action == verb]:
+                yield self._record_moment(kind, *names)  # type: ignore[arg-type]  # both are kinds
         if names := [pod.name for pod in self.pods if not pod.node and pod.state == "pending"]:
             for name in names:
-                self.server.bind(name, self._emptiest(), now_ms=0)
-            yield self._moment("bind", *names)
+                self.server.bind(name, self._find_emptiest_node(), now_ms=0)
+            yield self._record_moment("bind", *names)
         changed = [pod for pod in self.pods if pod.state in {"bound", "ending"}]
         for pod in changed:
-            self._kubelet(pod)
+            self._run_kubelet(pod)
         self.controller.run(now_ms=0)
         if changed:
-            yield self._moment("run", *(pod.name for pod in changed if pod.state == "bound"))
+            yield self._record_moment("run", *(pod.name for pod in changed if pod.state == "bound"))
 
-    def _emptiest(self) -> str:
-        there = [pod.node for pod in self.pods if pod.state != "ending"]
-        return min(NODES, key=there.count)
+    def _find_emptiest_node(self) -> str:
+        pod_nodes = [pod.node for pod in self.pods if pod.state != "ending"]
+        return min(NODES, key=pod_nodes.count)
 
-    def _kubelet(self, pod: Copy) -> None:
+    def _run_kubelet(self, pod: Copy) -> None:
         if pod.state == "ending":
             self.server.delete(Pod, pod.name, grace_period_s=0, now_ms=0)
         else:
             self.server.patch(Pod, pod.name, RUNNING, subresource="status")
 
 
-def _state(pod: Pod) -> State:
+def _classify_pod(pod: Pod) -> State:
     if not is_active(pod):
         return "ending"
     if pod.status.phase == "Running":
@@ -180,12 +180,12 @@ def tell(orders: Iterable[int | str], rng: Random) -> list[list[Moment]]:
     """Return the steps that result from a list of orders. A number sets the desired number of Pods,
     a name deletes the Pod with that name, and "oldest" deletes the oldest Pod.
     """
-    story = Reconciliation(rng)
+    model = Reconciliation(rng)
     moments = []
     for order in orders:
         if isinstance(order, int):
-            moments.append(story.ask(order))
+            moments.append(model.ask(order))
         else:
-            name = story.pods[0].name if order == "oldest" and story.pods else order
-            moments.append(story.delete(name))
+            name = model.pods[0].name if order == "oldest" and model.pods else order
+            moments.append(model.delete(name))
     return moments

@@ -116,9 +116,9 @@ def decision_of(found: HorizontalPodAutoscaler) -> dict[str, Any]:
     """
     status = found.status
     spec = found.spec
-    shares = (metric.source.current.average_utilization for metric in status.current_metrics)
+    percentages = (metric.source.current.average_utilization for metric in status.current_metrics)
     targets = (metric.source.target.average_utilization for metric in spec.metrics)
-    utilization = next((share for share in shares if share is not None), None)
+    utilization = next((percent for percent in percentages if percent is not None), None)
     first_target = next((target for target in targets if target is not None), None)
     return {
         "wanted": status.desired_replicas,
@@ -172,7 +172,7 @@ class Recording:
         startup of the cluster and are not recorded.
         """
         self.has_begun = True
-        self.written = self._revision()
+        self.written = self._read_revision()
         self.note("start", "")
 
     # -- steps ------------------------------------------------------------------------------
@@ -181,7 +181,7 @@ class Recording:
         """Record that a component has written or removed an object."""
         for observer in self.observers:
             # The response to a delete can have the resourceVersion of the write before it.
-            revision = self._revision() if is_gone else int(found.metadata.resource_version)
+            revision = self._read_revision() if is_gone else int(found.metadata.resource_version)
             now_us = self.cluster.now_us
             observer.on_write(
                 Version(
@@ -194,7 +194,7 @@ class Recording:
                 )
             )
         if isinstance(found, Event):
-            self._events.append(_told(found))
+            self._events.append(_summarize_event(found))
         if isinstance(found, SILENT) or not self.has_begun:
             self._steps[found.metadata.resource_version] = connection.because
         if isinstance(found, SILENT):
@@ -213,7 +213,7 @@ class Recording:
     ) -> None:
         because = connection.because
         if because == NOTHING:
-            because = self._fault_behind(api_object)
+            because = self._find_causing_fault(api_object)
         version = api_object.metadata.resource_version
         detail: dict[str, Any] = {"object": named(api_object), "revision": version}
         if is_gone:
@@ -261,15 +261,15 @@ class Recording:
                     detail=details,
                     frame=frame,
                 )
-                self._judge(step, frame)
+                self._check_invariants(step, frame)
 
-    def _judge(self, step: Step, frame: Frozen) -> None:
+    def _check_invariants(self, step: Step, frame: Frozen) -> None:
         """Check the invariants after a step. The first violation ends the run, unless there is an
         alarm.
         """
-        before = self._last_frame
+        previous = self._last_frame
         self._last_frame = frame
-        violation = broken_by(step, before, frame) if before is not None else None
+        violation = broken_by(step, previous, frame) if previous is not None else None
         if violation is not None and self.alarm is not None:
             self.alarm(violation)
         elif violation is not None:
@@ -277,7 +277,7 @@ class Recording:
             self.recorder.record(self.cluster.now_us, "violation", "", detail, frame)
             raise BrokenPromiseError(violation)
 
-    def _revision(self) -> int:
+    def _read_revision(self) -> int:
         """Return the revision of etcd as the API servers see it."""
         server = next(iter(self.cluster.api_servers.running.values()), None)
         try:
@@ -305,14 +305,14 @@ class Recording:
         """
         return self._faults.get(name, otherwise)
 
-    def _fault_behind(self, found: ApiObject) -> int:
+    def _find_causing_fault(self, api_object: ApiObject) -> int:
         """Return the fault that caused a write without a command, such as the new status of a
         failed node or of a Pod on it.
         """
-        if isinstance(found, Node):
-            name = found.name
+        if isinstance(api_object, Node):
+            name = api_object.name
         else:
-            spec = getattr(found, "spec", None)
+            spec = getattr(api_object, "spec", None)
             name = getattr(spec, "node_name", "")
         return self._faults.get(name, NOTHING)
 
@@ -327,7 +327,7 @@ class Recording:
         }
         components |= {name: component.frame() for name, component in cluster.components.items()}
         etcd = cluster.etcd.frame() if cluster.etcd else Frozen(members=Frozen(), leader="", term=0)
-        foreign_writes = max(0, self._revision() - self.written - self.unsure)
+        foreign_writes = max(0, self._read_revision() - self.written - self.unsure)
         groups = self.pictures.frame(
             cluster.kubelets.frame(), cluster.proxies.frame(), cluster.clients.frame()
         )
@@ -339,6 +339,6 @@ class Recording:
         )
 
 
-def _told(event: Event) -> tuple[str, str, str, str, int]:
-    about = event.involved_object
-    return f"{about.kind}/{about.name}", event.type, event.reason, event.message, event.count
+def _summarize_event(event: Event) -> tuple[str, str, str, str, int]:
+    subject = event.involved_object
+    return f"{subject.kind}/{subject.name}", event.type, event.reason, event.message, event.count

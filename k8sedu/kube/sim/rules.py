@@ -29,8 +29,8 @@ def checked(names: Iterable[str]) -> tuple[str, ...]:
     Raises:
         RuleError: there is no such rule.
     """
-    given = (names,) if isinstance(names, str) else tuple(names)
-    unknown = next((name for name in given if name not in RULES), None)
+    requested = (names,) if isinstance(names, str) else tuple(names)
+    unknown = next((name for name in requested if name not in RULES), None)
     if unknown is not None:
         raise RuleError(f"got the rule {unknown!r}, expected one of {', '.join(RULES)}")
-    return tuple(name for name in RULES if name in given)
+    return tuple(name for name in RULES if name in requested)

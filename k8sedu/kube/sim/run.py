@@ -117,24 +117,26 @@ def simulate(
         raise ClusterError("got both manifests and objects, expected only one of them")
     script = script_lines(script)
     awaits_quotas = settle and not (script or commands)  # a command may need the objects at 0s
-    files, first = prepare(
+    files, setup_lines = prepare(
         objects or manifests, nodes=nodes, is_checked=check, awaits_quotas=awaits_quotas
     )
     if objects and has_files:
         files = prepare(manifests, nodes=nodes, is_checked=check).files | files
-    if own := len(read_own_nodes(files)):
-        if nodes not in {own, USUAL_NODES}:
-            warn(f"nodes={nodes} is ignored, because the manifests have {plural(own, 'Node')}")
-        nodes = own
-    plan_lines = (*first, *script, *each_fault(commands), *each_fault(faults))
+    if node_count := len(read_own_nodes(files)):
+        if nodes not in {node_count, USUAL_NODES}:
+            warn(
+                f"nodes={nodes} is ignored, because the manifests have {plural(node_count, 'Node')}"
+            )
+        nodes = node_count
+    plan_lines = (*setup_lines, *script, *each_fault(commands), *each_fault(faults))
     LINES.check("the number of commands and faults", len(plan_lines))
     for line in plan_lines:
         if isinstance(line, str):
             check_digits(line)
     lines = tuple(sorted(read_faults(plan_lines, SYSTEM), key=attrgetter("at_us")))
-    given_ms = _read_duration_ms(duration, duration_s, settings.pop("duration_ms", None))
-    duration_ms = _duration_ms(lines) if given_ms is None else given_ms
-    settles = settle and given_ms is None
+    requested_ms = _read_duration_ms(duration, duration_s, settings.pop("duration_ms", None))
+    duration_ms = _default_duration_ms(lines) if requested_ms is None else requested_ms
+    settles = settle and requested_ms is None
     # A fault can take effect much later, so a run with faults has at least its usual length.
     if settles and all(line.kind == "command" for line in lines):
         duration_ms = _find_script_end_ms(lines) + QUIET_MS
@@ -152,9 +154,9 @@ def simulate(
 
 
 def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> Call:
-    """Return the call that runs a cluster, which a fork repeats. `inputs` go to `_run`."""
+    """Return the call that runs a cluster, which a fork repeats. `inputs` go to `_run_cluster`."""
     read_script = partial(read_faults, system=SYSTEM)
-    run = partial(_run, settings, **inputs)
+    run = partial(_run_cluster, settings, **inputs)
     return Call(
         simulate=run,
         faults=lines,
@@ -164,7 +166,7 @@ def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> 
     )
 
 
-def _run(
+def _run_cluster(
     settings: Settings,
     *,
     faults: tuple[Fault, ...],
@@ -174,21 +176,21 @@ def _run(
     settles: bool = False,
     **inputs: Any,
 ) -> Trace:
-    chosen = settings._replace(duration_ms=duration_ms).checked()
+    run_settings = settings._replace(duration_ms=duration_ms).checked()
     lines = tuple(sorted(faults, key=attrgetter("at_us")))
-    _check(lines, chosen)
+    _check_line_times(lines, run_settings)
     quota = inputs.pop("replica_quota", None)
-    end_us = chosen.duration_ms * 1_000
+    end_us = run_settings.duration_ms * 1_000
     limit_us = end_us
     settling = Settling()
     if settles:
         limit_us = min(_find_script_end_ms(lines) + LIMIT_MS, DURATION.most) * 1_000
     with doing(STARTING):
         live = LiveCluster(
-            chosen,
+            run_settings,
             seed=seed,
             frames=frames,
-            capacity=_capacity(chosen, quota),
+            capacity=_choose_capacity(run_settings, quota),
             observers=(settling,) if settles else (),
             **inputs,
         )
@@ -196,8 +198,8 @@ def _run(
             live.go_on(lines, until_us=end_us)
             settling.continue_run(live, limit_us=limit_us)
     run = live.finish()
-    chosen = chosen._replace(duration_ms=run.parameters.duration_ms)
-    return create_call(chosen, lines, replica_quota=quota, **inputs).attach_to(run)
+    run_settings = run_settings._replace(duration_ms=run.parameters.duration_ms)
+    return create_call(run_settings, lines, replica_quota=quota, **inputs).attach_to(run)
 
 
 def _find_script_end_ms(lines: tuple[Fault, ...]) -> int:
@@ -219,8 +221,12 @@ def run_scenario(
             f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
     settings = settings_of(plan)
-    named = [settings.pop(name) for name in ("objects", "manifests") if name in settings]
-    objects = [source for value in named for source in locate_manifests(value, scenario)]
+    manifest_settings = [
+        settings.pop(name) for name in ("objects", "manifests") if name in settings
+    ]
+    objects = [
+        source for value in manifest_settings for source in locate_manifests(value, scenario)
+    ]
     if files is None:
         folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
         files = manifests_of(plan.faults, folder)
@@ -232,8 +238,8 @@ def _read_duration_ms(
 ) -> int | None:
     """Return the duration that one of these arguments gives."""
     if duration_s is None:
-        given_ms = read_duration_ms(duration, duration_ms)
-        return None if given_ms is None else math.ceil(given_ms)
+        requested_ms = read_duration_ms(duration, duration_ms)
+        return None if requested_ms is None else math.ceil(requested_ms)
     if duration is not None or duration_ms is not None:
         raise ClusterError("got duration_s and another duration, expected only one of them")
     if duration_s * 1_000 > DURATION.most:
@@ -241,7 +247,7 @@ def _read_duration_ms(
     return round(duration_s * 1_000)
 
 
-def _duration_ms(lines: tuple[Fault, ...]) -> int:
+def _default_duration_ms(lines: tuple[Fault, ...]) -> int:
     """Return the duration of a run that does not state one."""
     last = max(lines, key=attrgetter("end_us"), default=None)
     if last is None:
@@ -252,24 +258,24 @@ def _duration_ms(lines: tuple[Fault, ...]) -> int:
     return max(USUAL_MS, needed_ms)
 
 
-def _capacity(settings: Settings, replica_quota: int | None) -> Capacity:
+def _choose_capacity(settings: Settings, replica_quota: int | None) -> Capacity:
     """Return the capacity of a run. The replay of a session must get the same responses as the
     session, so only other runs end at a workload that is too large.
     """
-    usual = capacity_of(settings)
+    default = capacity_of(settings)
     if replica_quota is None:
         # system objects are the mark of a served cluster
-        return usual if settings.system_objects else StrictCapacity(usual.replicas)
-    if replica_quota > usual.replicas:
+        return default if settings.system_objects else StrictCapacity(default.replicas)
+    if replica_quota > default.replicas:
         raise ClusterError(
             f"replica_quota is {replica_quota!r:.60}, expected a whole number from 1 to"
-            f" {usual.replicas}"
+            f" {default.replicas}"
         )
     return Capacity(replica_quota)
 
 
-def _check(lines: tuple[Fault, ...], settings: Settings) -> None:
-    late = next((line for line in lines if line.at_us > settings.duration_ms * 1_000), None)
-    if late is not None:
+def _check_line_times(lines: tuple[Fault, ...], settings: Settings) -> None:
+    late_line = next((line for line in lines if line.at_us > settings.duration_ms * 1_000), None)
+    if late_line is not None:
         end = f"the run's end at {settings.duration_ms / 1_000:g} s"
-        raise ClusterError(f"{late.format(SYSTEM)!r} is too late, expected a time up to {end}")
+        raise ClusterError(f"{late_line.format(SYSTEM)!r} is too late, expected a time up to {end}")

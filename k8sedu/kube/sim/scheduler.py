@@ -49,7 +49,7 @@ KINDS: tuple[type[ApiObject], ...] = (
 """The watched kinds. Nodes come before the Pods on them."""
 
 
-def _by_pod(keys: tuple[str, ...], reasons: tuple[str, ...]) -> Frozen:
+def _map_pods_to_reasons(keys: tuple[str, ...], reasons: tuple[str, ...]) -> Frozen:
     return Frozen(zip(keys, reasons, strict=True))
 
 
@@ -60,7 +60,7 @@ class Scheduler(SchedulerClient):
         super().__init__(cluster)
         self.watched = KINDS
         self._listener: Listener | None = None
-        self._waiting = Shared(_by_pod)
+        self._waiting = Shared(_map_pods_to_reasons)
         self.loop = SchedulerLoop(self)
 
     def start(self) -> None:

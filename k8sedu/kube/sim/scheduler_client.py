@@ -66,25 +66,25 @@ class SchedulerClient:
 
     def is_waiting(self, pod: Pod) -> bool:
         """Return whether this Pod still exists, has no node, and is not being deleted."""
-        known: Pod | None = self.informers[Pod].cache.get(pod.key)
+        cached: Pod | None = self.informers[Pod].cache.get(pod.key)
         return (
-            known is not None
-            and known.metadata.uid == pod.metadata.uid
-            and not known.spec.node_name
-            and not known.metadata.deletion_timestamp
-            and known.status.phase not in FINISHED
+            cached is not None
+            and cached.metadata.uid == pod.metadata.uid
+            and not cached.spec.node_name
+            and not cached.metadata.deletion_timestamp
+            and cached.status.phase not in FINISHED
         )
 
     # -- requests to the API server ------------------------------------------------------------
 
     def bind_volumes(self, pod: Pod, decision: Decision) -> Generator[simpy.Event, Any, Status]:
         """Bind the claims that were waiting for this Pod. This may raise `ApiError`."""
-        self._because(pod)
+        self._set_cause(pod)
         return bind_pod_volumes(self, pod, VolumeBinding.reserved(decision.cycle), decision.node)
 
     def bind(self, pod: Pod, node: str) -> None:
         """Bind a Pod to its node. This may raise `ApiError`."""
-        self._because(pod)
+        self._set_cause(pod)
         self.connection.bind(
             pod.name, node, namespace=pod.namespace, uid=pod.metadata.uid, now_ms=self.now_ms
         )
@@ -98,7 +98,7 @@ class SchedulerClient:
 
     def patch(self, found: ApiObject, change: Mapping[str, Any]) -> None:
         """Change the status of an object. This may raise `ApiError`."""
-        self._because(found)
+        self._set_cause(found)
         self.connection.patch(
             type(found), found.name, change, namespace=found.namespace, subresource="status"
         )
@@ -121,8 +121,8 @@ class SchedulerClient:
             now_ms=self.now_ms,
         )
 
-    def _because(self, found: ApiObject) -> None:
-        self.connection.because = self.cluster.recording.step_of(found)
+    def _set_cause(self, api_object: ApiObject) -> None:
+        self.connection.because = self.cluster.recording.step_of(api_object)
 
     # -- reports -----------------------------------------------------------------
 
@@ -137,7 +137,7 @@ class SchedulerClient:
 
     def refused(self, pod: Pod, decision: Decision, *, message: str, **detail: Any) -> None:  # noqa: ARG002 (a subclass shows them)
         """Report that this Pod currently fits on no node."""
-        self._because(pod)
+        self._set_cause(pod)
         self.cluster.recording.note(
             "unschedulable",
             self.name,

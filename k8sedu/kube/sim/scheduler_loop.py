@@ -57,15 +57,15 @@ class SchedulerLoop:
         """Whether the scheduler is running."""
         self.generation = 0
         """Increases with each restart, so that unfinished work of the old process is ignored."""
-        self.ties: TieBreak = _tie_break(self.settings, scheduler.seed)
+        self.ties: TieBreak = _create_tie_break(self.settings, scheduler.seed)
         self.rng = stream(scheduler.seed, "preemption")
         self.alarm = self.env.event()
         """The event on which the loop waits while its queue is empty."""
         self._loops: dict[str, simpy.Process] = {}
         self._next_request_us = 0
-        self._begin()
+        self._reset_state()
 
-    def _begin(self) -> None:
+    def _reset_state(self) -> None:
         settings = self.settings
         profile = self.settings.chosen_profile
         self.cluster = Cluster(release=settings.release)
@@ -76,7 +76,7 @@ class SchedulerLoop:
             settings.release,
             initial_backoff_ms=settings.initial_backoff_ms,
             max_backoff_ms=settings.max_backoff_ms,
-            pre_enqueue=self._gate,
+            pre_enqueue=self._find_gating_plugin,
         )
         self.nominator = Nominator()
         self.tree = NodeTree()
@@ -90,7 +90,7 @@ class SchedulerLoop:
         self._order: Rows | None = None
         self._order_version = -1
 
-    def _gate(self, pod: Pod) -> str:
+    def _find_gating_plugin(self, pod: Pod) -> str:
         """Return what keeps a Pod out of the active queue, which is a plugin or its own preemption
         in progress.
         """
@@ -103,7 +103,10 @@ class SchedulerLoop:
     def start(self) -> None:
         """Start scheduling, or restart the loops that an error has ended."""
         self.works = True
-        for name, loop in (("schedule", self._loop), ("flush", self._ticks)):
+        for name, loop in (
+            ("schedule", self._schedule_forever),
+            ("flush", self._flush_periodically),
+        ):
             if name not in self._loops or not self._loops[name].is_alive:
                 self._loops[name] = self.env.process(loop())
 
@@ -111,14 +114,14 @@ class SchedulerLoop:
         """Stop and lose all state. Requests that were already sent still arrive."""
         self.works = False
         self.generation += 1
-        self._begin()
+        self._reset_state()
 
     def wake(self) -> None:
         """Wake the loop if it is waiting for Pods."""
         if not self.alarm.triggered:
             self.alarm.succeed()
 
-    def _loop(self) -> Generator[simpy.Event, Any, None]:
+    def _schedule_forever(self) -> Generator[simpy.Event, Any, None]:
         while True:
             queued = self.queue.pop(now_ms=self.scheduler.now_ms) if self.works else None
             if queued is None:
@@ -126,14 +129,14 @@ class SchedulerLoop:
                 yield self.alarm
                 continue
             try:
-                yield from self._attempt(queued)
+                yield from self._schedule_one(queued)
             except Exception as error:
                 if not self.scheduler.cluster.survives(error, self.scheduler.name, queued.pod):
                     raise
                 self.thinking = ""
                 self.queue.return_unschedulable(queued, [], now_ms=self.scheduler.now_ms)
 
-    def _ticks(self) -> Generator[simpy.Event, Any, None]:
+    def _flush_periodically(self) -> Generator[simpy.Event, Any, None]:
         """Flush the backoff queue every second. Every 30 s, also flush unschedulable Pods that have
         waited for five minutes.
         """
@@ -141,9 +144,9 @@ class SchedulerLoop:
         started_us = self.scheduler.now_us
         while True:
             yield self.env.timeout(SECOND_US)
-            self._flush((self.scheduler.now_us - started_us) // SECOND_US)
+            self._flush_queues((self.scheduler.now_us - started_us) // SECOND_US)
 
-    def _flush(self, seconds: int) -> None:
+    def _flush_queues(self, seconds: int) -> None:
         moves = self.queue.flush_backoff(now_ms=self.scheduler.now_ms)
         if seconds % 30 == 0:
             moves += self.queue.flush_unschedulable(now_ms=self.scheduler.now_ms)
@@ -157,14 +160,14 @@ class SchedulerLoop:
 
     # -- one attempt -------------------------------------------------------------------------------
 
-    def _attempt(self, queued: QueuedPod) -> Generator[simpy.Event, Any, None]:
+    def _schedule_one(self, queued: QueuedPod) -> Generator[simpy.Event, Any, None]:
         scheduler = self.scheduler
         generation = self.generation
         if not scheduler.is_waiting(queued.pod):
             self.queue.done(queued.pod.metadata.uid)
             return
         self.thinking = queued.key
-        decision = self._decide(queued.pod)
+        decision = self._choose_node(queued.pod)
         scheduler.tell(
             "pop",
             {
@@ -183,20 +186,22 @@ class SchedulerLoop:
             return
         self.decision = decision
         if decision.node:
-            self._assume(queued, decision)
+            self._assume_pod(queued, decision)
         else:
-            yield from self._refuse(queued, decision)
+            yield from self._handle_unschedulable(queued, decision)
 
-    def _decide(self, pod: Pod) -> Decision:
-        order = self._visits()
+    def _choose_node(self, pod: Pod) -> Decision:
+        order = self._node_order()
         node = self.nominator.node_of(pod)
-        known = pod.evolve(status=pod.status.evolve(nominated_node_name=node)) if node else pod
+        current_pod = (
+            pod.evolve(status=pod.status.evolve(nominated_node_name=node)) if node else pod
+        )
         percentage = (
             self.framework.profile.percentage_of_nodes_to_score
             or self.settings.percentage_of_nodes_to_score
         )
         decision = self.framework.schedule(
-            known,
+            current_pod,
             start=self.rotation.begin(len(order)),
             want=num_feasible_nodes_to_find(len(order), percentage),
             order=order,
@@ -213,7 +218,7 @@ class SchedulerLoop:
         for observer in self.scheduler.cluster.recording.observers:
             observer.on_decision(self, decision)
 
-    def _visits(self) -> Rows:
+    def _node_order(self) -> Rows:
         """The rows of the nodes in the order of the search, recomputed when a node has changed."""
         table = self.cluster.table
         if self._order is None or self._order_version != table.nodes_version:
@@ -223,7 +228,7 @@ class SchedulerLoop:
 
     # -- a node fits -------------------------------------------------------------------------------
 
-    def _assume(self, queued: QueuedPod, decision: Decision) -> None:
+    def _assume_pod(self, queued: QueuedPod, decision: Decision) -> None:
         """Assume the Pod on its node, run the Reserve and Permit plugins, and send the binding."""
         pod = queued.pod
         node = decision.node
@@ -234,7 +239,7 @@ class SchedulerLoop:
         if status.is_success:
             status = self.framework.run("permit", cycle, node)
         if not status.is_success and status.code is not Code.WAIT:
-            self._take_back(
+            self._handle_binding_failure(
                 queued, decision, status.message, [status.plugin] if status.is_rejected else []
             )
             return
@@ -243,9 +248,9 @@ class SchedulerLoop:
         self.scheduler.consider(decision)
         self.scheduler.tell("assume", {"pod": pod.key, "node": node, "score": decision.score})
         # the rate limit can make thousands of Pods wait for their binding
-        self.env.process(self._bind(queued, decision.without_scores(), status))
+        self.env.process(self._run_binding_cycle(queued, decision.without_scores(), status))
 
-    def _bind(
+    def _run_binding_cycle(
         self, queued: QueuedPod, decision: Decision, status: Status
     ) -> Generator[simpy.Event, Any, None]:
         generation = self.generation
@@ -257,20 +262,20 @@ class SchedulerLoop:
             if status.is_success:
                 status = yield from self.scheduler.bind_volumes(pod, decision)
             if status.is_success:
-                yield self.env.timeout(self._turn_us() + self.settings.bind_ms * 1_000)
+                yield self.env.timeout(self._reserve_request_us() + self.settings.bind_ms * 1_000)
                 if generation == self.generation:
                     status = self.framework.run("pre_bind", decision.cycle, node)
             if generation != self.generation:
                 return
             if not status.is_success:
-                self._take_back(
+                self._handle_binding_failure(
                     queued, decision, status.message, [status.plugin] if status.is_rejected else []
                 )
                 return
             self.framework.run("bind", decision.cycle, node)
             self.scheduler.bind(pod, node)
         except ApiError as error:
-            self._take_back(queued, decision, str(error), [])
+            self._handle_binding_failure(queued, decision, str(error), [])
             return
         self.cache.finish_binding(pod, now_ms=self.scheduler.now_ms)
         self.queue.done(pod.metadata.uid)
@@ -300,20 +305,20 @@ class SchedulerLoop:
                     status.plugin,
                 )
             yield self.env.timeout(ASK_AGAIN_US)
-            asked = self.framework.run("permit", decision.cycle, decision.node)
-            status = asked if asked.code is not Code.WAIT else status
+            new_status = self.framework.run("permit", decision.cycle, decision.node)
+            status = new_status if new_status.code is not Code.WAIT else status
         return status
 
-    def _turn_us(self) -> int:
+    def _reserve_request_us(self) -> int:
         """Return how long a request waits because of the client's rate limit."""
         if not self.settings.client_qps:
             return 0
-        every_us = SECOND_US // self.settings.client_qps
+        interval_us = SECOND_US // self.settings.client_qps
         now_us = self.scheduler.now_us
-        self._next_request_us = max(self._next_request_us, now_us) + every_us
-        return max(0, self._next_request_us - self.settings.client_burst * every_us - now_us)
+        self._next_request_us = max(self._next_request_us, now_us) + interval_us
+        return max(0, self._next_request_us - self.settings.client_burst * interval_us - now_us)
 
-    def _take_back(
+    def _handle_binding_failure(
         self, queued: QueuedPod, decision: Decision, reason: str, plugins: list[str]
     ) -> None:
         """Remove the assumed Pod after a failed binding, and wake Pods that may use its
@@ -325,23 +330,29 @@ class SchedulerLoop:
         self.framework.unreserve(decision.cycle, node)
         if self.cache.state_of(pod) == "assumed":
             self.cache.forget(pod)
-        placed = pod.evolve(spec=pod.spec.evolve(node_name=node))
+        assumed_pod = pod.evolve(spec=pod.spec.evolve(node_name=node))
         moves = self.queue.move(
-            events.ASSIGNED_POD_DELETE, placed, None, now_ms=self.scheduler.now_ms
+            events.ASSIGNED_POD_DELETE, assumed_pod, None, now_ms=self.scheduler.now_ms
         )
-        to = ""
+        queue_name = ""
         if self.scheduler.is_waiting(pod):
-            to = self.queue.return_unschedulable(queued, plugins, now_ms=self.scheduler.now_ms)
+            queue_name = self.queue.return_unschedulable(
+                queued, plugins, now_ms=self.scheduler.now_ms
+            )
             self.messages[pod.key] = reason
         else:
             self.queue.done(pod.metadata.uid)
-        self.scheduler.tell("bind_failed", {"pod": pod.key, "node": node, "why": reason, "to": to})
+        self.scheduler.tell(
+            "bind_failed", {"pod": pod.key, "node": node, "why": reason, "to": queue_name}
+        )
         self.tell_moves(moves)
         self.wake()
 
     # -- no node fits ---------------------------------------------------------------------------
 
-    def _refuse(self, queued: QueuedPod, decision: Decision) -> Generator[simpy.Event, Any, None]:
+    def _handle_unschedulable(
+        self, queued: QueuedPod, decision: Decision
+    ) -> Generator[simpy.Event, Any, None]:
         """Handle a Pod that fits on no node: try preemption, write the reason into its status, and
         queue it again.
         """
@@ -357,7 +368,7 @@ class SchedulerLoop:
         if result.nominated_node:
             self.nominator.add(pod, result.nominated_node)
             yield from self.evictor.make_room(pod, result.nominated_node, result.victims)
-        elif (account := decision.cycle.state.get(PREEMPTION)) is not None and account.was_eligible:
+        elif (attempt := decision.cycle.state.get(PREEMPTION)) is not None and attempt.was_eligible:
             self.nominator.delete(pod)
         if generation != self.generation:
             return
@@ -366,14 +377,16 @@ class SchedulerLoop:
             self.queue.done(pod.metadata.uid)
             return
         self.messages[pod.key] = message
-        to = self.queue.return_unschedulable(
+        queue_name = self.queue.return_unschedulable(
             queued, decision.diagnosis.plugins, now_ms=scheduler.now_ms
         )
         scheduler.consider(decision)
-        scheduler.refused(pod, decision, message=message, to=to, until_ms=queued.backoff_until_ms)
+        scheduler.refused(
+            pod, decision, message=message, to=queue_name, until_ms=queued.backoff_until_ms
+        )
         self.write_status(pod, message)
         self.wake()
-        if scheduler.cluster.clock_ms is not None and (wait_us := self._turn_us()):
+        if scheduler.cluster.clock_ms is not None and (wait_us := self._reserve_request_us()):
             # The report of a failure is a request, too. Without its rate limit, each freed place
             # would make a served cluster retry a thousand Pods a second, faster than it can.
             yield self.env.timeout(wait_us)
@@ -386,10 +399,10 @@ class SchedulerLoop:
             "reason": "Unschedulable",
             "message": message,
         }
-        told = {
+        patch = {
             "status": {"conditions": [condition], "nominatedNodeName": self.nominator.node_of(pod)}
         }
-        self.scheduler.try_to_patch(pod, told)
+        self.scheduler.try_to_patch(pod, patch)
 
     # -- watch events ------------------------------------------------------------------------------
 
@@ -398,9 +411,9 @@ class SchedulerLoop:
         if not self.works:
             return
         if isinstance(change.object, Pod):
-            self._hear_pod(change.old, change.new)
+            self._on_pod_change(change.old, change.new)
         elif isinstance(change.object, Node):
-            self._hear_node(change.old, change.new)
+            self._on_node_change(change.old, change.new)
         elif change.new is not None:
             self.cluster.update(change.new)
             if isinstance(change.new, PersistentVolumeClaim):
@@ -413,7 +426,7 @@ class SchedulerLoop:
         """Move waiting Pods that an event may make schedulable."""
         self.tell_moves(self.queue.move(event, old, new, now_ms=self.scheduler.now_ms))
 
-    def _hear_node(self, old: Node | None, new: Node | None) -> None:
+    def _on_node_change(self, old: Node | None, new: Node | None) -> None:
         if new is None:
             assert old is not None
             self.tree.remove(old.name)
@@ -429,18 +442,18 @@ class SchedulerLoop:
         for event in tuple(events.node_changes(old, new)):
             self.move(event, old, new)
 
-    def _hear_pod(self, old: Pod | None, new: Pod | None) -> None:
+    def _on_pod_change(self, old: Pod | None, new: Pod | None) -> None:
         if new is not None and has_node(new):
-            self._hear_placed(old, new)
+            self._on_assigned_pod(old, new)
         elif old is not None and has_node(old):
             self.cache.remove_pod(old)
             self.move(events.ASSIGNED_POD_DELETE, old, None)
-        elif new is not None and self._is_mine(new):
-            self._hear_waiting(old, new)
+        elif new is not None and self._is_responsible_for(new):
+            self._on_pending_pod(old, new)
         elif old is not None:
-            self._forget(old)
+            self._on_pending_pod_deleted(old)
 
-    def _hear_placed(self, old: Pod | None, new: Pod) -> None:
+    def _on_assigned_pod(self, old: Pod | None, new: Pod) -> None:
         """Handle a Pod with a node that was bound or has changed."""
         if old is not None and has_node(old) and self.cache.state_of(new) == "added":
             self.cache.update_pod(new)
@@ -453,7 +466,7 @@ class SchedulerLoop:
         self.cache.add_pod(new)
         self.move(events.ASSIGNED_POD_ADD, None, new)
 
-    def _hear_waiting(self, old: Pod | None, new: Pod) -> None:
+    def _on_pending_pod(self, old: Pod | None, new: Pod) -> None:
         """Handle a Pod without a node that was created or has changed. Ignore an assumed Pod."""
         if self.cache.state_of(new) == "assumed":
             return
@@ -463,13 +476,13 @@ class SchedulerLoop:
         if old is not None and is_known:
             self.tell_moves(self.queue.update(old, new, now_ms=self.scheduler.now_ms))
             return
-        to = self.queue.add(new, now_ms=self.scheduler.now_ms)
-        gate = self.queue.find(new.key)
-        if to == "unschedulable" and gate is not None:
-            self.scheduler.tell("gate", {"pod": new.key, "plugin": gate.gating_plugin})
+        queue_name = self.queue.add(new, now_ms=self.scheduler.now_ms)
+        queued = self.queue.find(new.key)
+        if queue_name == "unschedulable" and queued is not None:
+            self.scheduler.tell("gate", {"pod": new.key, "plugin": queued.gating_plugin})
         self.wake()
 
-    def _forget(self, pod: Pod) -> None:
+    def _on_pending_pod_deleted(self, pod: Pod) -> None:
         """Handle the deletion of a waiting Pod. Other Pods can now use its nominated node."""
         self.queue.delete(pod)
         self.messages.pop(pod.key, None)
@@ -477,10 +490,10 @@ class SchedulerLoop:
             self.nominator.delete(pod)
             self.move(events.ASSIGNED_POD_DELETE, pod, None)
 
-    def _is_mine(self, pod: Pod) -> bool:
+    def _is_responsible_for(self, pod: Pod) -> bool:
         """Return whether this scheduler is responsible for the Pod."""
-        mine = pod.spec.scheduler_name in {"default-scheduler", self.framework.profile.name}
-        return mine and not pod.metadata.deletion_timestamp and pod.status.phase not in FINISHED
+        is_named = pod.spec.scheduler_name in {"default-scheduler", self.framework.profile.name}
+        return is_named and not pod.metadata.deletion_timestamp and pod.status.phase not in FINISHED
 
 
 def has_node(pod: Pod) -> bool:
@@ -488,10 +501,10 @@ def has_node(pod: Pod) -> bool:
     return bool(pod.spec.node_name) and pod.status.phase not in FINISHED
 
 
-def _tie_break(settings: SchedulerSettings, seed: int) -> TieBreak:
-    chosen = settings.tie_break
-    if not chosen:
-        chosen = "heap" if minor(settings.release) >= minor("1.35") else "random"
-    if chosen == "random":
+def _create_tie_break(settings: SchedulerSettings, seed: int) -> TieBreak:
+    strategy = settings.tie_break
+    if not strategy:
+        strategy = "heap" if minor(settings.release) >= minor("1.35") else "random"
+    if strategy == "random":
         return ties.at_random(stream(seed, "ties"))
-    return ties.first if chosen == "first" else ties.heap_order
+    return ties.first if strategy == "first" else ties.heap_order

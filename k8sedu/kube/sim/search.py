@@ -124,10 +124,12 @@ def find_violation(
     check_numbers(seed=seed)
     REPETITIONS.check("tries", tries)
     with counting(SEARCHING, tries, RUNS) as advance:
-        return _search(manifest, tuple(without), seed=seed, tries=tries, advance=advance)
+        return _search_random_runs(
+            manifest, tuple(without), seed=seed, tries=tries, advance=advance
+        )
 
 
-def _search(
+def _search_random_runs(
     manifest: str, rules: tuple[str, ...], *, seed: int, tries: int, advance: Callable[[], None]
 ) -> Trace | None:
     for number in range(tries):
@@ -135,7 +137,7 @@ def _search(
         lines = invented(rng)
         watch_ms = rng.choice((5, 60, 300))
 
-        def run(
+        def run_script(
             lines: Sequence[str], number: int = number, watch_ms: int = watch_ms
         ) -> Trace | None:
             trace = simulate(
@@ -149,25 +151,25 @@ def _search(
             )
             return trace if trace.steps[-1].kind == "violation" else None
 
-        candidate = run(lines)
+        candidate = run_script(lines)
         if candidate is not None:
-            return _shortest(candidate, lines, run)
+            return _shrink_run(candidate, lines, run_script)
         advance()
     return None
 
 
-def _shortest(
-    found: Trace, lines: Sequence[str], run: Callable[[Sequence[str]], Trace | None]
+def _shrink_run(
+    trace: Trace, lines: Sequence[str], run: Callable[[Sequence[str]], Trace | None]
 ) -> Trace:
     """Return a run with only those lines that it needs to violate the invariant."""
-    runs = [found]
+    runs = [trace]
 
-    def attempt(fewer: tuple[str, ...]) -> tuple[str, ...] | None:
-        shorter = run(fewer)
+    def attempt(subset: tuple[str, ...]) -> tuple[str, ...] | None:
+        shorter = run(subset)
         if shorter is None:
             return None
         runs.append(shorter)
-        return fewer
+        return subset
 
     without_pieces(tuple(lines), attempt)
     return runs[-1]

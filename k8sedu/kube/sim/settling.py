@@ -47,26 +47,26 @@ class Settling(Observer):
     def continue_run(self, live: LiveCluster, *, limit_us: int) -> None:
         """Simulate until the cluster has settled, or up to the limit."""
         while live.now_us < limit_us and not live.is_over:
-            if not self._expects_news(live.now_us // 1_000, limit_us // 1_000):
+            if not self._expects_changes(live.now_us // 1_000, limit_us // 1_000):
                 return
             live.go_on(until_us=min(live.now_us + CHECK_EVERY_US, limit_us))
 
     def on_write(self, version: Version) -> None:
         """Keep the latest version of an object, and note the progress that it shows."""
-        written = version.object
-        uid = written.metadata.uid
-        kind = written.BUILT_IN
+        api_object = version.object
+        uid = api_object.metadata.uid
+        kind = api_object.BUILT_IN
         if version.is_gone:
             self._objects[kind].pop(uid, None)
             return
-        self._objects[kind][uid] = written
-        if kind == "Event" and written.reason == "Unhealthy":
-            self._warned.add(written.involved_object.uid)
-        elif kind == "Job" and written.controller:
-            if self._first_jobs.setdefault(written.controller.uid, uid) != uid:
+        self._objects[kind][uid] = api_object
+        if kind == "Event" and api_object.reason == "Unhealthy":
+            self._warned.add(api_object.involved_object.uid)
+        elif kind == "Job" and api_object.controller:
+            if self._first_jobs.setdefault(api_object.controller.uid, uid) != uid:
                 self._repeated_jobs.add(uid)
-        elif kind == "Pod" and not self._is_repetition(written):
-            self._note_progress(written, version.time_us // 1_000)
+        elif kind == "Pod" and not self._is_repetition(api_object):
+            self._note_progress(api_object, version.time_us // 1_000)
 
     def _note_progress(self, pod: Any, now_ms: int) -> None:
         uid = pod.metadata.uid
@@ -83,7 +83,7 @@ class Settling(Observer):
         """Return whether a Pod belongs to the second or a later Job of a CronJob."""
         return pod.controller is not None and pod.controller.uid in self._repeated_jobs
 
-    def _expects_news(self, now_ms: int, limit_ms: int) -> bool:
+    def _expects_changes(self, now_ms: int, limit_ms: int) -> bool:
         # A rollout continues only after a Pod has been ready for minReadySeconds.
         pauses_s = [
             workload.spec.min_ready_seconds

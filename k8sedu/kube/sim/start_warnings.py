@@ -31,12 +31,16 @@ def start_warnings(
     """Return the guesses that a write adds. A new label or replica count repeats none of them."""
     if not settings.has_detailed_nodes:
         return []
-    known = _guesses(old, scenario, settings) if old is not None else []
-    return [as_sentence(guess) for guess in _guesses(new, scenario, settings) if guess not in known]
+    old_guesses = _list_guesses(old, scenario, settings) if old is not None else []
+    return [
+        as_sentence(guess)
+        for guess in _list_guesses(new, scenario, settings)
+        if guess not in old_guesses
+    ]
 
 
-def _guesses(found: ApiObject, scenario: Scenario, settings: Settings) -> list[str]:
-    pod = _pod_of(found) if found.BUILT_IN in WORKLOADS else found
+def _list_guesses(api_object: ApiObject, scenario: Scenario, settings: Settings) -> list[str]:
+    pod = _pod_of(api_object) if api_object.BUILT_IN in WORKLOADS else api_object
     if not isinstance(pod, Pod):
         return []
     return [

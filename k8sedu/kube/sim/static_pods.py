@@ -49,22 +49,22 @@ class StaticPods:
 
     def put(self, name: str, pods: tuple[Pod, ...]) -> None:
         """Handle a file that was added, changed or removed."""
-        before = self.uids
+        old_pods = self.uids
         self.files[name] = tuple(static_pod(pod, self.kubelet.name) for pod in pods)
         if not pods:
             del self.files[name]
-        for uid in [uid for uid in before if uid not in self.uids]:
-            self._end(before[uid])
+        for uid in [uid for uid in old_pods if uid not in self.uids]:
+            self._stop_pod(old_pods[uid])
         for uid, pod in self.uids.items():
-            if uid not in before:
+            if uid not in old_pods:
                 self.kubelet.run(pod)
-                self._draw(uid)
+                self._create_mirror(uid)
 
-    def _end(self, pod: Pod) -> None:
+    def _stop_pod(self, pod: Pod) -> None:
         """Stop a static Pod. After its grace period, the kubelet removes the mirror Pod."""
         self.kubelet.run(marked(pod, Deletion(), now_ms=self.kubelet.cluster.now_ms) or pod)
 
-    def _draw(self, uid: str) -> None:
+    def _create_mirror(self, uid: str) -> None:
         """Create the mirror Pod, and retry every second until the API server has stored it."""
         pod = self.uids.get(uid)
         kubelet = self.kubelet
@@ -80,7 +80,7 @@ class StaticPods:
         except AlreadyExistsError:
             return
         except ApiError:
-            kubelet.cluster.later(RETRY_US, lambda: self._draw(uid))
+            kubelet.cluster.later(RETRY_US, lambda: self._create_mirror(uid))
             return
         kubelet.pods[uid] = mirror
         kubelet.say(uid)
@@ -108,4 +108,4 @@ class StaticPods:
 
     def forget(self, mirror: Pod) -> None:
         """Handle a mirror Pod that was removed."""
-        self._draw(mirror.metadata.annotations[HASH])
+        self._create_mirror(mirror.metadata.annotations[HASH])

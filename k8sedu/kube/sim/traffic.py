@@ -71,9 +71,9 @@ class Traffic:
         """Set the load of a Service from now on."""
         if not self.streams:
             self.cluster.later(TICK_MS * 1_000, self._tick)
-        known = self.streams.get(service)
+        previous = self.streams.get(service)
         self.streams[service] = Stream(
-            load, self.cluster.now_ms, known.queue if known is not None else Queue()
+            load, self.cluster.now_ms, previous.queue if previous is not None else Queue()
         )
 
     def ask(self, pod: Pod, container: ContainerRecord) -> int:
@@ -81,10 +81,10 @@ class Traffic:
         microseconds.
         """
         key = (pod.metadata.uid, container.id)
-        need_us = request_us(container.image)
+        cpu_us = request_us(container.image)
         begin_us = max(self.cluster.now_us, self._free_us.get(key, 0))
-        self._free_us[key] = begin_us + need_us * 1_000 // _cpu_of(pod.spec)
-        self._used_us[key] = self._used_us.get(key, 0) + need_us
+        self._free_us[key] = begin_us + cpu_us * 1_000 // _cpu_of(pod.spec)
+        self._used_us[key] = self._used_us.get(key, 0) + cpu_us
         return self._free_us[key] - self.cluster.now_us
 
     def used_us(self, uid: str, container: ContainerRecord) -> int:
@@ -101,24 +101,24 @@ class Traffic:
         """Count the requests of the last second."""
         now_ms = self.cluster.now_ms
         self._ticks += 1
-        for service, (load, began_ms, before) in self.streams.items():
-            pods = self._pods(service)
-            able = [(pod, container) for pod, container in pods if container is not None]
-            cpu_milli = min([_cpu_of(pod.spec) for pod, _ in able], default=ONE_THREAD)
-            backends = Backends(len(able), cpu_milli, len(pods) - len(able))
-            queue = before.after(
+        for service, (load, began_ms, old_queue) in self.streams.items():
+            pods = self._list_backends(service)
+            serving = [(pod, container) for pod, container in pods if container is not None]
+            cpu_milli = min([_cpu_of(pod.spec) for pod, _ in serving], default=ONE_THREAD)
+            backends = Backends(len(serving), cpu_milli, len(pods) - len(serving))
+            queue = old_queue.after(
                 load, backends, now_ms=now_ms - TICK_MS - began_ms, step_ms=TICK_MS
             )
             self.streams[service] = Stream(load, began_ms, queue)
-            for pod, container in able:
+            for pod, container in serving:
                 key = pod.metadata.uid, container.id
-                self._used_us[key] = self._used_us.get(key, 0) + queue.cpu_us - before.cpu_us
+                self._used_us[key] = self._used_us.get(key, 0) + queue.cpu_us - old_queue.cpu_us
             if self._ticks * TICK_MS % TELL_MS == 0:
                 detail = told(service, load.per_s(now_ms - began_ms), queue, backends)
                 self.cluster.recording.note("traffic", self.name, **detail)
         self.cluster.later(TICK_MS * 1_000, self._tick)
 
-    def _pods(self, service: str) -> list[tuple[Pod, ContainerRecord | None]]:
+    def _list_backends(self, service: str) -> list[tuple[Pod, ContainerRecord | None]]:
         """Return the Pods that receive requests, each with the container that responds, if any
         does.
         """

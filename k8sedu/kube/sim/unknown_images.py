@@ -67,11 +67,11 @@ def _is_client(container: Container) -> bool:
     """
     from k8sedu.kube.images.image_servers.servers import server_in
 
-    words = command_line(container) or container.args
-    if container.ports or not words or words[0].startswith("-"):
+    command = command_line(container) or container.args
+    if container.ports or not command or command[0].startswith("-"):
         return False
     is_attached = bool(container.document().get("stdin"))
-    return is_attached and server_in(Container(image=container.image, command=words)) is None
+    return is_attached and server_in(Container(image=container.image, command=command)) is None
 
 
 def first_guess(container: Container, behavior: Behavior) -> str:
@@ -89,8 +89,8 @@ def first_guess(container: Container, behavior: Behavior) -> str:
     is_stock = knows_image(image) or short_name(image) in PLAIN
     if is_checked or is_stock or is_placeholder(image):
         return guess
-    start = guess or f'assumes that the image "{image}" exists'
-    return f"{start}; a wrong name or tag goes unnoticed"
+    assumption = guess or f'assumes that the image "{image}" exists'
+    return f"{assumption}; a wrong name or tag goes unnoticed"
 
 
 def _program_guess(container: Container, behavior: Behavior) -> str:
@@ -102,13 +102,13 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     is_plain = is_plain_image and (is_modeled or not container.command)
     if behavior.command or is_plain:
         return ""
-    about = f'the image "{container.image}"'
-    words = container.command or (container.args if knows_image(container.image) else ())
-    if words:
-        about = f'"{words[0]}" in {about}'
+    subject = f'the image "{container.image}"'
+    command = container.command or (container.args if knows_image(container.image) else ())
+    if command:
+        subject = f'"{command[0]}" in {subject}'
     ends_ms = behavior.runs[0].ends_after_ms
     if ends_ms is not None:
-        return f"does not know {about}, and assumes that it succeeds after {ends_ms / 1000:g} s"
+        return f"does not know {subject}, and assumes that it succeeds after {ends_ms / 1000:g} s"
     probes = (container.startup_probe, container.readiness_probe, container.liveness_probe)
     is_probed = any(probe is not None for probe in probes)
     is_made_up = is_placeholder(container.image) and not container.command
@@ -116,5 +116,5 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     is_known = server_in(container) is not None and not is_rebuilt(container.image)
     if is_known or (is_made_up and not is_probed):
         return ""
-    health = " and passes the probes that reach it" if is_probed else ""
-    return f"does not know {about}, and assumes that it runs until it is stopped{health}"
+    probe_clause = " and passes the probes that reach it" if is_probed else ""
+    return f"does not know {subject}, and assumes that it runs until it is stopped{probe_clause}"

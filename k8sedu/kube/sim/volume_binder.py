@@ -53,22 +53,22 @@ def bind_pod_volumes(
     scheduler: BindingScheduler, pod: Pod, reserved: Reserved, node: str
 ) -> Generator[simpy.Event, Any, Status]:
     """Bind the claims of a Pod and wait for the result. If a write fails, raise `ApiError`."""
-    waiting = [claim.key for claim, _ in reserved]
+    unbound = [claim.key for claim, _ in reserved]
     update_bindings(scheduler.connection, reserved, node)
-    until_us = scheduler.now_us + TIMEOUT_US
-    while waiting:
+    deadline_us = scheduler.now_us + TIMEOUT_US
+    while unbound:
         yield scheduler.env.timeout(LOOK_US)
         if not scheduler.works or not scheduler.is_waiting(pod):
-            return _failed(scheduler, pod, "pod does not exist any more")
-        claims = {key: scheduler.informers[PersistentVolumeClaim].cache.get(key) for key in waiting}
-        gone = next((key for key, claim in claims.items() if claim is None), "")
-        if gone:
-            return _failed(scheduler, pod, f'failed to get pvc "{gone}"')
-        waiting = [
+            return _report_failure(scheduler, pod, "pod does not exist any more")
+        claims = {key: scheduler.informers[PersistentVolumeClaim].cache.get(key) for key in unbound}
+        missing_key = next((key for key, claim in claims.items() if claim is None), "")
+        if missing_key:
+            return _report_failure(scheduler, pod, f'failed to get pvc "{missing_key}"')
+        unbound = [
             key for key, claim in claims.items() if claim is not None and not is_bound(claim)
         ]
-        if waiting and scheduler.now_us >= until_us:
-            return _failed(scheduler, pod, "context deadline exceeded")
+        if unbound and scheduler.now_us >= deadline_us:
+            return _report_failure(scheduler, pod, "context deadline exceeded")
     return SUCCESS
 
 
@@ -76,17 +76,17 @@ def update_bindings(connection: Connection, reserved: Reserved, node: str) -> No
     """Write the volume of each claim, or the node on which a new volume must be provisioned."""
     for claim, volume in reserved:
         if volume is None:
-            chosen = {"metadata": {"annotations": {SELECTED_NODE: node}}}
-            connection.patch(PersistentVolumeClaim, claim.name, chosen, namespace=claim.namespace)
+            patch = {"metadata": {"annotations": {SELECTED_NODE: node}}}
+            connection.patch(PersistentVolumeClaim, claim.name, patch, namespace=claim.namespace)
         else:
-            owner = promised(volume, claim).document()["spec"]["claimRef"]
+            claim_ref = promised(volume, claim).document()["spec"]["claimRef"]
             connection.patch(
-                PersistentVolume, volume.name, {"spec": {"claimRef": owner}}, namespace=""
+                PersistentVolume, volume.name, {"spec": {"claimRef": claim_ref}}, namespace=""
             )
 
 
-def _failed(scheduler: BindingScheduler, pod: Pod, why: str) -> Status:
-    message = f'running PreBind plugin "{PLUGIN}": binding volumes: {why}'
+def _report_failure(scheduler: BindingScheduler, pod: Pod, reason: str) -> Status:
+    message = f'running PreBind plugin "{PLUGIN}": binding volumes: {reason}'
     if scheduler.works and scheduler.is_waiting(pod):
         scheduler.events.write(
             pod, "FailedScheduling", message, type="Warning", now_ms=scheduler.now_us // 1_000

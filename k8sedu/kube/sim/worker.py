@@ -56,8 +56,8 @@ class Worker:
         self._planned_us: int | None = None
         # Wrap the controller's sync function, so that each write is recorded with its cause.
         self._sync = loop.sync
-        loop.sync = self._look
-        loop.queue.noticed = self._notice
+        loop.sync = self._sync_with_cause
+        loop.queue.noticed = self._remember_cause
         self._listeners: list[Listener] = []
         self._rng = stream(cluster.seed, connection.name)
         for informer in loop.informers:
@@ -102,10 +102,10 @@ class Worker:
         self.works = False
         self.cluster.forget(self._listeners)
 
-    def _notice(self, key: str) -> None:
+    def _remember_cause(self, key: str) -> None:
         self._causes[key] = self.connection.because
 
-    def _look(self, key: str, now_ms: int) -> Iterator[str]:
+    def _sync_with_cause(self, key: str, now_ms: int) -> Iterator[str]:
         self.connection.because = self._causes.pop(key, NOTHING)
         try:
             yield from self._sync(key, now_ms)
@@ -135,16 +135,18 @@ class Worker:
         if self._planned_us != at_us or not self.works:
             return
         self._planned_us = None
-        before = self.connection.requests
+        requests_before = self.connection.requests
         self.connection.because = NOTHING
         actions = self.loop.work(now_ms=self.cluster.now_ms)
-        sent = self.connection.requests - before
+        request_count = self.connection.requests - requests_before
         # The time grows as if the requests were sent in parallel batches of 1, 2, 4 and so on.
-        batches = sent.bit_length()
+        batches = request_count.bit_length()
         self._busy_until_us = self.cluster.now_us + THINK_US + batches * self.cluster.request_us
-        if sent >= BURST and self.cluster.clock_ms is not None:
+        if request_count >= BURST and self.cluster.clock_ms is not None:
             only_deletes = actions and all(action.startswith("delete ") for action in actions)
-            self._busy_until_us += sent * 1_000_000 // (DELETE_QPS if only_deletes else QPS)
+            self._busy_until_us += (
+                request_count * 1_000_000 // (DELETE_QPS if only_deletes else QPS)
+            )
         self._plan()
 
 
