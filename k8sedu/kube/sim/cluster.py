@@ -181,7 +181,7 @@ class Cluster:
         """The rules of `kube.sim.rules` that are switched off."""
         self.settings = settings
         self.seed = seed
-        self._left = objects or {}
+        self._saved_objects = objects or {}
         self._listeners: dict[type[ApiObject], list[Listener]] = {}
         self.places: defaultdict[str, Places] = defaultdict(Places)
         """Component → the places in its work at which a fault or a command is planned."""
@@ -223,7 +223,7 @@ class Cluster:
         if self.clock_ms is None:
             return Etcd(self, self.settings.etcd_members)
         etcd = Etcd(self, self.settings.etcd_members, policy=SERVED)
-        etcd.space_snapshots(len(self._left))
+        etcd.space_snapshots(len(self._saved_objects))
         return etcd
 
     def create_initial_objects(self) -> None:
@@ -231,9 +231,9 @@ class Cluster:
         or a default StorageClass.
         """
         connection = self.connect(API_SERVER)
-        if self._left:
-            self.kubelets.rejoin(self._left)
-            connection.storage.restore(self._left)
+        if self._saved_objects:
+            self.kubelets.rejoin(self._saved_objects)
+            connection.storage.restore(self._saved_objects)
             connection.server.addresses.learn(connection.list(Service).items)
             self.catalog.define(connection.list(self.kind(DEFINITION)).items)
             self.kubelets.sync_caches()  # restoring is not a write, so it notifies no listener

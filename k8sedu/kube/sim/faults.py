@@ -33,6 +33,7 @@ from k8sedu.errors import choices
 from k8sedu.kube.api.names import subdomain_problem
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.places import Moment, Past
+from k8sedu.kube.sim.start_stop import catch_up_after_recovery, set_running
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import Part, format_time
@@ -65,9 +66,9 @@ def start(cluster: Cluster, *, target: str) -> None:
     """Start a stopped machine or process again."""
     _check_target(cluster, "start", target)
     node = target.partition("/")[2]
-    _set_running(cluster, target, is_on=True)
+    set_running(cluster, target, is_on=True)
     cluster.recording.fault(target, f"start {target}")
-    _catch_up(cluster, node or target)
+    catch_up_after_recovery(cluster, node or target)
 
 
 @Kind(
@@ -82,7 +83,7 @@ def start(cluster: Cluster, *, target: str) -> None:
 def stop(cluster: Cluster, *, target: str) -> None:
     """Turn off a machine with all its containers, or stop one process."""
     _check_target(cluster, "stop", target)
-    _set_running(cluster, target, is_on=False)
+    set_running(cluster, target, is_on=False)
     cluster.recording.fault(target, f"stop {target}")
 
 
@@ -143,54 +144,6 @@ def _check_target(cluster: Cluster, action: str, target: str) -> None:
         )
 
 
-def _set_running(cluster: Cluster, target: str, *, is_on: bool) -> None:
-    """Start or stop the machine or process with this name, unless it is already in that state."""
-    process, _, node = target.partition("/")
-    if target in cluster.kubelets.on:
-        _switch_node(cluster.kubelets.on[target], is_on=is_on)
-    elif process == "kubelet":
-        _switch_kubelet(cluster.kubelets.on[node], is_on=is_on)
-    elif process == "kube-proxy":
-        cluster.proxies.switch(node, works=is_on)
-    elif cluster.etcd is not None and target in cluster.etcd.names:
-        switch_member = cluster.etcd.start if is_on else cluster.etcd.stop
-        switch_member(target)
-    elif target in cluster.api_servers.names:
-        if is_on != cluster.api_servers.is_on(target):
-            switch_server = cluster.api_servers.start if is_on else cluster.api_servers.stop
-            switch_server(target)
-    elif cluster.components[target].works != is_on:
-        component = cluster.components[target]
-        switch_component = component.start if is_on else component.stop
-        switch_component()
-
-
-def _switch_node(kubelet: Kubelet, *, is_on: bool) -> None:
-    if is_on and not kubelet.has_power:
-        kubelet.has_power = True
-        kubelet.begin_anew()
-    elif not is_on and kubelet.has_power:
-        kubelet.lose_power()
-
-
-def _switch_kubelet(kubelet: Kubelet, *, is_on: bool) -> None:
-    kubelet.works = is_on
-    if is_on:
-        kubelet.begin_anew()
-
-
-def _catch_up(cluster: Cluster, name: str) -> None:
-    """Process the changes that a recovered node or API server has missed."""
-    if name in cluster.kubelets.on:
-        cluster.proxies.catch_up(name)
-        if cluster.kubelets.on[name].can_speak:
-            cluster.kubelets.on[name].renew()
-            cluster.kubelets.catch_up(name)
-    elif name in cluster.api_servers.names:
-        for component in cluster.components.values():
-            component.sync_caches()
-
-
 # -- the network -----------------------------------------------------------------------------------
 
 
@@ -205,7 +158,7 @@ def _catch_up(cluster: Cluster, name: str) -> None:
 def reconnect(cluster: Cluster, *, target: str) -> None:
     """Reconnect a node or a member of etcd."""
     _set_reachable(cluster, "reconnect", target, is_reachable=True)
-    _catch_up(cluster, target)
+    catch_up_after_recovery(cluster, target)
 
 
 @Kind(

@@ -235,8 +235,11 @@ def _summarize_stateful_set(stateful_set: StatefulSet, _: int) -> Frozen:
 
 
 def _add_machine_state(
-    node: Frozen, machine: Frozen, proxy: bool, slots: tuple[str, ...]
-) -> Frozen:  # noqa: FBT001 (the values of `Shared.get`)
+    node: Frozen,
+    machine: Frozen,
+    proxy: bool,  # noqa: FBT001 (the values of `Shared.get`)
+    slots: tuple[str, ...],
+) -> Frozen:
     """Return a node as the API server stores it, with the actual state of its machine."""
     return node.evolve(
         has_power=machine.has_power,

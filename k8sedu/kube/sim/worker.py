@@ -90,7 +90,7 @@ class Worker:
         except ApiError:  # the API server is unavailable: retry soon
             self.cluster.later(RETRY_US, partial(self.hear, informer))
             return
-        self._plan()
+        self._schedule_sync()
 
     def catch_up(self) -> None:
         """Process all pending watch events."""
@@ -116,7 +116,7 @@ class Worker:
                 raise
             raise InternalError(str(error)) from error  # the key is tried again after a back-off
 
-    def _plan(self) -> None:
+    def _schedule_sync(self) -> None:
         """Schedule the loop for the next time at which it has something to do."""
         queue = self.loop.queue
         now_us = self.cluster.now_us
@@ -129,9 +129,9 @@ class Worker:
         at_us = max(due_us, self._busy_until_us, now_us)
         if self._planned_us is None or at_us < self._planned_us:
             self._planned_us = at_us
-            self.cluster.later(at_us - now_us, lambda: self._run(at_us))
+            self.cluster.later(at_us - now_us, lambda: self._process_next_key(at_us))
 
-    def _run(self, at_us: int) -> None:
+    def _process_next_key(self, at_us: int) -> None:
         if self._planned_us != at_us or not self.works:
             return
         self._planned_us = None
@@ -147,7 +147,7 @@ class Worker:
             self._busy_until_us += (
                 request_count * 1_000_000 // (DELETE_QPS if only_deletes else QPS)
             )
-        self._plan()
+        self._schedule_sync()
 
 
 def frame_of(workers: dict[str, Worker]) -> dict[str, tuple[str, ...]]:

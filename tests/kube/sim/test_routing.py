@@ -14,7 +14,8 @@ from k8sedu.cli.kube.route.request import Files, RouteOptions, request_of
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.sim import LiveCluster, Settings
 from k8sedu.kube.sim.clients import Clients
-from k8sedu.kube.sim.curl import REFUSED, SILENT, Reached
+from k8sedu.kube.sim.curl import Reached
+from k8sedu.kube.sim.curl_errors import REFUSED, SILENT
 from k8sedu.kube.sim.nodes import node_ip
 from k8sedu.kube.sim.routing import Decision
 from k8sedu.kube.views.cluster.captions import sentence

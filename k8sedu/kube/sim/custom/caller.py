@@ -123,11 +123,11 @@ class Caller(Worker):
 
     # -- calls -------------------------------------------------------------------------------------
 
-    def _plan(self) -> None:
+    def _schedule_sync(self) -> None:
         if self.call is None:
-            super()._plan()
+            super()._schedule_sync()
 
-    def _run(self, at_us: int) -> None:
+    def _process_next_key(self, at_us: int) -> None:
         if self._planned_us != at_us or not self.works or self.call is not None:
             return
         self._planned_us = None
@@ -138,7 +138,7 @@ class Caller(Worker):
             queue.forget(key)
             queue.done(key)
         if key is None or api_object is None:
-            self._plan()
+            self._schedule_sync()
             return
         cause = self._causes.pop(key, self._last_steps.get(key, NOTHING))
         self.call = Call(self.cluster.recording, self.connection.name, api_object, cause)
@@ -185,7 +185,7 @@ class Caller(Worker):
             queue.add_after(key, call.again_ms, now_ms=now_ms)
         queue.done(key)
         self._busy_until_us = self.cluster.now_us + THINK_US
-        self._plan()
+        self._schedule_sync()
 
     def send(self, request: Callable[[], Any]) -> Any:
         """Send a request, and let the function wait for the response.

@@ -20,7 +20,8 @@ from k8sedu.kube.api.errors import ApiError, BadRequestError
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.images.known_images.http import HTML, HttpRequest
 from k8sedu.kube.rest.messages import PREFIX, Answer, Request, refusal
-from k8sedu.kube.sim.curl import CLIENT_PORT, OUTSIDE_IP, SILENT, Curl, Reached
+from k8sedu.kube.sim.curl import CLIENT_PORT, OUTSIDE_IP, Curl, Reached
+from k8sedu.kube.sim.curl_errors import SILENT
 
 PATH = re.compile(r"(/api/v1/namespaces/([^/]+)/(pods|services)/([^/]+)/proxy)(/.*)?")
 LINK = re.compile(r"""(\b(?:href|src|action)=["'])(/(?!/))""")

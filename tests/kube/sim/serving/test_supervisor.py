@@ -69,7 +69,7 @@ def fails_later(function: Any) -> Any:
     [
         (ReplicaSetController, "sync", fails_later, "replicaset-controller"),
         (PodWorker, "step", fails, "kubelet/node-1"),
-        (SchedulerLoop, "_decide", fails, "kube-scheduler"),
+        (SchedulerLoop, "_choose_node", fails, "kube-scheduler"),
     ],
 )
 def test_only_the_part_with_the_error_restarts(

@@ -72,16 +72,18 @@ def _merge_nodes(rows: Sequence[Row]) -> Row:
     capacities_by_resource = zip(*(row.capacity for row in rows), strict=True)
     capacity = tuple(map(sum, capacities_by_resource))
     pods = tuple(pod for row in rows for pod in row.tasks)
+    is_down = all(row.is_down for row in rows)
+    is_tainted = all(row.is_tainted for row in rows)
     return Row(
         first.name,
         capacity=capacity,
         tasks=pods,
         verdict=_merge_verdicts(rows),
         score=_merge_scores(rows),
-        is_down=all(row.is_down for row in rows),
+        is_down=is_down,
         notes=tuple(_count_notes(rows)),
         zone=first.zone,
-        is_tainted=all(row.is_tainted for row in rows),
+        is_tainted=is_tainted,
     )
 
 
