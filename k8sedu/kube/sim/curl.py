@@ -179,25 +179,25 @@ class Curl:
         address = self._names.address(source, call.host)
         if not address:
             return self._format_error(call, NO_NAME, address)
-        reached = self._reach_host(source, call.host, address, call.port)
-        self._report_call(address, call.port, reached)
-        if call.scheme == "https" and self._lacks_tls(reached):
+        result = self._reach_host(source, call.host, address, call.port)
+        self._report_call(address, call.port, result)
+        if call.scheme == "https" and self._lacks_tls(result):
             return self._format_error(call, NO_TLS, address)
-        notices = self.notices(reached, is_tls=call.scheme == "https") + call_notices(call)
-        if reached.is_outside and not reached.problem:
+        notices = self.notices(result, is_tls=call.scheme == "https") + call_notices(call)
+        if result.is_outside and not result.problem:
             notices += (MADE_UP.format(call.host),)
-        output = self._read_response(source, call, address, reached)
+        output = self._read_response(source, call, address, result)
         if isinstance(output, str):
             return output
         return output._replace(notices=output.notices + notices)
 
-    def _report_call(self, address: str, port: int, reached: Reached) -> None:
+    def _report_call(self, address: str, port: int, result: Reached) -> None:
         """Show the observers a request to a Service."""
         observers = self.cluster.recording.observers
-        decision = reached.decision
+        decision = result.decision
         if not observers or decision is None:
             return
-        if reached.problem and not decision.failure:  # a NetworkPolicy has dropped it
+        if result.problem and not decision.failure:  # a NetworkPolicy has dropped it
             decision = decision._replace(failure="no response")
         for service, destination in self.cluster.clients.destinations().items():
             if destination == (address, port, "TCP"):
@@ -218,21 +218,21 @@ class Curl:
     def _worker_of(self, pod: Pod) -> PodWorker:
         return self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid]
 
-    def _lacks_tls(self, reached: Reached) -> bool:
-        if reached.pod is None or not self.cluster.settings.has_detailed_nodes:
+    def _lacks_tls(self, result: Reached) -> bool:
+        if result.pod is None or not self.cluster.settings.has_detailed_nodes:
             return False
-        return lacks_tls(self._worker_of(reached.pod), reached.port, now_ms=self.cluster.now_ms)
+        return lacks_tls(self._worker_of(result.pod), result.port, now_ms=self.cluster.now_ms)
 
     def _read_response(
-        self, source: Pod, call: Call, address: str, reached: Reached
+        self, source: Pod, call: Call, address: str, result: Reached
     ) -> Output | str:
         """Return the output for a connection attempt, or the URL to which the server redirects."""
-        if reached.pod is None:
-            return self._respond_without_pod(source, call, address, reached)
+        if result.pod is None:
+            return self._respond_without_pod(source, call, address, result)
         client = "127.0.0.1" if is_loopback(call.host) else source.status.pod_ip
         host = call.request.headers.get("host", call.request.host)
         request = call.request._replace(client=f"{client}:{CLIENT_PORT}", host=host)
-        response = self.respond(reached.pod, reached.port, request)
+        response = self.respond(result.pod, result.port, request)
         if response is None:
             return self._format_error(call, REFUSED, address)
         if response.status == NO_REPLY:
@@ -241,16 +241,16 @@ class Curl:
         if location and ("location" in call.options or call.program == "wget"):
             return urljoin(f"{call.scheme}://{call.request.host}{call.request.target}", location)
         text, error, code = printed(call, response)
-        output = Output(text, error, code, takes_ms=self._response_time_ms(reached.pod))
+        output = Output(text, error, code, takes_ms=self._response_time_ms(result.pod))
         return self._add_progress(call, output, address)
 
     def _respond_without_pod(
-        self, source: Pod, call: Call, address: str, reached: Reached
+        self, source: Pod, call: Call, address: str, result: Reached
     ) -> Output:
         """Return the output for a request that fails, or that a server other than a Pod answers."""
-        if reached.problem:
-            output = self._format_error(call, reached.problem, address)
-        elif reached.is_outside:
+        if result.problem:
+            output = self._format_error(call, result.problem, address)
+        elif result.is_outside:
             output = Output(
                 *printed(call, HttpResponse(f"{call.host} answers (outside of the cluster)\n"))
             )
@@ -316,13 +316,13 @@ class Curl:
         The rules of the client's node replace a Service's address with an endpoint. For a node
         port, the rules of the node with this port do so.
         """
-        server, reached = self._route_to_server(source, address, port, protocol)
+        server, result = self._route_to_server(source, address, port, protocol)
         if server is None:
-            return reached
+            return result
         client = Party(OUTSIDE_IP) if source is None else Party.of(source)
-        seen_as = self._masquerading_node(reached.decision, server)
-        verdict = self._list_policies().ask(client, server, reached.port, protocol, seen_as=seen_as)
-        return reached if verdict.is_allowed else Reached(problem=SILENT, decision=reached.decision)
+        seen_as = self._masquerading_node(result.decision, server)
+        verdict = self._list_policies().ask(client, server, result.port, protocol, seen_as=seen_as)
+        return result if verdict.is_allowed else Reached(problem=SILENT, decision=result.decision)
 
     def reach_node_port(self, port: int) -> Reached:
         """Connect from outside as a load balancer does, which skips the nodes that fail its health
@@ -330,9 +330,9 @@ class Curl:
         """
         for name, kubelet in self.cluster.kubelets.on.items():
             if self.cluster.kubelets.is_reachable(name):
-                reached = self.reach(None, node_ip(kubelet.number), port)
-                if reached.decision is None or reached.decision.failure != "no local endpoints":
-                    return reached
+                result = self.reach(None, node_ip(kubelet.number), port)
+                if result.decision is None or result.decision.failure != "no local endpoints":
+                    return result
         return Reached(problem=SILENT)
 
     def reach_endpoint(self, cluster_ip: str, port: int) -> Reached:
@@ -370,11 +370,11 @@ class Curl:
             and kubelet.listens_privately(source.metadata.uid, port)
         ):
             return Reached(source, port)
-        reached = self.reach(source, address, port, protocol)
+        result = self.reach(source, address, port, protocol)
         if address != source.status.pod_ip:
             for observer in self.cluster.recording.observers:
-                observer.on_connection(source, f"{host}:{port}", is_open=not reached.problem)
-        return reached
+                observer.on_connection(source, f"{host}:{port}", is_open=not result.problem)
+        return result
 
     def _route_to_server(
         self, source: Pod | None, address: str, port: int, protocol: str
@@ -399,13 +399,13 @@ class Curl:
             return API_SERVER, Reached(port=API_PORT)
         if decision.endpoint is not None:
             endpoint = decision.endpoint
-            server, reached = self._deliver_to(source, endpoint.ip, endpoint.port, decision.failure)
+            server, result = self._deliver_to(source, endpoint.ip, endpoint.port, decision.failure)
         elif decision.failure == "no rule":
-            server, reached = self._route_directly(source, address, port, node=rules_node)
+            server, result = self._route_directly(source, address, port, node=rules_node)
         else:
             server = None
-            reached = Reached(problem=REFUSED if decision.failure == "no endpoints" else SILENT)
-        return server, reached._replace(decision=decision)
+            result = Reached(problem=REFUSED if decision.failure == "no endpoints" else SILENT)
+        return server, result._replace(decision=decision)
 
     def _route_directly(
         self, source: Pod | None, ip: str, port: int, *, node: str
@@ -415,8 +415,8 @@ class Curl:
         if ip == node_ip(kubelets.on[node].number):
             endpoint = self._find_host_port_endpoint(node, port)
             if not endpoint:
-                reached = self._reach_host_network_pod(node, port, source)
-                return Party(ip, node=node), reached._replace(port=port)
+                result = self._reach_host_network_pod(node, port, source)
+                return Party(ip, node=node), result._replace(port=port)
             ip, _, number = endpoint.rpartition(":")
             port = int(number)
         return self._deliver_to(source, ip, port, delivery_failure(kubelets, ip, port, source=node))
@@ -506,8 +506,8 @@ class Curl:
         servers = [assumed_server(POD_NETWORK)]
         services = self.cluster.proxies.informers[0].cache
         if any(service.spec.cluster_ip == CLUSTER_DNS for service in services):
-            _, reached = self._route_to_server(source, CLUSTER_DNS, 53, "UDP")
-            servers = [] if reached.pod is None else [Party.of(reached.pod)]
+            _, result = self._route_to_server(source, CLUSTER_DNS, 53, "UDP")
+            servers = [] if result.pod is None else [Party.of(result.pod)]
         return resolver_of(source, self._list_policies(), servers)
 
     def _run_netcat(self, source: Pod, words: list[str], stdin: str) -> Output:
@@ -530,23 +530,23 @@ class Curl:
         if not address:
             return Output(error=f"nc: bad address '{host}'\n", code=1)
         protocol = "UDP" if "u" in flags else "TCP"
-        reached = self._reach_host(source, host, address, port, protocol)
+        result = self._reach_host(source, host, address, port, protocol)
         guess = self._explain_assumption(source, host, address, port, protocol)
-        notices = self.notices(reached) if protocol == "TCP" else (NO_UDP,)
-        if reached.problem:
-            reason = "timed out" if reached.problem == SILENT else "refused"
+        notices = self.notices(result) if protocol == "TCP" else (NO_UDP,)
+        if result.problem:
+            reason = "timed out" if result.problem == SILENT else "refused"
             error = f"nc: {host} ({address}:{port}): Connection {reason}\n" if "v" in flags else ""
-            timeout_ms = _parse_netcat_timeout_ms(words) if reached.problem == SILENT else 0
+            timeout_ms = _parse_netcat_timeout_ms(words) if result.problem == SILENT else 0
             return Output(error=guess + error, code=1, takes_ms=timeout_ms, notices=notices)
         open_message = f"{host} ({address}:{port}) open\n" if "v" in flags else ""
-        if reached.is_outside:
+        if result.is_outside:
             return Output(error=guess + open_message + ASSUMED_OPEN.format(host))
-        if reached.pod is None or "z" in flags or not self.cluster.settings.has_detailed_nodes:
+        if result.pod is None or "z" in flags or not self.cluster.settings.has_detailed_nodes:
             return Output(error=open_message, notices=notices)
-        kubelet = self.cluster.kubelets.on[reached.pod.spec.node_name]
+        kubelet = self.cluster.kubelets.on[result.pod.spec.node_name]
         text = kubelet.converse(
-            reached.pod.metadata.uid,
-            reached.port,
+            result.pod.metadata.uid,
+            result.port,
             stdin,
             client=f"{source.status.pod_ip}:{CLIENT_PORT}",
             is_udp="u" in flags,

@@ -39,13 +39,14 @@ def resume(workers: PodWorkers, pod: Pod, *, now_ms: int, pod_ip: str) -> None:
 def _record_earlier_runs(runtime: ContainerRuntime, pod: Pod, now_ms: int) -> None:
     """Add a terminated run to an empty runtime for each container that was started."""
     statuses = (*pod.status.init_container_statuses, *pod.status.container_statuses)
-    started = {status.name: status for status in statuses if status.container_id}
+    status_by_name = {status.name: status for status in statuses if status.container_id}
     runtime.run_sandbox(0)
     for container in (*pod.spec.init_containers, *pod.spec.containers):
-        if container.name in started:
-            runtime.create(container, restart_count=started[container.name].restart_count)
+        if container.name in status_by_name:
+            runtime.create(container, restart_count=status_by_name[container.name].restart_count)
     records = (
-        _mark_exited(record, started[record.name], now_ms) for record in runtime.seen.containers
+        _mark_exited(record, status_by_name[record.name], now_ms)
+        for record in runtime.seen.containers
     )
     runtime.seen = runtime.seen._replace(containers=tuple(records))
     runtime.lose_sandbox()

@@ -160,11 +160,11 @@ def _check_one_node(_: Step, before: Frozen, after: Frozen) -> str:
         return ""
     node_by_pod: dict[str, str] = {}
     for name, node in after.nodes.items():
-        started = set(node.runs) - set(before.nodes[name].runs if name in before.nodes else ())
+        new_pods = set(node.runs) - set(before.nodes[name].runs if name in before.nodes else ())
         for pod in dict.fromkeys(node.runs):
             first_node = node_by_pod.setdefault(pod, name)
             is_bound = after.pods[pod].get("node") == name if pod in after.pods else True
-            if first_node != name and pod in started and not is_bound:
+            if first_node != name and pod in new_pods and not is_bound:
                 return f"Pod {pod} runs on {name}, expected only {first_node}"
     return ""
 

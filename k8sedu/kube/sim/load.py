@@ -208,10 +208,10 @@ class Queue(NamedTuple):
             else 0
         )
         capacity = backends.working * backends.cpu_milli * 1_000_000 // load.request_us
-        advanced = flow(
+        next_flow = flow(
             self.requests, comes_per_s=arrival_rate - dead_rate, answers_per_s=capacity, ms=step_ms
         )
-        requests = advanced._replace(lost=advanced.lost + dead_rate * step_ms)
+        requests = next_flow._replace(lost=next_flow.lost + dead_rate * step_ms)
         if not capacity:
             return Queue(requests, self.cpu_us)
         used_cpu_us = (

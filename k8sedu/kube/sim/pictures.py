@@ -397,8 +397,8 @@ class Pictures:
         slots = self.slots.get(pod.spec.node_name, ())
         if pod.key not in slots:
             index = slots.index("") if "" in slots else len(slots)
-            updated = {pod.spec.node_name: (*slots[:index], pod.key, *slots[index + 1 :])}
-            self.slots = self.slots | updated
+            new_slots = {pod.spec.node_name: (*slots[:index], pod.key, *slots[index + 1 :])}
+            self.slots = self.slots | new_slots
 
     def _free_slot(self, pod: Pod) -> None:
         """Free the slot of a Pod."""
@@ -443,15 +443,17 @@ class Pictures:
 
     def _build_nodes(
         self,
-        registered: Mapping[str, Frozen],
+        api_nodes: Mapping[str, Frozen],
         kubelets: Mapping[str, Frozen],
         proxies: Mapping[str, Frozen],
         slots: Mapping[str, tuple[str, ...]],
     ) -> Frozen:
         """Return all nodes, including deleted ones that still run Pods."""
-        deleted = {name: node for name, node in self._deleted.items() if any(slots.get(name, ()))}
+        deleted_nodes = {
+            name: node for name, node in self._deleted.items() if any(slots.get(name, ()))
+        }
         nodes = {}
-        for name, node in {**deleted, **registered}.items():
+        for name, node in {**deleted_nodes, **api_nodes}.items():
             if name in kubelets:
                 has_proxy = proxies[name].works if name in proxies else True
                 pod_slots = slots.get(name, ())

@@ -100,24 +100,24 @@ class PlaceholderSecrets:
         self, pod: Pod, name: str, keys: list[str], now_ms: int
     ) -> Iterator[str]:
         """Create a placeholder for a Pod, or add the keys that this Pod needs."""
-        assumed = self._assumed[pod.namespace]
+        guesses = self._assumed[pod.namespace]
         data = dict.fromkeys(keys, VALUE)
         secret = self.server.storage.get(Secret, pod.namespace, name)
-        if secret is None and name in assumed:
-            metadata = {"name": name, "annotations": {ANNOTATION: assumed[name]}}
+        if secret is None and name in guesses:
+            metadata = {"name": name, "annotations": {ANNOTATION: guesses[name]}}
             placeholder = Secret.of({"metadata": metadata, "data": data})
             secret = self.server.create(placeholder, namespace=pod.namespace, now_ms=now_ms)
             yield f"create {secret.key}"
         # The guess holds once for each start, so a Secret that is deleted later stays missing.
-        assumed.pop(name, None)
+        guesses.pop(name, None)
         if secret is None or ANNOTATION not in secret.metadata.annotations:
             return
         if data.keys() - secret.data.keys():
             self.server.update(secret.evolve(data={**data, **secret.data}))
             yield f"update {secret.key}"
-        reported = self._reported.setdefault(pod.key, set())
-        if name not in reported:
-            reported.add(name)
+        reported_names = self._reported.setdefault(pod.key, set())
+        if name not in reported_names:
+            reported_names.add(name)
             guess = secret.metadata.annotations[ANNOTATION]
             self.events.write(pod, "Simplified", guess, now_ms=now_ms)
 

@@ -98,10 +98,10 @@ class Past:
 
     def revision(self, now_us: int) -> int:
         """Return the revision that the API server has reached."""
-        reached = (
+        revisions = (
             revision for time_us, revision in self.revisions if time_us <= now_us - self.delay_us
         )
-        return max(reached, default=self.first)
+        return max(revisions, default=self.first)
 
 
 class LateEvents:

@@ -150,12 +150,14 @@ class Reconciliation:
             for name in names:
                 self.server.bind(name, self._find_emptiest_node(), now_ms=0)
             yield self._record_moment("bind", *names)
-        changed = [pod for pod in self.pods if pod.state in {"bound", "ending"}]
-        for pod in changed:
+        changing_pods = [pod for pod in self.pods if pod.state in {"bound", "ending"}]
+        for pod in changing_pods:
             self._run_kubelet(pod)
         self.controller.run(now_ms=0)
-        if changed:
-            yield self._record_moment("run", *(pod.name for pod in changed if pod.state == "bound"))
+        if changing_pods:
+            yield self._record_moment(
+                "run", *(pod.name for pod in changing_pods if pod.state == "bound")
+            )
 
     def _find_emptiest_node(self) -> str:
         pod_nodes = [pod.node for pod in self.pods if pod.state != "ending"]

@@ -66,13 +66,13 @@ class SchedulerClient:
 
     def is_waiting(self, pod: Pod) -> bool:
         """Return whether this Pod still exists, has no node, and is not being deleted."""
-        cached: Pod | None = self.informers[Pod].cache.get(pod.key)
+        cached_pod: Pod | None = self.informers[Pod].cache.get(pod.key)
         return (
-            cached is not None
-            and cached.metadata.uid == pod.metadata.uid
-            and not cached.spec.node_name
-            and not cached.metadata.deletion_timestamp
-            and cached.status.phase not in FINISHED
+            cached_pod is not None
+            and cached_pod.metadata.uid == pod.metadata.uid
+            and not cached_pod.spec.node_name
+            and not cached_pod.metadata.deletion_timestamp
+            and cached_pod.status.phase not in FINISHED
         )
 
     # -- requests to the API server ------------------------------------------------------------
@@ -93,8 +93,8 @@ class SchedulerClient:
         """Return the current version of a Pod from the API server, or None if the Pod was deleted
         or replaced. This may raise `ApiError`.
         """
-        stored: Pod | None = self.connection.server.storage.get(Pod, pod.namespace, pod.name)
-        return stored if stored is not None and stored.metadata.uid == pod.metadata.uid else None
+        current: Pod | None = self.connection.server.storage.get(Pod, pod.namespace, pod.name)
+        return current if current is not None and current.metadata.uid == pod.metadata.uid else None
 
     def patch(self, found: ApiObject, change: Mapping[str, Any]) -> None:
         """Change the status of an object. This may raise `ApiError`."""

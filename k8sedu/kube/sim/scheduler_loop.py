@@ -123,18 +123,18 @@ class SchedulerLoop:
 
     def _schedule_forever(self) -> Generator[simpy.Event, Any, None]:
         while True:
-            queued = self.queue.pop(now_ms=self.scheduler.now_ms) if self.works else None
-            if queued is None:
+            queued_pod = self.queue.pop(now_ms=self.scheduler.now_ms) if self.works else None
+            if queued_pod is None:
                 self.alarm = self.env.event()
                 yield self.alarm
                 continue
             try:
-                yield from self._schedule_one(queued)
+                yield from self._schedule_one(queued_pod)
             except Exception as error:
-                if not self.scheduler.cluster.survives(error, self.scheduler.name, queued.pod):
+                if not self.scheduler.cluster.survives(error, self.scheduler.name, queued_pod.pod):
                     raise
                 self.thinking = ""
-                self.queue.return_unschedulable(queued, [], now_ms=self.scheduler.now_ms)
+                self.queue.return_unschedulable(queued_pod, [], now_ms=self.scheduler.now_ms)
 
     def _flush_periodically(self) -> Generator[simpy.Event, Any, None]:
         """Flush the backoff queue every second. Every 30 s, also flush unschedulable Pods that have
@@ -160,35 +160,35 @@ class SchedulerLoop:
 
     # -- one attempt -------------------------------------------------------------------------------
 
-    def _schedule_one(self, queued: QueuedPod) -> Generator[simpy.Event, Any, None]:
+    def _schedule_one(self, queued_pod: QueuedPod) -> Generator[simpy.Event, Any, None]:
         scheduler = self.scheduler
         generation = self.generation
-        if not scheduler.is_waiting(queued.pod):
-            self.queue.done(queued.pod.metadata.uid)
+        if not scheduler.is_waiting(queued_pod.pod):
+            self.queue.done(queued_pod.pod.metadata.uid)
             return
-        self.thinking = queued.key
-        decision = self._choose_node(queued.pod)
+        self.thinking = queued_pod.key
+        decision = self._choose_node(queued_pod.pod)
         scheduler.tell(
             "pop",
             {
-                "pod": queued.key,
-                "attempts": queued.attempts,
-                "priority": queued.pod.spec.priority or 0,
+                "pod": queued_pod.key,
+                "attempts": queued_pod.attempts,
+                "priority": queued_pod.pod.spec.priority or 0,
             },
         )
         yield self.env.timeout(self.settings.cycle_us + self.settings.node_us * decision.evaluated)
         if generation != self.generation:
             return
-        if not scheduler.is_waiting(queued.pod):
+        if not scheduler.is_waiting(queued_pod.pod):
             # The Pod was deleted, or another scheduler bound it.
             self.thinking = ""
-            self.queue.done(queued.pod.metadata.uid)
+            self.queue.done(queued_pod.pod.metadata.uid)
             return
         self.decision = decision
         if decision.node:
-            self._assume_pod(queued, decision)
+            self._assume_pod(queued_pod, decision)
         else:
-            yield from self._handle_unschedulable(queued, decision)
+            yield from self._handle_unschedulable(queued_pod, decision)
 
     def _choose_node(self, pod: Pod) -> Decision:
         order = self._node_order()
@@ -228,9 +228,9 @@ class SchedulerLoop:
 
     # -- a node fits -------------------------------------------------------------------------------
 
-    def _assume_pod(self, queued: QueuedPod, decision: Decision) -> None:
+    def _assume_pod(self, queued_pod: QueuedPod, decision: Decision) -> None:
         """Assume the Pod on its node, run the Reserve and Permit plugins, and send the binding."""
-        pod = queued.pod
+        pod = queued_pod.pod
         node = decision.node
         cycle = decision.cycle
         self.cache.assume(pod, node)
@@ -240,7 +240,7 @@ class SchedulerLoop:
             status = self.framework.run("permit", cycle, node)
         if not status.is_success and status.code is not Code.WAIT:
             self._handle_binding_failure(
-                queued, decision, status.message, [status.plugin] if status.is_rejected else []
+                queued_pod, decision, status.message, [status.plugin] if status.is_rejected else []
             )
             return
         self.nominator.delete(pod)
@@ -248,13 +248,13 @@ class SchedulerLoop:
         self.scheduler.consider(decision)
         self.scheduler.tell("assume", {"pod": pod.key, "node": node, "score": decision.score})
         # the rate limit can make thousands of Pods wait for their binding
-        self.env.process(self._run_binding_cycle(queued, decision.without_scores(), status))
+        self.env.process(self._run_binding_cycle(queued_pod, decision.without_scores(), status))
 
     def _run_binding_cycle(
-        self, queued: QueuedPod, decision: Decision, status: Status
+        self, queued_pod: QueuedPod, decision: Decision, status: Status
     ) -> Generator[simpy.Event, Any, None]:
         generation = self.generation
-        pod = queued.pod
+        pod = queued_pod.pod
         node = decision.node
         if status.code is Code.WAIT:
             status = yield from self._wait_for_permit(pod, decision, status)
@@ -269,13 +269,16 @@ class SchedulerLoop:
                 return
             if not status.is_success:
                 self._handle_binding_failure(
-                    queued, decision, status.message, [status.plugin] if status.is_rejected else []
+                    queued_pod,
+                    decision,
+                    status.message,
+                    [status.plugin] if status.is_rejected else [],
                 )
                 return
             self.framework.run("bind", decision.cycle, node)
             self.scheduler.bind(pod, node)
         except ApiError as error:
-            self._handle_binding_failure(queued, decision, str(error), [])
+            self._handle_binding_failure(queued_pod, decision, str(error), [])
             return
         self.cache.finish_binding(pod, now_ms=self.scheduler.now_ms)
         self.queue.done(pod.metadata.uid)
@@ -319,12 +322,12 @@ class SchedulerLoop:
         return max(0, self._next_request_us - self.settings.client_burst * interval_us - now_us)
 
     def _handle_binding_failure(
-        self, queued: QueuedPod, decision: Decision, reason: str, plugins: list[str]
+        self, queued_pod: QueuedPod, decision: Decision, reason: str, plugins: list[str]
     ) -> None:
         """Remove the assumed Pod after a failed binding, and wake Pods that may use its
         resources.
         """
-        pod = queued.pod
+        pod = queued_pod.pod
         node = decision.node
         self.thinking = ""
         self.framework.unreserve(decision.cycle, node)
@@ -337,7 +340,7 @@ class SchedulerLoop:
         queue_name = ""
         if self.scheduler.is_waiting(pod):
             queue_name = self.queue.return_unschedulable(
-                queued, plugins, now_ms=self.scheduler.now_ms
+                queued_pod, plugins, now_ms=self.scheduler.now_ms
             )
             self.messages[pod.key] = reason
         else:
@@ -351,13 +354,13 @@ class SchedulerLoop:
     # -- no node fits ---------------------------------------------------------------------------
 
     def _handle_unschedulable(
-        self, queued: QueuedPod, decision: Decision
+        self, queued_pod: QueuedPod, decision: Decision
     ) -> Generator[simpy.Event, Any, None]:
         """Handle a Pod that fits on no node: try preemption, write the reason into its status, and
         queue it again.
         """
         scheduler = self.scheduler
-        pod = queued.pod
+        pod = queued_pod.pod
         generation = self.generation
         candidates = decision.diagnosis.candidates()
         offset = self.rng.randrange(len(candidates)) if candidates else 0
@@ -378,11 +381,11 @@ class SchedulerLoop:
             return
         self.messages[pod.key] = message
         queue_name = self.queue.return_unschedulable(
-            queued, decision.diagnosis.plugins, now_ms=scheduler.now_ms
+            queued_pod, decision.diagnosis.plugins, now_ms=scheduler.now_ms
         )
         scheduler.consider(decision)
         scheduler.refused(
-            pod, decision, message=message, to=queue_name, until_ms=queued.backoff_until_ms
+            pod, decision, message=message, to=queue_name, until_ms=queued_pod.backoff_until_ms
         )
         self.write_status(pod, message)
         self.wake()
@@ -477,9 +480,9 @@ class SchedulerLoop:
             self.tell_moves(self.queue.update(old, new, now_ms=self.scheduler.now_ms))
             return
         queue_name = self.queue.add(new, now_ms=self.scheduler.now_ms)
-        queued = self.queue.find(new.key)
-        if queue_name == "unschedulable" and queued is not None:
-            self.scheduler.tell("gate", {"pod": new.key, "plugin": queued.gating_plugin})
+        queued_pod = self.queue.find(new.key)
+        if queue_name == "unschedulable" and queued_pod is not None:
+            self.scheduler.tell("gate", {"pod": new.key, "plugin": queued_pod.gating_plugin})
         self.wake()
 
     def _on_pending_pod_deleted(self, pod: Pod) -> None:

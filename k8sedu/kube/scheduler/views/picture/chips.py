@@ -100,16 +100,16 @@ def _has_plain_name(pod: Task) -> bool:
 
 def flow_chips(chips: Sequence[Chip], room: float) -> list[PlacedChip]:
     """Lay out chips like the words of a paragraph."""
-    placed = []
+    placements = []
     x = 0.0
     line = 0
     for chip in chips:
         if x and x + chip.width > room:
             x = 0
             line += 1
-        placed.append(PlacedChip(chip, x, line))
+        placements.append(PlacedChip(chip, x, line))
         x += chip.width + GAP
-    return placed
+    return placements
 
 
 @lru_cache(maxsize=1024)
@@ -117,14 +117,14 @@ def fit_pods(
     pods: tuple[Task, ...], labels: Labels, room: float, lines: int
 ) -> tuple[PlacedChip, ...]:
     """Lay out Pods in a number of lines, with as much detail as fits."""
-    placed = flow_chips(group_pods(pods, NO_LABELS), room)
-    if _has_room(placed, room, lines):
-        return tuple(placed)
+    placements = flow_chips(group_pods(pods, NO_LABELS), room)
+    if _has_room(placements, room, lines):
+        return tuple(placements)
     for detail in DETAILS:
         chips = [_narrow_chip(chip, room) for chip in group_pods(pods, labels, detail)]
-        placed = flow_chips(chips, room)
-        if _has_room(placed, room, lines):
-            return tuple(placed)
+        placements = flow_chips(chips, room)
+        if _has_room(placements, room, lines):
+            return tuple(placements)
     return _collapse_overflow(chips, room, lines)
 
 
@@ -133,13 +133,13 @@ def _narrow_chip(chip: Chip, room: float) -> Chip:
     return chip if chip.width <= room else chip._replace(text=chip.text.partition(" · ")[0])
 
 
-def _has_room(placed: Sequence[PlacedChip], room: float, lines: int) -> bool:
-    return all(line < lines and x + chip.width <= room for chip, x, line in placed)
+def _has_room(placements: Sequence[PlacedChip], room: float, lines: int) -> bool:
+    return all(line < lines and x + chip.width <= room for chip, x, line in placements)
 
 
 def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[PlacedChip, ...]:
     """Replace the chips that do not fit with a count. Small groups without a state go first."""
-    ranked = sorted(
+    ranking = sorted(
         range(len(chips)),
         key=lambda index: (
             chips[index].state != "acting",
@@ -149,13 +149,13 @@ def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[
     )
     max_chips = min(len(chips), lines * max(int(room // (2 * PADDING)), 0))
     for count in range(max_chips, -1, -1):
-        visible_chips = [chips[index] for index in sorted(ranked[:count])]
-        if hidden_pods := tuple(pod for index in ranked[count:] for pod in chips[index].pods):
+        visible_chips = [chips[index] for index in sorted(ranking[:count])]
+        if hidden_pods := tuple(pod for index in ranking[count:] for pod in chips[index].pods):
             visible_chips.append(Chip(hidden_pods, f"+{len(hidden_pods)}", is_rest=True))
-        placed = flow_chips(visible_chips, room)
-        if _has_room(placed, room, lines):
+        placements = flow_chips(visible_chips, room)
+        if _has_room(placements, room, lines):
             break
-    return tuple(placed)
+    return tuple(placements)
 
 
 @lru_cache(maxsize=1024)

@@ -44,9 +44,11 @@ def fold_nodes(rows: Sequence[Row], subjects: Container[str], most: int) -> list
     for grouping_key in LIKENESSES:
         spare_lines = most - len(lines)
         # The lines with the most Pods are split first, because they show where the Pods run.
-        ranked = sorted(lines, key=lambda line: (-sum(len(row.tasks) for row in line), len(line)))
+        fullest_first = sorted(
+            lines, key=lambda line: (-sum(len(row.tasks) for row in line), len(line))
+        )
         lines = []
-        for line in ranked:
+        for line in fullest_first:
             parts = _split_line(line, grouping_key)
             if len(parts) - 1 > spare_lines:
                 parts = [line]
@@ -89,8 +91,8 @@ def _merge_nodes(rows: Sequence[Row]) -> Row:
 
 def _count_notes(rows: Sequence[Row]) -> Iterator[Words]:
     """Yield the notes, problems first. A note that applies to only some nodes gets a count."""
-    ranked = sorted(rows, key=lambda row: (not row.is_down, not row.is_tainted))
-    for note, count in Counter(note for row in ranked for note in row.notes).items():
+    problems_first = sorted(rows, key=lambda row: (not row.is_down, not row.is_tainted))
+    for note, count in Counter(note for row in problems_first for note in row.notes).items():
         yield note if count == len(rows) else separated((f"{count}×", note), both(" "))
 
 

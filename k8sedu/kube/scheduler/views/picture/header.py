@@ -48,8 +48,8 @@ def banner_height(lines: int) -> float:
 
 def count_banner_lines(demands: tuple[Demand, ...], form: Form, labels: Labels) -> int:
     """Return how many lines these rules need."""
-    wrapped = (_wrap_demand(demand, form, labels, MAX_DEMAND_LINES) for demand in demands)
-    return sum(len(lines) for _, lines in wrapped)
+    layouts = (_wrap_demand(demand, form, labels, MAX_DEMAND_LINES) for demand in demands)
+    return sum(len(lines) for _, lines in layouts)
 
 
 def _wrap_demand(
@@ -167,10 +167,12 @@ def _draw_queue(
         groups = [tuple(pod for group in groups for pod in group)]
     shapes: list[Shape] = []
     for number, title in reversed(list(enumerate(titles))):
-        placed = chips.fit_pods(groups[number], labels, right - left - widest(title) - chips.GAP, 1)
-        right -= placed[-1].x + placed[-1].chip.width
+        placements = chips.fit_pods(
+            groups[number], labels, right - left - widest(title) - chips.GAP, 1
+        )
+        right -= placements[-1].x + placements[-1].chip.width
         shapes.append(muted_right(f"queue/{number}", right - chips.GAP, y, title))
-        for chip, x, _ in placed:
+        for chip, x, _ in placements:
             shapes.append(chips.draw_chip(f"queue/pod/{chip.pods[0].name}", chip, right + x, y))
         right -= widest(title) + SPACE
     return tuple(shapes)

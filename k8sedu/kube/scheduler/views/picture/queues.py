@@ -49,7 +49,7 @@ def draw_queues(
         shape_id = f"queue/part/{number}"
         yield Rect(shape_id, *box, r=BOX_RADIUS, fill=f"wash:{color}", stroke=color, width=1)
         yield bold_text(f"{shape_id}/title", left, box.y + HEADING / 2, title, size=TITLE_SIZE)
-        placed = chips.fit_pods(pods.get(title, ()), labels, width - 2 * PADDING, lines)
-        for chip, x, line in placed:
+        placements = chips.fit_pods(pods.get(title, ()), labels, width - 2 * PADDING, lines)
+        for chip, x, line in placements:
             y = box.y + HEADING + (line + 0.5) * chips.PITCH
             yield chips.draw_chip(f"queue/pod/{chip.pods[0].name}", chip, left + x, y)

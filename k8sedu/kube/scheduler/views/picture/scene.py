@@ -209,8 +209,8 @@ def _draw_header(board: Board, plan: Plan, *, has_queue: bool) -> Iterator[Shape
     if board.demands:
         tooltip = board.task.about if board.task else ""
         yield header.draw_banner(board.demands, plan.form, plan.labels, plan.banner_lines, tooltip)
-    arrived = (pod.name for row in board.rows for pod in row.tasks if pod.state == "acting")
-    if board.demands and board.task and board.task.name not in arrived:
+    arrivals = (pod.name for row in board.rows for pod in row.tasks if pod.state == "acting")
+    if board.demands and board.task and board.task.name not in arrivals:
         yield header.draw_departure(board.task.name, plan.form)
     if board.rules and plan.form.name == "page":
         yield from header.draw_rules(board.rules, plan.form)
