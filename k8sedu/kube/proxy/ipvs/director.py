@@ -58,20 +58,21 @@ class Connections(Conntrack):
 
     def __init__(self) -> None:
         super().__init__()
-        self._at: dict[Flow, tuple[RealServer, Template | None]] = {}
+        self._bindings: dict[Flow, tuple[RealServer, Template | None]] = {}
 
     def bind(self, found: Connection, real: RealServer, template: Template | None = None) -> None:
         """Assign a connection to a server. TCP connections are open immediately, since the
         handshake is not simulated.
         """
-        self._at[found.asked.flow] = (real, template)
+        self._bindings[found.asked.flow] = (real, template)
         self._count(found, real, 1)
         if template is not None:
             template.connections += 1
 
     def server_of(self, found: Connection) -> RealServer | None:
         """Return the server of a connection."""
-        return self._at[found.asked.flow][0] if found.asked.flow in self._at else None
+        real, _ = self._bindings.get(found.asked.flow, (None, None))
+        return real
 
     def close(self, packet: Packet, *, now_ms: int, is_reset: bool = False) -> None:
         """Close a connection. The connection counts as inactive until it is removed."""
@@ -87,7 +88,7 @@ class Connections(Conntrack):
     def remove(self, found: Connection) -> None:
         """Remove a connection."""
         super().remove(found)
-        real, template = self._at.pop(found.asked.flow, (None, None))
+        real, template = self._bindings.pop(found.asked.flow, (None, None))
         if real is not None:
             self._count(found, real, -1)
         if template is not None:
@@ -146,9 +147,8 @@ class Director:
         real = self.scheduler(server).pick(packet, now_ms=now_ms)
         if real is None:
             return Scheduled(server, None, None, _told(server, None))
-        made = self._templates[server, packet.source] = Template(
-            real, now_ms + 1_000 * server.timeout_s
-        )
+        made = Template(real, expires_ms=now_ms + 1_000 * server.timeout_s)
+        self._templates[server, packet.source] = made
         chosen = _told(server, real)
         seconds = server.timeout_s
         why = Reason(
@@ -179,10 +179,10 @@ class Director:
         """Remove a virtual server with its state."""
         self.servers.remove(server)
         self._schedulers.pop(server, None)
-        for key in (
-            [key for key in self._templates if key[0] is server] if server.is_persistent else ()
-        ):
-            del self._templates[key]
+        if server.is_persistent:
+            clients = [client for owner, client in self._templates if owner is server]
+            for client in clients:
+                del self._templates[server, client]
 
 
 def _holds(template: Template, now_ms: int) -> bool:
@@ -197,7 +197,8 @@ def _holds(template: Template, now_ms: int) -> bool:
 def _told(server: VirtualServer, real: RealServer | None) -> Reason:
     count = sum(1 for real in server.reals if real.weight > 0)
     chosen = real.text if real is not None else ""
+    outcome_zh = f"选了 {chosen}" if chosen else "没有选出任何一台"
     return Reason(
         f"{server.scheduler} chose {chosen or 'none'} out of {count} {inflected(count, 'server')}",
-        f"{server.scheduler} 在 {count} 台服务器中{f'选了 {chosen}' if chosen else '没有选出任何一台'}",
+        f"{server.scheduler} 在 {count} 台服务器中{outcome_zh}",
     )

@@ -24,62 +24,63 @@ class Leaving:
     """The real servers of a node that are in graceful termination.
 
     >>> from k8sedu.kube.proxy.ipvs.servers import ServerKey
-    >>> web, leaving, told = VirtualServer(ServerKey("10.96.0.7", 80)), Leaving(), Counter()
-    >>> leaving.follow(web, [("10.244.1.7", 8080), ("10.244.2.3", 8080)], told)
+    >>> web = VirtualServer(ServerKey("10.96.0.7", 80))
+    >>> leaving = Leaving()
+    >>> operations = Counter()
+    >>> leaving.follow(web, [("10.244.1.7", 8080), ("10.244.2.3", 8080)], operations)
     >>> web.find("10.244.1.7:8080").active = 1
-    >>> leaving.follow(web, [], told)
-    >>> [(real.ip, real.weight) for real in web.reals], sorted(told.items())
+    >>> leaving.follow(web, [], operations)
+    >>> [(real.ip, real.weight) for real in web.reals], sorted(operations.items())
     ([('10.244.1.7', 0)], [('real added', 2), ('real deleted', 1), ('real quiesced', 1)])
     """
 
     def __init__(self) -> None:
-        self._of: dict[RealServer, VirtualServer] = {}
+        self._terminating: dict[RealServer, VirtualServer] = {}
         self._checked_ms = 0
 
     def __len__(self) -> int:
-        return len(self._of)
+        return len(self._terminating)
 
     def __iter__(self) -> Iterator[RealServer]:
-        return iter(self._of)
+        return iter(self._terminating)
 
     def follow(
         self, server: VirtualServer, wanted: Iterable[tuple[str, int]], told: Counter[str]
     ) -> None:
-        """Update the real servers of a virtual server. `told` counts the commands that are sent to
-        the kernel.
-        """
+        """Update the real servers of a virtual server, and count the commands to the kernel."""
         there = {real.text: real for real in server.reals}
         texts = {socket_text(ip, port): (ip, port) for ip, port in wanted}
         for text in sorted(texts):
             real = there.get(text)
-            if real is not None and real not in self._of:
+            if real is not None and real not in self._terminating:
                 continue
             if real is not None:
+                # The endpoint has returned while its server was terminating.
                 self.cut(server, real, told)
             server.add(RealServer(*texts[text]))
             told["real added"] += 1
         for text, real in there.items():
-            if text not in texts and real not in self._of:
+            if text not in texts and real not in self._terminating:
                 self._let_go(server, real, told)
 
     def _let_go(self, server: VirtualServer, real: RealServer, told: Counter[str]) -> None:
         if server.key.protocol == "TCP" and real.connections:
             server.set_weight(real, 0)
-            self._of[real] = server
+            self._terminating[real] = server
             told["real quiesced"] += 1
         else:
             self.cut(server, real, told)
 
     def cut(self, server: VirtualServer, real: RealServer, told: Counter[str]) -> None:
         """Delete a real server now."""
-        self._of.pop(real, None)
+        self._terminating.pop(real, None)
         server.remove(real)
         told["real deleted"] += 1
 
     def forget(self, server: VirtualServer) -> None:
         """Forget a removed virtual server and its terminating real servers."""
         for real in server.reals:
-            self._of.pop(real, None)
+            self._terminating.pop(real, None)
 
     def check(self, told: Counter[str], *, now_ms: int) -> None:
         """If the last check was at least a minute ago, delete the terminating servers that have no
@@ -88,6 +89,6 @@ class Leaving:
         if now_ms - self._checked_ms < CHECK_MS:
             return
         self._checked_ms = now_ms
-        for real, server in tuple(self._of.items()):
+        for real, server in tuple(self._terminating.items()):
             if not real.connections:
                 self.cut(server, real, told)

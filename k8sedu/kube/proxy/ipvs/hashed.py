@@ -44,10 +44,8 @@ class _Table:
     def places(self) -> tuple[RealServer, ...]:
         """The server that owns each entry of the table; empty if there are no servers."""
         if self._generation != self._server.generation:
-            self._places, self._generation = (
-                tuple(self._filled(self._server.reals)),
-                self._server.generation,
-            )
+            self._places = tuple(self._filled(self._server.reals))
+            self._generation = self._server.generation
         return self._places
 
     def _filled(self, reals: list[RealServer]) -> Iterator[RealServer]:
@@ -128,7 +126,8 @@ class Maglev(_Table):
         while claims and len(owners) < MAGLEV_PLACES:
             for real, turns, preferred in claims:
                 for _ in range(min(turns, MAGLEV_PLACES - len(owners))):
-                    owners[next(place for place in preferred if place not in owners)] = real
+                    free_slot = next(place for place in preferred if place not in owners)
+                    owners[free_slot] = real
         return (owners[place] for place in range(MAGLEV_PLACES if owners else 0))
 
 

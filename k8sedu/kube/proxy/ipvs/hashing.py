@@ -61,7 +61,8 @@ def hsiphash(value: int, key: int) -> int:
     v1 = 0x646F72616E646F6D ^ key
     v2 = 0x6C7967656E657261 ^ key
     v3 = 0x7465646279746573 ^ key
-    last = 4 << 56 | value & _32
+    # SipHash puts the length of the message, 4 bytes, into the top byte of its last block.
+    last = (4 << 56) | (value & _32)
     v0, v1, v2, v3 = _round(v0, v1, v2, v3 ^ last)
     v0 = v0 ^ last
     v2 = v2 ^ 0xFF

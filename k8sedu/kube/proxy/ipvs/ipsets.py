@@ -113,15 +113,11 @@ def set_name(name: str, settings: ProxySettings) -> str:
 class IpSet:
     """One set, with an entry for each Service port that needs it.
 
-    >>> found = IpSet(KINDS[1], ProxySettings())
-    >>> (
-    ...     found.add("10.96.0.7,tcp:80"),
-    ...     found.add("10.96.0.7,tcp:80"),
-    ...     found.discard("10.96.0.7,tcp:80"),
-    ...     len(found),
-    ... )
+    >>> ipset = IpSet(KINDS[1], ProxySettings())
+    >>> entry = "10.96.0.7,tcp:80"
+    >>> ipset.add(entry), ipset.add(entry), ipset.discard(entry), len(ipset)
     (True, False, False, 1)
-    >>> found.has(Packet("10.244.1.7", 40001, "10.96.0.7", 80), "dst,dst")
+    >>> ipset.has(Packet("10.244.1.7", 40001, "10.96.0.7", 80), "dst,dst")
     True
 
     All operations cost O(1), except that a set of networks is checked once for each prefix length
@@ -132,22 +128,22 @@ class IpSet:
         self.kind = kind
         self.name = set_name(kind.name, settings)
         self.family = "inet6" if settings.is_ipv6 else "inet"
-        self._wanted: dict[str, int] = {}
-        self._lengths: dict[int, int] = {}
+        self._reference_counts: dict[str, int] = {}
+        self._prefix_length_counts: dict[int, int] = {}
 
     def __len__(self) -> int:
-        return len(self._wanted)
+        return len(self._reference_counts)
 
     def __iter__(self) -> Iterator[str]:
-        return iter(sorted(self._wanted))
+        return iter(sorted(self._reference_counts))
 
     def __contains__(self, entry: str) -> bool:
-        return entry in self._wanted
+        return entry in self._reference_counts
 
     def add(self, entry: str) -> bool:
         """Add one reference to an entry. Return whether the entry is new."""
-        self._wanted[entry] = self._wanted.get(entry, 0) + 1
-        if self._wanted[entry] > 1:
+        self._reference_counts[entry] = self._reference_counts.get(entry, 0) + 1
+        if self._reference_counts[entry] > 1:
             return False
         if self.kind.type.endswith("net"):
             self._count(entry, 1)
@@ -155,38 +151,39 @@ class IpSet:
 
     def discard(self, entry: str) -> bool:
         """Remove one reference to an entry. Return whether it was the last one."""
-        self._wanted[entry] -= 1
-        if self._wanted[entry]:
+        self._reference_counts[entry] -= 1
+        if self._reference_counts[entry]:
             return False
-        del self._wanted[entry]
+        del self._reference_counts[entry]
         if self.kind.type.endswith("net"):
             self._count(entry, -1)
         return True
 
     def _count(self, entry: str, change: int) -> None:
         length = ip_network(entry.rpartition(",")[2]).prefixlen
-        self._lengths[length] = self._lengths.get(length, 0) + change
+        self._prefix_length_counts[length] = self._prefix_length_counts.get(length, 0) + change
 
     def has(self, packet: Packet, directions: str) -> bool:
         """Return whether a packet matches; `directions` (such as `dst,dst,src`) selects source or
         destination for each part.
         """
         if self.kind.type == "bitmap:port":
-            return str(packet.destination_port) in self._wanted
+            return str(packet.destination_port) in self._reference_counts
         ways = directions.split(",")
         ip = packet.destination if ways[0] == "dst" else packet.source
         if len(ways) == 1:
-            return ip in self._wanted
-        entry = f"{ip},{packet.protocol.lower()}:{packet.destination_port if ways[1] == 'dst' else packet.source_port}"
+            return ip in self._reference_counts
+        port = packet.destination_port if ways[1] == "dst" else packet.source_port
+        entry = f"{ip},{packet.protocol.lower()}:{port}"
         if len(ways) == 2:
-            return entry in self._wanted
+            return entry in self._reference_counts
         if self.kind.type.endswith("net"):
             return any(
-                f"{entry},{_network(packet.source, length)}" in self._wanted
-                for length, count in self._lengths.items()
+                f"{entry},{_network(packet.source, length)}" in self._reference_counts
+                for length, count in self._prefix_length_counts.items()
                 if count
             )
-        return f"{entry},{packet.source}" in self._wanted
+        return f"{entry},{packet.source}" in self._reference_counts
 
 
 def _network(address: str, length: int) -> str:

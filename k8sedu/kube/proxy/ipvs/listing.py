@@ -18,15 +18,8 @@ def ipvsadm(servers: Iterable[VirtualServer]) -> str:
     order.
 
     >>> from k8sedu.kube.proxy.ipvs.servers import RealServer, ServerKey
-    >>> print(
-    ...     ipvsadm(
-    ...         [
-    ...             VirtualServer(
-    ...                 ServerKey("10.96.0.7", 80), reals=[RealServer("10.244.1.5", 8080, active=2)]
-    ...             )
-    ...         ]
-    ...     )
-    ... )
+    >>> real = RealServer("10.244.1.5", 8080, active=2)
+    >>> print(ipvsadm([VirtualServer(ServerKey("10.96.0.7", 80), reals=[real])]))
     Prot LocalAddress:Port Scheduler Flags
       -> RemoteAddress:Port           Forward Weight ActiveConn InActConn
     TCP  10.96.0.7:80 rr
@@ -48,8 +41,10 @@ def _lines(server: VirtualServer) -> Iterator[str]:
         f"{server.key.protocol:4} {socket_text(server.key.ip, server.key.port)}",
         server.scheduler,
     ]
-    words += [f"persistent {server.timeout_s}"] if server.is_persistent else []
-    words += ["(mh-port)"] if server.flags & SOURCE_PORT else []
+    if server.is_persistent:
+        words.append(f"persistent {server.timeout_s}")
+    if server.flags & SOURCE_PORT:
+        words.append("(mh-port)")
     yield " ".join(words)
     for real in server.reals:
         yield f"  -> {real.text:<28} Masq    {real.weight:<6} {real.active:<10} {real.inactive}"
@@ -60,9 +55,9 @@ def ipset_save(sets: Iterable[IpSet]) -> str:
 
     >>> from k8sedu.kube.proxy.ipvs.ipsets import KINDS
     >>> from k8sedu.kube.proxy.settings import ProxySettings
-    >>> found = IpSet(KINDS[1], ProxySettings())
-    >>> _ = found.add("10.96.0.7,tcp:80")
-    >>> print(ipset_save([found]))
+    >>> ipset = IpSet(KINDS[1], ProxySettings())
+    >>> _ = ipset.add("10.96.0.7,tcp:80")
+    >>> print(ipset_save([ipset]))
     create KUBE-CLUSTER-IP hash:ip,port family inet
     add KUBE-CLUSTER-IP 10.96.0.7,tcp:80
     """

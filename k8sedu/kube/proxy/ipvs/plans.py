@@ -77,9 +77,9 @@ def plan_of(
 def _servers(
     port: ServicePort, choice: Choice, settings: ProxySettings, ips: tuple[str, ...]
 ) -> Iterator[WantedServer]:
-    flags = (PERSISTENT if port.affinity_seconds else 0) | (
-        SOURCE_PORT if settings.ipvs_scheduler == "mh" else 0
-    )
+    flags = PERSISTENT if port.affinity_seconds else 0
+    if settings.ipvs_scheduler == "mh":
+        flags |= SOURCE_PORT
     inside = _reals(choice, is_local=port.is_internal_local)
     outside = _reals(choice, is_local=port.is_external_local)
 

@@ -64,11 +64,11 @@ class Ipvs:
         self.tables: Tables = {}
         self._ruleset = Ruleset.of({})
         self.leaving = Leaving()
-        self._bound: Counter[str] = Counter()
-        self._closed: Counter[ServerKey] = Counter()
+        self._bound_ips: Counter[str] = Counter()
+        self._closed_to_node: Counter[ServerKey] = Counter()
         self._plans: dict[ServicePortName, Plan] = {}
-        self._wishes: dict[ServerKey, dict[ServicePortName, WantedServer]] = {}
-        self._told: Counter[str] = Counter()
+        self._claims: dict[ServerKey, dict[ServicePortName, WantedServer]] = {}
+        self._operations: Counter[str] = Counter()
 
     def check(self) -> None:
         """Assert that all data is consistent; O(servers and connections)."""
@@ -79,7 +79,7 @@ class Ipvs:
         assert all(real.weight == 0 and real.is_available for real in self.leaving), (
             "a terminating real server must have weight 0 and still exist"
         )
-        assert {server.key for server in self.servers} == set(self._wishes), (
+        assert {server.key for server in self.servers} == set(self._claims), (
             "every virtual server must belong to a Service port"
         )
         there = {
@@ -112,7 +112,7 @@ class Ipvs:
     @property
     def bound_addresses(self) -> tuple[str, ...]:
         """The addresses on kube-ipvs0."""
-        return tuple(sorted(self._bound))
+        return tuple(sorted(self._bound_ips))
 
     @property
     def ensured(self) -> tuple[str, ...]:
@@ -121,13 +121,13 @@ class Ipvs:
 
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> IpvsSync:
         """Update the kernel to match the tracker's Services and endpoints."""
-        self.settings, self._told = tracker.settings, Counter()
+        self.settings = tracker.settings
+        self._operations = Counter()
         self.conntrack.expire(now_ms=now_ms)
-        self.leaving.check(self._told, now_ms=now_ms)
+        self.leaving.check(self._operations, now_ms=now_ms)
         ips = node_ips(self.settings)
-        for name in (
-            dict.fromkeys((*self._plans, *tracker.ports)) if update.is_full else update.ports
-        ):
+        names = dict.fromkeys((*self._plans, *tracker.ports)) if update.is_full else update.ports
+        for name in names:
             port = tracker.ports.get(name)
             wanted = (
                 plan_of(port, tracker.backends.get(name, ()), self.settings, ips)
@@ -139,12 +139,13 @@ class Ipvs:
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
         rules = sum(len(chain) for chains in self.tables.values() for chain in chains.values())
-        return IpvsSync(update.is_full, dict(self._told), rules, stale)
+        return IpvsSync(update.is_full, dict(self._operations), rules, stale)
 
     def _write_rules(self) -> None:
-        wanted = tables_of(self.sets, self._closed, self.settings)
+        wanted = tables_of(self.sets, self._closed_to_node, self.settings)
         if wanted != self.tables:
-            self.tables, self._ruleset = wanted, Ruleset.of(with_jumps(wanted))
+            self._ruleset = Ruleset.of(with_jumps(wanted))
+            self.tables = wanted
 
     def route(
         self, packet: Packet, *, rng: Random, now_ms: int = 0, with_misses: bool = False
@@ -155,7 +156,7 @@ class Ipvs:
             self.director,
             self.sets,
             self._ruleset,
-            self._bound,
+            self._bound_ips,
             self.settings,
             rng=rng,
             now_ms=now_ms,
@@ -170,12 +171,14 @@ class Ipvs:
         if wanted.servers:
             self._plans[name] = wanted
         for kind, entry in wanted.entries:
-            self._told["entry added"] += self.sets[kind].add(entry)
+            is_added = self.sets[kind].add(entry)
+            self._operations["entry added"] += 1 if is_added else 0
         for kind, entry in before.entries:
-            self._told["entry deleted"] += self.sets[kind].discard(entry)
-        self._closed.update(wanted.closed_to_node)
-        self._closed.subtract(before.closed_to_node)
-        self._closed += Counter()
+            is_deleted = self.sets[kind].discard(entry)
+            self._operations["entry deleted"] += 1 if is_deleted else 0
+        self._closed_to_node.update(wanted.closed_to_node)
+        self._closed_to_node.subtract(before.closed_to_node)
+        self._closed_to_node += Counter()  # drops the keys whose count has reached 0
         for server in wanted.servers:
             self._ensure(name, server)
         kept = {server.key for server in wanted.servers}
@@ -183,10 +186,11 @@ class Ipvs:
             self._release(name, server, is_kept=server.key in kept)
 
     def _ensure(self, name: ServicePortName, wanted: WantedServer) -> None:
-        wishes = self._wishes.setdefault(wanted.key, {})
+        wishes = self._claims.setdefault(wanted.key, {})
         wishes[name] = wanted
         if wanted.is_bound:
             self._bind(wanted.key.ip)
+        # If several Service ports claim this address, the first by name gets it.
         self._set(*min(wishes.items()))
 
     def _set(self, name: ServicePortName, wanted: WantedServer) -> None:
@@ -194,40 +198,38 @@ class Ipvs:
         if server is None:
             server = VirtualServer(wanted.key, self.settings.ipvs_scheduler)
             self.servers.add(server)
-            self._told["virtual added"] += 1
+            self._operations["virtual added"] += 1
         elif (server.flags, server.timeout_s) != (wanted.flags, wanted.timeout_s):
-            self._told["virtual changed"] += 1
-        server.flags, server.timeout_s, server.service_port = (
-            wanted.flags,
-            wanted.timeout_s,
-            str(name),
-        )
-        self.leaving.follow(server, wanted.reals, self._told)
+            self._operations["virtual changed"] += 1
+        server.flags = wanted.flags
+        server.timeout_s = wanted.timeout_s
+        server.service_port = str(name)
+        self.leaving.follow(server, wanted.reals, self._operations)
 
     def _release(self, name: ServicePortName, server: WantedServer, *, is_kept: bool) -> None:
         if server.is_bound:
             self._unbind(server.key.ip)
         if is_kept:
             return
-        wishes = self._wishes[server.key]
+        wishes = self._claims[server.key]
         del wishes[name]
         if wishes:
             self._set(*min(wishes.items()))
             return
-        del self._wishes[server.key]
+        del self._claims[server.key]
         existing = self.servers.find(server.key)
         if existing is not None:
             self.leaving.forget(existing)
             self.director.remove(existing)
-            self._told["virtual deleted"] += 1
+            self._operations["virtual deleted"] += 1
 
     def _bind(self, ip: str) -> None:
-        self._bound[ip] += 1
+        self._bound_ips[ip] += 1
         if self.sets["KUBE-IPVS-IPS"].add(ip):
-            self._told["address bound"] += 1
+            self._operations["address bound"] += 1
 
     def _unbind(self, ip: str) -> None:
-        self._bound[ip] -= 1
+        self._bound_ips[ip] -= 1
         if self.sets["KUBE-IPVS-IPS"].discard(ip):
-            del self._bound[ip]
-            self._told["address unbound"] += 1
+            del self._bound_ips[ip]
+            self._operations["address unbound"] += 1

@@ -120,14 +120,12 @@ def tables_of(
         table: {chain: [] for chain in chains} for table, chains in CHAINS.items()
     }
     mark = f"{settings.mark}/{settings.mark}"
-    tables["nat"]["KUBE-SERVICES"].append(
-        f"-s {'::1/128' if settings.is_ipv6 else '127.0.0.0/8'} -j RETURN"
-    )
+    loopback = "::1/128" if settings.is_ipv6 else "127.0.0.0/8"
+    tables["nat"]["KUBE-SERVICES"].append(f"-s {loopback} -j RETURN")
     for name, table, chain, protocol, ways, target in _BY_SET:
         if sets[name]:
-            tables[table][chain].append(
-                (f"-p {protocol} " if protocol else "") + f"{_asked(sets[name], ways)} -j {target}"
-            )
+            protocol_match = f"-p {protocol} " if protocol else ""
+            tables[table][chain].append(f"{protocol_match}{_asked(sets[name], ways)} -j {target}")
     tables["nat"]["KUBE-SERVICES"] += _service_rules(sets, settings)
     tables["nat"]["KUBE-LOAD-BALANCER"].append("-j KUBE-MARK-MASQ")
     tables["nat"]["KUBE-MARK-MASQ"].append(f"-j MARK --or-mark {settings.mark}")
@@ -193,10 +191,8 @@ def _cluster_rule(cluster: IpSet, settings: ProxySettings) -> str:
     if settings.masquerade_all:
         return f"{_asked(cluster, 'dst,dst')} -j KUBE-MARK-MASQ"
     if settings.can_tell_local:
-        return (
-            f"{_asked(cluster, 'dst,dst')} {local_match(settings, is_local=False)} -j"
-            " KUBE-MARK-MASQ"
-        )
+        not_from_pod = local_match(settings, is_local=False)
+        return f"{_asked(cluster, 'dst,dst')} {not_from_pod} -j KUBE-MARK-MASQ"
     return f"{_asked(cluster, 'src,dst')} -j KUBE-MARK-MASQ"
 
 
@@ -210,10 +206,8 @@ def _postrouting(settings: ProxySettings, mark: str) -> Iterator[str]:
 def _access(sets: Mapping[str, IpSet]) -> Iterator[str]:
     for name, ways in _ACCESS:
         yield f"{_asked(sets[name], ways, with_comment=False)} -j RETURN"
-    yield (
-        f"-m conntrack --ctstate NEW {_asked(sets['KUBE-IPVS-IPS'], 'dst', with_comment=False)} -j"
-        " REJECT"
-    )
+    to_bound_address = _asked(sets["KUBE-IPVS-IPS"], "dst", with_comment=False)
+    yield f"-m conntrack --ctstate NEW {to_bound_address} -j REJECT"
 
 
 def _closed(key: ServerKey) -> str:

@@ -52,28 +52,29 @@ class RoundRobin:
 
     def __init__(self, server: VirtualServer) -> None:
         self._server = server
-        self._seen: list[RealServer] = []
+        self._reals_at_last_pick: list[RealServer] = []
         self._last: RealServer | None = None
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the next server with a weight above 0, after the last chosen one."""
         reals = self._server.reals
-        start = self._place()
+        start = self._find_last_position()
         for step in range(1, len(reals) + 1):
             real = reals[(start + step) % len(reals)]
             if real.weight > 0:
-                self._last, self._seen = real, list(reals)
+                self._last = real
+                self._reals_at_last_pick = list(reals)
                 return real
         return None
 
-    def _place(self) -> int:
+    def _find_last_position(self) -> int:
         """Return the position of the last chosen server, or of the preceding server if the last
         chosen one was removed.
         """
         reals = self._server.reals
         if self._last is None:
             return -1
-        before = self._seen[: self._seen.index(self._last) + 1]
+        before = self._reals_at_last_pick[: self._reals_at_last_pick.index(self._last) + 1]
         return next(
             (reals.index(real) for real in reversed(before) if real.is_available and real in reals),
             -1,
@@ -91,24 +92,30 @@ class WeightedRoundRobin:
     def __init__(self, server: VirtualServer) -> None:
         self._server = server
         self._generation = -1
-        self._place = -1
-        self._wanted = 0
-        self._most = 0
-        self._step = 1
+        self._position = -1
+        self._required_weight = 0
+        self._max_weight = 0
+        self._weight_step = 1
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the next server with at least the required weight."""
         self._look()
         reals = self._server.reals
-        for _ in range((self._most + 1) * (len(reals) + 1) if self._most > 0 else 0):
-            self._place += 1
-            if self._place >= len(reals):
-                self._place = -1
-                self._wanted = (
-                    self._wanted - self._step if self._wanted > self._step else self._most
+        if self._max_weight <= 0:
+            return None
+        # There is at most one pass per weight, and each takes one extra step to wrap around.
+        max_steps = (self._max_weight + 1) * (len(reals) + 1)
+        for _ in range(max_steps):
+            self._position += 1
+            if self._position >= len(reals):
+                self._position = -1
+                self._required_weight = (
+                    self._required_weight - self._weight_step
+                    if self._required_weight > self._weight_step
+                    else self._max_weight
                 )
-            elif reals[self._place].weight >= self._wanted:
-                return reals[self._place]
+            elif reals[self._position].weight >= self._required_weight:
+                return reals[self._position]
         return None
 
     def _look(self) -> None:
@@ -118,13 +125,20 @@ class WeightedRoundRobin:
         if self._generation == self._server.generation:
             return
         weights = [real.weight for real in self._server.reals]
-        self._step = gcd(*weights) or 1
-        self._most = max(weights, default=0) - (self._step - 1)
-        if self._generation == -1 or self._wanted > self._most or not self._wanted:
-            self._wanted = self._most
-        elif self._step > 1:
-            self._wanted = self._wanted // self._step * self._step + 1
-        self._place, self._generation = -1, self._server.generation
+        self._weight_step = gcd(*weights) or 1
+        self._max_weight = max(weights, default=0) - (self._weight_step - 1)
+        if (
+            self._generation == -1
+            or self._required_weight > self._max_weight
+            or not self._required_weight
+        ):
+            self._required_weight = self._max_weight
+        elif self._weight_step > 1:
+            self._required_weight = (
+                self._required_weight // self._weight_step * self._weight_step + 1
+            )
+        self._position = -1
+        self._generation = self._server.generation
 
 
 class Least:

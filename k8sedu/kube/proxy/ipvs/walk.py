@@ -60,25 +60,23 @@ class IpvsPath(NetfilterPath):
         super().__init__(
             settings, director.connections, rng=rng, now_ms=now_ms, with_misses=with_misses
         )
-        self.director, self._sets, self._bound = (
-            director,
-            {ipset.name: ipset for ipset in sets.values()},
-            bound,
-        )
+        self.director = director
+        self._sets = {ipset.name: ipset for ipset in sets.values()}
+        self._bound_ips = bound
         matchers = {"set": self._in_set, "physdev": self._from_bridge, "ipvs": self._of_virtual}
         self._state = State(self.is_local, rng, now_ms, matchers=matchers)
         self._walker = ChainWalker(
             tables, self._state, settings, with_misses=with_misses, is_free=self.is_free
         )
         self._walker.steps = self.steps
-        self._virtual: tuple[str, int, str] | None = None
+        self._virtual_destination: tuple[str, int, str] | None = None
         """The original destination, after the director has handled the packet."""
         self._scheduled: Scheduled | None = None
-        self._known: Connection | None = None
+        self._connection: Connection | None = None
 
     def is_local(self, address: str) -> bool:
         """Return whether an address is one of the node's own or on kube-ipvs0."""
-        return address in self._bound or self.settings.is_local_address(address)
+        return address in self._bound_ips or self.settings.is_local_address(address)
 
     # -- rules -------------------------------------------------------------------------------------
 
@@ -93,6 +91,7 @@ class IpvsPath(NetfilterPath):
         return Ended(ended.packet, ended.verdict if ended.verdict in {"DROP", "REJECT"} else "")
 
     def _nat(self, hook: Hook, packet: Packet) -> Packet:
+        # Only a connection's first packet passes the nat table; `sent` is set for all later ones.
         return self._table("nat", hook, packet).packet if self.sent is None else packet
 
     def _in_set(self, module: Module, packet: Packet) -> bool:
@@ -113,7 +112,7 @@ class IpvsPath(NetfilterPath):
             int(module.value("--vport")),
             module.value("--vproto").upper(),
         )
-        return self._virtual == asked
+        return self._virtual_destination == asked
 
     # -- the path ----------------------------------------------------------------------------------
 
@@ -131,7 +130,7 @@ class IpvsPath(NetfilterPath):
         self.sent = (
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
         )
-        self._known = known
+        self._connection = known
         if self.is_local(packet.source) and not packet.in_interface:
             return self._out(packet)
         came = packet._replace(
@@ -162,8 +161,8 @@ class IpvsPath(NetfilterPath):
         if ended.verdict:
             return ended
         if (
-            self._known is not None
-            and packet.source == self._known.sent.destination
+            self._connection is not None
+            and packet.source == self._connection.sent.destination
             and not self._is_original_direction(packet)
         ):
             return Ended(self._server_part(ended.packet, "INPUT"))
@@ -173,28 +172,24 @@ class IpvsPath(NetfilterPath):
         """Pass a packet to the director; None if the packet is not for a virtual server."""
         self.asked += 1
         if self.sent is not None:
-            if (self.sent.destination, self.sent.destination_port) == (
+            ip = self.sent.destination
+            port = self.sent.destination_port
+            if ip == packet.destination and port == packet.destination_port:
+                return None
+            self._virtual_destination = (
                 packet.destination,
                 packet.destination_port,
-            ):
-                return None
-            self._virtual = (packet.destination, packet.destination_port, packet.protocol)
-            return self._send(
-                self._redirected(
-                    packet,
-                    self.sent.destination,
-                    self.sent.destination_port,
-                    hook,
-                    Reason("a known connection", "已知连接"),
-                )
+                packet.protocol,
             )
+            why = Reason("a known connection", "已知连接")
+            return self._send(self._redirected(packet, ip, port, hook, why))
         self._scheduled = scheduled = self.director.schedule(packet, now_ms=self.now_ms)
         if scheduled is None:
             return None
         if scheduled.real is None:
             self._note(hook, packet, Verdict("REJECT"), scheduled.why)
             return Ended(packet, "REJECT")
-        self._virtual = (packet.destination, packet.destination_port, packet.protocol)
+        self._virtual_destination = (packet.destination, packet.destination_port, packet.protocol)
         return self._send(
             self._redirected(packet, scheduled.real.ip, scheduled.real.port, hook, scheduled.why)
         )
@@ -233,14 +228,13 @@ class IpvsPath(NetfilterPath):
         """Return whether a packet belongs to a known connection and goes from the client to the
         server.
         """
-        return self._known is not None and packet.flow == self._known.asked.flow
+        return self._connection is not None and packet.flow == self._connection.asked.flow
 
     def _server_part(self, packet: Packet, hook: Hook) -> Packet:
         """Replace the source of a reply with the virtual server's address, as the director does."""
-        if self.sent is None or (self.sent.source, self.sent.source_port) == (
-            packet.source,
-            packet.source_port,
-        ):
+        if self.sent is None:
+            return packet
+        if self.sent.source == packet.source and self.sent.source_port == packet.source_port:
             return packet
         after = packet._replace(source=self.sent.source, source_port=self.sent.source_port)
         self._note(
@@ -257,11 +251,12 @@ class IpvsPath(NetfilterPath):
         if self._scheduled is not None and self.sent is None:
             server = self._scheduled.server
             chain = str(server.key)
-            rule = (
-                f"-A -{server.key.protocol[0].lower()}"
-                f" {socket_text(server.key.ip, server.key.port)} -s {server.scheduler}"
-            )
-            rule += f" -p {server.timeout_s}" if server.is_persistent else ""
+            # The arguments with which `ipvsadm` would add this virtual server.
+            protocol_flag = server.key.protocol[0].lower()
+            address = socket_text(server.key.ip, server.key.port)
+            rule = f"-A -{protocol_flag} {address} -s {server.scheduler}"
+            if server.is_persistent:
+                rule += f" -p {server.timeout_s}"
         self.steps.append(
             Step(
                 hook,

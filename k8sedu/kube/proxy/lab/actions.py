@@ -30,8 +30,8 @@ def done(state: LabState, event: Event) -> Chapter:
 
 
 def _name(state: LabState, event: Event) -> str:
-    """Return the Pod whose box was clicked. The id of the box has its endpoint; a program may also
-    give its name.
+    """Return the name of the clicked Pod. The shape's id contains the Pod's endpoint or, if the
+    click comes from Python code, possibly its name.
     """
     given = (event.shape or "").removeprefix("pod/")
     ip = given.rpartition(":")[0]
@@ -177,10 +177,11 @@ def _policy(state: LabState, event: Event) -> Chapter:
     address = "NodePort" if is_external else "ClusterIP"
     goal = Words("any ready Pod", "任何就绪的 Pod")
     if policy == "Local":
-        goal = Words("Pods on node-1 only", "node-1 上的 Pod，不去别的节点")
+        # In Chinese text, a Latin word follows a space.
+        goal = Words("Pods on node-1 only", " node-1 上的 Pod，不去别的节点")
     caption = Words(
         f"**{policy}:** node-1 sends connections for the {address} to {goal.en}.",
-        f"**{policy}：** node-1 把发往 {address} 的连接交给{' ' * (policy == 'Local')}{goal.zh}。",
+        f"**{policy}：** node-1 把发往 {address} 的连接交给{goal.zh}。",
     )
     if state.mode == "userspace":
         caption = Words(

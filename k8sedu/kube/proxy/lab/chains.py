@@ -1,4 +1,4 @@
-"""The detour of the lab: one packet on its way through the chains, to the rule that was clicked.
+"""The lab's detail view: one packet on its way through the chains, to the rule that was clicked.
 
 The packet is sent in a copy of the lab's state, so looking at it changes no count.
 """
@@ -23,7 +23,7 @@ from k8sedu.stage.scenes.shapes import Group, Shape
 
 BACK = Button("back", Words("Back to the Service", "回到 Service"))
 TRIES = 190
-"""The most connections that are opened until one of them happens to take the clicked rule."""
+"""Maximum number of connections to open until one of them happens to take the clicked rule."""
 
 
 def walk_to(state: LabState, endpoint: str) -> Walk:
@@ -51,8 +51,10 @@ def walk_to(state: LabState, endpoint: str) -> Walk:
         tried = (step.rule for step in walk.steps if step.table == "kube-proxy")
         if walk.endpoint == endpoint or any(endpoint in rule for rule in tried):
             break
-        if other.affinity_seconds:  # this client would stay with its Pod
-            packet = packet._replace(source=f"{packet.source.rpartition('.')[0]}.{254 - turn}")
+        if other.affinity_seconds:
+            # This client would stay with its Pod, so try another client in the same subnet.
+            subnet = packet.source.rpartition(".")[0]
+            packet = packet._replace(source=f"{subnet}.{254 - turn}")
     return walk
 
 

@@ -43,6 +43,7 @@ class Chapter(NamedTuple):
     state: LabState
     name: Words
     said: Words
+    """The caption that reports the action's effect."""
     walk: Walk | None = None
     """The path of the connection, if the action opened exactly one."""
     kind: str = "start"
@@ -75,25 +76,32 @@ def extended(
     place = len(chapters) - 1
     chapter = chapters[-1]
     start_us = place * CHAPTER_US
-    beats = _beats(chapters, start_us + END_US)
-    role = "vermillion" if chapter.state.dead & set(chapter.state.known) else "blue"
+    last_step_us = start_us + END_US
+    end_us = start_us + CHAPTER_US
+    beats = _beats(chapters, last_step_us)
+    last_step = len(beats) - 1
+    dead_in_rules = chapter.state.dead & set(chapter.state.known)
+    band = Band(start_us, end_us, chapter.name, "vermillion" if dead_in_rules else "blue")
+    page_frames = tuple(_frames(beats, last_step_us, PAGE))
+    phone_frames = LazyFrames(len(beats), lambda: _frames(beats, last_step_us, PHONE))
+    jump = Jump(Words("action", "操作"), (last_step,))
     rest = Document(
         parts=PARTS,
         title=Words("Service routing", "Service 路由"),
-        frames=tuple(_frames(beats, start_us + END_US, PAGE)),
-        phone=LazyFrames(len(beats), lambda: _frames(beats, start_us + END_US, PHONE)),
-        bands=(Band(start_us, start_us + CHAPTER_US, chapter.name, role),),
-        jumps=(Jump(Words("action", "操作"), (len(beats) - 1,)),),
+        frames=page_frames,
+        phone=phone_frames,
+        bands=(band,),
+        jumps=(jump,),
         menus=MENUS,
         controls=tuple(controls),
         pace="step",
         spotlight=False,
-        end_us=start_us + CHAPTER_US,
+        end_us=end_us,
         language=language,
     )
     if earlier is None:
         return rest
-    rest = replace(rest, start=0, until=len(beats) - 1, plays=len(beats) > 1)
+    rest = replace(rest, start=0, until=last_step, plays=len(beats) > 1)
     whole = continued(earlier, rest, kept=len(earlier.frames))
     return replace(whole, bands=(*earlier.bands, *rest.bands))
 
@@ -114,6 +122,7 @@ def draw_chapters(chapters: Sequence[Chapter], *, start_us: int, end_us: int) ->
 
 
 def _beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
+    """Return the steps that show the last chapter."""
     chapter = chapters[-1]
     after = chapter.state.routing()
     if len(chapters) == 1:
@@ -135,7 +144,8 @@ def _frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:
             stages=stages if len(stages) > 1 else (),
             stage=stages.index(beat.stage),
         )
-        yield Frame(end_us - (len(beats) - 1 - number) * STEP_US, beat.stage.en, "", scene)
+        steps_left = len(beats) - 1 - number
+        yield Frame(end_us - steps_left * STEP_US, beat.stage.en, "", scene)
 
 
 def _menu(pod: PodFacts) -> str:

@@ -88,9 +88,9 @@ class LabState:
         self.opened: tuple[Connection, ...] = ()
         """The connections of the last call of `send`."""
         self.now_ms = 0
-        self._open: dict[tuple[str, str, int], Packet] = {}
-        self._turn = 0
-        self._made = 0
+        self._newest_packets: dict[tuple[str, str, int], Packet] = {}
+        self._connection_count = 0
+        self._created_pod_count = 0
         self._slices: tuple[EndpointSlice, ...] = ()
 
     @classmethod
@@ -222,14 +222,18 @@ class LabState:
         opened = []
         dead = self.dead
         for number in range(count):
+            # Connection 2 of each cycle is the one from outside.
             is_outside = outside_every > 0 and number % outside_every == 2 % outside_every
             walk = self._route(self.packet(is_outside=is_outside), with_misses=with_misses)
             walks.append(walk)
             self.sent += 1
-            self.served[walk.endpoint] += bool(walk.endpoint)
-            self.lost += not walk.is_answered or walk.endpoint in dead
+            self.served[walk.endpoint] += 1 if walk.endpoint else 0
+            if not walk.is_answered or walk.endpoint in dead:
+                self.lost += 1
             origin: Origin = "outside" if is_outside else "client"
-            opened.append(connection_of(walk, self._turn, origin, is_lost=walk.endpoint in dead))
+            opened.append(
+                connection_of(walk, self._connection_count, origin, is_lost=walk.endpoint in dead)
+            )
         self.opened = tuple(opened)
         self.counts.update(counted(opened))
         return walks
@@ -241,10 +245,10 @@ class LabState:
         # The node forgets all but a client's newest connection to each Pod, or every copy of the
         # state would be larger than the last. IPVS only asks whether there is any.
         key = packet.source, walk.endpoint, self.affinity_seconds
-        if key in self._open:
-            self._forget(self._open[key])
-        self._open[key] = packet
-        self._turn += 1
+        if key in self._newest_packets:
+            self._forget(self._newest_packets[key])
+        self._newest_packets[key] = packet
+        self._connection_count += 1
         self.now_ms += GAP_MS
         return walk
 
@@ -257,7 +261,7 @@ class LabState:
 
     def packet(self, *, is_outside: bool = False) -> Packet:
         """Return the first packet of the next connection, to the ClusterIP or to the NodePort."""
-        port = 20_000 + self._turn % 40_000
+        port = 20_000 + self._connection_count % 40_000
         if is_outside:
             return Packet(OUTSIDE, port, self.node.settings.node_ip, NODE_PORT)
         return Packet(CLIENT, port, ADDRESS, PORT)
@@ -323,13 +327,15 @@ class LabState:
             for name, pod in self.pods.items()
         )
         backends = self.node.tracker.backends.get(port.name, ())
+        listed = {backend.text: listed_state(backend) for backend in backends}
+        settings = self.node.settings
         return Routing(
             service,
             pods,
-            listed={backend.text: listed_state(backend) for backend in backends},
+            listed=listed,
             rules=rules_of(self.node, self.mode, port),
-            node=self.node.settings.node_name,
-            node_ip=self.node.settings.node_ip,
+            node=settings.node_name,
+            node_ip=settings.node_ip,
             counts=dict(self.counts),
             resting=latest(self.opened),
         )
@@ -350,7 +356,7 @@ class LabState:
     def _fresh(self) -> ProxyNode:
         node = ProxyNode(proxy_settings("node-1", 1), (self.mode,))
         self._slices = ()
-        self._open = {}
+        self._newest_packets = {}
         mode = node.mode(self.mode)
         if isinstance(mode, Userspace):
             mode.is_up = self.is_up
@@ -365,8 +371,8 @@ class LabState:
 
     def _place(self, name: str) -> None:
         """Add a Pod with an unused address."""
-        node = self._made % NODES + 1
-        ip = f"{pod_network(node)}.{10 + self._made // NODES}"
+        node = self._created_pod_count % NODES + 1
+        ip = f"{pod_network(node)}.{10 + self._created_pod_count // NODES}"
         ready = Condition(type="Ready", status="True")
         status = PodStatus(
             phase="Running",
@@ -378,7 +384,7 @@ class LabState:
         self.pods[name] = web_pod(name, f"node-{node}").evolve(status=status)
         self.killed.pop(name, None)
         self.unready.pop(name, None)
-        self._made += 1
+        self._created_pod_count += 1
 
     def _pod(self, name: str) -> Pod:
         if name not in self.pods:

@@ -113,7 +113,9 @@ class Laboratory(Explorer):
 
     def _happen(self, event: Event) -> None:
         """Apply an action of the reader to the chapter that is shown."""
-        place = min(max(0, event.time_us - 1) // CHAPTER_US, len(self.chapters) - 1)
+        # The boundary between two chapters belongs to the earlier one.
+        place = max(0, event.time_us - 1) // CHAPTER_US
+        place = min(place, len(self.chapters) - 1)
         if event.control == UNDO.id:
             self.history.undo()
             self._rest_at(len(self.chapters) - 1)
@@ -173,12 +175,9 @@ def _trace(steps: tuple[Step, ...]) -> Trace:
 def _controls(state: LabState) -> Iterator[Control]:
     if living := state.living():
         name = living[-1].name
-        yield Choice(
-            "probe",
-            Words(f"readiness probe of {name}", f"{name} 的就绪探针"),
-            (("passes", Words("passes", "成功")), ("fails", Words("fails", "失败"))),
-            "fails" if name in state.unready else "passes",
-        )
+        label = Words(f"readiness probe of {name}", f"{name} 的就绪探针")
+        options = (("passes", Words("passes", "成功")), ("fails", Words("fails", "失败")))
+        yield Choice("probe", label, options, "fails" if name in state.unready else "passes")
     yield Button("open", Words("Open connections", "发起连接"))
     yield Button("one", Words("Follow one", "跟随一个连接"))
     yield Button("many", Words(f"Send {MANY}", f"发 {MANY} 个"))

@@ -42,7 +42,7 @@ class RunLaboratory(Explorer):
 
     @property
     def trace(self) -> Trace:
-        """The current run, which has all verbs."""
+        """The current run."""
         return self.history.done
 
     def _draw_run(self, trace: Trace) -> Document:

@@ -27,11 +27,10 @@ PREFIXES = ("service-", "local-", "external-", "firewall-", "endpoint-", "affini
 def base_of(name: ServicePortName) -> str:
     """Return the common part of a Service port's chain names.
 
-    >>> (
-    ...     base_of(ServicePortName("ns1", "svc1", "p80")),
-    ...     base_of(ServicePortName("default", "web", "http")),
-    ... )
-    ('ULMVA6XW-ns1/svc1/tcp/p80', 'SUSTUHLJ-default/web/tcp/http')
+    >>> base_of(ServicePortName("ns1", "svc1", "p80"))
+    'ULMVA6XW-ns1/svc1/tcp/p80'
+    >>> base_of(ServicePortName("default", "web", "http"))
+    'SUSTUHLJ-default/web/tcp/http'
     """
     return _hashed(_plain(name))
 
@@ -51,5 +50,6 @@ def _plain(name: ServicePortName) -> str:
 
 
 def _hashed(plain: str) -> str:
-    name = f"{b32encode(sha256(plain.encode()).digest()).decode()[:8]}-{plain}"
+    digest = b32encode(sha256(plain.encode()).digest()).decode()
+    name = f"{digest[:8]}-{plain}"
     return name if len(name) <= MAX_BASE else f"{name[: MAX_BASE - 3]}..."

@@ -42,7 +42,8 @@ class Element(NamedTuple):
     def __str__(self) -> str:
         key = " . ".join(self.key)
         comment = f' comment "{self.comment}"' if self.comment else ""
-        return f"{{ {key}{comment}{f' : {self.verdict}' if self.verdict else ''} }}"
+        verdict = f" : {self.verdict}" if self.verdict else ""
+        return f"{{ {key}{comment}{verdict} }}"
 
 
 class Piece(NamedTuple):
@@ -66,7 +67,7 @@ class _Ways(NamedTuple):
     external: str
     """The first chain for traffic from outside; empty if the cluster has no endpoint."""
     firewall: str
-
+    """The chain that checks a load balancer's source ranges."""
     inside: str
     """The chain for traffic to the cluster IP; empty if this traffic has no endpoint."""
     outside: str
@@ -74,6 +75,7 @@ class _Ways(NamedTuple):
     endpoint.
     """
     refusal: str
+    """The verdict for packets without an endpoint: drop or reject."""
 
 
 def local_match(settings: ProxySettings, *, is_local: bool) -> str:
@@ -85,7 +87,8 @@ def local_match(settings: ProxySettings, *, is_local: bool) -> str:
     sign = "" if is_local else "!= "
     if settings.local_mode in {"ClusterCIDR", "NodeCIDR"}:
         return f"{family(settings)} saddr {sign}{settings.local_value}"
-    return f"iif {sign}{settings.local_value}{'*' if settings.local_mode == 'InterfaceNamePrefix' else ''}"
+    wildcard = "*" if settings.local_mode == "InterfaceNamePrefix" else ""
+    return f"iif {sign}{settings.local_value}{wildcard}"
 
 
 def family(settings: ProxySettings) -> str:
@@ -100,7 +103,8 @@ class PieceMaker:
     """
 
     def __init__(self, settings: ProxySettings) -> None:
-        self.settings, self.family = settings, family(settings)
+        self.settings = settings
+        self.family = family(settings)
 
     def piece(self, port: ServicePort, backends: tuple[Backend, ...]) -> Piece:
         """Return the part of the table that belongs to a Service port."""
@@ -146,11 +150,9 @@ class PieceMaker:
         )
         if self.settings.masquerade_all:
             return (f"{meant} {MARK}",)
-        return (
-            (f"{meant} {local_match(self.settings, is_local=False)} {MARK}",)
-            if self.settings.can_tell_local
-            else ()
-        )
+        if self.settings.can_tell_local:
+            return (f"{meant} {local_match(self.settings, is_local=False)} {MARK}",)
+        return ()
 
     def _choice(self, port: ServicePort, ends: list[str]) -> Iterator[str]:
         """Yield the rules that choose the endpoint: the client's previous one if there is session

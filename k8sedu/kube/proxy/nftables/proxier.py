@@ -57,8 +57,8 @@ class Nftables:
         self.affinity: dict[str, dict[str, int]] = {}
         """Set → client → end of its session affinity."""
         self._pieces: dict[ServicePortName, Piece] = {}
-        self._stale: dict[str, int] = {}
-        self._rules = self.table.rule_count
+        self._emptied_at_ms: dict[str, int] = {}
+        self._rule_count = self.table.rule_count
 
     def dump(self) -> str:
         """Return the `nft` commands that create the table."""
@@ -70,9 +70,8 @@ class Nftables:
         maker = PieceMaker(self.settings)
         counts = Counter[str]()
         self._delete_stale(counts, now_ms=now_ms)
-        for name in (
-            dict.fromkeys((*self._pieces, *tracker.ports)) if update.is_full else update.ports
-        ):
+        names = dict.fromkeys((*self._pieces, *tracker.ports)) if update.is_full else update.ports
+        for name in names:
             port = tracker.ports.get(name)
             wanted = (
                 maker.piece(port, tracker.backends.get(name, ())) if port is not None else NOTHING
@@ -80,7 +79,7 @@ class Nftables:
             self._follow(name, wanted, counts, now_ms=now_ms)
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
-        return NftSync(update.is_full, dict(counts), self._rules, stale)
+        return NftSync(update.is_full, dict(counts), self._rule_count, stale)
 
     def route(
         self, packet: Packet, *, rng: Random, now_ms: int = 0, with_misses: bool = False
@@ -98,10 +97,11 @@ class Nftables:
         ).walk(packet)
 
     def _delete_stale(self, told: Counter[str], *, now_ms: int) -> None:
-        for name in [
-            name for name, since_ms in self._stale.items() if now_ms - since_ms > STALE_MS
-        ]:
-            del self._stale[name], self.table.chains[name]
+        expired = [
+            name for name, since_ms in self._emptied_at_ms.items() if now_ms - since_ms > STALE_MS
+        ]
+        for name in expired:
+            del self._emptied_at_ms[name], self.table.chains[name]
             told["chain deleted"] += 1
 
     def _follow(
@@ -113,11 +113,13 @@ class Nftables:
         self._follow_chains(before, wanted, told, now_ms=now_ms)
         self._follow_sets(before, wanted, told)
         for element in wanted.elements:
-            told["element added"] += self.table.add(element, name)
+            is_added = self.table.add(element, name)
+            told["element added"] += 1 if is_added else 0
         kept = {(element.holder, element.key) for element in wanted.elements}
         for element in before.elements:
             if (element.holder, element.key) not in kept:
-                told["element deleted"] += self.table.discard(element, name)
+                is_deleted = self.table.discard(element, name)
+                told["element deleted"] += 1 if is_deleted else 0
 
     def _follow_chains(
         self, before: Piece, wanted: Piece, told: Counter[str], *, now_ms: int
@@ -127,16 +129,16 @@ class Nftables:
                 told["chain written"] += 1
                 told["rule written"] += len(rules)
                 self._write(name, rules)
-            self._stale.pop(name, None)
+            self._emptied_at_ms.pop(name, None)
         for name in before.chains:
             if name not in wanted.chains:
                 self._write(name, ())
-                self._stale[name] = now_ms
+                self._emptied_at_ms[name] = now_ms
                 told["chain emptied"] += 1
 
     def _write(self, name: str, rules: tuple[str, ...]) -> None:
         old = self.table.chains.get(name)
-        self._rules += len(rules) - (len(old.rules) if old is not None else 0)
+        self._rule_count += len(rules) - (len(old.rules) if old is not None else 0)
         self.table.chains[name] = Chain(rules=rules)
 
     def _follow_sets(self, before: Piece, wanted: Piece, told: Counter[str]) -> None:

@@ -82,7 +82,7 @@ class Statement(NamedTuple):
 def statements(rule: str) -> tuple[Statement, ...]:
     """Parse the statements of a rule.
 
-    >>> [found.text for found in statements("ip saddr 10.244.1.7 jump mark-for-masquerade")]
+    >>> [part.text for part in statements("ip saddr 10.244.1.7 jump mark-for-masquerade")]
     ['ip saddr 10.244.1.7', 'jump mark-for-masquerade']
 
     Raises:
@@ -135,6 +135,7 @@ def _network(side: str, negation: str | None, text: str) -> Run:
 
 
 def _address(side: str, negation: str | None, text: str) -> Run:
+    # Fast path for the most common form, a single address.
     if not negation and text[0] != "{" and "/" not in text:
         if side == "saddr":
             return lambda packet, _: Answer(packet, is_match=packet.source == text)
@@ -187,22 +188,18 @@ def _looked_up(address: str | None, name: str) -> Run:
     """
 
     def run(packet: Packet, state: State) -> Answer:
-        key = ((packet.destination,) if address else ()) + (
-            packet.protocol.lower(),
-            str(packet.destination_port),
-        )
+        protocol_and_port = (packet.protocol.lower(), str(packet.destination_port))
+        key = (packet.destination, *protocol_and_port) if address else protocol_and_port
         element = state.table.holders[name].find(key)
         text = " . ".join(key)
         if element is None:
             why = Reason(f"{text} is not in @{name}", f"{text} 不在 @{name} 中")
             return Answer(packet, is_match=False, why=why)
         service = f" ({element.comment})" if element.comment else ""
+        effect = Verdict(*element.verdict.split())
+        why = Reason(f"{text} is in @{name}{service}", f"{text} 在 @{name} 中{service}")
         return Answer(
-            packet,
-            verdict=element.verdict,
-            told=Verdict(*element.verdict.split()),
-            why=Reason(f"{text} is in @{name}{service}", f"{text} 在 @{name} 中{service}"),
-            service=element.comment,
+            packet, verdict=element.verdict, told=effect, why=why, service=element.comment
         )
 
     return run
@@ -296,11 +293,17 @@ FORMS: tuple[tuple[str, Callable[..., Run]], ...] = (
 ANY = re.compile(
     "|".join(f"(?P<form{number}>{pattern})" for number, (pattern, _) in enumerate(FORMS))
 )
+
+
+def _locate_inner_groups(group_name: str, pattern: str) -> slice:
+    """Return where one pattern's own groups are in `groups()` of the combined pattern."""
+    # Group numbers start at 1, so as an index, the named group's number selects the next group.
+    start = ANY.groupindex[group_name]
+    return slice(start, start + re.compile(pattern).groups)
+
+
 MAKERS = {
-    f"form{number}": (
-        make,
-        slice(first := ANY.groupindex[f"form{number}"], first + re.compile(pattern).groups),
-    )
+    f"form{number}": (make, _locate_inner_groups(f"form{number}", pattern))
     for number, (pattern, make) in enumerate(FORMS)
 }
 """Pattern name → its function, and the regex groups to pass as arguments."""

@@ -96,9 +96,8 @@ class NftTable:
     def _lines(self) -> Iterator[str]:
         yield f"add table {self.name} {{ {self.declaration}}}"
         for name, chain in sorted(self.chains.items()):
-            yield f"add chain {self.name} {name}" + (
-                f" {{ {chain.declaration}}}" if chain.declaration else ""
-            )
+            declaration = f" {{ {chain.declaration}}}" if chain.declaration else ""
+            yield f"add chain {self.name} {name}{declaration}"
         for kind, is_map in (("set", False), ("map", True)):
             for name, holder in sorted(self.holders.items()):
                 if holder.is_map == is_map:

@@ -30,11 +30,12 @@ from k8sedu.language import Words
 
 OWN = re.compile(r"(?:service|local|external|firewall)-[A-Z2-7]{8}-")
 """Prefixes of the chains of a Service port."""
+_CHAINS_BY_PRIORITY = sorted(BASE_CHAINS, key=lambda chain: chain[3])
 AT = {
     hook: [
         (name, kind)
-        for name, kind, at, _ in sorted(BASE_CHAINS, key=lambda chain: chain[3])
-        if at.upper() == hook
+        for name, kind, chain_hook, _ in _CHAINS_BY_PRIORITY
+        if chain_hook.upper() == hook
     ]
     for hook in ("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING")
 }
@@ -67,7 +68,9 @@ class NftablesPath(NetfilterPath):
             affinity=affinity,
             now_ms=now_ms,
         )
-        self._meant = ""
+        # Whichever of these two is set first identifies the packet's Service port.
+        self._service_chain = ""
+        self._refusing_service = ""
 
     def ask(self, hook: Hook, packet: Packet) -> Ended:
         """Run all base chains of a hook by priority; chains of type nat apply only to new
@@ -85,22 +88,21 @@ class NftablesPath(NetfilterPath):
 
     def _chain(self, name: str, packet: Packet, hook: Hook) -> Ended:
         """Run the rules of a chain. The result is empty if the calling chain continues."""
-        if not self._meant and OWN.match(name):
-            self._meant = name
+        if not self._service_chain and OWN.match(name):
+            self._service_chain = name
         chain = self.table.chains.get(name)
         for number, rule in enumerate(chain.rules if chain is not None else (), 1):
-            ended, goes_on = self._rule(
-                Step(
-                    hook,
-                    table=self.table.name,
-                    chain=name,
-                    number=number,
-                    rule=rule,
-                    is_match=False,
-                    verdict=PASSED_BY,
-                    packet=packet,
-                )
+            step = Step(
+                hook,
+                table=self.table.name,
+                chain=name,
+                number=number,
+                rule=rule,
+                is_match=False,
+                verdict=PASSED_BY,
+                packet=packet,
             )
+            ended, goes_on = self._rule(step)
             packet = ended.packet
             if not goes_on:
                 return ended
@@ -123,7 +125,8 @@ class NftablesPath(NetfilterPath):
                 return Ended(packet), True
             packet = last.packet
             verdict = last.told or verdict
-            reasons += [last.why] if last.why else []
+            if last.why:
+                reasons.append(last.why)
         self._note(last)
         why = Reason("; ".join(reasons), "；".join(reason.zh for reason in reasons))
         self.steps.append(step._replace(is_match=True, verdict=verdict, packet=packet, why=why))
@@ -132,10 +135,11 @@ class NftablesPath(NetfilterPath):
     def _note(self, answer: Answer) -> None:
         """Remember the Service of an element that rejects packets, to explain the outcome."""
         is_refusal = answer.verdict in {"drop", "goto reject-chain"}
-        if answer.service and not self._meant and is_refusal:
-            self._meant = f"={answer.service}"
+        if is_refusal and not self._service_chain and not self._refusing_service:
+            self._refusing_service = answer.service
 
     def _decide(self, verdict: str, packet: Packet, hook: Hook) -> tuple[Ended, bool]:
+        """Return the result of a rule's verdict, and whether the next rule is checked."""
         if verdict in {"drop", "reject", "accept"}:
             return Ended(packet, verdict.upper()), False
         if verdict == "return":
@@ -144,6 +148,7 @@ class NftablesPath(NetfilterPath):
             return Ended(packet), True
         how, name = verdict.split()
         ended = self._chain(name, packet, hook)
+        # Unlike `jump`, `goto` never returns to this chain.
         return ended, how == "jump" and not ended.verdict
 
     # -- reasons ------------------------------------------------------------------------------
@@ -152,9 +157,9 @@ class NftablesPath(NetfilterPath):
         """Return the Service port in the name of the first Service chain that the packet
         entered.
         """
-        if self._meant.startswith("="):
-            return self._meant[1:]
-        return service_of(self._meant) if self._meant else ""
+        if self._refusing_service:
+            return self._refusing_service
+        return service_of(self._service_chain) if self._service_chain else ""
 
     def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
         """Return why the packet was dropped or rejected."""
@@ -164,13 +169,14 @@ class NftablesPath(NetfilterPath):
 def service_of(chain: str) -> str:
     """Return the Service port of a chain.
 
-    >>> (
-    ...     service_of("service-SUSTUHLJ-default/web/tcp/http"),
-    ...     service_of("local-ABCDEFGH-default/web/tcp/"),
-    ... )
-    ('default/web:http', 'default/web')
+    >>> service_of("service-SUSTUHLJ-default/web/tcp/http")
+    'default/web:http'
+    >>> service_of("local-ABCDEFGH-default/web/tcp/")
+    'default/web'
     """
-    namespace, name, _, port = chain.partition("__")[0].split("-", 2)[2].split("/")
+    without_endpoint = chain.partition("__")[0]
+    after_hash = without_endpoint.split("-", 2)[2]
+    namespace, name, _, port = after_hash.split("/")
     return f"{namespace}/{name}:{port}" if port else f"{namespace}/{name}"
 
 

@@ -5,8 +5,8 @@ Read in this order:
 
 1. `plan`, `settings`, `service`, `manifests`, `runs`: the script, the settings, the Service, and
    how a run is made of them
-2. `cluster`: the cluster of `kube.sim`, adapted to one Service; `proxies`, `clients`, `people`,
-   `recording`: its parts
+2. `cluster`: the cluster of `kube.sim`, adapted to one Service; `proxies`, `clients`,
+   `script_runner`, `recording`: its parts
 3. `measures`: how long nodes sent packets to dead Pods, and the results of the requests
 4. `scaling`, `published`: the costs of the modes as a cluster grows, as counted by this model and
    as measured in real clusters
@@ -68,11 +68,13 @@ rerun = RERUNS.rerun
 
 
 class _DefaultNumber(int):
-    """A default that yields to manifests and scripts, unlike the same number from the caller."""
+    """Marks a number as a default. Manifests and scripts override a default, but not an equal
+    number that the caller has passed.
+    """
 
 
 class _DefaultText(str):
-    """The same for a text."""
+    """Marks a string as a default; see `_DefaultNumber`."""
 
     __slots__ = ()
 
@@ -85,7 +87,7 @@ _CLUSTER = _DefaultText("Cluster")
 
 
 def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
-    """Return the test whether a run's script has a line of one of these kinds."""
+    """Return a predicate: does a run's script have a line of one of these kinds?"""
     return lambda run, _: any(line.kind in kinds for line in read_script(run.parameters.plan))
 
 
@@ -97,8 +99,8 @@ def _exceeds_burst(run: Trace, _: object) -> bool:
 
 @READER.serves(
     Need("scheduler", lambda run, _: run.parameters.mode == "ipvs", 'it needs mode="ipvs"'),
-    Need("service_name", lambda _, given: given["objects"], "it chooses among objects="),
-    Need("external_policy", lambda _, given: given["outside_per_s"], "outside_per_s is 0"),
+    Need("service_name", lambda _, arguments: arguments["objects"], "it chooses among objects="),
+    Need("external_policy", lambda _, arguments: arguments["outside_per_s"], "outside_per_s is 0"),
     Need(
         "grace_ms", _has_line("delete", "scale", "rollout"), "the script deletes no Pod gracefully"
     ),
@@ -192,7 +194,7 @@ def simulate(
     Raises:
         PlanError, ProxyRunError: a line or a setting is not valid.
     """
-    given: dict[str, Any] = {
+    explicit: dict[str, Any] = {
         name: value
         for name, value in locals().items()
         if name in RunSettings._fields
@@ -201,19 +203,19 @@ def simulate(
     if script is USUAL and (objects is not None or faults is not None):
         script = ()
     plan = read_script(script) + read_script(faults or ())
-    length_ms = read_duration_ms(duration, given.get("duration_ms"))
+    length_ms = read_duration_ms(duration, explicit.get("duration_ms"))
     if length_ms is None:
-        usual_ms = RunSettings().duration_ms
-        late = (fault for fault in plan if fault.at_us >= 1_000 * usual_ms)
-        length_ms = covering_ms(late, least_ms=usual_ms, margin_ms=MARGIN_MS)
-    given["duration_ms"] = length_ms
-    settings = RunSettings(**given)
+        default_ms = RunSettings().duration_ms
+        late_faults = (fault for fault in plan if fault.at_us >= 1_000 * default_ms)
+        length_ms = covering_ms(late_faults, least_ms=default_ms, margin_ms=MARGIN_MS)
+    explicit["duration_ms"] = length_ms
+    settings = RunSettings(**explicit)
     topology = EXAMPLE
     if objects is not None:
         from k8sedu.kube.proxy.sim.manifests import read_manifests
 
-        topology, implied = read_manifests(objects, name=service_name, nodes=given.get("nodes"))
-        settings = implied._replace(**given)
+        topology, implied = read_manifests(objects, name=service_name, nodes=explicit.get("nodes"))
+        settings = implied._replace(**explicit)
         if outside_per_s and not settings.external_policy:
             raise ProxyRunError(
                 f"the Service {topology.name} has the type ClusterIP, expected NodePort or"

@@ -22,6 +22,7 @@ from k8sedu.sim.seeds import stream
 
 Process = Generator[simpy.Event, Any, None]
 HOST = 200
+"""The client's host number in its node's Pod network."""
 
 
 class RequestContext(ModeContext, Protocol):
@@ -35,9 +36,13 @@ class Client:
     """The client Pod on one node."""
 
     def __init__(self, cluster: RequestContext, node: str) -> None:
-        self.cluster, self.node, self.given = cluster, cluster.nodes[node], cluster.given
+        self.cluster = cluster
+        self.node = cluster.nodes[node]
+        self.given = cluster.given
+        """The settings of the run."""
         number = cluster.kubelets.on[node].number
-        self.name, self.ip = f"client-{number}", f"{pod_network(number)}.{HOST}"
+        self.name = f"client-{number}"
+        self.ip = f"{pod_network(number)}.{HOST}"
         self.times = stream(cluster.seed, self.name)
         """The random number generator for the times of this client's requests. These times are the
         same in every mode.
@@ -60,7 +65,7 @@ class Client:
                 self.times.randint(pause_us // 2, pause_us + pause_us // 2)
             )
             packet = self._packet(port)
-            port = 20_000 + (port - 19_999) % 20_000
+            port = port + 1 if port < 39_999 else 20_000
             walk = self._walk(packet)
             outcome = self._outcome(walk)
             self._close(packet, is_reset=outcome != "answered")
@@ -98,9 +103,8 @@ class Client:
         )
 
     def _close(self, packet: Packet, *, is_reset: bool) -> None:
-        self.node.node.mode(self.node.mode).conntrack.close(
-            packet, now_ms=self.cluster.now_ms, is_reset=is_reset
-        )
+        conntrack = self.node.node.mode(self.node.mode).conntrack
+        conntrack.close(packet, now_ms=self.cluster.now_ms, is_reset=is_reset)
 
     def _outcome(self, walk: Walk) -> str:
         """Return the outcome of a request as the client experiences it. If the rules sent the
@@ -110,12 +114,11 @@ class Client:
             return "dropped"
         if walk.outcome != "delivered":
             return walk.outcome
-        return (
-            "answered"
-            if self.cluster.is_up(walk.endpoint)
-            and walk.answer == Packet(*walk.packet[:5]).answer()
-            else "lost"
-        )
+        if not self.cluster.is_up(walk.endpoint):
+            return "lost"
+        # The client accepts only a reply that mirrors its request's addresses, ports and protocol.
+        five_tuple = walk.packet[:5]
+        return "answered" if walk.answer == Packet(*five_tuple).answer() else "lost"
 
 
 class OutsideClient(Client):

@@ -65,6 +65,7 @@ class ServiceCluster(Cluster):
         self, given: RunSettings, recorder: Recorder, *, seed: int, topology: Topology = EXAMPLE
     ) -> None:
         self.given = given
+        """The settings of the run, as opposed to those of the underlying cluster."""
         self.topology = topology
         self.next_number = 1
         """The number in the name of the next Pod."""
@@ -95,16 +96,15 @@ class ServiceCluster(Cluster):
             kubelet.addresses.owners |= {
                 f"{pod_network(kubelet.number)}.{host}": "taken" for host in TAKEN
             }
-        self.create(
-            web_service(
-                self._protocol,
-                affinity_seconds=self.given.affinity_seconds,
-                internal_policy=self.given.internal_policy,
-                external_policy=self.given.external_policy
-                or ("Cluster" if self.given.outside_per_s else ""),
-                topology=self.topology,
-            )
+        default_policy = "Cluster" if self.given.outside_per_s else ""
+        service = web_service(
+            self._protocol,
+            affinity_seconds=self.given.affinity_seconds,
+            internal_policy=self.given.internal_policy,
+            external_policy=self.given.external_policy or default_policy,
+            topology=self.topology,
         )
+        self.create(service)
         for name in self.topology.pods[: self.given.pods]:
             self.create_pod(name)
         for _ in range(self.given.pods - len(self.topology.pods)):
@@ -144,10 +144,16 @@ class ServiceCluster(Cluster):
         placed = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
         # The Pods of a StatefulSet count from 0, and the first must not use up a number.
         is_first = name in placed and name.endswith("-0")
-        number = number or number_in(name) or (0 if is_first else self.next_number)
+        number = number or number_in(name)
+        if not number and not is_first:
+            number = self.next_number
         self.next_number = max(self.next_number, number + 1)
-        node = placed.get(name) or list(self.kubelets.on)[(number - 1) % len(self.kubelets.on)]
-        self.create(web_pod(name, node, grace_s=-(-self.given.grace_ms // 1_000)))
+        node = placed.get(name)
+        if not node:
+            node_names = list(self.kubelets.on)
+            node = node_names[(number - 1) % len(node_names)]
+        grace_s = -(-self.given.grace_ms // 1_000)  # rounded up
+        self.create(web_pod(name, node, grace_s=grace_s))
         is_ready = self.recording.has_begun or name not in self.topology.unready_pods
         pod = self.open_gate(name, is_open=is_ready)
         kubelet = self.kubelets.on[node]

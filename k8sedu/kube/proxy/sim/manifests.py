@@ -31,7 +31,8 @@ def read_manifests(
     objects = read_objects(given, schedules=False)
     node_names = _node_names(objects, nodes)
     machines = [Node.of({"metadata": {"name": node}}) for node in node_names]
-    cluster = ProxyCluster([*machines, *(each for each in objects if not isinstance(each, Node))])
+    other_objects = [each for each in objects if not isinstance(each, Node)]
+    cluster = ProxyCluster([*machines, *other_objects])
     service = _choose_service(list(cluster.services.values()), name)
     selector = selectors.of_labels(service.spec.selector)
     pods = [
@@ -108,20 +109,35 @@ def _topology_of(service: Service, pods: list[Pod], nodes: tuple[str, ...]) -> T
         raise ProxyRunError(
             f"targetPort is {port.target_port!r}, expected a port that is the same in all Pods"
         )
-    stem, _, number = pods[0].name.rpartition("-") if pods else ("", "", "")
+    selector = ",".join(f"{key}={value}" for key, value in service.spec.selector.items())
+    target_port = find_port(serving[0] if serving else Pod(), port) or TARGET
+    pod_names = tuple(pod.name for pod in pods)
+    pod_nodes = tuple(pod.spec.node_name for pod in pods)
+    unready_pods = tuple(pod.name for pod in pods if not is_ready(pod))
+    pod_prefix = _choose_pod_prefix(service, pods)
+    has_load_balancer = service.spec.type == "LoadBalancer"
     return Topology(
         name=service.name,
         namespace=service.namespace,
-        selector=",".join(f"{key}={value}" for key, value in service.spec.selector.items()),
+        selector=selector,
         port=port.port,
-        target_port=find_port(serving[0] if serving else Pod(), port) or TARGET,
+        target_port=target_port,
         port_name=port.name,
         node_port=port.node_port or NODE_PORT,
-        has_load_balancer=service.spec.type == "LoadBalancer",
+        has_load_balancer=has_load_balancer,
         nodes=nodes,
-        pods=tuple(pod.name for pod in pods),
-        pod_nodes=tuple(pod.spec.node_name for pod in pods),
-        pod_prefix=stem if stem and number.isdigit() else service.name,
-        unready_pods=tuple(pod.name for pod in pods if not is_ready(pod)),
+        pods=pod_names,
+        pod_nodes=pod_nodes,
+        pod_prefix=pod_prefix,
+        unready_pods=unready_pods,
         publishes_unready=bool(service.spec.publish_not_ready_addresses),
     )
+
+
+def _choose_pod_prefix(service: Service, pods: list[Pod]) -> str:
+    """Return the prefix for new Pods: `db` if the first is `db-0`, or else the Service's name."""
+    if pods:
+        stem, _, number = pods[0].name.rpartition("-")
+        if stem and number.isdigit():
+            return stem
+    return service.name

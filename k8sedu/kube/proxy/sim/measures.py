@@ -89,7 +89,7 @@ def _forgotten_us(trace: Trace, node: str, endpoint: str, dead_us: int) -> int |
                 forgotten_us = None
             elif forgotten_us is None:
                 forgotten_us = step.time_us
-    return forgotten_us if forgotten_us is None or forgotten_us >= dead_us else dead_us
+    return None if forgotten_us is None else max(forgotten_us, dead_us)
 
 
 def summary(trace: Trace) -> Summary:
@@ -97,6 +97,10 @@ def summary(trace: Trace) -> Summary:
     requests = [step.detail for step in trace if step.kind == "request"]
     outcomes = Counter(detail.outcome for detail in requests)
     lasted = [window.lasted_ms for window in stale_windows(trace) if window.lasted_ms is not None]
+    retried = sum(detail.tries > 1 and detail.outcome == "answered" for detail in requests)
+    broken = sum(step.kind == "connection_broken" for step in trace)
+    syncs = sum(step.kind == "synced" for step in trace)
+    stale_ms_mean = sum(lasted) / len(lasted) if lasted else 0.0
     return Summary(
         trace.parameters.mode,
         answered=outcomes["answered"],
@@ -104,9 +108,9 @@ def summary(trace: Trace) -> Summary:
         rejected=outcomes["rejected"],
         dropped=outcomes["dropped"],
         refused=outcomes["refused"],
-        retried=sum(detail.tries > 1 and detail.outcome == "answered" for detail in requests),
-        broken=sum(step.kind == "connection_broken" for step in trace),
+        retried=retried,
+        broken=broken,
         stale_ms_max=max(lasted, default=0.0),
-        stale_ms_mean=sum(lasted) / len(lasted) if lasted else 0.0,
-        syncs=sum(step.kind == "synced" for step in trace),
+        stale_ms_mean=stale_ms_mean,
+        syncs=syncs,
     )

@@ -1,4 +1,4 @@
-"""The user of a run, who executes each line of the plan at the planned time."""
+"""Executes each line of a run's script at its planned time."""
 
 from __future__ import annotations
 
@@ -18,10 +18,11 @@ LOOK_AGAIN_US = 10_000
 
 
 class People:
-    """The user who creates, deletes and kills Pods."""
+    """Creates, deletes and kills Pods, as a user of kubectl would."""
 
     def __init__(self, cluster: ServiceCluster) -> None:
-        self.cluster, self.connection = cluster, cluster.connect("kubectl")
+        self.cluster = cluster
+        self.connection = cluster.connect("kubectl")
 
     def plan(self, events: Iterable[Fault | PlannedEvent]) -> None:
         """Schedule every line of the plan."""
@@ -37,7 +38,7 @@ class People:
             raise ProxyRunError(f"{fault.format(SYSTEM)!r}: {error}") from None
 
     def kill(self, name: str) -> None:
-        """Let a Pod die."""
+        """Kill a Pod without a grace period."""
         pod = self._running(name)
         self.cluster.recording.died(pod)
         self.cluster.kubelets.on[pod.spec.node_name].kill(pod)
@@ -99,11 +100,12 @@ class People:
 
     def _roll_out(self) -> Process:
         """Replace every running Pod, one after another."""
-        for old in [
+        old_pods = [
             pod
             for pod in self.pods()
             if pod.status.phase == "Running" and not pod.metadata.deletion_timestamp
-        ]:
+        ]
+        for old in old_pods:
             name = self.cluster.next_name()
             self.start(name)
             while not any(pod.name == name and is_ready(pod) for pod in self.pods()):

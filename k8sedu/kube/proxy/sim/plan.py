@@ -30,6 +30,7 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
     except FaultError as error:
         raise PlanError(str(error)) from None
     if any(fault.kind == "request" for fault in faults):
+        # A `request` wraps another line of the script, which a second pass unwraps and parses.
         return read_script(faults)
     for fault in faults:
         if fault.kind == "scale":

@@ -31,6 +31,7 @@ class ModeContext(ProxyContext, Protocol):
     """The parts of a Service's cluster that its kube-proxies use."""
 
     given: RunSettings
+    """The settings of the run."""
     topology: Topology
     nodes: dict[str, ModeProxy]
 
@@ -52,6 +53,7 @@ class ModeProxy(Proxy):
         )
         self.tracker = self.node.tracker
         self.news: list[Change[Any]] = []
+        """The changes that wait for the next sync."""
         self.is_syncing = False
         self.rules = 0
         kernel = self.node.mode(self.mode)
@@ -151,9 +153,9 @@ class ModeProxies(Proxies):
     def start(self) -> None:
         """Start a kube-proxy on every node."""
         for name, kubelet in self.cluster.kubelets.on.items():
-            proxy = self.on[name] = self.cluster.nodes[name] = ModeProxy(
-                self.cluster, name, kubelet.number
-            )
+            proxy = ModeProxy(self.cluster, name, kubelet.number)
+            self.on[name] = proxy
+            self.cluster.nodes[name] = proxy
             for kind in (Service, EndpointSlice):
                 self._watch(proxy, kind)
 

@@ -146,7 +146,9 @@ def published_seconds(mode: str, services: int) -> float | None:
     known = [(at, seconds) for at, seconds in points if seconds is not None]
     if not known:
         return None
-    below = [point for point in known if point[0] <= services] or known[:1]
-    above = [point for point in known if point[0] >= services] or known[-1:]
-    (x0, y0), (x1, y1) = below[-1], above[0]
+    # Outside the measured range, both neighbors are the nearest measurement.
+    below = [(at, seconds) for at, seconds in known if at <= services]
+    above = [(at, seconds) for at, seconds in known if at >= services]
+    x0, y0 = below[-1] if below else known[0]
+    x1, y1 = above[0] if above else known[-1]
     return y0 if x0 == x1 else y0 + (y1 - y0) * (services - x0) / (x1 - x0)
