@@ -65,7 +65,7 @@ class Connections(Conntrack):
         handshake is not simulated.
         """
         self._bindings[found.asked.flow] = (real, template)
-        self._count(found, real, 1)
+        self._adjust_load(found, real, 1)
         if template is not None:
             template.connections += 1
 
@@ -79,23 +79,23 @@ class Connections(Conntrack):
         connection = self.find(packet, now_ms=now_ms)
         real = self.server_of(connection) if connection is not None else None
         if connection is not None and real is not None:
-            self._count(connection, real, -1)
+            self._adjust_load(connection, real, -1)
         super().close(packet, now_ms=now_ms, is_reset=is_reset)
-        after = self.find(packet, now_ms=now_ms)
-        if after is not None and real is not None:
-            self._count(after, real, 1)
+        closed_connection = self.find(packet, now_ms=now_ms)
+        if closed_connection is not None and real is not None:
+            self._adjust_load(closed_connection, real, 1)
 
     def remove(self, found: Connection) -> None:
         """Remove a connection."""
         super().remove(found)
         real, template = self._bindings.pop(found.asked.flow, (None, None))
         if real is not None:
-            self._count(found, real, -1)
+            self._adjust_load(found, real, -1)
         if template is not None:
             template.connections -= 1
 
-    def _count(self, found: Connection, real: RealServer, change: int) -> None:
-        if found.asked.protocol == "TCP" and found.state == "ESTABLISHED":
+    def _adjust_load(self, connection: Connection, real: RealServer, change: int) -> None:
+        if connection.asked.protocol == "TCP" and connection.state == "ESTABLISHED":
             real.active += change
         else:
             real.inactive += change
@@ -135,9 +135,9 @@ class Director:
             return None
         if not server.is_persistent:
             real = self.scheduler(server).pick(packet, now_ms=now_ms)
-            return Scheduled(server, real, None, _told(server, real))
+            return Scheduled(server, real, None, _explain_choice(server, real))
         template = self._templates.get((server, packet.source))
-        if template is not None and _holds(template, now_ms):
+        if template is not None and _is_valid(template, now_ms):
             template.expires_ms = now_ms + 1_000 * server.timeout_s
             why = Reason(
                 f"{packet.source} stays with {template.real.text}",
@@ -146,16 +146,16 @@ class Director:
             return Scheduled(server, template.real, template, why)
         real = self.scheduler(server).pick(packet, now_ms=now_ms)
         if real is None:
-            return Scheduled(server, None, None, _told(server, None))
-        made = Template(real, expires_ms=now_ms + 1_000 * server.timeout_s)
-        self._templates[server, packet.source] = made
-        chosen = _told(server, real)
+            return Scheduled(server, None, None, _explain_choice(server, None))
+        new_template = Template(real, expires_ms=now_ms + 1_000 * server.timeout_s)
+        self._templates[server, packet.source] = new_template
+        choice_reason = _explain_choice(server, real)
         seconds = server.timeout_s
         why = Reason(
-            f"{chosen}; {packet.source} stays with it for {seconds} s",
-            f"{chosen.zh}；{packet.source} 在 {seconds} 秒内都由它服务",
+            f"{choice_reason}; {packet.source} stays with it for {seconds} s",
+            f"{choice_reason.zh}；{packet.source} 在 {seconds} 秒内都由它服务",
         )
-        return Scheduled(server, real, made, why)
+        return Scheduled(server, real, new_template, why)
 
     def check(self) -> None:
         """Assert that the counters of servers and templates match their connections."""
@@ -185,7 +185,7 @@ class Director:
                 del self._templates[server, client]
 
 
-def _holds(template: Template, now_ms: int) -> bool:
+def _is_valid(template: Template, now_ms: int) -> bool:
     real = template.real
     return (
         real.is_available
@@ -194,7 +194,7 @@ def _holds(template: Template, now_ms: int) -> bool:
     )
 
 
-def _told(server: VirtualServer, real: RealServer | None) -> Reason:
+def _explain_choice(server: VirtualServer, real: RealServer | None) -> Reason:
     count = sum(1 for real in server.reals if real.weight > 0)
     chosen = real.text if real is not None else ""
     outcome_zh = f"选了 {chosen}" if chosen else "没有选出任何一台"

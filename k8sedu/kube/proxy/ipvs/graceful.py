@@ -48,28 +48,30 @@ class Leaving:
         self, server: VirtualServer, wanted: Iterable[tuple[str, int]], told: Counter[str]
     ) -> None:
         """Update the real servers of a virtual server, and count the commands to the kernel."""
-        there = {real.text: real for real in server.reals}
-        texts = {socket_text(ip, port): (ip, port) for ip, port in wanted}
-        for text in sorted(texts):
-            real = there.get(text)
+        existing = {real.text: real for real in server.reals}
+        desired = {socket_text(ip, port): (ip, port) for ip, port in wanted}
+        for address in sorted(desired):
+            real = existing.get(address)
             if real is not None and real not in self._terminating:
                 continue
             if real is not None:
                 # The endpoint has returned while its server was terminating.
                 self.cut(server, real, told)
-            server.add(RealServer(*texts[text]))
+            server.add(RealServer(*desired[address]))
             told["real added"] += 1
-        for text, real in there.items():
-            if text not in texts and real not in self._terminating:
-                self._let_go(server, real, told)
+        for address, real in existing.items():
+            if address not in desired and real not in self._terminating:
+                self._remove_gracefully(server, real, told)
 
-    def _let_go(self, server: VirtualServer, real: RealServer, told: Counter[str]) -> None:
+    def _remove_gracefully(
+        self, server: VirtualServer, real: RealServer, operations: Counter[str]
+    ) -> None:
         if server.key.protocol == "TCP" and real.connections:
             server.set_weight(real, 0)
             self._terminating[real] = server
-            told["real quiesced"] += 1
+            operations["real quiesced"] += 1
         else:
-            self.cut(server, real, told)
+            self.cut(server, real, operations)
 
     def cut(self, server: VirtualServer, real: RealServer, told: Counter[str]) -> None:
         """Delete a real server now."""

@@ -44,17 +44,17 @@ class _Table:
     def places(self) -> tuple[RealServer, ...]:
         """The server that owns each entry of the table; empty if there are no servers."""
         if self._generation != self._server.generation:
-            self._places = tuple(self._filled(self._server.reals))
+            self._places = tuple(self._fill_table(self._server.reals))
             self._generation = self._server.generation
         return self._places
 
-    def _filled(self, reals: list[RealServer]) -> Iterator[RealServer]:
+    def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
         raise NotImplementedError
 
-    def _at(self, place: int) -> RealServer | None:
+    def _look_up(self, slot: int) -> RealServer | None:
         """Return the server that owns an entry, or None if it does not accept new connections."""
-        places = self.places
-        real = places[place] if places else None
+        table = self.places
+        real = table[slot] if table else None
         return real if real is not None and real.weight > 0 else None
 
 
@@ -70,9 +70,9 @@ class DestinationHash(_Table):
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the server that owns the destination's entry."""
-        return self._at(bucket(packet.destination, is_old=self._is_old))
+        return self._look_up(bucket(packet.destination, is_old=self._is_old))
 
-    def _filled(self, reals: list[RealServer]) -> Iterator[RealServer]:
+    def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
         return islice(cycle(reals), PLACES)
 
 
@@ -90,11 +90,11 @@ class SourceHash(_Table):
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the server that owns the client's entry."""
-        return self._at(bucket(packet.source, is_old=self._is_old))
+        return self._look_up(bucket(packet.source, is_old=self._is_old))
 
-    def _filled(self, reals: list[RealServer]) -> Iterator[RealServer]:
-        in_rows = (real for real in cycle(reals) for _ in range(max(1, real.weight)))
-        return islice(in_rows, PLACES)
+    def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
+        repeated_by_weight = (real for real in cycle(reals) for _ in range(max(1, real.weight)))
+        return islice(repeated_by_weight, PLACES)
 
 
 def bucket(address: str, *, is_old: bool = False) -> int:
@@ -116,34 +116,36 @@ class Maglev(_Table):
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the server that owns the client's entry."""
         port = packet.source_port if self._server.flags & SOURCE_PORT else 0
-        return self._at(hsiphash(port + folded(packet.source), OFFSET_KEY) % MAGLEV_PLACES)
+        return self._look_up(hsiphash(port + folded(packet.source), OFFSET_KEY) % MAGLEV_PLACES)
 
-    def _filled(self, reals: list[RealServer]) -> Iterator[RealServer]:
+    def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
         claims = [
-            (real, _turns(real, reals), _preferred(real)) for real in reals if real.last_weight > 0
+            (real, _count_slots_per_turn(real, reals), _iter_preferred_slots(real))
+            for real in reals
+            if real.last_weight > 0
         ]
         owners: dict[int, RealServer] = {}
         while claims and len(owners) < MAGLEV_PLACES:
-            for real, turns, preferred in claims:
-                for _ in range(min(turns, MAGLEV_PLACES - len(owners))):
-                    free_slot = next(place for place in preferred if place not in owners)
+            for real, slots_per_turn, preferred in claims:
+                for _ in range(min(slots_per_turn, MAGLEV_PLACES - len(owners))):
+                    free_slot = next(slot for slot in preferred if slot not in owners)
                     owners[free_slot] = real
-        return (owners[place] for place in range(MAGLEV_PLACES if owners else 0))
+        return (owners[slot] for slot in range(MAGLEV_PLACES if owners else 0))
 
 
-def _preferred(real: RealServer) -> Iterator[int]:
+def _iter_preferred_slots(real: RealServer) -> Iterator[int]:
     """Yield the entries in a server's order of preference. Each server has its own start and its
     own step size.
     """
     value = real.port + folded(real.ip)
-    place = hsiphash(value, OFFSET_KEY) % MAGLEV_PLACES
+    slot = hsiphash(value, OFFSET_KEY) % MAGLEV_PLACES
     step = hsiphash(value, STEP_KEY) % (MAGLEV_PLACES - 1) + 1
     while True:
-        yield place
-        place = (place + step) % MAGLEV_PLACES
+        yield slot
+        slot = (slot + step) % MAGLEV_PLACES
 
 
-def _turns(real: RealServer, reals: list[RealServer]) -> int:
+def _count_slots_per_turn(real: RealServer, reals: list[RealServer]) -> int:
     """Return how many entries a server claims per turn: its weight, reduced to fit into six
     bits.
     """

@@ -14,8 +14,8 @@ from ipaddress import ip_address
 
 GOLDEN = 0x61C88647
 KNUTH = 2654435761
-_32 = 0xFFFF_FFFF
-_64 = 0xFFFF_FFFF_FFFF_FFFF
+_MASK_32 = 0xFFFF_FFFF
+_MASK_64 = 0xFFFF_FFFF_FFFF_FFFF
 
 
 def folded(address: str) -> int:
@@ -28,7 +28,7 @@ def folded(address: str) -> int:
     value = int(ip)
     if ip.version == 4:
         return value
-    return (value >> 96) ^ (value >> 64 & _32) ^ (value >> 32 & _32) ^ (value & _32)
+    return (value >> 96) ^ (value >> 64 & _MASK_32) ^ (value >> 32 & _MASK_32) ^ (value & _MASK_32)
 
 
 def hash_32(value: int, bits: int) -> int:
@@ -37,7 +37,7 @@ def hash_32(value: int, bits: int) -> int:
     >>> [hash_32(folded(f"10.0.0.{host}"), 8) for host in (1, 2)]
     [39, 137]
     """
-    return (value * GOLDEN & _32) >> (32 - bits)
+    return (value * GOLDEN & _MASK_32) >> (32 - bits)
 
 
 def old_hash(value: int) -> int:
@@ -62,27 +62,27 @@ def hsiphash(value: int, key: int) -> int:
     v2 = 0x6C7967656E657261 ^ key
     v3 = 0x7465646279746573 ^ key
     # SipHash puts the length of the message, 4 bytes, into the top byte of its last block.
-    last = (4 << 56) | (value & _32)
-    v0, v1, v2, v3 = _round(v0, v1, v2, v3 ^ last)
-    v0 = v0 ^ last
+    last_block = (4 << 56) | (value & _MASK_32)
+    v0, v1, v2, v3 = _sip_round(v0, v1, v2, v3 ^ last_block)
+    v0 = v0 ^ last_block
     v2 = v2 ^ 0xFF
     for _ in range(3):
-        v0, v1, v2, v3 = _round(v0, v1, v2, v3)
-    return (v0 ^ v1 ^ v2 ^ v3) & _32
+        v0, v1, v2, v3 = _sip_round(v0, v1, v2, v3)
+    return (v0 ^ v1 ^ v2 ^ v3) & _MASK_32
 
 
-def _round(v0: int, v1: int, v2: int, v3: int) -> tuple[int, int, int, int]:
-    v0 = v0 + v1 & _64
-    v1 = _rotated(v1, 13) ^ v0
-    v0 = _rotated(v0, 32)
-    v2 = v2 + v3 & _64
-    v3 = _rotated(v3, 16) ^ v2
-    v0 = v0 + v3 & _64
-    v3 = _rotated(v3, 21) ^ v0
-    v2 = v2 + v1 & _64
-    v1 = _rotated(v1, 17) ^ v2
-    return v0, v1, _rotated(v2, 32), v3
+def _sip_round(v0: int, v1: int, v2: int, v3: int) -> tuple[int, int, int, int]:
+    v0 = v0 + v1 & _MASK_64
+    v1 = _rotate_left(v1, 13) ^ v0
+    v0 = _rotate_left(v0, 32)
+    v2 = v2 + v3 & _MASK_64
+    v3 = _rotate_left(v3, 16) ^ v2
+    v0 = v0 + v3 & _MASK_64
+    v3 = _rotate_left(v3, 21) ^ v0
+    v2 = v2 + v1 & _MASK_64
+    v1 = _rotate_left(v1, 17) ^ v2
+    return v0, v1, _rotate_left(v2, 32), v3
 
 
-def _rotated(value: int, by: int) -> int:
-    return (value << by | value >> (64 - by)) & _64
+def _rotate_left(value: int, bits: int) -> int:
+    return (value << bits | value >> (64 - bits)) & _MASK_64

@@ -146,7 +146,7 @@ class IpSet:
         if self._reference_counts[entry] > 1:
             return False
         if self.kind.type.endswith("net"):
-            self._count(entry, 1)
+            self._count_prefix_length(entry, 1)
         return True
 
     def discard(self, entry: str) -> bool:
@@ -156,10 +156,10 @@ class IpSet:
             return False
         del self._reference_counts[entry]
         if self.kind.type.endswith("net"):
-            self._count(entry, -1)
+            self._count_prefix_length(entry, -1)
         return True
 
-    def _count(self, entry: str, change: int) -> None:
+    def _count_prefix_length(self, entry: str, change: int) -> None:
         length = ip_network(entry.rpartition(",")[2]).prefixlen
         self._prefix_length_counts[length] = self._prefix_length_counts.get(length, 0) + change
 
@@ -169,22 +169,22 @@ class IpSet:
         """
         if self.kind.type == "bitmap:port":
             return str(packet.destination_port) in self._reference_counts
-        ways = directions.split(",")
-        ip = packet.destination if ways[0] == "dst" else packet.source
-        if len(ways) == 1:
+        sides = directions.split(",")
+        ip = packet.destination if sides[0] == "dst" else packet.source
+        if len(sides) == 1:
             return ip in self._reference_counts
-        port = packet.destination_port if ways[1] == "dst" else packet.source_port
+        port = packet.destination_port if sides[1] == "dst" else packet.source_port
         entry = f"{ip},{packet.protocol.lower()}:{port}"
-        if len(ways) == 2:
+        if len(sides) == 2:
             return entry in self._reference_counts
         if self.kind.type.endswith("net"):
             return any(
-                f"{entry},{_network(packet.source, length)}" in self._reference_counts
+                f"{entry},{_format_network(packet.source, length)}" in self._reference_counts
                 for length, count in self._prefix_length_counts.items()
                 if count
             )
         return f"{entry},{packet.source}" in self._reference_counts
 
 
-def _network(address: str, length: int) -> str:
+def _format_network(address: str, length: int) -> str:
     return str(ip_network((ip_address(address), length), strict=False))

@@ -30,22 +30,22 @@ def ipvsadm(servers: Iterable[VirtualServer]) -> str:
         "  -> RemoteAddress:Port           Forward Weight ActiveConn InActConn",
     ]
     for server in sorted(
-        servers, key=lambda found: (found.key.protocol, found.key.ip, found.key.port)
+        servers, key=lambda virtual: (virtual.key.protocol, virtual.key.ip, virtual.key.port)
     ):
-        lines += _lines(server)
+        lines += _format_server(server)
     return "\n".join(lines)
 
 
-def _lines(server: VirtualServer) -> Iterator[str]:
-    words = [
+def _format_server(server: VirtualServer) -> Iterator[str]:
+    heading = [
         f"{server.key.protocol:4} {socket_text(server.key.ip, server.key.port)}",
         server.scheduler,
     ]
     if server.is_persistent:
-        words.append(f"persistent {server.timeout_s}")
+        heading.append(f"persistent {server.timeout_s}")
     if server.flags & SOURCE_PORT:
-        words.append("(mh-port)")
-    yield " ".join(words)
+        heading.append("(mh-port)")
+    yield " ".join(heading)
     for real in server.reals:
         yield f"  -> {real.text:<28} Masq    {real.weight:<6} {real.active:<10} {real.inactive}"
 

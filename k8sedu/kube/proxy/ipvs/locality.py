@@ -31,20 +31,20 @@ def least_loaded(
     """
     least: RealServer | None = None
     for real in reals:
-        if least is None or _is_less(real, least, load, is_weighted=is_weighted):
+        if least is None or _is_less_loaded(real, least, load, is_weighted=is_weighted):
             least = real
     return least
 
 
-def _is_less(
-    real: RealServer, than: RealServer, load: Callable[[RealServer], int], *, is_weighted: bool
+def _is_less_loaded(
+    real: RealServer, rival: RealServer, load: Callable[[RealServer], int], *, is_weighted: bool
 ) -> bool:
     if not is_weighted:
-        return load(real) < load(than)
-    return load(than) * real.weight > load(real) * than.weight
+        return load(real) < load(rival)
+    return load(rival) * real.weight > load(real) * rival.weight
 
 
-def _overhead(real: RealServer) -> int:
+def _overhead_of(real: RealServer) -> int:
     return real.overhead
 
 
@@ -70,14 +70,16 @@ class Locality:
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:
         """Return the remembered server, or the least loaded one."""
         real, used_ms = self._remembered.get(packet.destination, (None, 0))
-        fits = (
+        is_usable = (
             real is not None
             and real.is_available
             and real.weight > 0
             and not _is_overloaded(real, self._server)
         )
-        if not fits or used_ms + EXPIRY_MS <= now_ms:
-            real = least_loaded((real for real in self._server.reals if real.weight > 0), _overhead)
+        if not is_usable or used_ms + EXPIRY_MS <= now_ms:
+            real = least_loaded(
+                (real for real in self._server.reals if real.weight > 0), _overhead_of
+            )
         if real is not None:
             self._remembered[packet.destination] = (real, now_ms)
         return real
@@ -98,13 +100,13 @@ class _Replicas:
 
     def shrink(self, now_ms: int) -> None:
         """Remove the most loaded server after a day without changes."""
-        able = [real for real in self.reals if real.weight > 0]
-        if len(self.reals) > 1 and now_ms > self.changed_ms + EXPIRY_MS and able:
-            most = able[0]
-            for real in able[1:]:
-                if real.overhead * most.weight > most.overhead * real.weight:
-                    most = real
-            self.reals.remove(most)
+        candidates = [real for real in self.reals if real.weight > 0]
+        if len(self.reals) > 1 and now_ms > self.changed_ms + EXPIRY_MS and candidates:
+            busiest = candidates[0]
+            for real in candidates[1:]:
+                if real.overhead * busiest.weight > busiest.overhead * real.weight:
+                    busiest = real
+            self.reals.remove(busiest)
             self.changed_ms = now_ms
 
 
@@ -123,12 +125,15 @@ class ReplicatedLocality:
         if remembered is None or remembered.used_ms + EXPIRY_MS <= now_ms:
             remembered = _Replicas()
         real = least_loaded(
-            (real for real in remembered.reals if real.is_available and real.weight > 0), _overhead
+            (real for real in remembered.reals if real.is_available and real.weight > 0),
+            _overhead_of,
         )
         remembered.shrink(now_ms)
         remembered.used_ms = now_ms
         if real is None or _is_overloaded(real, self._server):
-            real = least_loaded((real for real in self._server.reals if real.weight > 0), _overhead)
+            real = least_loaded(
+                (real for real in self._server.reals if real.weight > 0), _overhead_of
+            )
             if real is not None:
                 remembered.add(real, now_ms)
         if real is not None:

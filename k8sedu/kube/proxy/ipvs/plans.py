@@ -68,41 +68,41 @@ def plan_of(
     """
     choice = choose(backends, port, settings)
     return Plan(
-        servers=tuple(_servers(port, choice, settings, ips)),
-        entries=tuple(_entries(port, backends, settings, ips)),
-        closed_to_node=tuple(_closed(port, settings)),
+        servers=tuple(_plan_servers(port, choice, settings, ips)),
+        entries=tuple(_plan_set_entries(port, backends, settings, ips)),
+        closed_to_node=tuple(_find_servers_closed_to_node(port, settings)),
     )
 
 
-def _servers(
+def _plan_servers(
     port: ServicePort, choice: Choice, settings: ProxySettings, ips: tuple[str, ...]
 ) -> Iterator[WantedServer]:
     flags = PERSISTENT if port.affinity_seconds else 0
     if settings.ipvs_scheduler == "mh":
         flags |= SOURCE_PORT
-    inside = _reals(choice, is_local=port.is_internal_local)
-    outside = _reals(choice, is_local=port.is_external_local)
+    internal_reals = _select_real_servers(choice, is_local=port.is_internal_local)
+    external_reals = _select_real_servers(choice, is_local=port.is_external_local)
 
-    def wanted(
-        ip: str, number: int, reals: tuple[tuple[str, int], ...], *, is_bound: bool = True
+    def plan_server(
+        ip: str, port_number: int, reals: tuple[tuple[str, int], ...], *, is_bound: bool = True
     ) -> WantedServer:
         return WantedServer(
-            ServerKey(ip, number, port.name.protocol),  # type: ignore[arg-type]  # one of the three
+            ServerKey(ip, port_number, port.name.protocol),  # type: ignore[arg-type]  # one of the three
             flags,
             port.affinity_seconds,
             reals,
             is_bound,
         )
 
-    yield wanted(port.cluster_ip, port.port, inside)
+    yield plan_server(port.cluster_ip, port.port, internal_reals)
     for ip in (*port.external_ips, *port.load_balancer_vips):
-        yield wanted(ip, port.port, outside, is_bound=ip not in settings.addresses)
+        yield plan_server(ip, port.port, external_reals, is_bound=ip not in settings.addresses)
     if port.node_port:
         for ip in ips:
-            yield wanted(ip, port.node_port, outside, is_bound=False)
+            yield plan_server(ip, port.node_port, external_reals, is_bound=False)
 
 
-def _reals(choice: Choice, *, is_local: bool) -> tuple[tuple[str, int], ...]:
+def _select_real_servers(choice: Choice, *, is_local: bool) -> tuple[tuple[str, int], ...]:
     """Return the endpoints for an address with this traffic policy. If the policy is Local but no
     Pod is on this node, return the Pods on other nodes.
     """
@@ -110,7 +110,7 @@ def _reals(choice: Choice, *, is_local: bool) -> tuple[tuple[str, int], ...]:
     return tuple((backend.ip, backend.port) for backend in backends)
 
 
-def _entries(
+def _plan_set_entries(
     port: ServicePort, backends: tuple[Backend, ...], settings: ProxySettings, ips: tuple[str, ...]
 ) -> Iterator[tuple[str, str]]:
     protocol = port.name.protocol.lower()
@@ -124,14 +124,14 @@ def _entries(
             f"{ip},{protocol}:{port.port}",
         )
     for ip in port.load_balancer_vips:
-        yield from _of_load_balancer(port, f"{ip},{protocol}:{port.port}", ip, settings)
+        yield from _plan_load_balancer_entries(port, f"{ip},{protocol}:{port.port}", ip, settings)
     if port.node_port and ips:
-        yield from _of_node_port(port, protocol, ips)
+        yield from _plan_node_port_entries(port, protocol, ips)
     if port.health_check_node_port and (ips or not port.node_port):
         yield "KUBE-HEALTH-CHECK-NODE-PORT", str(port.health_check_node_port)
 
 
-def _of_load_balancer(
+def _plan_load_balancer_entries(
     port: ServicePort, entry: str, ip: str, settings: ProxySettings
 ) -> Iterator[tuple[str, str]]:
     yield "KUBE-LOAD-BALANCER", entry
@@ -145,7 +145,7 @@ def _of_load_balancer(
             yield "KUBE-LOAD-BALANCER-SOURCE-IP", f"{entry},{ip}"
 
 
-def _of_node_port(
+def _plan_node_port_entries(
     port: ServicePort, protocol: str, ips: tuple[str, ...]
 ) -> Iterator[tuple[str, str]]:
     suffix = protocol.upper()
@@ -161,10 +161,10 @@ def _of_node_port(
 
 def _is_open_to_node(port: ServicePort, settings: ProxySettings) -> bool:
     node = ip_address(settings.node_ip)
-    return any(node in ip_network(text) for text in port.load_balancer_source_ranges)
+    return any(node in ip_network(cidr) for cidr in port.load_balancer_source_ranges)
 
 
-def _closed(port: ServicePort, settings: ProxySettings) -> Iterator[ServerKey]:
+def _find_servers_closed_to_node(port: ServicePort, settings: ProxySettings) -> Iterator[ServerKey]:
     if port.load_balancer_source_ranges and not _is_open_to_node(port, settings):
         for ip in port.load_balancer_vips:
             yield ServerKey(ip, port.port, port.name.protocol)  # type: ignore[arg-type] # protocol is one of the three

@@ -82,19 +82,19 @@ class Ipvs:
         assert {server.key for server in self.servers} == set(self._claims), (
             "every virtual server must belong to a Service port"
         )
-        there = {
+        actual = {
             real.text
             for server in self.servers
             for real in server.reals
             if real not in set(self.leaving)
         }
-        wanted = {
+        planned = {
             socket_text(*real)
             for plan in self._plans.values()
             for server in plan.servers
             for real in server.reals
         }
-        assert there <= wanted, "a real server that is not terminating must be in a plan"
+        assert actual <= planned, "a real server that is not terminating must be in a plan"
 
     @property
     def servers(self) -> ServerTable:
@@ -129,23 +129,23 @@ class Ipvs:
         names = dict.fromkeys((*self._plans, *tracker.ports)) if update.is_full else update.ports
         for name in names:
             port = tracker.ports.get(name)
-            wanted = (
+            plan = (
                 plan_of(port, tracker.backends.get(name, ()), self.settings, ips)
                 if port is not None
                 else Plan()
             )
-            self._follow(name, wanted)
+            self._apply_plan(name, plan)
         self._write_rules()
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
-        rules = sum(len(chain) for chains in self.tables.values() for chain in chains.values())
-        return IpvsSync(update.is_full, dict(self._operations), rules, stale)
+        rule_count = sum(len(chain) for chains in self.tables.values() for chain in chains.values())
+        return IpvsSync(update.is_full, dict(self._operations), rule_count, stale)
 
     def _write_rules(self) -> None:
-        wanted = tables_of(self.sets, self._closed_to_node, self.settings)
-        if wanted != self.tables:
-            self._ruleset = Ruleset.of(with_jumps(wanted))
-            self.tables = wanted
+        tables = tables_of(self.sets, self._closed_to_node, self.settings)
+        if tables != self.tables:
+            self._ruleset = Ruleset.of(with_jumps(tables))
+            self.tables = tables
 
     def route(
         self, packet: Packet, *, rng: Random, now_ms: int = 0, with_misses: bool = False
@@ -163,58 +163,60 @@ class Ipvs:
             with_misses=with_misses,
         ).walk(packet)
 
-    def _follow(self, name: ServicePortName, wanted: Plan) -> None:
+    def _apply_plan(self, name: ServicePortName, plan: Plan) -> None:
         """Update the kernel from a port's previous plan to the new one. References from the new
         plan are added before references from the old plan are removed, so shared objects stay.
         """
-        before = self._plans.pop(name, Plan())
-        if wanted.servers:
-            self._plans[name] = wanted
-        for kind, entry in wanted.entries:
-            is_added = self.sets[kind].add(entry)
+        old_plan = self._plans.pop(name, Plan())
+        if plan.servers:
+            self._plans[name] = plan
+        for set_name, entry in plan.entries:
+            is_added = self.sets[set_name].add(entry)
             self._operations["entry added"] += 1 if is_added else 0
-        for kind, entry in before.entries:
-            is_deleted = self.sets[kind].discard(entry)
+        for set_name, entry in old_plan.entries:
+            is_deleted = self.sets[set_name].discard(entry)
             self._operations["entry deleted"] += 1 if is_deleted else 0
-        self._closed_to_node.update(wanted.closed_to_node)
-        self._closed_to_node.subtract(before.closed_to_node)
+        self._closed_to_node.update(plan.closed_to_node)
+        self._closed_to_node.subtract(old_plan.closed_to_node)
         self._closed_to_node += Counter()  # drops the keys whose count has reached 0
-        for server in wanted.servers:
-            self._ensure(name, server)
-        kept = {server.key for server in wanted.servers}
-        for server in before.servers:
-            self._release(name, server, is_kept=server.key in kept)
+        for server in plan.servers:
+            self._claim_server(name, server)
+        planned_keys = {server.key for server in plan.servers}
+        for server in old_plan.servers:
+            self._release_server(name, server, is_kept=server.key in planned_keys)
 
-    def _ensure(self, name: ServicePortName, wanted: WantedServer) -> None:
-        wishes = self._claims.setdefault(wanted.key, {})
-        wishes[name] = wanted
-        if wanted.is_bound:
-            self._bind(wanted.key.ip)
+    def _claim_server(self, name: ServicePortName, desired: WantedServer) -> None:
+        claims = self._claims.setdefault(desired.key, {})
+        claims[name] = desired
+        if desired.is_bound:
+            self._bind_address(desired.key.ip)
         # If several Service ports claim this address, the first by name gets it.
-        self._set(*min(wishes.items()))
+        self._configure_server(*min(claims.items()))
 
-    def _set(self, name: ServicePortName, wanted: WantedServer) -> None:
-        server = self.servers.find(wanted.key)
+    def _configure_server(self, name: ServicePortName, desired: WantedServer) -> None:
+        server = self.servers.find(desired.key)
         if server is None:
-            server = VirtualServer(wanted.key, self.settings.ipvs_scheduler)
+            server = VirtualServer(desired.key, self.settings.ipvs_scheduler)
             self.servers.add(server)
             self._operations["virtual added"] += 1
-        elif (server.flags, server.timeout_s) != (wanted.flags, wanted.timeout_s):
+        elif (server.flags, server.timeout_s) != (desired.flags, desired.timeout_s):
             self._operations["virtual changed"] += 1
-        server.flags = wanted.flags
-        server.timeout_s = wanted.timeout_s
+        server.flags = desired.flags
+        server.timeout_s = desired.timeout_s
         server.service_port = str(name)
-        self.leaving.follow(server, wanted.reals, self._operations)
+        self.leaving.follow(server, desired.reals, self._operations)
 
-    def _release(self, name: ServicePortName, server: WantedServer, *, is_kept: bool) -> None:
+    def _release_server(
+        self, name: ServicePortName, server: WantedServer, *, is_kept: bool
+    ) -> None:
         if server.is_bound:
-            self._unbind(server.key.ip)
+            self._unbind_address(server.key.ip)
         if is_kept:
             return
-        wishes = self._claims[server.key]
-        del wishes[name]
-        if wishes:
-            self._set(*min(wishes.items()))
+        claims = self._claims[server.key]
+        del claims[name]
+        if claims:
+            self._configure_server(*min(claims.items()))
             return
         del self._claims[server.key]
         existing = self.servers.find(server.key)
@@ -223,12 +225,12 @@ class Ipvs:
             self.director.remove(existing)
             self._operations["virtual deleted"] += 1
 
-    def _bind(self, ip: str) -> None:
+    def _bind_address(self, ip: str) -> None:
         self._bound_ips[ip] += 1
         if self.sets["KUBE-IPVS-IPS"].add(ip):
             self._operations["address bound"] += 1
 
-    def _unbind(self, ip: str) -> None:
+    def _unbind_address(self, ip: str) -> None:
         self._bound_ips[ip] -= 1
         if self.sets["KUBE-IPVS-IPS"].discard(ip):
             del self._bound_ips[ip]

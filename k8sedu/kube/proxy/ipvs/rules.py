@@ -50,7 +50,7 @@ JUMPS = (
 inserted at the beginning of the chain, so the last jump in this list is checked first.
 """
 
-_BY_SET = (
+_SET_RULES = (
     ("KUBE-LOOP-BACK", "nat", "KUBE-POSTROUTING", "", "dst,dst,src", "MASQUERADE"),
     ("KUBE-LOAD-BALANCER", "nat", "KUBE-SERVICES", "", "dst,dst", "KUBE-LOAD-BALANCER"),
     ("KUBE-LOAD-BALANCER-LOCAL", "nat", "KUBE-LOAD-BALANCER", "", "dst,dst", "RETURN"),
@@ -88,7 +88,7 @@ _BY_SET = (
 """For each rule: the set, the table, the chain, the protocol, the parts of the packet to look up,
 and the target. The rule exists as long as the set is not empty.
 """
-_ACCESS = (
+_ACCEPTED_SETS = (
     ("KUBE-LOAD-BALANCER", "dst,dst"),
     ("KUBE-CLUSTER-IP", "dst,dst"),
     ("KUBE-EXTERNAL-IP", "dst,dst"),
@@ -106,8 +106,8 @@ def ensured() -> tuple[str, ...]:
     """
     chains = [f"-t {table} -N {chain}" for table, chains in CHAINS.items() for chain in chains]
     jumps = [
-        f'-t {table} -I {chain} -m comment --comment "{comment}" -j {ours}'
-        for table, chain, ours, comment in JUMPS
+        f'-t {table} -I {chain} -m comment --comment "{comment}" -j {target}'
+        for table, chain, target, comment in JUMPS
     ]
     return (*chains, *jumps)
 
@@ -122,17 +122,19 @@ def tables_of(
     mark = f"{settings.mark}/{settings.mark}"
     loopback = "::1/128" if settings.is_ipv6 else "127.0.0.0/8"
     tables["nat"]["KUBE-SERVICES"].append(f"-s {loopback} -j RETURN")
-    for name, table, chain, protocol, ways, target in _BY_SET:
+    for name, table, chain, protocol, directions, target in _SET_RULES:
         if sets[name]:
             protocol_match = f"-p {protocol} " if protocol else ""
-            tables[table][chain].append(f"{protocol_match}{_asked(sets[name], ways)} -j {target}")
-    tables["nat"]["KUBE-SERVICES"] += _service_rules(sets, settings)
+            tables[table][chain].append(
+                f"{protocol_match}{_match_set(sets[name], directions)} -j {target}"
+            )
+    tables["nat"]["KUBE-SERVICES"] += _build_service_rules(sets, settings)
     tables["nat"]["KUBE-LOAD-BALANCER"].append("-j KUBE-MARK-MASQ")
     tables["nat"]["KUBE-MARK-MASQ"].append(f"-j MARK --or-mark {settings.mark}")
-    tables["nat"]["KUBE-POSTROUTING"] += _postrouting(settings, mark)
+    tables["nat"]["KUBE-POSTROUTING"] += _build_postrouting_rules(settings, mark)
     tables["filter"]["KUBE-SOURCE-RANGES-FIREWALL"].append("-j DROP")
     tables["filter"]["KUBE-NODE-PORT"].append(
-        f"{_asked(sets['KUBE-HEALTH-CHECK-NODE-PORT'], 'dst')} -j ACCEPT"
+        f"{_match_set(sets['KUBE-HEALTH-CHECK-NODE-PORT'], 'dst')} -j ACCEPT"
     )
     tables["filter"]["KUBE-FORWARD"] += [
         f'-m comment --comment "kubernetes forwarding rules" -m mark --mark {mark} -j ACCEPT',
@@ -141,76 +143,76 @@ def tables_of(
             " RELATED,ESTABLISHED -j ACCEPT"
         ),
     ]
-    tables["filter"]["KUBE-IPVS-FILTER"] += _access(sets)
-    tables["filter"]["KUBE-IPVS-OUT-FILTER"] += sorted(_closed(key) for key in closed)
+    tables["filter"]["KUBE-IPVS-FILTER"] += _build_access_rules(sets)
+    tables["filter"]["KUBE-IPVS-OUT-FILTER"] += sorted(_build_drop_rule(key) for key in closed)
     return {
-        table: {chain: _lines(chain, rules) for chain, rules in chains.items()}
+        table: {chain: _format_rules(chain, rules) for chain, rules in chains.items()}
         for table, chains in tables.items()
     }
 
 
-def _lines(chain: str, rules: Iterable[str]) -> tuple[str, ...]:
+def _format_rules(chain: str, rules: Iterable[str]) -> tuple[str, ...]:
     return tuple(f"-A {chain} {rule}" for rule in rules)
 
 
 def with_jumps(tables: Tables) -> Tables:
     """Return the rules together with the built-in chains and the jumps in them."""
-    jumped = {table: dict(chains) for table, chains in tables.items()}
-    for table, chain, ours, comment in JUMPS:
-        line = f'-A {chain} -m comment --comment "{comment}" -j {ours}'
-        jumped[table][chain] = (line, *jumped[table].get(chain, ()))
-    return jumped
+    extended = {table: dict(chains) for table, chains in tables.items()}
+    for table, chain, target, comment in JUMPS:
+        line = f'-A {chain} -m comment --comment "{comment}" -j {target}'
+        extended[table][chain] = (line, *extended[table].get(chain, ()))
+    return extended
 
 
-def _asked(found: IpSet, ways: str, *, with_comment: bool = True) -> str:
-    comment = f'-m comment --comment "{found.kind.comment}" ' if with_comment else ""
-    return f"{comment}-m set --match-set {found.name} {ways}"
+def _match_set(ipset: IpSet, directions: str, *, with_comment: bool = True) -> str:
+    comment = f'-m comment --comment "{ipset.kind.comment}" ' if with_comment else ""
+    return f"{comment}-m set --match-set {ipset.name} {directions}"
 
 
-def _service_rules(sets: Mapping[str, IpSet], settings: ProxySettings) -> Iterator[str]:
-    if cluster := sets["KUBE-CLUSTER-IP"]:
-        yield _cluster_rule(cluster, settings)
+def _build_service_rules(sets: Mapping[str, IpSet], settings: ProxySettings) -> Iterator[str]:
+    if cluster_ips := sets["KUBE-CLUSTER-IP"]:
+        yield _build_cluster_ip_rule(cluster_ips, settings)
     for name in ("KUBE-EXTERNAL-IP", "KUBE-EXTERNAL-IP-LOCAL"):
         if not sets[name]:
             continue
-        asked = _asked(sets[name], "dst,dst")
+        set_match = _match_set(sets[name], "dst,dst")
         if name == "KUBE-EXTERNAL-IP":
-            yield f"{asked} -j KUBE-MARK-MASQ"
-        yield f"{asked} -m physdev ! --physdev-is-in -m addrtype ! --src-type LOCAL -j ACCEPT"
-        yield f"{asked} -m addrtype --dst-type LOCAL -j ACCEPT"
+            yield f"{set_match} -j KUBE-MARK-MASQ"
+        yield f"{set_match} -m physdev ! --physdev-is-in -m addrtype ! --src-type LOCAL -j ACCEPT"
+        yield f"{set_match} -m addrtype --dst-type LOCAL -j ACCEPT"
     yield "-m addrtype --dst-type LOCAL -j KUBE-NODE-PORT"
     for name in ("KUBE-CLUSTER-IP", "KUBE-LOAD-BALANCER"):
         if sets[name]:
-            yield f"{_asked(sets[name], 'dst,dst', with_comment=False)} -j ACCEPT"
+            yield f"{_match_set(sets[name], 'dst,dst', with_comment=False)} -j ACCEPT"
 
 
-def _cluster_rule(cluster: IpSet, settings: ProxySettings) -> str:
+def _build_cluster_ip_rule(cluster_ips: IpSet, settings: ProxySettings) -> str:
     """Return the rule that masquerades traffic to a cluster IP: all traffic, only traffic that does
     not come from a Pod, or only traffic whose source is a cluster IP.
     """
     if settings.masquerade_all:
-        return f"{_asked(cluster, 'dst,dst')} -j KUBE-MARK-MASQ"
+        return f"{_match_set(cluster_ips, 'dst,dst')} -j KUBE-MARK-MASQ"
     if settings.can_tell_local:
         not_from_pod = local_match(settings, is_local=False)
-        return f"{_asked(cluster, 'dst,dst')} {not_from_pod} -j KUBE-MARK-MASQ"
-    return f"{_asked(cluster, 'src,dst')} -j KUBE-MARK-MASQ"
+        return f"{_match_set(cluster_ips, 'dst,dst')} {not_from_pod} -j KUBE-MARK-MASQ"
+    return f"{_match_set(cluster_ips, 'src,dst')} -j KUBE-MARK-MASQ"
 
 
-def _postrouting(settings: ProxySettings, mark: str) -> Iterator[str]:
+def _build_postrouting_rules(settings: ProxySettings, mark: str) -> Iterator[str]:
     yield f"-m mark ! --mark {mark} -j RETURN"
     yield f"-j MARK --xor-mark {settings.mark}"
-    fully = " --random-fully" if settings.has_random_fully else ""
-    yield f'-m comment --comment "kubernetes service traffic requiring SNAT" -j MASQUERADE{fully}'
+    option = " --random-fully" if settings.has_random_fully else ""
+    yield f'-m comment --comment "kubernetes service traffic requiring SNAT" -j MASQUERADE{option}'
 
 
-def _access(sets: Mapping[str, IpSet]) -> Iterator[str]:
-    for name, ways in _ACCESS:
-        yield f"{_asked(sets[name], ways, with_comment=False)} -j RETURN"
-    to_bound_address = _asked(sets["KUBE-IPVS-IPS"], "dst", with_comment=False)
+def _build_access_rules(sets: Mapping[str, IpSet]) -> Iterator[str]:
+    for name, directions in _ACCEPTED_SETS:
+        yield f"{_match_set(sets[name], directions, with_comment=False)} -j RETURN"
+    to_bound_address = _match_set(sets["KUBE-IPVS-IPS"], "dst", with_comment=False)
     yield f"-m conntrack --ctstate NEW {to_bound_address} -j REJECT"
 
 
-def _closed(key: ServerKey) -> str:
+def _build_drop_rule(key: ServerKey) -> str:
     return (
         f"-s {key.ip} -m ipvs --vaddr {key.ip} --vproto {key.protocol.lower()} --vport {key.port}"
         " -j DROP"

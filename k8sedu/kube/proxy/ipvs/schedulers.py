@@ -74,9 +74,13 @@ class RoundRobin:
         reals = self._server.reals
         if self._last is None:
             return -1
-        before = self._reals_at_last_pick[: self._reals_at_last_pick.index(self._last) + 1]
+        up_to_last = self._reals_at_last_pick[: self._reals_at_last_pick.index(self._last) + 1]
         return next(
-            (reals.index(real) for real in reversed(before) if real.is_available and real in reals),
+            (
+                reals.index(real)
+                for real in reversed(up_to_last)
+                if real.is_available and real in reals
+            ),
             -1,
         )
 
@@ -99,7 +103,7 @@ class WeightedRoundRobin:
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the next server with at least the required weight."""
-        self._look()
+        self._restart_if_changed()
         reals = self._server.reals
         if self._max_weight <= 0:
             return None
@@ -118,7 +122,7 @@ class WeightedRoundRobin:
                 return reals[self._position]
         return None
 
-    def _look(self) -> None:
+    def _restart_if_changed(self) -> None:
         """Start again at the head of the list after servers or weights have changed, with an
         adjusted required weight.
         """
@@ -163,13 +167,15 @@ class Least:
         """Return the least loaded server. With nq, return the first server without any connections,
         if there is one.
         """
-        able = [real for real in self._server.reals if real.weight > 0]
-        if self._takes_idle and (idle := next((real for real in able if not real.active), None)):
+        candidates = [real for real in self._server.reals if real.weight > 0]
+        if self._takes_idle and (
+            idle := next((real for real in candidates if not real.active), None)
+        ):
             return idle
-        return least_loaded(able, self._load, is_weighted=self._is_weighted)
+        return least_loaded(candidates, self._load, is_weighted=self._is_weighted)
 
 
-def _overhead(real: RealServer) -> int:
+def _overhead_of(real: RealServer) -> int:
     return real.overhead
 
 
@@ -183,8 +189,8 @@ def _expected_delay(real: RealServer) -> int:
 SCHEDULERS: dict[str, Callable[[VirtualServer], Scheduler]] = {
     "rr": RoundRobin,
     "wrr": WeightedRoundRobin,
-    "lc": lambda server: Least(server, _overhead, is_weighted=False),
-    "wlc": lambda server: Least(server, _overhead),
+    "lc": lambda server: Least(server, _overhead_of, is_weighted=False),
+    "wlc": lambda server: Least(server, _overhead_of),
     "sed": lambda server: Least(server, _expected_delay),
     "nq": lambda server: Least(server, _expected_delay, takes_idle=True),
     "dh": DestinationHash,

@@ -63,7 +63,11 @@ class IpvsPath(NetfilterPath):
         self.director = director
         self._sets = {ipset.name: ipset for ipset in sets.values()}
         self._bound_ips = bound
-        matchers = {"set": self._in_set, "physdev": self._from_bridge, "ipvs": self._of_virtual}
+        matchers = {
+            "set": self._matches_set,
+            "physdev": self._matches_physdev,
+            "ipvs": self._matches_virtual_server,
+        }
         self._state = State(self.is_local, rng, now_ms, matchers=matchers)
         self._walker = ChainWalker(
             tables, self._state, settings, with_misses=with_misses, is_free=self.is_free
@@ -80,49 +84,49 @@ class IpvsPath(NetfilterPath):
 
     # -- rules -------------------------------------------------------------------------------------
 
-    def _table(self, table: str, hook: Hook, packet: Packet) -> Ended:
+    def _run_table(self, table: str, hook: Hook, packet: Packet) -> Ended:
         self._walker.steps = self.steps
         self._state.ct_states = (
             frozenset({"NEW"}) if self.sent is None else frozenset({"ESTABLISHED"})
         )
-        before = self._walker.asked
-        ended = self._walker.enter(table, hook, packet)
-        self.asked += self._walker.asked - before
-        return Ended(ended.packet, ended.verdict if ended.verdict in {"DROP", "REJECT"} else "")
+        checks_before = self._walker.asked
+        result = self._walker.enter(table, hook, packet)
+        self.asked += self._walker.asked - checks_before
+        return Ended(result.packet, result.verdict if result.verdict in {"DROP", "REJECT"} else "")
 
-    def _nat(self, hook: Hook, packet: Packet) -> Packet:
+    def _run_nat_table(self, hook: Hook, packet: Packet) -> Packet:
         # Only a connection's first packet passes the nat table; `sent` is set for all later ones.
-        return self._table("nat", hook, packet).packet if self.sent is None else packet
+        return self._run_table("nat", hook, packet).packet if self.sent is None else packet
 
-    def _in_set(self, module: Module, packet: Packet) -> bool:
+    def _matches_set(self, module: Module, packet: Packet) -> bool:
         option = module.options[0]
-        name, ways = option.values
-        return self._sets[name].has(packet, ways) != option.is_negated
+        name, directions = option.values
+        return self._sets[name].has(packet, directions) != option.is_negated
 
-    def _from_bridge(self, module: Module, packet: Packet) -> bool:
+    def _matches_physdev(self, module: Module, packet: Packet) -> bool:
         is_bridge = packet.in_interface in BRIDGES or (
             self.settings.local_mode == "BridgeInterface"
             and packet.in_interface == self.settings.local_value
         )
         return is_bridge != module.options[0].is_negated
 
-    def _of_virtual(self, module: Module, packet: Packet) -> bool:  # noqa: ARG002 - the packet has lost the address by now
-        asked = (
+    def _matches_virtual_server(self, module: Module, packet: Packet) -> bool:  # noqa: ARG002 - the packet has lost the address by now
+        expected = (
             module.value("--vaddr"),
             int(module.value("--vport")),
             module.value("--vproto").upper(),
         )
-        return self._virtual_destination == asked
+        return self._virtual_destination == expected
 
     # -- the path ----------------------------------------------------------------------------------
 
     def walk(self, packet: Packet) -> Walk:
         """Send the packet, and its reply back."""
-        known = self.conntrack.find(packet, now_ms=self.now_ms)
-        real = self.director.connections.server_of(known) if known is not None else None
-        if known is not None and real is not None and not real.is_available:
-            self.conntrack.remove(known)
-            return _lost(packet, known, real.text)
+        connection = self.conntrack.find(packet, now_ms=self.now_ms)
+        real = self.director.connections.server_of(connection) if connection is not None else None
+        if connection is not None and real is not None and not real.is_available:
+            self.conntrack.remove(connection)
+            return _drop_for_removed_server(packet, connection, real.text)
         return super().walk(packet)
 
     def go(self, packet: Packet, known: Connection | None) -> Ended:
@@ -132,43 +136,47 @@ class IpvsPath(NetfilterPath):
         )
         self._connection = known
         if self.is_local(packet.source) and not packet.in_interface:
-            return self._out(packet)
-        came = packet._replace(
+            return self._follow_output(packet)
+        incoming = packet._replace(
             in_interface=packet.in_interface or self.settings.interface_of(packet.source)
         )
-        after = self._nat("PREROUTING", self._client(came, "PREROUTING"))
-        if self.is_local(after.destination):
-            return self._in(after)
-        ended = self._table("filter", "FORWARD", self.routed(after, tell="FORWARD"))
-        if ended.verdict:
-            return ended
-        return Ended(self._leave(self._server_part(ended.packet, "FORWARD")))
+        after_nat = self._run_nat_table(
+            "PREROUTING", self._restore_client_address(incoming, "PREROUTING")
+        )
+        if self.is_local(after_nat.destination):
+            return self._follow_input(after_nat)
+        result = self._run_table("filter", "FORWARD", self.routed(after_nat, tell="FORWARD"))
+        if result.verdict:
+            return result
+        return Ended(self._run_postrouting(self._restore_virtual_address(result.packet, "FORWARD")))
 
-    def _out(self, packet: Packet) -> Ended:
+    def _follow_output(self, packet: Packet) -> Ended:
         """Follow a packet from one of the node's own programs. The director handles it right after
         the rules that mark packets.
         """
-        after = self._nat("OUTPUT", self._client(self.routed(packet), "OUTPUT"))
-        taken = self._take(after, "OUTPUT")
-        if taken is not None:
-            return taken
-        ended = self._table("filter", "OUTPUT", after)
-        return ended if ended.verdict else Ended(self._leave(ended.packet))
+        after_nat = self._run_nat_table(
+            "OUTPUT", self._restore_client_address(self.routed(packet), "OUTPUT")
+        )
+        director_result = self._pass_to_director(after_nat, "OUTPUT")
+        if director_result is not None:
+            return director_result
+        result = self._run_table("filter", "OUTPUT", after_nat)
+        return result if result.verdict else Ended(self._run_postrouting(result.packet))
 
-    def _in(self, packet: Packet) -> Ended:
+    def _follow_input(self, packet: Packet) -> Ended:
         """Follow a packet for the node through the filter rules and the director."""
-        ended = self._table("filter", "INPUT", packet)
-        if ended.verdict:
-            return ended
+        result = self._run_table("filter", "INPUT", packet)
+        if result.verdict:
+            return result
         if (
             self._connection is not None
             and packet.source == self._connection.sent.destination
             and not self._is_original_direction(packet)
         ):
-            return Ended(self._server_part(ended.packet, "INPUT"))
-        return self._take(ended.packet, "INPUT") or Ended(ended.packet)
+            return Ended(self._restore_virtual_address(result.packet, "INPUT"))
+        return self._pass_to_director(result.packet, "INPUT") or Ended(result.packet)
 
-    def _take(self, packet: Packet, hook: Hook) -> Ended | None:
+    def _pass_to_director(self, packet: Packet, hook: Hook) -> Ended | None:
         """Pass a packet to the director; None if the packet is not for a virtual server."""
         self.asked += 1
         if self.sent is not None:
@@ -182,40 +190,46 @@ class IpvsPath(NetfilterPath):
                 packet.protocol,
             )
             why = Reason("a known connection", "已知连接")
-            return self._send(self._redirected(packet, ip, port, hook, why))
+            return self._send_from_node(self._redirect_to_real_server(packet, ip, port, hook, why))
         self._scheduled = scheduled = self.director.schedule(packet, now_ms=self.now_ms)
         if scheduled is None:
             return None
         if scheduled.real is None:
-            self._note(hook, packet, Verdict("REJECT"), scheduled.why)
+            self._record_director_step(hook, packet, Verdict("REJECT"), scheduled.why)
             return Ended(packet, "REJECT")
         self._virtual_destination = (packet.destination, packet.destination_port, packet.protocol)
-        return self._send(
-            self._redirected(packet, scheduled.real.ip, scheduled.real.port, hook, scheduled.why)
+        return self._send_from_node(
+            self._redirect_to_real_server(
+                packet, scheduled.real.ip, scheduled.real.port, hook, scheduled.why
+            )
         )
 
-    def _redirected(self, packet: Packet, ip: str, port: int, hook: Hook, why: Reason) -> Packet:
-        after = packet._replace(destination=ip, destination_port=port)
-        self._note(hook, after, Verdict("DNAT", socket_text(ip, port), link="to"), why)
-        return after
+    def _redirect_to_real_server(
+        self, packet: Packet, ip: str, port: int, hook: Hook, why: Reason
+    ) -> Packet:
+        rewritten = packet._replace(destination=ip, destination_port=port)
+        self._record_director_step(
+            hook, rewritten, Verdict("DNAT", socket_text(ip, port), link="to"), why
+        )
+        return rewritten
 
-    def _send(self, packet: Packet) -> Ended:
+    def _send_from_node(self, packet: Packet) -> Ended:
         """Send the packet out as if the node had sent it."""
-        ended = self._table("filter", "OUTPUT", self.routed(packet._replace(in_interface="")))
-        return ended if ended.verdict else Ended(self._leave(ended.packet))
+        result = self._run_table("filter", "OUTPUT", self.routed(packet._replace(in_interface="")))
+        return result if result.verdict else Ended(self._run_postrouting(result.packet))
 
-    def _leave(self, packet: Packet) -> Packet:
+    def _run_postrouting(self, packet: Packet) -> Packet:
         """Run the last hook. The rules masquerade new connections, and conntrack rewrites known
         ones.
         """
         packet = self.routed(packet)
         if self.sent is None:
-            return self._nat("POSTROUTING", packet)
+            return self._run_nat_table("POSTROUTING", packet)
         return self._from(Ended(packet), "POSTROUTING").packet
 
     # -- conntrack and the director's table --------------------------------------------------------
 
-    def _client(self, packet: Packet, hook: Hook) -> Packet:
+    def _restore_client_address(self, packet: Packet, hook: Hook) -> Packet:
         """Restore the client's address in a reply to a masqueraded packet, as conntrack does. The
         director rewrites the other addresses of a known connection.
         """
@@ -230,22 +244,24 @@ class IpvsPath(NetfilterPath):
         """
         return self._connection is not None and packet.flow == self._connection.asked.flow
 
-    def _server_part(self, packet: Packet, hook: Hook) -> Packet:
+    def _restore_virtual_address(self, packet: Packet, hook: Hook) -> Packet:
         """Replace the source of a reply with the virtual server's address, as the director does."""
         if self.sent is None:
             return packet
         if self.sent.source == packet.source and self.sent.source_port == packet.source_port:
             return packet
-        after = packet._replace(source=self.sent.source, source_port=self.sent.source_port)
-        self._note(
+        rewritten = packet._replace(source=self.sent.source, source_port=self.sent.source_port)
+        self._record_director_step(
             hook,
-            after,
-            Verdict("rewritten from", socket_text(after.source, after.source_port)),
+            rewritten,
+            Verdict("rewritten from", socket_text(rewritten.source, rewritten.source_port)),
             Reason("the answer of a known connection", "已知连接的响应"),
         )
-        return after
+        return rewritten
 
-    def _note(self, hook: Hook, packet: Packet, verdict: Verdict, why: Reason) -> None:
+    def _record_director_step(
+        self, hook: Hook, packet: Packet, verdict: Verdict, why: Reason
+    ) -> None:
         rule = KNOWN_CONNECTION
         chain = ""
         if self._scheduled is not None and self.sent is None:
@@ -273,10 +289,12 @@ class IpvsPath(NetfilterPath):
 
     def remember(self, asked: Packet, arrived: Packet, service: str) -> Connection:
         """Add a new connection, and include the connection in the load of its server."""
-        made = super().remember(asked, arrived, service)
+        connection = super().remember(asked, arrived, service)
         if self._scheduled is not None and self._scheduled.real is not None:
-            self.director.connections.bind(made, self._scheduled.real, self._scheduled.template)
-        return made
+            self.director.connections.bind(
+                connection, self._scheduled.real, self._scheduled.template
+            )
+        return connection
 
     # -- reasons ------------------------------------------------------------------------------
 
@@ -289,7 +307,7 @@ class IpvsPath(NetfilterPath):
         return why_refused(self.steps[-1], packet, service)
 
 
-def _lost(packet: Packet, known: Connection, server: str) -> Walk:
+def _drop_for_removed_server(packet: Packet, connection: Connection, server: str) -> Walk:
     """Drop the first packet after the removal of a server, and delete the connection. The next
     packet starts a new one.
     """
@@ -314,7 +332,7 @@ def _lost(packet: Packet, known: Connection, server: str) -> Walk:
         packet,
         "dropped",
         (step,),
-        service_port=known.chosen_by,
+        service_port=connection.chosen_by,
         is_known=True,
         rules_asked=1,
         reason=reason,
@@ -323,7 +341,7 @@ def _lost(packet: Packet, known: Connection, server: str) -> Walk:
 
 def why_refused(step: Step, packet: Packet, service: str) -> Words:
     """Return the reason for a packet that ended at a rule or at the director."""
-    place = socket_text(packet.destination, packet.destination_port)
+    destination = socket_text(packet.destination, packet.destination_port)
     if step.table == "ipvs":
         return NoEndpoints(
             f"{service} has no endpoints for this node: the director rejects the packet, and the"
@@ -332,17 +350,17 @@ def why_refused(step: Step, packet: Packet, service: str) -> Words:
         )
     if step.chain == "KUBE-IPVS-FILTER":
         return Words(
-            f"{place} has the address of a Service, but not one of its ports: the packet is"
+            f"{destination} has the address of a Service, but not one of its ports: the packet is"
             " rejected",
-            f"{place} 是某个 Service 的地址，但不是它的端口：数据包被拒绝",
+            f"{destination} 是某个 Service 的地址，但不是它的端口：数据包被拒绝",
         )
     if step.chain == "KUBE-SOURCE-RANGES-FIREWALL":
         return Words(
-            f"the client {packet.source} is outside the load balancer source ranges of {place}:"
+            f"the client {packet.source} is outside the load balancer source ranges of {destination}:"
             " the packet is dropped",
-            f"客户端 {packet.source} 不在 {place} 的 loadBalancerSourceRanges 之内：数据包被丢弃",
+            f"客户端 {packet.source} 不在 {destination} 的 loadBalancerSourceRanges 之内：数据包被丢弃",
         )
     return Words(
-        f"chain {step.chain} of table {step.table} rejects the packet for {place}",
-        f"{step.table} 表的链 {step.chain} 拒绝发往 {place} 的数据包",
+        f"chain {step.chain} of table {step.table} rejects the packet for {destination}",
+        f"{step.table} 表的链 {step.chain} 拒绝发往 {destination} 的数据包",
     )

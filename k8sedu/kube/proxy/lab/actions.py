@@ -23,30 +23,30 @@ def done(state: LabState, event: Event) -> Chapter:
         LabError: the action does not exist, or is not possible.
     """
     name = event.action or event.control or ""
-    action = WISHES.get(name)
-    if action is None:
+    handler = WISHES.get(name)
+    if handler is None:
         raise LabError(f"got the action {name!r}, expected one of: {', '.join(WISHES)}")
-    return action(state, event)._replace(kind=name)
+    return handler(state, event)._replace(kind=name)
 
 
-def _name(state: LabState, event: Event) -> str:
+def _find_clicked_pod(state: LabState, event: Event) -> str:
     """Return the name of the clicked Pod. The shape's id contains the Pod's endpoint or, if the
     click comes from Python code, possibly its name.
     """
-    given = (event.shape or "").removeprefix("pod/")
-    ip = given.rpartition(":")[0]
-    return next((pod.name for pod in state.pods.values() if pod.status.pod_ip == ip), given)
+    target = (event.shape or "").removeprefix("pod/")
+    ip = target.rpartition(":")[0]
+    return next((pod.name for pod in state.pods.values() if pod.status.pod_ip == ip), target)
 
 
-def _number(event: Event) -> int:
+def _parse_number(event: Event) -> int:
     try:
         return int(event.value or 0)
     except (ValueError, OverflowError):
         raise LabError(f"got {event.value!r} for {event.control}, expected a number") from None
 
 
-def _kill(state: LabState, event: Event) -> Chapter:
-    name = _name(state, event)
+def _kill_pod(state: LabState, event: Event) -> Chapter:
+    name = _find_clicked_pod(state, event)
     state.kill(name)
     caption = Words(
         f"**{name} is dead,** and nothing else changes until you sync the node.",
@@ -55,8 +55,8 @@ def _kill(state: LabState, event: Event) -> Chapter:
     return Chapter(state, Words(f"kill {name}", f"杀死 {name}"), caption)
 
 
-def _start(state: LabState, event: Event) -> Chapter:
-    name = _name(state, event)
+def _replace_pod(state: LabState, event: Event) -> Chapter:
+    name = _find_clicked_pod(state, event)
     state.start(name)
     ip = state.pods[name].status.pod_ip
     caption = Words(
@@ -66,10 +66,10 @@ def _start(state: LabState, event: Event) -> Chapter:
     return Chapter(state, Words(f"new {name}", f"新的 {name}"), caption)
 
 
-def _probe(state: LabState, event: Event) -> Chapter:
+def _set_probe(state: LabState, event: Event) -> Chapter:
     """Set the probe of the clicked Pod or, with the control, that of the last Pod."""
     if event.action:
-        name = _name(state, event)
+        name = _find_clicked_pod(state, event)
         passes = event.action == "ready"
     elif event.value not in {"passes", "fails"}:
         raise LabError(f"got {event.value!r} for the probe, expected passes or fails")
@@ -84,11 +84,15 @@ def _probe(state: LabState, event: Event) -> Chapter:
         name = state.living()[-1].name
         passes = event.value == "passes"
     state.probe(name, passes=passes)
-    word = STATES["ready" if passes else "not ready"]
-    return Chapter(state, Words(f"{name} {word.en}", f"{name} {word.zh}"), _probed(state, name))
+    readiness = STATES["ready" if passes else "not ready"]
+    return Chapter(
+        state,
+        Words(f"{name} {readiness.en}", f"{name} {readiness.zh}"),
+        _describe_probe_effect(state, name),
+    )
 
 
-def _probed(state: LabState, name: str) -> Words:
+def _describe_probe_effect(state: LabState, name: str) -> Words:
     routing = state.routing()
     pod = next(pod for pod in routing.pods if pod.name == name)
     if pod.state != "ready":
@@ -107,27 +111,27 @@ def _probed(state: LabState, name: str) -> Words:
     )
 
 
-def _one(state: LabState, _: Event) -> Chapter:
+def _open_one_connection(state: LabState, _: Event) -> Chapter:
     (walk,) = state.send(1, with_misses=True)
-    return _opened(state, Words("1 connection", "1 个连接"))._replace(walk=walk)
+    return _report_connections(state, Words("1 connection", "1 个连接"))._replace(walk=walk)
 
 
-def _many(state: LabState, _: Event) -> Chapter:
+def _open_large_batch(state: LabState, _: Event) -> Chapter:
     state.send(MANY)
-    return _opened(state, Words(f"{MANY} connections", f"{MANY} 个连接"))
+    return _report_connections(state, Words(f"{MANY} connections", f"{MANY} 个连接"))
 
 
-def _open(state: LabState, _: Event) -> Chapter:
+def _open_batch(state: LabState, _: Event) -> Chapter:
     state.send(BATCH, outside_every=11)
-    return _opened(state, Words(f"{BATCH} connections", f"{BATCH} 个连接"))
+    return _report_connections(state, Words(f"{BATCH} connections", f"{BATCH} 个连接"))
 
 
-def _opened(state: LabState, name: Words) -> Chapter:
-    said = outcome_words(state.routing(), state.opened)
-    return Chapter(state, name, said, connections=state.opened)
+def _report_connections(state: LabState, name: Words) -> Chapter:
+    caption = outcome_words(state.routing(), state.opened)
+    return Chapter(state, name, caption, connections=state.opened)
 
 
-def _tell(state: LabState, _: Event) -> Chapter:
+def _sync_node(state: LabState, _: Event) -> Chapter:
     state.tell()
     caption = Words(
         "**The node has synced:** its rules lead only to ready Pods.",
@@ -136,8 +140,8 @@ def _tell(state: LabState, _: Event) -> Chapter:
     return Chapter(state, Words("sync", "同步"), caption)
 
 
-def _scale(state: LabState, event: Event) -> Chapter:
-    count = _number(event)
+def _scale_pods(state: LabState, event: Event) -> Chapter:
+    count = _parse_number(event)
     state.scale(count)
     caption = Words(
         f"**The Service now has {plural(count, 'Pod')},** and the rules are up to date.",
@@ -146,7 +150,7 @@ def _scale(state: LabState, event: Event) -> Chapter:
     return Chapter(state, Words(plural(count, "Pod"), f"{count} 个 Pod"), caption)
 
 
-def _mode(state: LabState, event: Event) -> Chapter:
+def _switch_mode(state: LabState, event: Event) -> Chapter:
     state.turn_to(str(event.value))
     caption = Words(
         f"**kube-proxy restarts in {state.mode} mode,** while the Service stays the same.",
@@ -155,33 +159,33 @@ def _mode(state: LabState, event: Event) -> Chapter:
     return Chapter(state, Words(state.mode, state.mode), caption)
 
 
-def _affinity(state: LabState, event: Event) -> Chapter:
-    state.keep_clients(_number(event))
-    kept = state.affinity_seconds
+def _set_affinity(state: LabState, event: Event) -> Chapter:
+    state.keep_clients(_parse_number(event))
+    timeout_s = state.affinity_seconds
     caption = Words(
-        f"**A client keeps its Pod for {kept} s** after its last connection.",
-        f"**客户端在上次连接后的 {kept} 秒内固定到同一个 Pod。**",
+        f"**A client keeps its Pod for {timeout_s} s** after its last connection.",
+        f"**客户端在上次连接后的 {timeout_s} 秒内固定到同一个 Pod。**",
     )
-    if not kept:
+    if not timeout_s:
         caption = Words(
             "**No affinity:** a Pod is chosen again for each connection.",
             "**没有会话亲和性：** 每个连接都重新选择 Pod。",
         )
-    return Chapter(state, Words(f"affinity {kept} s", f"会话亲和性 {kept} 秒"), caption)
+    return Chapter(state, Words(f"affinity {timeout_s} s", f"会话亲和性 {timeout_s} 秒"), caption)
 
 
-def _policy(state: LabState, event: Event) -> Chapter:
+def _set_policy(state: LabState, event: Event) -> Chapter:
     policy = str(event.value)
     is_external = event.control == "external"
     state.route_by(policy, is_external=is_external)
     address = "NodePort" if is_external else "ClusterIP"
-    goal = Words("any ready Pod", "任何就绪的 Pod")
+    targets = Words("any ready Pod", "任何就绪的 Pod")
     if policy == "Local":
         # In Chinese text, a Latin word follows a space.
-        goal = Words("Pods on node-1 only", " node-1 上的 Pod，不去别的节点")
+        targets = Words("Pods on node-1 only", " node-1 上的 Pod，不去别的节点")
     caption = Words(
-        f"**{policy}:** node-1 sends connections for the {address} to {goal.en}.",
-        f"**{policy}：** node-1 把发往 {address} 的连接交给{goal.zh}。",
+        f"**{policy}:** node-1 sends connections for the {address} to {targets.en}.",
+        f"**{policy}：** node-1 把发往 {address} 的连接交给{targets.zh}。",
     )
     if state.mode == "userspace":
         caption = Words(
@@ -192,19 +196,19 @@ def _policy(state: LabState, event: Event) -> Chapter:
 
 
 WISHES: dict[str, Callable[[LabState, Event], Chapter]] = {
-    "probe": _probe,
-    "unready": _probe,
-    "ready": _probe,
-    "kill": _kill,
-    "start": _start,
-    "open": _open,
-    "one": _one,
-    "many": _many,
-    "tell": _tell,
-    "scale": _scale,
-    "mode": _mode,
-    "affinity": _affinity,
-    "policy": _policy,
-    "external": _policy,
+    "probe": _set_probe,
+    "unready": _set_probe,
+    "ready": _set_probe,
+    "kill": _kill_pod,
+    "start": _replace_pod,
+    "open": _open_batch,
+    "one": _open_one_connection,
+    "many": _open_large_batch,
+    "tell": _sync_node,
+    "scale": _scale_pods,
+    "mode": _switch_mode,
+    "affinity": _set_affinity,
+    "policy": _set_policy,
+    "external": _set_policy,
 }
 """Action of the reader → function that returns its chapter."""

@@ -40,21 +40,26 @@ def walk_to(state: LabState, endpoint: str) -> Walk:
                 f"现在没有规则通向 {endpoint}；请转到最后一步，再点击其中的规则",
             ).in_()
         )
-    other = state.copied()
-    packet = other.packet(is_outside=endpoint not in rules.inside)
-    for turn in range(TRIES):
-        packet = packet._replace(source_port=60_000 + turn)
+    scratch = state.copied()
+    packet = scratch.packet(is_outside=endpoint not in rules.inside)
+    for attempt in range(TRIES):
+        packet = packet._replace(source_port=60_000 + attempt)
         walk = route(
-            packet, other.node, other.mode, rng=other.rng, now_ms=other.now_ms, with_misses=True
+            packet,
+            scratch.node,
+            scratch.mode,
+            rng=scratch.rng,
+            now_ms=scratch.now_ms,
+            with_misses=True,
         )
         # In userspace mode, kube-proxy gives up on a dead Pod and tries the next one.
-        tried = (step.rule for step in walk.steps if step.table == "kube-proxy")
-        if walk.endpoint == endpoint or any(endpoint in rule for rule in tried):
+        tried_rules = (step.rule for step in walk.steps if step.table == "kube-proxy")
+        if walk.endpoint == endpoint or any(endpoint in rule for rule in tried_rules):
             break
-        if other.affinity_seconds:
+        if scratch.affinity_seconds:
             # This client would stay with its Pod, so try another client in the same subnet.
             subnet = packet.source.rpartition(".")[0]
-            packet = packet._replace(source=f"{subnet}.{254 - turn}")
+            packet = packet._replace(source=f"{subnet}.{254 - attempt}")
     return walk
 
 
@@ -70,18 +75,18 @@ def chains_film(
     the walk belongs to the chapter that the reader came from.
     """
     walk = walk_to(state, endpoint)
-    names = {pod.status.pod_ip: pod.name for pod in state.pods.values()}
-    drawn = drawn_of(walk, state.node, names)._replace(dead=state.dead)
+    pod_names = {pod.status.pod_ip: pod.name for pod in state.pods.values()}
+    drawing = drawn_of(walk, state.node, pod_names)._replace(dead=state.dead)
     text = Words("← Service", "← Service")
-    back = pill("back", (75, 366), text, role="blue", label=BACK.label, menu=BACK.id)
+    back_button = pill("back", (75, 366), text, role="blue", label=BACK.label, menu=BACK.id)
     frames = []
-    for number, moment in enumerate(_way(state, walk)):
-        is_lost = drawn.is_lost and moment.kind == "end"
-        said = _lost(walk) if is_lost else caption(moment, walk, state.node)
-        scene = walk_scene(moment, drawn, caption=said)
+    for number, moment in enumerate(_iter_moments(state, walk)):
+        is_lost = drawing.is_lost and moment.kind == "end"
+        step_caption = _describe_loss(walk) if is_lost else caption(moment, walk, state.node)
+        scene = walk_scene(moment, drawing, caption=step_caption)
         scene = replace(
             scene,
-            shapes=(*map(_renamed, scene.shapes), back),
+            shapes=(*map(_make_id_distinct, scene.shapes), back_button),
             panels=(left_out("back"), *scene.panels),
         )
         frames.append(Frame(start_us + number, moment.kind, "", scene))
@@ -99,16 +104,16 @@ def chains_film(
     )
 
 
-def _renamed(shape: Shape) -> Shape:
+def _make_id_distinct(shape: Shape) -> Shape:
     """Give a shape an id that the picture of the Service does not use. The player would otherwise
     turn one picture's client into the other's.
     """
     if isinstance(shape, Group):
-        shape = replace(shape, shapes=tuple(map(_renamed, shape.shapes)))
+        shape = replace(shape, shapes=tuple(map(_make_id_distinct, shape.shapes)))
     return replace(shape, id=f"{shape.id}/walk")
 
 
-def _way(state: LabState, walk: Walk) -> Iterator[Moment]:
+def _iter_moments(state: LabState, walk: Walk) -> Iterator[Moment]:
     """Yield the steps of a walk. If the Pod is dead, they end when the packet arrives."""
     is_lost = walk.endpoint in state.dead
     for moment in moments(walk, state.node):
@@ -118,7 +123,7 @@ def _way(state: LabState, walk: Walk) -> Iterator[Moment]:
         yield moment
 
 
-def _lost(walk: Walk) -> Words:
+def _describe_loss(walk: Walk) -> Words:
     return Words(
         f"**Lost:** the rules still contain {walk.endpoint}, but no Pod is there.",
         f"**丢失：** 规则里还有 {walk.endpoint}，但那里已没有 Pod。",

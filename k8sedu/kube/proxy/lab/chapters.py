@@ -56,11 +56,11 @@ def film(
     chapters: Sequence[Chapter], controls: Sequence[Control], *, language: str | None = None
 ) -> Document:
     """Return the film of a whole session."""
-    whole = None
+    document = None
     for count in range(1, len(chapters) + 1):
-        whole = extended(whole, chapters[:count], controls, language=language)
-    assert whole is not None, "a session begins with a chapter"
-    return whole
+        document = extended(document, chapters[:count], controls, language=language)
+    assert document is not None, "a session begins with a chapter"
+    return document
 
 
 def extended(
@@ -73,19 +73,19 @@ def extended(
     """Return the film of a session, given the film of all chapters but the last. It plays the last
     chapter.
     """
-    place = len(chapters) - 1
+    index = len(chapters) - 1
     chapter = chapters[-1]
-    start_us = place * CHAPTER_US
+    start_us = index * CHAPTER_US
     last_step_us = start_us + END_US
     end_us = start_us + CHAPTER_US
-    beats = _beats(chapters, last_step_us)
+    beats = _build_beats(chapters, last_step_us)
     last_step = len(beats) - 1
     dead_in_rules = chapter.state.dead & set(chapter.state.known)
     band = Band(start_us, end_us, chapter.name, "vermillion" if dead_in_rules else "blue")
-    page_frames = tuple(_frames(beats, last_step_us, PAGE))
-    phone_frames = LazyFrames(len(beats), lambda: _frames(beats, last_step_us, PHONE))
+    page_frames = tuple(_draw_frames(beats, last_step_us, PAGE))
+    phone_frames = LazyFrames(len(beats), lambda: _draw_frames(beats, last_step_us, PHONE))
     jump = Jump(Words("action", "操作"), (last_step,))
-    rest = Document(
+    chapter_film = Document(
         parts=PARTS,
         title=Words("Service routing", "Service 路由"),
         frames=page_frames,
@@ -100,10 +100,10 @@ def extended(
         language=language,
     )
     if earlier is None:
-        return rest
-    rest = replace(rest, start=0, until=last_step, plays=len(beats) > 1)
-    whole = continued(earlier, rest, kept=len(earlier.frames))
-    return replace(whole, bands=(*earlier.bands, *rest.bands))
+        return chapter_film
+    chapter_film = replace(chapter_film, start=0, until=last_step, plays=len(beats) > 1)
+    joined = continued(earlier, chapter_film, kept=len(earlier.frames))
+    return replace(joined, bands=(*earlier.bands, *chapter_film.bands))
 
 
 def first_step(document: Document, place: int) -> int:
@@ -114,14 +114,14 @@ def first_step(document: Document, place: int) -> int:
 def draw_chapters(chapters: Sequence[Chapter], *, start_us: int, end_us: int) -> Document:
     """Return a period of a session in its form for slides."""
     frames: list[Frame] = []
-    for place in range(len(chapters)):
-        last_us = place * CHAPTER_US + END_US
-        frames += _frames(_beats(chapters[: place + 1], last_us), last_us, SLIDE)
-    whole = lecture(chapters[-1].name, frames)
-    return cut_film(whole, start_ms=start_us / 1000, end_ms=end_us / 1000)
+    for index in range(len(chapters)):
+        last_us = index * CHAPTER_US + END_US
+        frames += _draw_frames(_build_beats(chapters[: index + 1], last_us), last_us, SLIDE)
+    slides = lecture(chapters[-1].name, frames)
+    return cut_film(slides, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
 
-def _beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
+def _build_beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
     """Return the steps that show the last chapter."""
     chapter = chapters[-1]
     after = chapter.state.routing()
@@ -133,13 +133,13 @@ def _beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
     return change(before, after, chapter.said)
 
 
-def _frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:
+def _draw_frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:
     stages = tuple(dict.fromkeys(beat.stage for beat in beats))
     for number, beat in enumerate(beats):
         scene = routing_scene(
             beat.routing,
             form,
-            pod_menu=_menu,
+            pod_menu=_choose_menu,
             caption=beat.caption,
             stages=stages if len(stages) > 1 else (),
             stage=stages.index(beat.stage),
@@ -148,5 +148,5 @@ def _frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:
         yield Frame(end_us - steps_left * STEP_US, beat.stage.en, "", scene)
 
 
-def _menu(pod: PodFacts) -> str:
+def _choose_menu(pod: PodFacts) -> str:
     return {"ready": "pod", "dead": "pod-dead"}.get(pod.state, "pod-unready")

@@ -100,8 +100,8 @@ class LabState:
         Raises:
             LabError: the mode does not exist, or there are too many Pods.
         """
-        state = cls(_known(mode), stream(seed, "requests"))
-        state.node = state._fresh()
+        state = cls(_check_mode(mode), stream(seed, "requests"))
+        state.node = state._start_proxy_node()
         state.scale(pods)
         return state
 
@@ -111,7 +111,7 @@ class LabState:
         """Return an independent copy."""
         # Connections and API objects never change, so the copy shares them.
         shared = (self.opened, self._slices, *self.pods.values())
-        return copy.deepcopy(self, {id(each): each for each in shared})
+        return copy.deepcopy(self, {id(immutable): immutable for immutable in shared})
 
     # -- changes -----------------------------------------------------------------------------------
 
@@ -121,8 +121,8 @@ class LabState:
         Raises:
             LabError: no Pod has this name.
         """
-        self.killed[self._pod(name).name] = None
-        self._counted_anew()
+        self.killed[self._require_pod(name).name] = None
+        self._reset_counts()
 
     def probe(self, name: str, *, passes: bool) -> None:
         """Let the readiness probe of a Pod pass or fail, and update the node.
@@ -130,7 +130,7 @@ class LabState:
         Raises:
             LabError: no running Pod has this name.
         """
-        pod = self._pod(name)
+        pod = self._require_pod(name)
         if name in self.killed:
             raise LabError(
                 Words(
@@ -151,8 +151,8 @@ class LabState:
         Raises:
             LabError: no Pod has this name.
         """
-        self._pod(name)
-        self._place(name)
+        self._require_pod(name)
+        self._add_pod(name)
         self.tell()
 
     def scale(self, count: int) -> None:
@@ -168,17 +168,17 @@ class LabState:
             self.pods.popitem()
         names = (f"web-{number}" for number in range(1, 2 * MOST + 2))
         while len(self.pods) < count:
-            self._place(next(name for name in names if name not in self.pods))
+            self._add_pod(next(name for name in names if name not in self.pods))
         self.tell()
 
     def tell(self) -> None:
         """Send the Service and its current endpoints to the node, and update the node's rules."""
-        cluster = ProxyCluster([self._service(), *self.living()])
+        cluster = ProxyCluster([self._build_service(), *self.living()])
         self.node.drop(*self._slices)
         self.node.put(*cluster.services.values(), *cluster.slices)
         self._slices = cluster.slices
         self.node.sync(now_ms=self.now_ms)
-        self._counted_anew()
+        self._reset_counts()
 
     def turn_to(self, mode: str) -> None:
         """Restart kube-proxy in a different mode, with the current endpoints.
@@ -186,8 +186,8 @@ class LabState:
         Raises:
             LabError: the mode does not exist.
         """
-        self.mode = _known(mode)
-        self.node = self._fresh()
+        self.mode = _check_mode(mode)
+        self.node = self._start_proxy_node()
         self.tell()
 
     def keep_clients(self, seconds: int) -> None:
@@ -219,26 +219,26 @@ class LabState:
         comes from outside the cluster.
         """
         walks = []
-        opened = []
+        connections = []
         dead = self.dead
         for number in range(count):
             # Connection 2 of each cycle is the one from outside.
             is_outside = outside_every > 0 and number % outside_every == 2 % outside_every
-            walk = self._route(self.packet(is_outside=is_outside), with_misses=with_misses)
+            walk = self._route_packet(self.packet(is_outside=is_outside), with_misses=with_misses)
             walks.append(walk)
             self.sent += 1
             self.served[walk.endpoint] += 1 if walk.endpoint else 0
             if not walk.is_answered or walk.endpoint in dead:
                 self.lost += 1
             origin: Origin = "outside" if is_outside else "client"
-            opened.append(
+            connections.append(
                 connection_of(walk, self._connection_count, origin, is_lost=walk.endpoint in dead)
             )
-        self.opened = tuple(opened)
-        self.counts.update(counted(opened))
+        self.opened = tuple(connections)
+        self.counts.update(counted(connections))
         return walks
 
-    def _route(self, packet: Packet, *, with_misses: bool) -> Walk:
+    def _route_packet(self, packet: Packet, *, with_misses: bool) -> Walk:
         walk = route(
             packet, self.node, self.mode, rng=self.rng, now_ms=self.now_ms, with_misses=with_misses
         )
@@ -246,13 +246,13 @@ class LabState:
         # state would be larger than the last. IPVS only asks whether there is any.
         key = packet.source, walk.endpoint, self.affinity_seconds
         if key in self._newest_packets:
-            self._forget(self._newest_packets[key])
+            self._forget_connection(self._newest_packets[key])
         self._newest_packets[key] = packet
         self._connection_count += 1
         self.now_ms += GAP_MS
         return walk
 
-    def _forget(self, packet: Packet) -> None:
+    def _forget_connection(self, packet: Packet) -> None:
         mode = self.node.mode(self.mode)
         if connection := mode.conntrack.find(packet, now_ms=self.now_ms):
             mode.conntrack.remove(connection)
@@ -276,7 +276,7 @@ class LabState:
 
     def is_up(self, endpoint: str) -> bool:
         """Return whether a Pod responds at this endpoint."""
-        return any(_text(pod) == endpoint for pod in self.living())
+        return any(_endpoint_of(pod) == endpoint for pod in self.living())
 
     @property
     def known(self) -> tuple[str, ...]:
@@ -293,7 +293,9 @@ class LabState:
     def dead(self) -> frozenset[str]:
         """The endpoints of dead Pods."""
         return frozenset(
-            endpoint for endpoint in (*self.known, *self._texts()) if not self.is_up(endpoint)
+            endpoint
+            for endpoint in (*self.known, *self._list_endpoints())
+            if not self.is_up(endpoint)
         )
 
     def frame(self) -> Frozen:
@@ -323,7 +325,7 @@ class LabState:
             is_external_local=self.external_policy == "Local",
         )
         pods = tuple(
-            PodFacts(name, _text(pod), pod.spec.node_name, self._state_of(name))
+            PodFacts(name, _endpoint_of(pod), pod.spec.node_name, self._state_of(name))
             for name, pod in self.pods.items()
         )
         backends = self.node.tracker.backends.get(port.name, ())
@@ -347,13 +349,13 @@ class LabState:
 
     # -- Pods and checks ---------------------------------------------------------------------------
 
-    def _counted_anew(self) -> None:
+    def _reset_counts(self) -> None:
         self.served.clear()
         self.counts.clear()
         self.opened = ()
         self.sent = self.lost = 0
 
-    def _fresh(self) -> ProxyNode:
+    def _start_proxy_node(self) -> ProxyNode:
         node = ProxyNode(proxy_settings("node-1", 1), (self.mode,))
         self._slices = ()
         self._newest_packets = {}
@@ -362,14 +364,14 @@ class LabState:
             mode.is_up = self.is_up
         return node
 
-    def _service(self) -> Service:
+    def _build_service(self) -> Service:
         return web_service(
             affinity_seconds=self.affinity_seconds,
             internal_policy=self.policy,
             external_policy=self.external_policy,
         )
 
-    def _place(self, name: str) -> None:
+    def _add_pod(self, name: str) -> None:
         """Add a Pod with an unused address."""
         node = self._created_pod_count % NODES + 1
         ip = f"{pod_network(node)}.{10 + self._created_pod_count // NODES}"
@@ -386,20 +388,20 @@ class LabState:
         self.unready.pop(name, None)
         self._created_pod_count += 1
 
-    def _pod(self, name: str) -> Pod:
+    def _require_pod(self, name: str) -> Pod:
         if name not in self.pods:
             raise LabError(f"there is no Pod {name!r}{choices(self.pods, nothing='no Pod exists')}")
         return self.pods[name]
 
-    def _texts(self) -> list[str]:
-        return [_text(pod) for pod in self.pods.values()]
+    def _list_endpoints(self) -> list[str]:
+        return [_endpoint_of(pod) for pod in self.pods.values()]
 
 
-def _known(mode: str) -> ModeName:
+def _check_mode(mode: str) -> ModeName:
     if mode not in MODES:
         raise LabError(f"got the mode {mode!r}, expected one of: {', '.join(MODES)}")
     return cast(ModeName, mode)
 
 
-def _text(pod: Pod) -> str:
+def _endpoint_of(pod: Pod) -> str:
     return f"{pod.status.pod_ip}:{TARGET}"

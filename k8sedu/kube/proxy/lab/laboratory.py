@@ -41,13 +41,13 @@ class Session(NamedTuple):
 
     def followed_by(self, chapter: Chapter, language: str | None) -> Session:
         """Return the session with one more chapter. Only this chapter is drawn."""
-        place = len(self.chapters)
+        index = len(self.chapters)
         chapters = (*self.chapters, chapter)
         earlier = self.films[-1] if self.films else None
-        film = extended(earlier, chapters, tuple(_controls(chapter.state)), language=language)
+        film = extended(earlier, chapters, tuple(_build_controls(chapter.state)), language=language)
         step = Step(
-            index=place,
-            time_us=place * CHAPTER_US,
+            index=index,
+            time_us=index * CHAPTER_US,
             kind=chapter.kind,
             actor="",
             detail=Frozen(),
@@ -73,7 +73,7 @@ class Laboratory(Explorer):
         self.language = language
         first = Chapter(bench, Words("start", "开始"), explanation(bench.routing()))
         self.history = History(Session().followed_by(first, language), _last_film)
-        super().__init__(self.history.run, self._happen)
+        super().__init__(self.history.run, self._handle_event)
 
     @property
     def chapters(self) -> tuple[Chapter, ...]:
@@ -93,12 +93,12 @@ class Laboratory(Explorer):
     @property
     def trace(self) -> Trace:
         """The session as a run: one step per action."""
-        return _trace(self.history.done.steps)
+        return _build_trace(self.history.done.steps)
 
     def trace_until(self, step: int) -> Trace:
         """Return the actions that the film has shown to their end at a step."""
-        ended = (self.film.frames[step].time_us - END_US) // CHAPTER_US + 1
-        return _trace(self.history.done.steps[:ended])
+        finished_count = (self.film.frames[step].time_us - END_US) // CHAPTER_US + 1
+        return _build_trace(self.history.done.steps[:finished_count])
 
     @property
     def run_digest(self) -> str:
@@ -111,37 +111,37 @@ class Laboratory(Explorer):
         """Return the actions of a period in their form for slides."""
         return draw_chapters(self.chapters, start_us=start_us, end_us=end_us)
 
-    def _happen(self, event: Event) -> None:
+    def _handle_event(self, event: Event) -> None:
         """Apply an action of the reader to the chapter that is shown."""
         # The boundary between two chapters belongs to the earlier one.
-        place = max(0, event.time_us - 1) // CHAPTER_US
-        place = min(place, len(self.chapters) - 1)
+        index = max(0, event.time_us - 1) // CHAPTER_US
+        index = min(index, len(self.chapters) - 1)
         if event.control == UNDO.id:
             self.history.undo()
-            self._rest_at(len(self.chapters) - 1)
+            self._pause_after_chapter(len(self.chapters) - 1)
         elif BACK.id in {event.action, event.control}:
-            self._rest_at(place)
+            self._pause_after_chapter(index)
         elif event.action == "walk":
-            self._walk(place, (event.shape or "").removeprefix("rule/"))
+            self._show_packet_walk(index, (event.shape or "").removeprefix("rule/"))
         else:
-            self._add(place, event)
+            self._add_chapter_after(index, event)
 
-    def _add(self, place: int, event: Event) -> None:
-        later = len(self.chapters) - 1 - place
-        kept = self.history.done.first(place + 1)
-        chapter = done(kept.chapters[-1].state.copied(), event)
-        self.history.change(kept.followed_by(chapter, self.language))
-        self.show(replace(self.history.run, notice=dropped(later)))
+    def _add_chapter_after(self, index: int, event: Event) -> None:
+        dropped_count = len(self.chapters) - 1 - index
+        session = self.history.done.first(index + 1)
+        chapter = done(session.chapters[-1].state.copied(), event)
+        self.history.change(session.followed_by(chapter, self.language))
+        self.show(replace(self.history.run, notice=dropped(dropped_count)))
 
-    def _rest_at(self, place: int) -> None:
+    def _pause_after_chapter(self, index: int) -> None:
         """Show the session, paused at the end of a chapter."""
-        end = len(self.history.done.films[place].frames) - 1
-        self.show(replace(self.history.run, start=end, until=None, plays=False))
+        last_step = len(self.history.done.films[index].frames) - 1
+        self.show(replace(self.history.run, start=last_step, until=None, plays=False))
 
-    def _walk(self, place: int, endpoint: str) -> None:
-        state = self.chapters[place].state
-        start_us = place * CHAPTER_US + END_US
-        controls = tuple(_controls(state))
+    def _show_packet_walk(self, index: int, endpoint: str) -> None:
+        state = self.chapters[index].state
+        start_us = index * CHAPTER_US + END_US
+        controls = tuple(_build_controls(state))
         self.show(chains_film(state, endpoint, controls, start_us=start_us, language=self.language))
 
 
@@ -168,11 +168,11 @@ def _last_film(session: Session) -> Document:
     return session.films[-1]
 
 
-def _trace(steps: tuple[Step, ...]) -> Trace:
+def _build_trace(steps: tuple[Step, ...]) -> Trace:
     return Trace("kube.proxy.lab", 0, Frozen(), steps)
 
 
-def _controls(state: LabState) -> Iterator[Control]:
+def _build_controls(state: LabState) -> Iterator[Control]:
     if living := state.living():
         name = living[-1].name
         label = Words(f"readiness probe of {name}", f"{name} 的就绪探针")
@@ -191,11 +191,11 @@ def _controls(state: LabState) -> Iterator[Control]:
         value=len(living),
         form="{}",
     )
-    yield from _settings(state)
+    yield from _build_setting_controls(state)
     yield UNDO
 
 
-def _settings(state: LabState) -> Iterator[Control]:
+def _build_setting_controls(state: LabState) -> Iterator[Control]:
     modes = tuple((name, name) for name in MODES_IN_ORDER)
     yield Choice("mode", Words("mode", "模式"), modes, state.mode)
     timeouts = tuple(

@@ -69,20 +69,22 @@ class RunLaboratory(Explorer):
         if event.control == UNDO.id:
             self.history.undo()
             return self.history.run
-        old = self.trace
-        end_ms = old.parameters.duration_ms
+        old_run = self.trace
+        end_ms = old_run.parameters.duration_ms
         if event.control == LONGER.id:
-            self.history.change(RERUNS.fork_script(old, duration_ms=end_ms + MARGIN_MS))
+            self.history.change(RERUNS.fork_script(old_run, duration_ms=end_ms + MARGIN_MS))
             return replace(self.history.run, plays=True)
         # The step on screen belongs to the past, so the line runs just after it.
         at_ms = event.time_us // 1_000 + 1
         end_ms = max(end_ms, at_ms + MARGIN_MS)
-        new = RERUNS.fork_script(old, self._line_of(event), at_ms=at_ms, duration_ms=end_ms)
-        self.history.change(new)
-        replaced = len(old.parameters.plan) + 1 - len(new.parameters.plan)
-        return replace(self.history.run, plays=True, notice=dropped(replaced))
+        new_run = RERUNS.fork_script(
+            old_run, self._to_script_line(event), at_ms=at_ms, duration_ms=end_ms
+        )
+        self.history.change(new_run)
+        dropped_count = len(old_run.parameters.plan) + 1 - len(new_run.parameters.plan)
+        return replace(self.history.run, plays=True, notice=dropped(dropped_count))
 
-    def _line_of(self, event: Event) -> str:
+    def _to_script_line(self, event: Event) -> str:
         if event.control == "scale":
             return f"scale {event.value}".removesuffix(".0")
         target = (event.shape or "").removeprefix("pod/")

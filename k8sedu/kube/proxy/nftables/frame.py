@@ -95,7 +95,7 @@ def empty_table(settings: ProxySettings) -> NftTable:
     table.chains["reject-chain"] = Chain(
         'comment "helper for @no-endpoint-services / @no-endpoint-nodeports" ; ', ("reject",)
     )
-    for name, rules in _shared_chains(settings):
+    for name, rules in _build_shared_chains(settings):
         table.chains[name] = Chain(rules=tuple(rules))
     addr = address_type(settings)
     table.holders[CLUSTER_IPS] = Holder(
@@ -105,7 +105,7 @@ def empty_table(settings: ProxySettings) -> NftTable:
         table.holders[name] = Holder(
             f'type {kind.replace("ADDR", addr)} ; comment "{comment}" ; ', is_map=True
         )
-    if not _is_everywhere(settings):
+    if not _has_node_ports_on_all_addresses(settings):
         table.holders[NODEPORT_IPS] = Holder(
             f'type {addr} ; comment "IPs that accept NodePort traffic" ; ', is_map=False
         )
@@ -114,12 +114,12 @@ def empty_table(settings: ProxySettings) -> NftTable:
     return table
 
 
-def _shared_chains(settings: ProxySettings) -> Iterator[tuple[str, list[str]]]:
+def _build_shared_chains(settings: ProxySettings) -> Iterator[tuple[str, list[str]]]:
     ip = family(settings)
     mark = settings.mark
-    asked = f"{ip} daddr . meta l4proto . th dport vmap"
-    ports = _node_match(settings) + " meta l4proto . th dport vmap"
-    fib = "fib daddr type local " if _is_everywhere(settings) else ""
+    address_lookup = f"{ip} daddr . meta l4proto . th dport vmap"
+    node_port_lookup = _match_node_port_addresses(settings) + " meta l4proto . th dport vmap"
+    fib = "fib daddr type local " if _has_node_ports_on_all_addresses(settings) else ""
     yield "mark-for-masquerade", [f"mark set mark or {mark}"]
     yield (
         "masquerading",
@@ -129,19 +129,22 @@ def _shared_chains(settings: ProxySettings) -> Iterator[tuple[str, list[str]]]:
             "masquerade fully-random",
         ],
     )
-    yield "services", [f"{asked} @{SERVICE_IPS}", f"{fib}{ports} @{SERVICE_NODEPORTS}"]
-    yield "service-endpoints-check", [f"{asked} @{NO_ENDPOINT_SERVICES}"]
-    yield "nodeport-endpoints-check", [f"{ports} @{NO_ENDPOINT_NODEPORTS}"]
-    yield "firewall-check", [f"{asked} @{FIREWALL_IPS}"]
-    yield "cluster-ips-check", list(_cluster_ips_check(settings))
+    yield (
+        "services",
+        [f"{address_lookup} @{SERVICE_IPS}", f"{fib}{node_port_lookup} @{SERVICE_NODEPORTS}"],
+    )
+    yield "service-endpoints-check", [f"{address_lookup} @{NO_ENDPOINT_SERVICES}"]
+    yield "nodeport-endpoints-check", [f"{node_port_lookup} @{NO_ENDPOINT_NODEPORTS}"]
+    yield "firewall-check", [f"{address_lookup} @{FIREWALL_IPS}"]
+    yield "cluster-ips-check", list(_build_cluster_ips_check(settings))
 
 
-def _cluster_ips_check(settings: ProxySettings) -> Iterator[str]:
+def _build_cluster_ips_check(settings: ProxySettings) -> Iterator[str]:
     ip = family(settings)
     yield (
         f'{ip} daddr @{CLUSTER_IPS} reject comment "Reject traffic to invalid ports of ClusterIPs"'
     )
-    cidrs = [text for text in settings.service_cidrs if family_of(text) == settings.ip_family]
+    cidrs = [cidr for cidr in settings.service_cidrs if family_of(cidr) == settings.ip_family]
     if cidrs:
         yield (
             f'{ip} daddr {{ {",".join(cidrs)} }} drop comment "Drop traffic to unallocated'
@@ -149,17 +152,17 @@ def _cluster_ips_check(settings: ProxySettings) -> Iterator[str]:
         )
 
 
-def _is_everywhere(settings: ProxySettings) -> bool:
+def _has_node_ports_on_all_addresses(settings: ProxySettings) -> bool:
     """Return whether node ports are open on all addresses, which is not the default in this
     mode.
     """
-    texts = [text for text in settings.nodeport_addresses if family_of(text) == settings.ip_family]
-    return any(ip_network(text, strict=False).prefixlen == 0 for text in texts)
+    cidrs = [cidr for cidr in settings.nodeport_addresses if family_of(cidr) == settings.ip_family]
+    return any(ip_network(cidr, strict=False).prefixlen == 0 for cidr in cidrs)
 
 
-def _node_match(settings: ProxySettings) -> str:
+def _match_node_port_addresses(settings: ProxySettings) -> str:
     ip = family(settings)
-    if not _is_everywhere(settings):
+    if not _has_node_ports_on_all_addresses(settings):
         return f"{ip} daddr @{NODEPORT_IPS}"
     return f"{ip} daddr != {'::1' if settings.is_ipv6 else '127.0.0.0/8'}"
 
@@ -168,6 +171,6 @@ def nodeport_ips(settings: ProxySettings) -> tuple[str, ...]:
     """Return the addresses with open node ports: the node's main one, or those in the configured
     networks; never loopback addresses.
     """
-    if not any(family_of(text) == settings.ip_family for text in settings.nodeport_addresses):
+    if not any(family_of(cidr) == settings.ip_family for cidr in settings.nodeport_addresses):
         return (settings.node_ip,)
     return tuple(ip for ip in settings.nodeport_ips if not ip_address(ip).is_loopback)

@@ -32,7 +32,7 @@ def base_of(name: ServicePortName) -> str:
     >>> base_of(ServicePortName("default", "web", "http"))
     'SUSTUHLJ-default/web/tcp/http'
     """
-    return _hashed(_plain(name))
+    return _prefix_with_hash(_format_port_name(name))
 
 
 def endpoint_base_of(name: ServicePortName, backend: Backend) -> str:
@@ -42,14 +42,16 @@ def endpoint_base_of(name: ServicePortName, backend: Backend) -> str:
     >>> endpoint_base_of(ServicePortName("default", "web", "http"), Backend("10.244.2.5", 8080))
     '3XXNECN6-default/web/tcp/http__10.244.2.5/8080'
     """
-    return _hashed(f"{_plain(name)}__{backend.ip.replace(':', '.')}/{backend.port}")
+    return _prefix_with_hash(
+        f"{_format_port_name(name)}__{backend.ip.replace(':', '.')}/{backend.port}"
+    )
 
 
-def _plain(name: ServicePortName) -> str:
+def _format_port_name(name: ServicePortName) -> str:
     return f"{name.namespace}/{name.name}/{name.protocol.lower()}/{name.port}"
 
 
-def _hashed(plain: str) -> str:
-    digest = b32encode(sha256(plain.encode()).digest()).decode()
-    name = f"{digest[:8]}-{plain}"
+def _prefix_with_hash(readable_name: str) -> str:
+    digest = b32encode(sha256(readable_name.encode()).digest()).decode()
+    name = f"{digest[:8]}-{readable_name}"
     return name if len(name) <= MAX_BASE else f"{name[: MAX_BASE - 3]}..."

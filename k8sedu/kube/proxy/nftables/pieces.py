@@ -59,7 +59,7 @@ class Piece(NamedTuple):
 NOTHING = Piece({})
 
 
-class _Ways(NamedTuple):
+class _Targets(NamedTuple):
     """The chains for the traffic of a Service port, and the verdict for packets without an
     endpoint.
     """
@@ -110,97 +110,125 @@ class PieceMaker:
         """Return the part of the table that belongs to a Service port."""
         choice = choose(backends, port, self.settings)
         base = base_of(port.name)
-        ends = {backend: endpoint_base_of(port.name, backend) for backend in choice.reachable}
-        ways = _ways(port, choice, base)
-        chains = dict(self._chains(port, choice, base, ends, ways))
+        endpoint_bases = {
+            backend: endpoint_base_of(port.name, backend) for backend in choice.reachable
+        }
+        targets = _choose_targets(port, choice, base)
+        chains = dict(self._build_chains(port, choice, base, endpoint_bases, targets))
         sets = (
-            tuple((f"affinity-{end}", port.affinity_seconds) for end in ends.values())
+            tuple(
+                (f"affinity-{endpoint_base}", port.affinity_seconds)
+                for endpoint_base in endpoint_bases.values()
+            )
             if port.affinity_seconds
             else ()
         )
-        return Piece(chains, tuple(_elements(port, ways)), sets)
+        return Piece(chains, tuple(_build_elements(port, targets)), sets)
 
     # -- chains ------------------------------------------------------------------------------------
 
-    def _chains(
-        self, port: ServicePort, choice: Choice, base: str, ends: Mapping[Backend, str], ways: _Ways
+    def _build_chains(
+        self,
+        port: ServicePort,
+        choice: Choice,
+        base: str,
+        endpoint_bases: Mapping[Backend, str],
+        targets: _Targets,
     ) -> Iterator[tuple[str, tuple[str, ...]]]:
-        masquerade = self._masquerade(port)
+        masquerade = self._build_masquerade_rules(port)
         for prefix, backends, is_used in (
             ("service-", choice.cluster, port.uses_cluster_endpoints),
             ("local-", choice.local, port.uses_local_endpoints),
         ):
             if backends and is_used:
                 chain = f"{prefix}{base}"
-                first = masquerade if chain == ways.inside else ()
-                yield chain, (*first, *self._choice(port, [ends[backend] for backend in backends]))
+                leading_rules = masquerade if chain == targets.inside else ()
+                yield (
+                    chain,
+                    (
+                        *leading_rules,
+                        *self._build_balancing_rules(
+                            port, [endpoint_bases[backend] for backend in backends]
+                        ),
+                    ),
+                )
         if choice.has_any and port.is_externally_accessible:
-            yield f"external-{base}", tuple(self._external(port, base, ways))
+            yield f"external-{base}", tuple(self._build_external_rules(port, base, targets))
         if port.load_balancer_vips and port.load_balancer_source_ranges:
-            yield f"firewall-{base}", (self._firewall(port),)
-        for backend, end in ends.items():
-            yield f"endpoint-{end}", tuple(self._endpoint(port, backend, end))
+            yield f"firewall-{base}", (self._build_firewall_rule(port),)
+        for backend, endpoint_base in endpoint_bases.items():
+            yield (
+                f"endpoint-{endpoint_base}",
+                tuple(self._build_endpoint_rules(port, backend, endpoint_base)),
+            )
 
-    def _masquerade(self, port: ServicePort) -> tuple[str, ...]:
+    def _build_masquerade_rules(self, port: ServicePort) -> tuple[str, ...]:
         """Return the rule that masquerades traffic to the cluster IP if it does not come from a
         Pod, so that the reply returns through this node.
         """
-        meant = (
+        to_cluster_ip = (
             f"{self.family} daddr {port.cluster_ip} {port.name.protocol.lower()} dport {port.port}"
         )
         if self.settings.masquerade_all:
-            return (f"{meant} {MARK}",)
+            return (f"{to_cluster_ip} {MARK}",)
         if self.settings.can_tell_local:
-            return (f"{meant} {local_match(self.settings, is_local=False)} {MARK}",)
+            return (f"{to_cluster_ip} {local_match(self.settings, is_local=False)} {MARK}",)
         return ()
 
-    def _choice(self, port: ServicePort, ends: list[str]) -> Iterator[str]:
+    def _build_balancing_rules(self, port: ServicePort, endpoint_bases: list[str]) -> Iterator[str]:
         """Yield the rules that choose the endpoint: the client's previous one if there is session
         affinity, otherwise a random one.
         """
         if port.affinity_seconds:
-            for end in ends:
-                yield f"{self.family} saddr @affinity-{end} goto endpoint-{end}"
-        numbered = " , ".join(f"{number} : goto endpoint-{end}" for number, end in enumerate(ends))
-        yield f"numgen random mod {len(ends)} vmap {{ {numbered} }}"
+            for endpoint_base in endpoint_bases:
+                yield f"{self.family} saddr @affinity-{endpoint_base} goto endpoint-{endpoint_base}"
+        branches = " , ".join(
+            f"{number} : goto endpoint-{endpoint_base}"
+            for number, endpoint_base in enumerate(endpoint_bases)
+        )
+        yield f"numgen random mod {len(endpoint_bases)} vmap {{ {branches} }}"
 
-    def _external(self, port: ServicePort, base: str, ways: _Ways) -> Iterator[str]:
+    def _build_external_rules(
+        self, port: ServicePort, base: str, targets: _Targets
+    ) -> Iterator[str]:
         if not port.is_external_local:
             yield MARK
         else:
             if self.settings.can_tell_local:
-                pods = local_match(self.settings, is_local=True)
-                yield f'{pods} goto service-{base} comment "short-circuit pod traffic"'
+                from_pod = local_match(self.settings, is_local=True)
+                yield f'{from_pod} goto service-{base} comment "short-circuit pod traffic"'
             yield f'fib saddr type local {MARK} comment "masquerade local traffic"'
             yield f'fib saddr type local goto service-{base} comment "short-circuit local traffic"'
-        if ways.outside:
-            yield f"goto {ways.outside}"
+        if targets.outside:
+            yield f"goto {targets.outside}"
 
-    def _firewall(self, port: ServicePort) -> str:
+    def _build_firewall_rule(self, port: ServicePort) -> str:
         """Return the rule that drops clients outside the source ranges. If a source range contains
         this node, the load balancer's own address is allowed as well.
         """
         node = ip_address(self.settings.node_ip)
         allowed = list(port.load_balancer_source_ranges)
-        if any(node in ip_network(text) for text in allowed):
+        if any(node in ip_network(cidr) for cidr in allowed):
             allowed += port.load_balancer_vips
         return f"{self.family} saddr != {{ {' , '.join(allowed)} }} drop"
 
-    def _endpoint(self, port: ServicePort, backend: Backend, end: str) -> Iterator[str]:
+    def _build_endpoint_rules(
+        self, port: ServicePort, backend: Backend, endpoint_base: str
+    ) -> Iterator[str]:
         yield f"{self.family} saddr {backend.ip} {MARK}"
         if port.affinity_seconds:
-            yield f"update @affinity-{end} {{ {self.family} saddr }}"
+            yield f"update @affinity-{endpoint_base} {{ {self.family} saddr }}"
         yield f"meta l4proto {port.name.protocol.lower()} dnat to {backend.text}"
 
 
-def _ways(port: ServicePort, choice: Choice, base: str) -> _Ways:
+def _choose_targets(port: ServicePort, choice: Choice, base: str) -> _Targets:
     inside = f"local-{base}" if port.is_internal_local else f"service-{base}"
     outside = f"local-{base}" if port.is_external_local else f"service-{base}"
     refusal = "drop" if choice.has_any else REJECT
     has_inside = choice.has_any and bool(choice.local or not port.is_internal_local)
     has_outside = choice.has_any and bool(choice.local or not port.is_external_local)
     external = f"external-{base}" if choice.has_any else ""
-    return _Ways(
+    return _Targets(
         external,
         firewall=f"firewall-{base}",
         inside=inside if has_inside else "",
@@ -209,40 +237,42 @@ def _ways(port: ServicePort, choice: Choice, base: str) -> _Ways:
     )
 
 
-def _elements(port: ServicePort, ways: _Ways) -> Iterator[Element]:
+def _build_elements(port: ServicePort, targets: _Targets) -> Iterator[Element]:
     protocol = port.name.protocol.lower()
-    number = str(port.port)
+    port_number = str(port.port)
     yield Element(CLUSTER_IPS, (port.cluster_ip,))
-    key = (port.cluster_ip, protocol, number)
-    if ways.inside:
-        yield Element(SERVICE_IPS, key, f"goto {ways.inside}")
+    key = (port.cluster_ip, protocol, port_number)
+    if targets.inside:
+        yield Element(SERVICE_IPS, key, f"goto {targets.inside}")
     else:
-        yield Element(NO_ENDPOINT_SERVICES, key, ways.refusal, port.text)
+        yield Element(NO_ENDPOINT_SERVICES, key, targets.refusal, port.text)
     for ip in (*port.external_ips, *port.load_balancer_vips):
-        yield from _outside(
-            SERVICE_IPS, NO_ENDPOINT_SERVICES, (ip, protocol, number), port.text, ways
+        yield from _build_external_elements(
+            SERVICE_IPS, NO_ENDPOINT_SERVICES, (ip, protocol, port_number), port.text, targets
         )
     if port.load_balancer_source_ranges:
         for ip in port.load_balancer_vips:
-            yield Element(FIREWALL_IPS, (ip, protocol, number), f"goto {ways.firewall}", port.text)
+            yield Element(
+                FIREWALL_IPS, (ip, protocol, port_number), f"goto {targets.firewall}", port.text
+            )
     if port.node_port:
-        yield from _outside(
+        yield from _build_external_elements(
             SERVICE_NODEPORTS,
             NO_ENDPOINT_NODEPORTS,
             (protocol, str(port.node_port)),
             port.text,
-            ways,
+            targets,
         )
 
 
-def _outside(
-    open_map: str, shut_map: str, key: tuple[str, ...], text: str, ways: _Ways
+def _build_external_elements(
+    forwarding_map: str, refusal_map: str, key: tuple[str, ...], comment: str, targets: _Targets
 ) -> Iterator[Element]:
     """Yield the elements for an external address. If the cluster has endpoints, one element leads
     to the chain for this address. If the traffic policy does not allow any endpoint, another one
     rejects or drops the packets.
     """
-    if ways.external:
-        yield Element(open_map, key, f"goto {ways.external}")
-    if not ways.outside:
-        yield Element(shut_map, key, ways.refusal, text)
+    if targets.external:
+        yield Element(forwarding_map, key, f"goto {targets.external}")
+    if not targets.outside:
+        yield Element(refusal_map, key, targets.refusal, comment)

@@ -68,18 +68,18 @@ class Nftables:
         """Update the table to match the tracker's Services and endpoints."""
         self.settings = tracker.settings
         maker = PieceMaker(self.settings)
-        counts = Counter[str]()
-        self._delete_stale(counts, now_ms=now_ms)
+        operations = Counter[str]()
+        self._delete_stale_chains(operations, now_ms=now_ms)
         names = dict.fromkeys((*self._pieces, *tracker.ports)) if update.is_full else update.ports
         for name in names:
             port = tracker.ports.get(name)
-            wanted = (
+            desired = (
                 maker.piece(port, tracker.backends.get(name, ())) if port is not None else NOTHING
             )
-            self._follow(name, wanted, counts, now_ms=now_ms)
+            self._apply_piece(name, desired, operations, now_ms=now_ms)
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
-        return NftSync(update.is_full, dict(counts), self._rule_count, stale)
+        return NftSync(update.is_full, dict(operations), self._rule_count, stale)
 
     def route(
         self, packet: Packet, *, rng: Random, now_ms: int = 0, with_misses: bool = False
@@ -96,66 +96,68 @@ class Nftables:
             with_misses=with_misses,
         ).walk(packet)
 
-    def _delete_stale(self, told: Counter[str], *, now_ms: int) -> None:
+    def _delete_stale_chains(self, operations: Counter[str], *, now_ms: int) -> None:
         expired = [
             name for name, since_ms in self._emptied_at_ms.items() if now_ms - since_ms > STALE_MS
         ]
         for name in expired:
             del self._emptied_at_ms[name], self.table.chains[name]
-            told["chain deleted"] += 1
+            operations["chain deleted"] += 1
 
-    def _follow(
-        self, name: ServicePortName, wanted: Piece, told: Counter[str], *, now_ms: int
+    def _apply_piece(
+        self, name: ServicePortName, desired: Piece, operations: Counter[str], *, now_ms: int
     ) -> None:
-        before = self._pieces.pop(name, NOTHING)
-        if wanted.chains or wanted.elements:
-            self._pieces[name] = wanted
-        self._follow_chains(before, wanted, told, now_ms=now_ms)
-        self._follow_sets(before, wanted, told)
-        for element in wanted.elements:
+        previous = self._pieces.pop(name, NOTHING)
+        if desired.chains or desired.elements:
+            self._pieces[name] = desired
+        self._update_chains(previous, desired, operations, now_ms=now_ms)
+        self._update_affinity_sets(previous, desired, operations)
+        for element in desired.elements:
             is_added = self.table.add(element, name)
-            told["element added"] += 1 if is_added else 0
-        kept = {(element.holder, element.key) for element in wanted.elements}
-        for element in before.elements:
-            if (element.holder, element.key) not in kept:
+            operations["element added"] += 1 if is_added else 0
+        desired_keys = {(element.holder, element.key) for element in desired.elements}
+        for element in previous.elements:
+            if (element.holder, element.key) not in desired_keys:
                 is_deleted = self.table.discard(element, name)
-                told["element deleted"] += 1 if is_deleted else 0
+                operations["element deleted"] += 1 if is_deleted else 0
 
-    def _follow_chains(
-        self, before: Piece, wanted: Piece, told: Counter[str], *, now_ms: int
+    def _update_chains(
+        self, previous: Piece, desired: Piece, operations: Counter[str], *, now_ms: int
     ) -> None:
-        for name, rules in wanted.chains.items():
-            if before.chains.get(name) != rules:
-                told["chain written"] += 1
-                told["rule written"] += len(rules)
-                self._write(name, rules)
+        for name, rules in desired.chains.items():
+            if previous.chains.get(name) != rules:
+                operations["chain written"] += 1
+                operations["rule written"] += len(rules)
+                self._write_chain(name, rules)
             self._emptied_at_ms.pop(name, None)
-        for name in before.chains:
-            if name not in wanted.chains:
-                self._write(name, ())
+        for name in previous.chains:
+            if name not in desired.chains:
+                self._write_chain(name, ())
                 self._emptied_at_ms[name] = now_ms
-                told["chain emptied"] += 1
+                operations["chain emptied"] += 1
 
-    def _write(self, name: str, rules: tuple[str, ...]) -> None:
-        old = self.table.chains.get(name)
-        self._rule_count += len(rules) - (len(old.rules) if old is not None else 0)
+    def _write_chain(self, name: str, rules: tuple[str, ...]) -> None:
+        old_chain = self.table.chains.get(name)
+        self._rule_count += len(rules) - (len(old_chain.rules) if old_chain is not None else 0)
         self.table.chains[name] = Chain(rules=rules)
 
-    def _follow_sets(self, before: Piece, wanted: Piece, told: Counter[str]) -> None:
-        for name, seconds in wanted.affinity_sets:
+    def _update_affinity_sets(
+        self, previous: Piece, desired: Piece, operations: Counter[str]
+    ) -> None:
+        for name, seconds in desired.affinity_sets:
             declaration = (
                 f"type {address_type(self.settings)} ; flags dynamic,timeout ; timeout"
                 f" {seconds}s ; "
             )
-            known = self.table.holders.get(name)
-            if known is None:
+            existing = self.table.holders.get(name)
+            if existing is None:
                 self.table.holders[name] = Holder(declaration, is_map=False)
-                told["set added"] += 1
+                operations["set added"] += 1
             else:
-                known.declaration = declaration
-        kept = {name for name, _ in wanted.affinity_sets}
-        for name, _ in before.affinity_sets:
-            if name not in kept:
+                existing.declaration = declaration
+        desired_names = {name for name, _ in desired.affinity_sets}
+        for name, _ in previous.affinity_sets:
+            if name not in desired_names:
                 del self.table.holders[name]
                 self.affinity.pop(name, None)
-                told["set deleted"] += 1
+                operations["set deleted"] += 1

@@ -89,100 +89,107 @@ def statements(rule: str) -> tuple[Statement, ...]:
         NftRuleError: a statement is not supported.
     """
     text = rule.partition(' comment "')[0]
-    place = 0
-    parts = []
-    while place < len(text):
-        match = ANY.match(text, place)
+    position = 0
+    parsed = []
+    while position < len(text):
+        match = ANY.match(text, position)
         if match is None or match.lastgroup is None:
             raise NftRuleError(
-                f"rule {rule[:80]!r}: {text[place : place + 40]!r} is not supported; the model"
+                f"rule {rule[:80]!r}: {text[position : position + 40]!r} is not supported; the model"
                 " handles only the statements that kube-proxy writes"
             )
-        make, inner = MAKERS[match.lastgroup]
-        parts.append(Statement(match.group(), make(*match.groups()[inner])))
-        place = match.end() + 1
-    return tuple(parts)
+        compile_statement, inner_groups = MAKERS[match.lastgroup]
+        parsed.append(Statement(match.group(), compile_statement(*match.groups()[inner_groups])))
+        position = match.end() + 1
+    return tuple(parsed)
 
 
 # -- conditions ------------------------------------------------------------------------------------
 
 
-def _question(test: Callable[[Packet, State], bool], negation: str | None = None) -> Run:
+def _make_condition(test: Callable[[Packet, State], bool], negation: str | None = None) -> Run:
     return lambda packet, state: Answer(packet, is_match=test(packet, state) != bool(negation))
 
 
-def _side(packet: Packet, side: str) -> str:
+def _select_address(packet: Packet, side: str) -> str:
     return packet.source if side == "saddr" else packet.destination
 
 
-def _in_set(side: str, negation: str | None, name: str) -> Run:
-    def is_in(packet: Packet, state: State) -> bool:
-        ip = _side(packet, side)
+def _compile_set_match(side: str, negation: str | None, name: str) -> Run:
+    def is_in_set(packet: Packet, state: State) -> bool:
+        ip = _select_address(packet, side)
         return (
             state.affinity.get(name, {}).get(ip, -1) > state.now_ms
             or state.table.holders[name].find((ip,)) is not None
         )
 
-    return _question(is_in, negation)
+    return _make_condition(is_in_set, negation)
 
 
 @lru_cache(maxsize=1 << 10)
-def _network(side: str, negation: str | None, text: str) -> Run:
-    parts = [part for part in text.strip("{} ").replace(",", " ").split() if part]
-    return _question(
-        lambda packet, _: any(_inside(_side(packet, side), part) for part in parts), negation
+def _compile_network_match(side: str, negation: str | None, text: str) -> Run:
+    networks = [network for network in text.strip("{} ").replace(",", " ").split() if network]
+    return _make_condition(
+        lambda packet, _: any(
+            _is_in_network(_select_address(packet, side), network) for network in networks
+        ),
+        negation,
     )
 
 
-def _address(side: str, negation: str | None, text: str) -> Run:
+def _compile_address_match(side: str, negation: str | None, text: str) -> Run:
     # Fast path for the most common form, a single address.
     if not negation and text[0] != "{" and "/" not in text:
         if side == "saddr":
             return lambda packet, _: Answer(packet, is_match=packet.source == text)
         return lambda packet, _: Answer(packet, is_match=packet.destination == text)
-    return _network(side, negation, text)
+    return _compile_network_match(side, negation, text)
 
 
-def _inside(address: str, network: str) -> bool:
+def _is_in_network(address: str, network: str) -> bool:
     return is_inside(address, network) if "/" in network else address == network
 
 
 @lru_cache(maxsize=1 << 10)
-def _port(protocol: str, number: str) -> Run:
+def _compile_port_match(protocol: str, number: str) -> Run:
     name = protocol.upper()
     port = int(number)
-    return _question(lambda packet, _: packet.protocol == name and packet.destination_port == port)
+    return _make_condition(
+        lambda packet, _: packet.protocol == name and packet.destination_port == port
+    )
 
 
 @lru_cache(maxsize=8)
-def _protocol(protocol: str) -> Run:
+def _compile_protocol_match(protocol: str) -> Run:
     name = protocol.upper()
-    return _question(lambda packet, _: packet.protocol == name)
+    return _make_condition(lambda packet, _: packet.protocol == name)
 
 
-def _fib(side: str) -> Run:
-    return _question(lambda packet, state: state.is_local(_side(packet, side)))
+def _compile_local_match(side: str) -> Run:
+    return _make_condition(lambda packet, state: state.is_local(_select_address(packet, side)))
 
 
-def _interface(negation: str | None, name: str) -> Run:
-    wanted = name.strip('"')
-    if wanted.endswith("*"):
-        return _question(lambda packet, _: packet.in_interface.startswith(wanted[:-1]), negation)
-    return _question(lambda packet, _: packet.in_interface == wanted, negation)
+def _compile_interface_match(negation: str | None, name: str) -> Run:
+    pattern = name.strip('"')
+    if pattern.endswith("*"):
+        return _make_condition(
+            lambda packet, _: packet.in_interface.startswith(pattern[:-1]), negation
+        )
+    return _make_condition(lambda packet, _: packet.in_interface == pattern, negation)
 
 
-def _ct_state(name: str) -> Run:
-    return _question(lambda _, state: state.is_new == (name == "new"))
+def _compile_ct_state_match(name: str) -> Run:
+    return _make_condition(lambda _, state: state.is_new == (name == "new"))
 
 
-def _unmarked(mask: str) -> Run:
-    return _question(lambda packet, _: packet.mark & int(mask, 0) == 0)
+def _compile_unmarked_match(mask: str) -> Run:
+    return _make_condition(lambda packet, _: packet.mark & int(mask, 0) == 0)
 
 
 # -- lookups and actions ---------------------------------------------------------------------------
 
 
-def _looked_up(address: str | None, name: str) -> Run:
+def _compile_map_lookup(address: str | None, name: str) -> Run:
     """Return the function that looks up an address in a map. If the map does not contain the key,
     the rule does not match.
     """
@@ -205,42 +212,44 @@ def _looked_up(address: str | None, name: str) -> Run:
     return run
 
 
-def _drawn(count: str, text: str) -> Run:
-    parts = text.split(" , ")
-    most = int(count)
+def _compile_random_choice(count: str, text: str) -> Run:
+    branches = text.split(" , ")
+    modulus = int(count)
 
     def run(packet: Packet, state: State) -> Answer:
-        number = state.rng.randrange(most)
-        verdict = parts[number].partition(" : ")[2]
-        why = Reason(f"drew {number} from 0 to {most - 1}", f"从 0 到 {most - 1} 中抽到 {number}")
+        number = state.rng.randrange(modulus)
+        verdict = branches[number].partition(" : ")[2]
+        why = Reason(
+            f"drew {number} from 0 to {modulus - 1}", f"从 0 到 {modulus - 1} 中抽到 {number}"
+        )
         return Answer(packet, verdict=verdict, told=Verdict(*verdict.split()), why=why)
 
     return run
 
 
-def _remembered(name: str) -> Run:
+def _compile_affinity_update(name: str) -> Run:
     def run(packet: Packet, state: State) -> Answer:
         match = SECONDS.search(state.table.holders[name].declaration)
-        lasts_ms = 1_000 * int(match[1]) if match else 0
-        state.affinity.setdefault(name, {})[packet.source] = state.now_ms + lasts_ms
+        timeout_ms = 1_000 * int(match[1]) if match else 0
+        state.affinity.setdefault(name, {})[packet.source] = state.now_ms + timeout_ms
         return Answer(packet, told=Verdict("remembers", f"{packet.source} in @{name}"))
 
     return run
 
 
-def _marked(how: str, mask: str) -> Run:
+def _compile_set_mark(operator: str, mask: str) -> Run:
     bits = int(mask, 0)
 
     def run(packet: Packet, _: State) -> Answer:
-        mark = packet.mark | bits if how == "or" else packet.mark ^ bits
+        mark = packet.mark | bits if operator == "or" else packet.mark ^ bits
         return Answer(packet._replace(mark=mark), told=Verdict("MARK", f"{mark:#x}"))
 
     return run
 
 
-def _dnat(where: str) -> Run:
-    text, _, number = where.rpartition(":")
-    ip = text.strip("[]")
+def _compile_dnat(target: str) -> Run:
+    host, _, number = target.rpartition(":")
+    ip = host.strip("[]")
     port = int(number)
 
     def run(packet: Packet, _: State) -> Answer:
@@ -253,41 +262,43 @@ def _dnat(where: str) -> Run:
     return run
 
 
-def _masquerade() -> Run:
+def _compile_masquerade() -> Run:
     def run(packet: Packet, state: State) -> Answer:
-        after = state.masquerade(packet)
+        rewritten = state.masquerade(packet)
         return Answer(
-            after,
+            rewritten,
             verdict="accept",
-            told=Verdict("MASQUERADE", socket_text(after.source, after.source_port), link="to"),
+            told=Verdict(
+                "MASQUERADE", socket_text(rewritten.source, rewritten.source_port), link="to"
+            ),
         )
 
     return run
 
 
 @lru_cache(maxsize=1 << 10)
-def _verdict(verdict: str) -> Run:
+def _compile_verdict(verdict: str) -> Run:
     action, *target = verdict.split()
     outcome = Verdict(action if target else action.upper(), *target)
     return lambda packet, _: Answer(packet, verdict=verdict, told=outcome)
 
 
 FORMS: tuple[tuple[str, Callable[..., Run]], ...] = (
-    (r"(ip6? daddr \. )?meta l4proto \. th dport vmap @(\S+)", _looked_up),
-    (r"ip6? ([sd]addr) (!= )?@(\S+)", _in_set),
-    (r"ip6? ([sd]addr) (!= )?(\{[^}]*\}|\S+)", _address),
-    (r"((?:jump|goto) \S+|return|drop|reject|accept)", _verdict),
-    (r"meta l4proto (\w+)", _protocol),
-    (r"(tcp|udp|sctp) dport (\d+)", _port),
-    (r"dnat to (\S+)", _dnat),
-    (r"numgen random mod (\d+) vmap \{ (.*?) \}", _drawn),
-    (r"fib ([sd]addr) type local", _fib),
-    (r"iif (!= )?(\S+)", _interface),
-    (r"ct state (\w+)", _ct_state),
-    (r"mark and (\S+) == 0", _unmarked),
-    (r"mark set mark (or|xor) (\S+)", _marked),
-    (r"update @(\S+) \{ ip6? saddr \}", _remembered),
-    (r"masquerade fully-random", _masquerade),
+    (r"(ip6? daddr \. )?meta l4proto \. th dport vmap @(\S+)", _compile_map_lookup),
+    (r"ip6? ([sd]addr) (!= )?@(\S+)", _compile_set_match),
+    (r"ip6? ([sd]addr) (!= )?(\{[^}]*\}|\S+)", _compile_address_match),
+    (r"((?:jump|goto) \S+|return|drop|reject|accept)", _compile_verdict),
+    (r"meta l4proto (\w+)", _compile_protocol_match),
+    (r"(tcp|udp|sctp) dport (\d+)", _compile_port_match),
+    (r"dnat to (\S+)", _compile_dnat),
+    (r"numgen random mod (\d+) vmap \{ (.*?) \}", _compile_random_choice),
+    (r"fib ([sd]addr) type local", _compile_local_match),
+    (r"iif (!= )?(\S+)", _compile_interface_match),
+    (r"ct state (\w+)", _compile_ct_state_match),
+    (r"mark and (\S+) == 0", _compile_unmarked_match),
+    (r"mark set mark (or|xor) (\S+)", _compile_set_mark),
+    (r"update @(\S+) \{ ip6? saddr \}", _compile_affinity_update),
+    (r"masquerade fully-random", _compile_masquerade),
 )
 """Pattern of a statement → function that creates it."""
 ANY = re.compile(

@@ -29,10 +29,10 @@ class Holder:
 
     def find(self, key: tuple[str, ...]) -> Element | None:
         """Return the element with this key, or None."""
-        value = self.elements.get(key)
-        if not value:
+        by_owner = self.elements.get(key)
+        if not by_owner:
             return None
-        return next(iter(value.values())) if len(value) == 1 else value[min(value)]
+        return next(iter(by_owner.values())) if len(by_owner) == 1 else by_owner[min(by_owner)]
 
 
 @dataclass
@@ -91,9 +91,9 @@ class NftTable:
         """Return the commands that create the table: chains, sets, maps, rules and elements, each
         sorted.
         """
-        return "\n".join(self._lines())
+        return "\n".join(self._iter_commands())
 
-    def _lines(self) -> Iterator[str]:
+    def _iter_commands(self) -> Iterator[str]:
         yield f"add table {self.name} {{ {self.declaration}}}"
         for name, chain in sorted(self.chains.items()):
             declaration = f" {{ {chain.declaration}}}" if chain.declaration else ""
@@ -104,9 +104,9 @@ class NftTable:
                     yield f"add {kind} {self.name} {name} {{ {holder.declaration}}}"
         for name, chain in sorted(self.chains.items()):
             yield from (f"add rule {self.name} {name} {rule}" for rule in chain.rules)
-        yield from sorted(self._elements(self.holders))
+        yield from sorted(self._iter_element_commands(self.holders))
 
-    def _elements(self, holders: Mapping[str, Holder]) -> Iterator[str]:
+    def _iter_element_commands(self, holders: Mapping[str, Holder]) -> Iterator[str]:
         for name, holder in holders.items():
             for key in holder.elements:
                 yield f"add element {self.name} {name} {holder.find(key)}"

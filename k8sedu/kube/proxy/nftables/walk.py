@@ -80,13 +80,13 @@ class NftablesPath(NetfilterPath):
         for name, kind in AT[hook]:
             if kind == "nat" and self.sent is not None:
                 continue
-            ended = self._chain(name, packet, hook)
-            packet = ended.packet
-            if ended.verdict in {"DROP", "REJECT"}:
-                return ended
+            result = self._run_chain(name, packet, hook)
+            packet = result.packet
+            if result.verdict in {"DROP", "REJECT"}:
+                return result
         return Ended(packet)
 
-    def _chain(self, name: str, packet: Packet, hook: Hook) -> Ended:
+    def _run_chain(self, name: str, packet: Packet, hook: Hook) -> Ended:
         """Run the rules of a chain. The result is empty if the calling chain continues."""
         if not self._service_chain and OWN.match(name):
             self._service_chain = name
@@ -102,43 +102,43 @@ class NftablesPath(NetfilterPath):
                 verdict=PASSED_BY,
                 packet=packet,
             )
-            ended, goes_on = self._rule(step)
-            packet = ended.packet
-            if not goes_on:
-                return ended
+            result, should_continue = self._run_rule(step)
+            packet = result.packet
+            if not should_continue:
+                return result
         return Ended(packet)
 
-    def _rule(self, step: Step) -> tuple[Ended, bool]:
+    def _run_rule(self, step: Step) -> tuple[Ended, bool]:
         """Run one rule. Return its result, and whether the next rule is checked."""
         self.asked += 1
         packet = step.packet
-        last = Answer(step.packet)
+        answer = Answer(step.packet)
         verdict = PASSED_BY
         reasons: list[Reason] = []
         for statement in statements(step.rule):
-            last = statement.run(packet, self._state)
-            if not last.is_match:
+            answer = statement.run(packet, self._state)
+            if not answer.is_match:
                 if self.with_misses:
                     self.steps.append(
-                        step._replace(why=last.why or Reason(f"not {statement.text}"))
+                        step._replace(why=answer.why or Reason(f"not {statement.text}"))
                     )
                 return Ended(packet), True
-            packet = last.packet
-            verdict = last.told or verdict
-            if last.why:
-                reasons.append(last.why)
-        self._note(last)
+            packet = answer.packet
+            verdict = answer.told or verdict
+            if answer.why:
+                reasons.append(answer.why)
+        self._remember_refusing_service(answer)
         why = Reason("; ".join(reasons), "；".join(reason.zh for reason in reasons))
         self.steps.append(step._replace(is_match=True, verdict=verdict, packet=packet, why=why))
-        return self._decide(last.verdict, packet, step.hook)
+        return self._apply_verdict(answer.verdict, packet, step.hook)
 
-    def _note(self, answer: Answer) -> None:
+    def _remember_refusing_service(self, answer: Answer) -> None:
         """Remember the Service of an element that rejects packets, to explain the outcome."""
         is_refusal = answer.verdict in {"drop", "goto reject-chain"}
         if is_refusal and not self._service_chain and not self._refusing_service:
             self._refusing_service = answer.service
 
-    def _decide(self, verdict: str, packet: Packet, hook: Hook) -> tuple[Ended, bool]:
+    def _apply_verdict(self, verdict: str, packet: Packet, hook: Hook) -> tuple[Ended, bool]:
         """Return the result of a rule's verdict, and whether the next rule is checked."""
         if verdict in {"drop", "reject", "accept"}:
             return Ended(packet, verdict.upper()), False
@@ -146,10 +146,10 @@ class NftablesPath(NetfilterPath):
             return Ended(packet), False
         if not verdict:
             return Ended(packet), True
-        how, name = verdict.split()
-        ended = self._chain(name, packet, hook)
+        action, target = verdict.split()
+        result = self._run_chain(target, packet, hook)
         # Unlike `jump`, `goto` never returns to this chain.
-        return ended, how == "jump" and not ended.verdict
+        return result, action == "jump" and not result.verdict
 
     # -- reasons ------------------------------------------------------------------------------
 
@@ -183,16 +183,16 @@ def service_of(chain: str) -> str:
 def why_refused(step: Step, service: str, *, is_drop: bool) -> Words:
     """Return the reason for a packet that ended in a chain."""
     if step.chain == "cluster-ips-check":
-        place = f"{step.packet.destination}:{step.packet.destination_port}"
+        destination = f"{step.packet.destination}:{step.packet.destination_port}"
         if is_drop:
             return Words(
-                f"no Service has the address of {place}: the packet is dropped",
-                f"没有 Service 拥有 {place} 的地址：数据包被丢弃",
+                f"no Service has the address of {destination}: the packet is dropped",
+                f"没有 Service 拥有 {destination} 的地址：数据包被丢弃",
             )
         return Words(
-            f"{place} has the address of a Service, but not one of its ports: the packet is"
+            f"{destination} has the address of a Service, but not one of its ports: the packet is"
             " rejected",
-            f"有 Service 拥有 {place} 的地址，但没有这个端口：数据包被拒绝",
+            f"有 Service 拥有 {destination} 的地址，但没有这个端口：数据包被拒绝",
         )
     if step.chain.startswith("firewall-"):
         return Words(

@@ -52,11 +52,11 @@ class Client:
 
     def start(self) -> None:
         """Start sending requests."""
-        self.cluster.env.process(self._asking(self.given.requests_per_s))
-        for line in range(self.given.keep_open):
-            self.cluster.env.process(self._talking(line))
+        self.cluster.env.process(self._send_requests(self.given.requests_per_s))
+        for connection_number in range(self.given.keep_open):
+            self.cluster.env.process(self._keep_connection_open(connection_number))
 
-    def _asking(self, per_s: int) -> Process:
+    def _send_requests(self, per_s: int) -> Process:
         """Keep opening new connections, at slightly random intervals."""
         port = 20_000
         while per_s:
@@ -64,49 +64,49 @@ class Client:
             yield self.cluster.env.timeout(
                 self.times.randint(pause_us // 2, pause_us + pause_us // 2)
             )
-            packet = self._packet(port)
+            packet = self._build_packet(port)
             port = port + 1 if port < 39_999 else 20_000
-            walk = self._walk(packet)
-            outcome = self._outcome(walk)
-            self._close(packet, is_reset=outcome != "answered")
+            walk = self._route_packet(packet)
+            outcome = self._classify_outcome(walk)
+            self._close_connection(packet, is_reset=outcome != "answered")
             self.cluster.recording.request(self, walk, outcome)
 
-    def _talking(self, line: int) -> Process:
+    def _keep_connection_open(self, connection_number: int) -> Process:
         """Keep one connection open and send a packet at intervals. If the connection breaks,
         open a new one.
         """
-        port = 50_000 + 100 * line
+        port = 50_000 + 100 * connection_number
         endpoint = ""
         recording = self.cluster.recording
         while True:
-            packet = self._packet(port)
-            walk = self._walk(packet)
-            outcome = self._outcome(walk)
+            packet = self._build_packet(port)
+            walk = self._route_packet(packet)
+            outcome = self._classify_outcome(walk)
             if outcome == "answered" and walk.endpoint != endpoint:
                 endpoint = walk.endpoint
-                recording.opened(self, line, endpoint)
+                recording.opened(self, connection_number, endpoint)
             elif outcome != "answered":
                 if endpoint:
-                    recording.broken(self, line, walk, endpoint)
+                    recording.broken(self, connection_number, walk, endpoint)
                 endpoint = ""
                 if self.given.protocol == "TCP":
-                    self._close(packet, is_reset=True)
+                    self._close_connection(packet, is_reset=True)
                     port += 1
             yield self.cluster.env.timeout(int(1_000_000 // max(1, self.given.requests_per_s)))
 
-    def _packet(self, port: int) -> Packet:
+    def _build_packet(self, port: int) -> Packet:
         return Packet(self.ip, port, ADDRESS, self.cluster.topology.port, self.given.protocol)  # type: ignore[arg-type]  # checked
 
-    def _walk(self, packet: Packet) -> Walk:
+    def _route_packet(self, packet: Packet) -> Walk:
         return route(
             packet, self.node.node, self.node.mode, rng=self.choices, now_ms=self.cluster.now_ms
         )
 
-    def _close(self, packet: Packet, *, is_reset: bool) -> None:
+    def _close_connection(self, packet: Packet, *, is_reset: bool) -> None:
         conntrack = self.node.node.mode(self.node.mode).conntrack
         conntrack.close(packet, now_ms=self.cluster.now_ms, is_reset=is_reset)
 
-    def _outcome(self, walk: Walk) -> str:
+    def _classify_outcome(self, walk: Walk) -> str:
         """Return the outcome of a request as the client experiences it. If the rules sent the
         request to a dead Pod, it is lost.
         """
@@ -134,14 +134,14 @@ class OutsideClient(Client):
 
     def start(self) -> None:
         """Start opening connections."""
-        self.cluster.env.process(self._asking(self.given.outside_per_s))
+        self.cluster.env.process(self._send_requests(self.given.outside_per_s))
 
-    def _packet(self, port: int) -> Packet:
+    def _build_packet(self, port: int) -> Packet:
         if self.given.external_policy:
             self.node = self._next_node()
         node_ip = self.node.node.settings.node_ip
         node_port = self.cluster.topology.node_port
-        return super()._packet(port)._replace(destination=node_ip, destination_port=node_port)
+        return super()._build_packet(port)._replace(destination=node_ip, destination_port=node_port)
 
     def _next_node(self) -> ModeProxy:
         """Return the nodes in turn. A load balancer skips those that fail its health check, which

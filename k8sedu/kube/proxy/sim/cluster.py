@@ -141,14 +141,14 @@ class ServiceCluster(Cluster):
         """Create a Pod of the Service on the node that the manifests or its number determine.
         Before the run begins, a new Pod starts immediately.
         """
-        placed = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
+        node_by_pod = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
         # The Pods of a StatefulSet count from 0, and the first must not use up a number.
-        is_first = name in placed and name.endswith("-0")
+        is_first = name in node_by_pod and name.endswith("-0")
         number = number or number_in(name)
         if not number and not is_first:
             number = self.next_number
         self.next_number = max(self.next_number, number + 1)
-        node = placed.get(name)
+        node = node_by_pod.get(name)
         if not node:
             node_names = list(self.kubelets.on)
             node = node_names[(number - 1) % len(node_names)]
@@ -182,5 +182,5 @@ class ServiceCluster(Cluster):
 
 def number_in(name: str) -> int:
     """Return the number at the end of a Pod's name, or 0."""
-    last = name.rpartition("-")[2]
-    return int(last) if last.isdecimal() else 0
+    suffix = name.rpartition("-")[2]
+    return int(suffix) if suffix.isdecimal() else 0

@@ -29,10 +29,10 @@ def read_manifests(
         ManifestError, ProxyRunError: the manifests are not valid, or have no such Service.
     """
     objects = read_objects(given, schedules=False)
-    node_names = _node_names(objects, nodes)
-    machines = [Node.of({"metadata": {"name": node}}) for node in node_names]
-    other_objects = [each for each in objects if not isinstance(each, Node)]
-    cluster = ProxyCluster([*machines, *other_objects])
+    node_names = _list_node_names(objects, nodes)
+    node_objects = [Node.of({"metadata": {"name": node}}) for node in node_names]
+    other_objects = [manifest for manifest in objects if not isinstance(manifest, Node)]
+    cluster = ProxyCluster([*node_objects, *other_objects])
     service = _choose_service(list(cluster.services.values()), name)
     selector = selectors.of_labels(service.spec.selector)
     pods = [
@@ -45,7 +45,7 @@ def read_manifests(
     ]
     settings = _settings_of(service)._replace(nodes=len(node_names))
     # A Service on its own gets the usual Pods, unlike one whose selector misses the given Pods.
-    if any(isinstance(each, (Pod, *WORKLOADS)) for each in objects):
+    if any(isinstance(manifest, (Pod, *WORKLOADS)) for manifest in objects):
         settings = settings._replace(pods=len(pods))
     topology = _topology_of(service, pods, node_names)
     _report_assumptions(topology, pods, NetworkPolicies(objects))
@@ -55,39 +55,43 @@ def read_manifests(
 def _report_assumptions(topology: Topology, pods: list[Pod], policies: NetworkPolicies) -> None:
     """Warn where a real connection would fail, although this run delivers it."""
     port = topology.target_port
-    if deaf := [pod.name for pod in pods if is_listening(pod, port, "") is False]:
-        warn(f"this run assumes that {deaf[0]} listens on {port}, which it does not declare")
-    if names := {each.name for pod in pods for each in policies.selecting(pod, "Ingress")}:
+    if not_listening := [pod.name for pod in pods if is_listening(pod, port, "") is False]:
+        warn(
+            f"this run assumes that {not_listening[0]} listens on {port}, which it does not declare"
+        )
+    if names := {policy.name for pod in pods for policy in policies.selecting(pod, "Ingress")}:
         warn(f"this run ignores the NetworkPolicy {min(names)}; `k8sedu kube route` applies it")
 
 
-def _node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:
+def _list_node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:
     """Return the nodes that the manifests name, and further ones up to `count`."""
-    specs = [each.spec for each in objects if isinstance(each, Pod)]
-    templates = [each.spec.template for each in objects if isinstance(each, WORKLOADS)]
+    specs = [manifest.spec for manifest in objects if isinstance(manifest, Pod)]
+    templates = [manifest.spec.template for manifest in objects if isinstance(manifest, WORKLOADS)]
     specs += [template.spec for template in templates if template is not None]
-    named = [each.name for each in objects if isinstance(each, Node)]
-    named = named or sorted({spec.node_name for spec in specs if spec.node_name})
-    count = count or len(named) or RunSettings().nodes
-    if count < len(named):
-        raise ProxyRunError(f"nodes is {count}, expected at least the {len(named)} in objects")
+    declared = [manifest.name for manifest in objects if isinstance(manifest, Node)]
+    declared = declared or sorted({spec.node_name for spec in specs if spec.node_name})
+    count = count or len(declared) or RunSettings().nodes
+    if count < len(declared):
+        raise ProxyRunError(f"nodes is {count}, expected at least the {len(declared)} in objects")
     numbered = (f"node-{number}" for number in range(1, count + 1))
-    return tuple(dict.fromkeys([*named, *numbered]))[:count]
+    return tuple(dict.fromkeys([*declared, *numbered]))[:count]
 
 
 def _choose_service(services: list[Service], name: str | None) -> Service:
     usable = [
-        each
-        for each in services
-        if each.spec.selector and each.spec.ports and each.spec.cluster_ip not in ("", "None")
+        service
+        for service in services
+        if service.spec.selector
+        and service.spec.ports
+        and service.spec.cluster_ip not in ("", "None")
     ]
     if not usable:
         raise ProxyRunError("objects has no Service with a selector, a port and a cluster IP")
-    chosen = [each for each in usable if name in (None, each.name, each.key)]
-    if len(chosen) != 1:
-        keys = ", ".join(each.key for each in usable)
+    matches = [service for service in usable if name in (None, service.name, service.key)]
+    if len(matches) != 1:
+        keys = ", ".join(service.key for service in usable)
         raise ProxyRunError(f"service_name is {name!r}, expected one of the Services {keys}")
-    return chosen[0]
+    return matches[0]
 
 
 def _settings_of(service: Service) -> RunSettings:

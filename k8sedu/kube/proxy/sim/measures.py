@@ -58,12 +58,12 @@ def stale_windows(trace: Trace) -> tuple[StaleWindow, ...]:
     """
     nodes = dict.fromkeys(step.actor for step in trace if step.kind == "synced")
     deaths = [step for step in trace if step.kind in {"kill", "gone"}]
-    return tuple(_window(trace, node, death) for death in deaths for node in nodes)
+    return tuple(_measure_stale_window(trace, node, death) for death in deaths for node in nodes)
 
 
-def _window(trace: Trace, node: str, death: Step) -> StaleWindow:
+def _measure_stale_window(trace: Trace, node: str, death: Step) -> StaleWindow:
     endpoint = f"{death.detail.ip}:{topology_of(trace.parameters).target_port}"
-    forgotten_us = _forgotten_us(trace, node, endpoint, death.time_us)
+    forgotten_us = _find_removal_us(trace, node, endpoint, death.time_us)
     lost = sum(
         step.kind == "request"
         and step.detail.node == node
@@ -80,7 +80,7 @@ def _window(trace: Trace, node: str, death: Step) -> StaleWindow:
     )
 
 
-def _forgotten_us(trace: Trace, node: str, endpoint: str, dead_us: int) -> int | None:
+def _find_removal_us(trace: Trace, node: str, endpoint: str, dead_us: int) -> int | None:
     """Return the time at which the node removed a dead endpoint from its rules for good."""
     forgotten_us: int | None = None
     for step in trace:
@@ -96,11 +96,13 @@ def summary(trace: Trace) -> Summary:
     """Return the results of one run."""
     requests = [step.detail for step in trace if step.kind == "request"]
     outcomes = Counter(detail.outcome for detail in requests)
-    lasted = [window.lasted_ms for window in stale_windows(trace) if window.lasted_ms is not None]
+    durations_ms = [
+        window.lasted_ms for window in stale_windows(trace) if window.lasted_ms is not None
+    ]
     retried = sum(detail.tries > 1 and detail.outcome == "answered" for detail in requests)
     broken = sum(step.kind == "connection_broken" for step in trace)
     syncs = sum(step.kind == "synced" for step in trace)
-    stale_ms_mean = sum(lasted) / len(lasted) if lasted else 0.0
+    stale_ms_mean = sum(durations_ms) / len(durations_ms) if durations_ms else 0.0
     return Summary(
         trace.parameters.mode,
         answered=outcomes["answered"],
@@ -110,7 +112,7 @@ def summary(trace: Trace) -> Summary:
         refused=outcomes["refused"],
         retried=retried,
         broken=broken,
-        stale_ms_max=max(lasted, default=0.0),
+        stale_ms_max=max(durations_ms, default=0.0),
         stale_ms_mean=stale_ms_mean,
         syncs=syncs,
     )

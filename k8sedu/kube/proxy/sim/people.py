@@ -39,23 +39,23 @@ class People:
 
     def kill(self, name: str) -> None:
         """Kill a Pod without a grace period."""
-        pod = self._running(name)
+        pod = self._require_running_pod(name)
         self.cluster.recording.died(pod)
         self.cluster.kubelets.on[pod.spec.node_name].kill(pod)
 
     def terminate(self, name: str) -> None:
         """Delete a Pod gracefully."""
-        self.delete(self._running(name))
+        self.delete(self._require_running_pod(name))
 
     def set_readiness(self, name: str, *, is_ready: bool) -> None:
         """Let a Pod's readiness probe pass or fail."""
-        self.cluster.open_gate(self._running(name).name, is_open=is_ready)
+        self.cluster.open_gate(self._require_running_pod(name).name, is_open=is_ready)
 
     def roll_out(self) -> None:
         """Begin to replace every Pod."""
-        self.cluster.env.process(self._roll_out())
+        self.cluster.env.process(self._replace_pods())
 
-    def _running(self, name: str) -> Pod:
+    def _require_running_pod(self, name: str) -> Pod:
         running = {
             pod.name: pod
             for pod in self.pods()
@@ -79,9 +79,9 @@ class People:
 
     def start(self, name: str) -> None:
         """Create a Pod, after removing the remains of an older one with the same name."""
-        for old in self.connection.list("pods").items:
-            if old.name == name:
-                self.delete(old, grace_period_s=0)
+        for old_pod in self.connection.list("pods").items:
+            if old_pod.name == name:
+                self.delete(old_pod, grace_period_s=0)
         self.cluster.create_pod(name)
 
     def delete(self, pod: Pod, **options: int) -> None:
@@ -92,26 +92,26 @@ class People:
 
     def scale(self, count: int) -> None:
         """Create or delete Pods until there are this many."""
-        wanted = [pod for pod in self.pods() if not pod.metadata.deletion_timestamp]
-        for pod in reversed(wanted[count:]):
+        active_pods = [pod for pod in self.pods() if not pod.metadata.deletion_timestamp]
+        for pod in reversed(active_pods[count:]):
             self.delete(pod)
-        for _ in range(count - len(wanted)):
+        for _ in range(count - len(active_pods)):
             self.start(self.cluster.next_name())
 
-    def _roll_out(self) -> Process:
+    def _replace_pods(self) -> Process:
         """Replace every running Pod, one after another."""
         old_pods = [
             pod
             for pod in self.pods()
             if pod.status.phase == "Running" and not pod.metadata.deletion_timestamp
         ]
-        for old in old_pods:
+        for old_pod in old_pods:
             name = self.cluster.next_name()
             self.start(name)
             while not any(pod.name == name and is_ready(pod) for pod in self.pods()):
                 yield self.cluster.env.timeout(LOOK_AGAIN_US)
             if any(
-                pod.metadata.uid == old.metadata.uid and not pod.metadata.deletion_timestamp
+                pod.metadata.uid == old_pod.metadata.uid and not pod.metadata.deletion_timestamp
                 for pod in self.pods()
             ):
-                self.delete(old)
+                self.delete(old_pod)

@@ -25,7 +25,7 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
         PlanError: a line is not valid.
     """
     try:
-        lines = (part for line in script_lines(script) for part in split_script(_text_of(line)))
+        lines = (part for line in script_lines(script) for part in split_script(_format_line(line)))
         faults = read_faults(lines, SYSTEM, start_us=start_us)
     except FaultError as error:
         raise PlanError(str(error)) from None
@@ -38,7 +38,7 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
     return tuple(sorted(faults, key=lambda fault: fault.at_us))
 
 
-def _text_of(line: Fault | str) -> str:
+def _format_line(line: Fault | str) -> str:
     if isinstance(line, str):
         return line
     if line.kind == "request":

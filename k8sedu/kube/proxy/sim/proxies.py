@@ -87,8 +87,10 @@ class ModeProxy(Proxy):
 
     def has_ready_pod(self) -> bool:
         """Return whether the node knows of a ready Pod of its own, as its health check reports."""
-        backends = (each for of_port in self.tracker.backends.values() for each in of_port)
-        return any(each.is_ready and each.node_name == self.name for each in backends)
+        backends = (
+            backend for port_backends in self.tracker.backends.values() for backend in port_backends
+        )
+        return any(backend.is_ready and backend.node_name == self.name for backend in backends)
 
     def take(self, change: Change[Any]) -> None:
         """Add a change for the next sync. A change that arrives during a sync waits for the next
@@ -105,19 +107,19 @@ class ModeProxy(Proxy):
 
     def sync(self) -> None:
         """Start writing the rules. This takes as long as on real nodes."""
-        self._learn()
+        self._apply_pending_changes()
         self.is_syncing = True
         self.cluster.recording.note("sync_started", self.name)
-        self.cluster.later(self.cluster.given.sync_us, self._end)
+        self.cluster.later(self.cluster.given.sync_us, self._finish_sync)
 
-    def _end(self) -> None:
+    def _finish_sync(self) -> None:
         self.is_syncing = False
         self.program()
         self.is_planned = False
         if self.news:
             self.plan()
 
-    def _learn(self) -> None:
+    def _apply_pending_changes(self) -> None:
         for change in self.news:
             super().take(change)
         self.news.clear()
@@ -125,7 +127,7 @@ class ModeProxy(Proxy):
     def program(self) -> None:
         """Activate the new rules in the kernel."""
         if not self.syncs:
-            self._learn()
+            self._apply_pending_changes()
         record = self.node.sync(now_ms=self.cluster.now_ms)[self.mode]
         self.syncs += 1
         self.rules, written = counted(self.node, self.mode, record)
@@ -157,16 +159,16 @@ class ModeProxies(Proxies):
             self.on[name] = proxy
             self.cluster.nodes[name] = proxy
             for kind in (Service, EndpointSlice):
-                self._watch(proxy, kind)
+                self._start_watch(proxy, kind)
 
-    def _watch(self, proxy: ModeProxy, kind: type[Service | EndpointSlice]) -> None:
+    def _start_watch(self, proxy: ModeProxy, kind: type[Service | EndpointSlice]) -> None:
         server = cast(ApiServer, self.cluster.connect(self.name))
         name = f"{self.name}/{proxy.name}"
         informer = Informer(server, kind)
         informer.handlers.append(proxy.hear)
 
-        def hear() -> None:
+        def run_informer() -> None:
             informer.run(now_ms=self.cluster.now_ms)
 
-        self.cluster.listen(name, hear, (kind,), stream(self.cluster.seed, name))
-        hear()
+        self.cluster.listen(name, run_informer, (kind,), stream(self.cluster.seed, name))
+        run_informer()

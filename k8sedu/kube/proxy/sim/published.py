@@ -143,12 +143,12 @@ def published_seconds(mode: str, services: int) -> float | None:
         for measurement in PUBLISHED
         if measurement.source == FLFTUU and measurement.mode == mode
     ]
-    known = [(at, seconds) for at, seconds in points if seconds is not None]
-    if not known:
+    timed_points = [(count, seconds) for count, seconds in points if seconds is not None]
+    if not timed_points:
         return None
     # Outside the measured range, both neighbors are the nearest measurement.
-    below = [(at, seconds) for at, seconds in known if at <= services]
-    above = [(at, seconds) for at, seconds in known if at >= services]
-    x0, y0 = below[-1] if below else known[0]
-    x1, y1 = above[0] if above else known[-1]
+    below = [(count, seconds) for count, seconds in timed_points if count <= services]
+    above = [(count, seconds) for count, seconds in timed_points if count >= services]
+    x0, y0 = below[-1] if below else timed_points[0]
+    x1, y1 = above[0] if above else timed_points[-1]
     return y0 if x0 == x1 else y0 + (y1 - y0) * (services - x0) / (x1 - x0)
