@@ -47,8 +47,8 @@ class Recording(ClusterRecording):
         """Name → Pod, including deleted Pods."""
         self.slices: dict[str, EndpointSlice] = {}
         self._counts: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
-        self._asked: Frozen | None = None
-        self._open: dict[str, str] = {}
+        self._last_request: Frozen | None = None
+        self._open_connections: dict[str, str] = {}
 
     def begin(self) -> None:
         """Start recording steps. Earlier writes belong to the start of the cluster."""
@@ -62,15 +62,11 @@ class Recording(ClusterRecording):
             self._see(found, is_gone=is_gone)
         elif isinstance(found, EndpointSlice):
             self.slices.pop(found.name, None)
-            self.slices |= {} if is_gone else {found.name: found}
-            self.note(
-                "endpoints_changed",
-                "controller",
-                endpoints=tuple(
-                    f"{endpoint.addresses[0]}:{self.cluster.topology.target_port}"
-                    for endpoint in self.endpoints()
-                ),
-            )
+            if not is_gone:
+                self.slices[found.name] = found
+            port = self.cluster.topology.target_port
+            endpoints = tuple(f"{endpoint.addresses[0]}:{port}" for endpoint in self.endpoints())
+            self.note("endpoints_changed", "controller", endpoints=endpoints)
 
     def _see(self, pod: Pod, *, is_gone: bool) -> None:
         before = self.pods.get(pod.name, GONE)
@@ -108,7 +104,7 @@ class Recording(ClusterRecording):
             for endpoint in endpoint_slice.endpoints
         )
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (causes are told by `kube.sim`)
+    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (only `kube.sim` records causes)
         """Record a step."""
         self._record(kind, actor, freeze(detail))
 
@@ -123,6 +119,9 @@ class Recording(ClusterRecording):
         """Record a client's new connection, with its outcome."""
         self._counts[outcome] += 1
         tries = sum(step.verdict.action == "gives up" for step in walk.steps)
+        chains = (f"{step.table}/{step.chain}" for step in walk.steps if step.chain)
+        distinct_chains = tuple(dict.fromkeys(chains))
+        steps = tuple(map(_told, walk.steps))
         detail: dict[str, Any] = {
             "client": client.name,
             "node": client.node.name,
@@ -133,17 +132,15 @@ class Recording(ClusterRecording):
             "rules_asked": walk.rules_asked,
             "reason_en": walk.reason.en,
             "reason_zh": walk.reason.zh,
-            "chains": tuple(
-                dict.fromkeys(f"{step.table}/{step.chain}" for step in walk.steps if step.chain)
-            ),
-            "steps": tuple(map(_told, walk.steps)),
+            "chains": distinct_chains,
+            "steps": steps,
         }
-        self._asked = Frozen(detail)
-        self._record("request", client.name, self._asked)
+        self._last_request = Frozen(detail)
+        self._record("request", client.name, self._last_request)
 
     def opened(self, client: Sender, line: int, endpoint: str) -> None:
         """Record the start of a long-lived connection."""
-        self._open[f"{client.name}/{line}"] = endpoint
+        self._open_connections[f"{client.name}/{line}"] = endpoint
         self.note(
             "connection_opened",
             client.name,
@@ -155,7 +152,7 @@ class Recording(ClusterRecording):
 
     def broken(self, client: Sender, line: int, walk: Walk, endpoint: str) -> None:
         """Record that a long-lived connection broke."""
-        self._open[f"{client.name}/{line}"] = ""
+        self._open_connections[f"{client.name}/{line}"] = ""
         self.note(
             "connection_broken",
             client.name,
@@ -173,33 +170,32 @@ class Recording(ClusterRecording):
         written = tuple(
             (endpoint.addresses[0], *_conditions(endpoint)) for endpoint in self.endpoints()
         )
+        nodes = {name: _node(node) for name, node in self.cluster.nodes.items()}
         return Frozen(
             pods=Frozen(self.pods),
             slice=written,
-            nodes=Frozen({name: _node(node) for name, node in self.cluster.nodes.items()}),
+            nodes=Frozen(nodes),
             counts=Frozen(self._counts),
-            last=self._asked,
-            open=Frozen(self._open),
+            last=self._last_request,
+            open=Frozen(self._open_connections),
         )
 
 
 def _state(pod: Pod, *, is_gone: bool) -> str:
     if is_gone:
         return "dead"
-    return (
-        "terminating"
-        if pod.metadata.deletion_timestamp
-        else "running"
-        if pod.status.phase == "Running"
-        else "starting"
-    )
+    if pod.metadata.deletion_timestamp:
+        return "terminating"
+    return "running" if pod.status.phase == "Running" else "starting"
 
 
 def _happened(before: Frozen, after: Frozen) -> str:
     """Return the event between two states of a Pod; empty if nothing has happened."""
     if after.state != before.state and after.state in {"dead", "terminating"}:
         return "gone" if after.state == "dead" else "delete"
-    return "" if after.is_ready == before.is_ready else "ready" if after.is_ready else "unready"
+    if after.is_ready == before.is_ready:
+        return ""
+    return "ready" if after.is_ready else "unready"
 
 
 def _node(proxy: ModeProxy) -> Frozen:
@@ -214,6 +210,7 @@ def _node(proxy: ModeProxy) -> Frozen:
 
 
 def _conditions(found: Endpoint) -> tuple[bool, bool, bool]:
+    """Return ready, serving and terminating, with the API's defaults for unset conditions."""
     conditions = found.conditions
     return (
         conditions.ready is not False,

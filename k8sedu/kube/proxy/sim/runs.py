@@ -44,7 +44,8 @@ class Parameters(NamedTuple):
         """
         settings = self.settings
         if round(settings.duration_ms * 1_000) != self.duration_us:
-            settings = settings._replace(duration_ms=-(-self.duration_us // 1_000))
+            duration_ms = -(-self.duration_us // 1_000)  # rounded up
+            settings = settings._replace(duration_ms=duration_ms)
         settings.check()
         faults = read_script(self.faults)
         for fault in faults:
@@ -88,5 +89,5 @@ RERUNS = Reruns(
     _read_scenario,
     run,
     margin_ms=MARGIN_MS,
-    read_script=lambda script, _, **given: read_script(script, start_us=given["start_us"]),
+    read_script=lambda script, _, **options: read_script(script, start_us=options["start_us"]),
 )

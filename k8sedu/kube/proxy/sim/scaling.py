@@ -159,15 +159,16 @@ class _Trial(NamedTuple):
         ports = crowd(node.tracker, size, self.endpoints)
         record, full_s = self._timed(lambda: proxier.sync(node.tracker, Update(is_full=True)))
         rules, written_full = counted(node, mode, record)
-        first, last = (
-            _asked(proxier, port, rng, turn) for turn, port in enumerate((ports[0], ports[-1]))
-        )
+        first = _asked(proxier, ports[0], rng, 0)
+        last = _asked(proxier, ports[-1], rng, 1)
         chosen = rng.sample(ports, min(self.samples, size))
         many, walk_s = self._timed(
             lambda: [_asked(proxier, port, rng, turn) for turn, port in enumerate(chosen, 2)]
         )
         update = _changed(node.tracker, ports[size // 2].name)
         record, change_s = self._timed(lambda: proxier.sync(node.tracker, update, now_ms=60_000))
+        _, written_change = counted(node, mode, record)
+        mean_walk_s = None if walk_s is None else walk_s / len(chosen)
         return Cost(
             mode,
             services=size,
@@ -176,16 +177,18 @@ class _Trial(NamedTuple):
             asked_last=last,
             asked_mean=sum(many) / len(many),
             written_full=written_full,
-            written_change=counted(node, mode, record)[1],
+            written_change=written_change,
             full_s=full_s,
             change_s=change_s,
-            walk_s=None if walk_s is None else walk_s / len(chosen),
+            walk_s=mean_walk_s,
         )
 
     def _timed(self, action: Callable[[], T]) -> tuple[T, float | None]:
-        start = self.clock() if self.clock is not None else 0.0
+        if self.clock is None:
+            return action(), None
+        start = self.clock()
         result = action()
-        return result, self.clock() - start if self.clock is not None else None
+        return result, self.clock() - start
 
 
 def _changed(tracker: ChangeTracker, name: ServicePortName) -> Update:
@@ -196,6 +199,5 @@ def _changed(tracker: ChangeTracker, name: ServicePortName) -> Update:
 
 
 def _asked(found: Mode, port: ServicePort, rng: Random, turn: int) -> int:
-    return found.route(
-        Packet("10.244.1.200", 20_000 + turn, port.cluster_ip, port.port), rng=rng
-    ).rules_asked
+    packet = Packet("10.244.1.200", 20_000 + turn, port.cluster_ip, port.port)
+    return found.route(packet, rng=rng).rules_asked

@@ -33,7 +33,8 @@ def told(scenario: Scenario | str | Path) -> tuple[tuple[str, ...], dict[str, An
         for name, value in dict(given.parameters).items()
     }
     known = {*RunSettings._fields, "seed"}
-    if isinstance(group := settings.get("objects"), dict) and group.keys() <= {*Topology._fields}:
+    topology = settings.get("objects")
+    if isinstance(topology, dict) and topology.keys() <= set(Topology._fields):
         known.add("objects")
     unknown = next((name for name in settings if name not in known), None)
     if given.system != SYSTEM:

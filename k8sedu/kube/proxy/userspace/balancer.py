@@ -33,6 +33,7 @@ class Balancer:
     """Timeout of session affinity after the last connection; 0 for no affinity."""
     _turn: int = 0
     _clients: dict[str, tuple[str, int]] = field(default_factory=dict)
+    """Client → its endpoint, and the time of its last connection."""
 
     def set_endpoints(self, endpoints: tuple[str, ...], affinity_ms: int) -> None:
         """Set the endpoints, and end the session affinity of clients to removed endpoints."""
@@ -41,7 +42,9 @@ class Balancer:
             self.endpoints = endpoints
             self._turn = 0
             self._clients = {
-                client: entry for client, entry in self._clients.items() if entry[0] in endpoints
+                client: (endpoint, last_ms)
+                for client, (endpoint, last_ms) in self._clients.items()
+                if endpoint in endpoints
             }
 
     def next_for(self, client: str, *, now_ms: int, starts_anew: bool = False) -> str | None:

@@ -28,7 +28,8 @@ from k8sedu.kube.proxy.settings import ProxySettings, family_of
 from k8sedu.kube.proxy.userspace.balancer import Balancer
 from k8sedu.kube.proxy.userspace.walk import Session, UserspacePath
 
-FIRST_PORT, LAST_PORT = 32_768, 65_535
+FIRST_PORT = 32_768
+LAST_PORT = 65_535
 """The range of listening ports. The real kube-proxy gets any free port from the kernel; here, it
 gets the lowest free port.
 """
@@ -65,9 +66,9 @@ class PortalTables:
     """The nat rules that redirect to the listening ports, by chain."""
 
     def __init__(self) -> None:
-        self._of: dict[ServicePortName, dict[str, list[str]]] = {}
+        self._lines_by_port: dict[ServicePortName, dict[str, list[str]]] = {}
         self._chains: dict[str, tuple[Rule, ...]] = {}
-        self._read: dict[str, Rule] = {}
+        self._parsed_rules: dict[str, Rule] = {}
         """Line → parsed rule; a line is parsed when the first packet reaches it."""
 
     def put(self, name: ServicePortName, lines: dict[str, list[str]] | None) -> int:
@@ -75,15 +76,16 @@ class PortalTables:
         written rules.
         """
         self._chains.clear()
-        for line in (line for listener in self._of.pop(name, {}).values() for line in listener):
-            self._read.pop(line, None)
+        for old_lines in self._lines_by_port.pop(name, {}).values():
+            for line in old_lines:
+                self._parsed_rules.pop(line, None)
         if lines is None:
             return 0
-        self._of[name] = {
+        self._lines_by_port[name] = {
             chain: [f"-A {chain} {line}" for line in lines_of_chain]
             for chain, lines_of_chain in lines.items()
         }
-        return sum(map(len, self._of[name].values()))
+        return sum(map(len, self._lines_by_port[name].values()))
 
     def rules(self, table: str, chain: str) -> tuple[Rule, ...] | None:
         """Return the rules of a chain; None if the chain does not exist."""
@@ -93,20 +95,22 @@ class PortalTables:
             lines = (
                 _jumps(chain)
                 if chain in _JUMPS
-                else (line for of in self._of.values() for line in of.get(chain, ()))
+                else (line for of in self._lines_by_port.values() for line in of.get(chain, ()))
             )
             self._chains[chain] = tuple(self._rule(line) for line in lines)
         return self._chains[chain]
 
     def _rule(self, line: str) -> Rule:
-        if line not in self._read:
-            self._read[line] = rule(line)
-        return self._read[line]
+        if line not in self._parsed_rules:
+            self._parsed_rules[line] = rule(line)
+        return self._parsed_rules[line]
 
     @property
     def rule_count(self) -> int:
         """Total number of rules for all Service ports."""
-        return sum(len(rules) for chains in self._of.values() for rules in chains.values())
+        return sum(
+            len(rules) for chains in self._lines_by_port.values() for rules in chains.values()
+        )
 
     def policy(self, table: str, chain: str) -> str:  # noqa: ARG002 - every chain of the kernel accepts
         """Return the policy of one of the kernel's chains."""
@@ -121,6 +125,10 @@ def _jumps(chain: str) -> Iterator[str]:
     )
     last = "handle service NodePorts; NOTE: this must be the last rule in the chain"
     yield f'-A {chain} -m addrtype --dst-type LOCAL -m comment --comment "{last}" -j {node_ports}'
+
+
+def _append_target(matches: list[str], target: str) -> list[str]:
+    return [f"{match} {target}" for match in matches]
 
 
 class Userspace:
@@ -141,9 +149,9 @@ class Userspace:
         """
         self.is_up: Callable[[str], bool] = lambda _: True
         """Returns whether an endpoint accepts connections."""
-        self._names: dict[tuple[str, int], ServicePortName] = {}
-        self._freed: dict[str, list[int]] = {}
-        self._taken: dict[str, int] = {}
+        self._service_by_listener: dict[tuple[str, int], ServicePortName] = {}
+        self._released_ports: dict[str, list[int]] = {}
+        self._used_port_counts: dict[str, int] = {}
         """Protocol → how many different ports have been used so far. Released ports are reused
         before new ones.
         """
@@ -154,9 +162,8 @@ class Userspace:
         opened = []
         closed = []
         written = 0
-        for name in (
-            dict.fromkeys((*self.listeners, *tracker.ports)) if update.is_full else update.ports
-        ):
+        names = dict.fromkeys((*self.listeners, *tracker.ports)) if update.is_full else update.ports
+        for name in names:
             port = tracker.ports.get(name)
             if port is None:
                 closed += self._close(name)
@@ -166,9 +173,8 @@ class Userspace:
             ready = tuple(
                 backend.text for backend in tracker.backends.get(name, ()) if backend.is_ready
             )
-            self.balancers.setdefault(name, Balancer()).set_endpoints(
-                ready, 1_000 * port.affinity_seconds
-            )
+            balancer = self.balancers.setdefault(name, Balancer())
+            balancer.set_endpoints(ready, 1_000 * port.affinity_seconds)
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
         return UserspaceSync(
@@ -180,32 +186,39 @@ class Userspace:
         )
 
     def _open(self, name: ServicePortName) -> list[int]:
+        """Listen for a Service port. Return the newly opened port, if any, as a list."""
         if name in self.listeners:
             return []
-        freed = self._freed.setdefault(name.protocol, [])
-        number = heappop(freed) if freed else FIRST_PORT + self._taken.get(name.protocol, 0)
+        freed = self._released_ports.setdefault(name.protocol, [])
+        number = (
+            heappop(freed) if freed else FIRST_PORT + self._used_port_counts.get(name.protocol, 0)
+        )
         if number > LAST_PORT:
             raise NoPortError(
                 f"{name} needs its own port on the node, but all ports from {FIRST_PORT} to"
                 f" {LAST_PORT} are in use"
             )
-        self._taken[name.protocol] = max(self._taken.get(name.protocol, 0), number - FIRST_PORT + 1)
-        self.listeners[name], self._names[name.protocol, number] = number, name
+        self._used_port_counts[name.protocol] = max(
+            self._used_port_counts.get(name.protocol, 0), number - FIRST_PORT + 1
+        )
+        self.listeners[name] = number
+        self._service_by_listener[name.protocol, number] = name
         return [number]
 
     def _close(self, name: ServicePortName) -> list[int]:
+        """Stop listening for a Service port. Return the closed port, if any, as a list."""
         self.tables.put(name, None)
         self.balancers.pop(name, None)
         number = self.listeners.pop(name, None)
         if number is None:
             return []
-        del self._names[name.protocol, number]
-        heappush(self._freed[name.protocol], number)
+        del self._service_by_listener[name.protocol, number]
+        heappush(self._released_ports[name.protocol], number)
         return [number]
 
     def listening(self, packet: Packet) -> ServicePortName | None:
         """Return the Service port whose listening port a packet has reached."""
-        return self._names.get((packet.protocol, packet.destination_port))
+        return self._service_by_listener.get((packet.protocol, packet.destination_port))
 
     def _portals(self, port: ServicePort, number: int) -> dict[str, list[str]]:
         """Return the rules for packets from Pods and from outside, and the rules for packets from
@@ -232,10 +245,10 @@ class Userspace:
             else []
         )
         return {
-            "KUBE-PORTALS-CONTAINER": [f"{portal} {redirect}" for portal in meant],
-            "KUBE-PORTALS-HOST": [f"{portal} {dnat}" for portal in meant],
-            "KUBE-NODEPORT-CONTAINER": [f"{portal} {redirect}" for portal in node],
-            "KUBE-NODEPORT-HOST": [f"{portal} {dnat}" for portal in node],
+            "KUBE-PORTALS-CONTAINER": _append_target(meant, redirect),
+            "KUBE-PORTALS-HOST": _append_target(meant, dnat),
+            "KUBE-NODEPORT-CONTAINER": _append_target(node, redirect),
+            "KUBE-NODEPORT-HOST": _append_target(node, dnat),
         }
 
     def route(

@@ -92,7 +92,8 @@ class UserspacePath(NetfilterPath):
         """Run the nat rules. This mode has rules only at PREROUTING and OUTPUT."""
         if self.sent is not None or hook not in {"PREROUTING", "OUTPUT"}:
             return Ended(packet)
-        self._walker.steps, before = self.steps, self._walker.asked
+        self._walker.steps = self.steps
+        before = self._walker.asked
         ended = self._walker.enter("nat", hook, packet)
         self.asked += self._walker.asked - before
         return Ended(ended.packet)
@@ -100,23 +101,22 @@ class UserspacePath(NetfilterPath):
     def walk(self, packet: Packet) -> Walk:
         """Send the packet into the program and on to an endpoint, and the reply back."""
         known = self.conntrack.find(packet, now_ms=self.now_ms)
-        arrived = Packet(*self.go(packet, known).packet[:5])
+        arrived = _keep_five_tuple(self.go(packet, known).packet)
         name = self.program.listening(arrived) if self.is_local(arrived.destination) else None
+        service_port = str(name) if name else ""
         if known is None:
-            known = self.conntrack.add(
-                Packet(*packet[:5]),
-                arrived,
-                now_ms=self.now_ms,
-                chosen_by=str(name) if name else "",
+            self.conntrack.add(
+                _keep_five_tuple(packet), arrived, now_ms=self.now_ms, chosen_by=service_port
             )
+        has_session = self._session(packet) is not None
         walk = Walk(
             mode="userspace",
             packet=packet,
             outcome="unserved",
             steps=tuple(self.steps),
             arrived=arrived,
-            service_port=str(name) if name else "",
-            is_known=self._session(packet) is not None,
+            service_port=service_port,
+            is_known=has_session,
             rules_asked=self.asked,
             answer=packet.answer(),
             reason=unserved(packet),
@@ -160,21 +160,21 @@ class UserspacePath(NetfilterPath):
         )
         return None if is_over else session
 
-    def _hung_up(self, walk: Walk, name: ServicePortName, lost: Packet | None) -> Walk:
+    def _hung_up(self, walk: Walk, name: ServicePortName, lost_packet: Packet | None) -> Walk:
         """Close the accepted connection, as the program does."""
         self.conntrack.close(walk.packet, now_ms=self.now_ms)
         self.program.sessions.pop(walk.packet.flow, None)
         reason = hung_up(
             str(name),
             has_any=bool(self.program.balancers[name].endpoints),
-            lost=_place(lost) if lost is not None else "",
+            lost=_place(lost_packet) if lost_packet is not None else "",
         )
         return walk._replace(
             outcome="refused", arrived=None, answer=None, steps=tuple(self.steps), reason=reason
         )
 
     def _connected(self, arrived: Packet, name: ServicePortName) -> Packet | None:
-        """Connect to one endpoint after another."""
+        """Try one endpoint after another. Return the packet to the first that accepts, if any."""
         balancer = self.program.balancers[name]
         starts_anew = False
         tries = DIAL_TIMEOUTS_MS if arrived.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
@@ -193,36 +193,31 @@ class UserspacePath(NetfilterPath):
                 destination_port=port,
                 protocol=arrived.protocol,
             )
+            rule = NEXT_ENDPOINT.format(number=number, endpoint=endpoint)
             if self.program.is_up(endpoint) or arrived.protocol == "UDP":
-                self._program(
-                    sent,
-                    str(name),
-                    number,
-                    NEXT_ENDPOINT.format(number=number, endpoint=endpoint),
-                    Verdict("connects", endpoint, link="to"),
-                )
-                self.steps.append(
-                    Step(
-                        hook="OUTPUT",
-                        table="routing",
-                        chain="",
-                        number=0,
-                        rule=f"to {ip}",
-                        is_match=True,
-                        verdict=Verdict("out", self.settings.interface_of(ip), link="by"),
-                        packet=sent,
-                    )
-                )
+                success = Verdict("connects", endpoint, link="to")
+                self._program(sent, str(name), number, rule, success)
+                self._record_routing_step(sent)
                 return sent
-            self._program(
-                arrived,
-                str(name),
-                number,
-                NEXT_ENDPOINT.format(number=number, endpoint=endpoint),
-                Verdict("gives up", f"{timeout_ms} ms", link="after"),
-            )
+            failure = Verdict("gives up", f"{timeout_ms} ms", link="after")
+            self._program(arrived, str(name), number, rule, failure)
             starts_anew = True
         return None
+
+    def _record_routing_step(self, packet: Packet) -> None:
+        interface = self.settings.interface_of(packet.destination)
+        self.steps.append(
+            Step(
+                hook="OUTPUT",
+                table="routing",
+                chain="",
+                number=0,
+                rule=f"to {packet.destination}",
+                is_match=True,
+                verdict=Verdict("out", interface, link="by"),
+                packet=packet,
+            )
+        )
 
     def _program(
         self, packet: Packet, chain: str, number: int, rule: str, verdict: Verdict
@@ -266,6 +261,11 @@ class UserspacePath(NetfilterPath):
             f"{packet} ended with {ended.verdict} for {service}, but no rule of userspace mode"
             " rejects packets"
         )
+
+
+def _keep_five_tuple(packet: Packet) -> Packet:
+    """Return a packet with only its addresses, ports and protocol."""
+    return Packet(*packet[:5])
 
 
 def _place(sent: Packet) -> str:

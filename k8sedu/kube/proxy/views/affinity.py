@@ -19,6 +19,17 @@ from k8sedu.language import Words, plural
 from k8sedu.stage.plots import charts
 from k8sedu.stage.scenes.theme import Theme, colour
 
+# The figure's size, in inches.
+_WIDTH = 7.6
+_BASE_HEIGHT = 1.6
+_ROW_HEIGHT = 0.38
+# A cell's place inside its unit square.
+_CELL_MARGIN_X = 0.04
+_CELL_MARGIN_Y = 0.1
+_CELL_WIDTH = 0.92
+_CELL_HEIGHT = 0.8
+_MAX_LABELED_COLUMNS = 32
+
 
 def affinity_chart(
     walks: Iterable[Walk],
@@ -41,26 +52,14 @@ def affinity_chart(
         clients.setdefault(walk.packet.source, []).append(walk.endpoint)
     endpoints = sorted({walk.endpoint for walk in walk_list if walk.endpoint})
     most = max(map(len, clients.values()))
-    ax = charts.axes(
-        ax, title=_title(clients).in_(language), theme=theme, size=(7.6, 1.6 + 0.38 * len(clients))
-    )
+    height = _BASE_HEIGHT + _ROW_HEIGHT * len(clients)
+    ax = charts.axes(ax, title=_title(clients).in_(language), theme=theme, size=(_WIDTH, height))
+    is_small = most > _MAX_LABELED_COLUMNS
     with charts.style(theme):
         for row, answers in enumerate(clients.values()):
             for place, endpoint in enumerate(answers):
-                _cell(ax, place, row, endpoint, endpoints, theme=theme, is_small=most > 32)
-        for number, endpoint in enumerate(endpoints, 1):
-            ax.bar(
-                0,
-                0,
-                color=colour(ROLES[(number - 1) % len(ROLES)], theme),
-                label=f"{number}: {endpoint}",
-            )
-        ax.legend(
-            loc="upper center",
-            bbox_to_anchor=(0.5, -0.18 - 0.35 / len(clients)),
-            ncols=min(4, len(endpoints) or 1),
-            fontsize=9,
-        )
+                _cell(ax, place, row, endpoint, endpoints, theme=theme, is_small=is_small)
+        _draw_legend(ax, endpoints, len(clients), theme)
     ax.set_yticks([row + 0.5 for row in range(len(clients))], list(clients))
     ax.set_ylim(len(clients), 0)
     ax.set_xlim(0, most)
@@ -70,6 +69,17 @@ def affinity_chart(
     ax.tick_params(length=0)
     ax.spines[:].set_visible(False)
     return ax
+
+
+def _draw_legend(ax: Axes, endpoints: list[str], row_count: int, theme: Theme) -> None:
+    for index, endpoint in enumerate(endpoints):
+        # An empty bar adds an entry to the legend.
+        role = ROLES[index % len(ROLES)]
+        ax.bar(0, 0, color=colour(role, theme), label=f"{index + 1}: {endpoint}")
+    # This is a fraction of the axes' height, so a chart with few rows needs a larger offset.
+    legend_y = -0.18 - 0.35 / row_count
+    columns = min(4, len(endpoints) or 1)
+    ax.legend(loc="upper center", bbox_to_anchor=(0.5, legend_y), ncols=columns, fontsize=9)
 
 
 def _title(clients: dict[str, list[str]]) -> Words:
@@ -92,9 +102,9 @@ def _cell(
 ) -> None:
     number = endpoints.index(endpoint) if endpoint else -1
     role = ROLES[number % len(ROLES)] if endpoint else "line"
-    ax.add_patch(
-        Rectangle((place + 0.04, row + 0.1), 0.92, 0.8, color=colour(role, theme), linewidth=0)
-    )
+    corner = (place + _CELL_MARGIN_X, row + _CELL_MARGIN_Y)
+    fill = colour(role, theme)
+    ax.add_patch(Rectangle(corner, _CELL_WIDTH, _CELL_HEIGHT, color=fill, linewidth=0))
     if not is_small:
         label = str(number + 1) if endpoint else "×"
         ink = colour(f"on:{role}", theme) if endpoint else colour("ink", theme)

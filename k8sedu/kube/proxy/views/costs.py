@@ -25,6 +25,11 @@ from k8sedu.stage.scenes.theme import Theme, colour
 ROLES = {"userspace": "purple", "iptables": "orange", "ipvs": "blue", "nftables": "green"}
 MARKERS = {"userspace": "v", "iptables": "o", "ipvs": "s", "nftables": "D"}
 SERVICES = Words("Services", "Service 数")
+_CHART_SIZE = (6.2, 3.8)
+_THREE_CHARTS_SIZE = (14.4, 4.2)
+_ONE_CHANGE_DASHES = (3, 2)
+_PUBLISHED_MARGIN = 30
+"""The factor by which the logarithmic axis extends beyond the published measurements."""
 
 
 def cost_table(costs: Iterable[Any]) -> pd.DataFrame:
@@ -123,13 +128,14 @@ def rewrite_chart(
                 [row.services for row in rows],
                 [max(1, row.written_change) for row in rows],
                 color=_shade(mode, theme),
-                dashes=(3, 2),
+                dashes=_ONE_CHANGE_DASHES,
             )
+        # An empty line adds the dashes to the legend.
         ax.plot(
             [],
             [],
             color=colour("muted", theme),
-            dashes=(3, 2),
+            dashes=_ONE_CHANGE_DASHES,
             label=Words("one change", "一处变化").in_(language),
         )
         chosen = [
@@ -154,14 +160,9 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
         color=colour("muted", theme),
     )
     for source in dict.fromkeys(measurement.source for measurement in chosen):
-        for mode in dict.fromkeys(
-            measurement.mode for measurement in chosen if measurement.source == source
-        ):
-            rows = [
-                measurement
-                for measurement in chosen
-                if measurement.source == source and measurement.mode == mode
-            ]
+        from_source = [measurement for measurement in chosen if measurement.source == source]
+        for mode in dict.fromkeys(measurement.mode for measurement in from_source):
+            rows = [measurement for measurement in from_source if measurement.mode == mode]
             right.plot(
                 [row.services for row in rows],
                 [row.seconds for row in rows],
@@ -173,7 +174,7 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
             )
     lowest = min(measurement.seconds for measurement in chosen)
     highest = max(measurement.seconds for measurement in chosen)
-    right.set_ylim(lowest / 30, highest * 30)
+    right.set_ylim(lowest / _PUBLISHED_MARGIN, highest * _PUBLISHED_MARGIN)
     right.yaxis.set_major_formatter("{x:g}")
 
 
@@ -181,7 +182,7 @@ def _curves(
     costs: Iterable[Any],
     value: Callable[[Any], float],
     title: Words,
-    y: Words,
+    y_label: Words,
     *,
     ax: Axes | None,
     language: str | None,
@@ -192,9 +193,9 @@ def _curves(
         ax,
         title=title.in_(language),
         x=SERVICES.in_(language),
-        y=y.in_(language),
+        y=y_label.in_(language),
         theme=theme,
-        size=(6.2, 3.8),
+        size=_CHART_SIZE,
     )
     with charts.style(theme):
         for mode in dict.fromkeys(cost.mode for cost in cost_list):
@@ -238,10 +239,11 @@ def cost_curves(
         WalkError: there is no data to show.
     """
     cost_list = _checked(costs)
+    # This throwaway figure lets `charts.axes` set Matplotlib up before the real one is created.
     charts.axes(plt.figure(figsize=(1, 1)).add_subplot(), theme=theme)
     plt.close()
     with charts.style(theme):
-        figure, (left, other, third) = plt.subplots(1, 3, figsize=(14.4, 4.2))
+        figure, (left, other, third) = plt.subplots(1, 3, figsize=_THREE_CHARTS_SIZE)
     rules_chart(cost_list, ax=left, language=language, theme=theme)
     first_packet_chart(cost_list, ax=other, language=language, theme=theme)
     rewrite_chart(cost_list, published=published, ax=third, language=language, theme=theme)

@@ -45,7 +45,10 @@ class Visit:
     @property
     def skipped(self) -> int:
         """Number of rules without a match that are only counted, not drawn."""
-        return max(0, len(self.rows) - MOST) + (len(self.rows) > MOST)
+        if len(self.rows) <= MOST:
+            return 0
+        # The line that counts the hidden rules takes the place of one more row.
+        return len(self.rows) - MOST + 1
 
     @property
     def lines(self) -> list[Row]:
@@ -55,14 +58,18 @@ class Visit:
     @property
     def room(self) -> int:
         """Number of lines that the chain needs."""
-        return len(self.lines) + bool(self.skipped) + self.rests
+        return self._count_checked_lines() + self.rests
 
     @property
     def rests(self) -> int:
         """Number of lines for the rules that are not checked: 1 if there are any and the chain
         still has room, otherwise 0.
         """
-        return min(1, len(self.rest)) if len(self.lines) + bool(self.skipped) < MOST + 1 else 0
+        return 1 if self.rest and self._count_checked_lines() <= MOST else 0
+
+    def _count_checked_lines(self) -> int:
+        """Return the number of lines for checked rules, including the count of hidden ones."""
+        return len(self.lines) + (1 if self.skipped else 0)
 
     @property
     def height(self) -> float:
@@ -104,13 +111,9 @@ def moments(walk: Walk, node: Any = None) -> Iterator[Moment]:
         yield from _way(walk.back, back, is_back=True)
     final = walk.answer or (walk.steps[-1].packet if walk.steps else walk.packet)
     is_back = walk.answer is not None
-    yield Moment(
-        "end",
-        (back or there or ((),))[-1],
-        len(walk.back if is_back else walk.steps),
-        final,
-        is_back=is_back,
-    )
+    final_page = back[-1] if back else last
+    step_count = len(walk.back if is_back else walk.steps)
+    yield Moment("end", final_page, step_count, final, is_back=is_back)
 
 
 def _way(
@@ -149,6 +152,7 @@ def _by_hook(steps: Sequence[Step]) -> Iterator[list[Visit]]:
     """
     visits: list[Visit] = []
     for number, step in enumerate(steps):
+        # kube-proxy's own steps have no hook, and stay on the page of the previous step.
         hook = step.hook or (visits[-1].hook if visits else "")
         if visits and visits[-1].hook != hook:
             yield visits
@@ -196,9 +200,8 @@ def unasked(visit: Visit, mode: str, node: Any) -> tuple[str, ...]:
         return tuple(chain.rules[number:]) if chain is not None else ()
     if mode == "ipvs":
         return tuple(proxier.tables.get(visit.table, {}).get(visit.chain, ())[number:])
-    return tuple(
-        rule.text for rule in (proxier.tables.rules(visit.table, visit.chain) or ())[number:]
-    )
+    rules = proxier.tables.rules(visit.table, visit.chain) or ()
+    return tuple(rule.text for rule in rules[number:])
 
 
 def rule_count(node: Any, mode: str) -> int:

@@ -45,6 +45,13 @@ EVENTS = {
     "unready": POD_LOOKS["Running"].words,
 }
 """The faults of a run, with their words in a chart."""
+# The figure's size, in inches.
+_WIDTH = 7.6
+_BASE_HEIGHT = 1.7
+_LANE_HEIGHT = 0.3
+_BAR_HEIGHT = 0.5
+"""The share of a lane that its bar fills."""
+_MIN_MARGIN_US = 100_000
 
 
 class Window(NamedTuple):
@@ -106,20 +113,19 @@ def failover_table(traces: Traces) -> pd.DataFrame:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
     """
     rows = [
-        (
-            mode,
-            window.node,
-            window.endpoint,
-            window.from_us / 1e3,
-            window.until_us / 1e3,
-            (window.until_us - window.from_us) / 1e3,
-            _hits(trace, window),
-        )
+        _build_table_row(mode, trace, window)
         for mode, trace in _by_mode(traces).items()
         for window in windows(trace)
     ]
     columns = ["mode", "node", "endpoint", "from_ms", "until_ms", "lasted_ms", "lost"]
     return pd.DataFrame(rows, columns=columns).astype({"lost": "int64"})
+
+
+def _build_table_row(mode: str, trace: Trace, window: Window) -> tuple[object, ...]:
+    from_ms = window.from_us / 1e3
+    until_ms = window.until_us / 1e3
+    lasted_ms = (window.until_us - window.from_us) / 1e3
+    return mode, window.node, window.endpoint, from_ms, until_ms, lasted_ms, _hits(trace, window)
 
 
 def _hits(trace: Trace, window: Window) -> int:
@@ -138,7 +144,7 @@ def _by_mode(traces: Traces) -> dict[str, Trace]:
             "got no trace, expected a trace from kube.proxy.simulate, or a mapping mode → trace"
         )
     for trace in by_mode.values():
-        pictured(trace)
+        pictured(trace)  # raises an error if the run has no frames
     return by_mode
 
 
@@ -187,16 +193,15 @@ def _draw_failovers(
     theme: Theme,
 ) -> Axes:
     lanes = [(mode, node) for mode, trace in by_mode.items() for node in _nodes(trace)]
-    ax = charts.axes(
-        ax, title=_title(by_mode).in_(language), theme=theme, size=(7.6, 1.7 + 0.3 * len(lanes))
-    )
+    height = _BASE_HEIGHT + _LANE_HEIGHT * len(lanes)
+    ax = charts.axes(ax, title=_title(by_mode).in_(language), theme=theme, size=(_WIDTH, height))
     with charts.style(theme):
         for mode, trace in by_mode.items():
             own = {node: y for y, (name, node) in enumerate(lanes) if name == mode}
             _draw_lanes(ax, scale, trace, own, theme)
         _draw_key(ax, language, theme)
     ax.set_yticks(range(len(lanes)), [f"{mode}  {node}" for mode, node in lanes])
-    ax.set_ylim(len(lanes) - 0.4, -0.6)
+    ax.set_ylim(len(lanes) - 0.4, -0.6)  # inverted, so that the first lane is at the top
     scale.draw_axis(ax, language)
     incidents.mark(ax, _incidents(by_mode), theme=theme, language=language, unit_us=scale.unit_us)
     period = scale.start_us, scale.end_us
@@ -213,7 +218,8 @@ def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRo
     for node, stale in bands.items():
         times_us = [step.time_us for step in losses if step.detail.node == node]
         markers = describe_markers(Words("lost", "丢失"), times_us, period)
-        yield StateRow(f"{node} ({mode})", (*(stale or [Fact(FRESH)]), *markers))
+        rule_facts = stale or [Fact(FRESH)]
+        yield StateRow(f"{node} ({mode})", (*rule_facts, *markers))
 
 
 def _nodes(trace: Trace) -> tuple[str, ...]:
@@ -240,7 +246,7 @@ def _span(found: Mapping[str, Trace]) -> tuple[int, int]:
     longest = max(trace.duration_us for trace in found.values())
     if not busy:
         return 0, longest
-    margin = max(100_000, (max(busy) - min(busy)) // 4)
+    margin = max(_MIN_MARGIN_US, (max(busy) - min(busy)) // 4)
     return max(0, min(busy) - margin), min(longest, max(busy) + margin)
 
 
@@ -249,13 +255,13 @@ def _draw_lanes(
 ) -> None:
     whole = scale.x(trace.duration_us)
     for y in lanes.values():
-        ax.barh(y, whole, height=0.5, color=colour("tint:green", theme), linewidth=0)
+        ax.barh(y, whole, height=_BAR_HEIGHT, color=colour("tint:green", theme), linewidth=0)
     for window in windows(trace):
         ax.barh(
             lanes[window.node],
             scale.x(window.until_us - window.from_us),
             left=scale.x(window.from_us),
-            height=0.5,
+            height=_BAR_HEIGHT,
             color=colour("vermillion", theme),
             linewidth=0,
         )
@@ -271,7 +277,7 @@ def _draw_lanes(
 
 
 def _incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
-    """Return the faults of all runs. One that only some of the runs have names them."""
+    """Return the faults of all runs. A fault that occurs in only some modes lists those modes."""
     modes: dict[tuple[int, str, str], list[str]] = {}
     for mode, trace in by_mode.items():
         for step in faults(trace):
@@ -285,18 +291,9 @@ def _incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
 
 
 def _draw_key(ax: Axes, language: str | None, theme: Theme) -> None:
-    ax.barh(
-        0,
-        0,
-        color=colour("tint:green", theme),
-        label=FRESH.in_(language),
-    )
-    ax.barh(
-        0,
-        0,
-        color=colour("vermillion", theme),
-        label=STALE.in_(language),
-    )
+    # Empty bars and lines add their entries to the legend.
+    ax.barh(0, 0, color=colour("tint:green", theme), label=FRESH.in_(language))
+    ax.barh(0, 0, color=colour("vermillion", theme), label=STALE.in_(language))
     ax.plot(
         [],
         [],

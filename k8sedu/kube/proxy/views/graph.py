@@ -61,11 +61,14 @@ def balancing_scene(
     connections = [connection_of(walk, number, "client") for number, walk in enumerate(inside, 1)]
     for number, walk in enumerate(outside, len(inside) + 1):
         connections.append(connection_of(walk, number, "outside"))
+    pods = tuple(_pods(backends, names or {}))
+    listed = {backend.text: listed_state(backend) for backend in backends}
+    rules = rules_of(node, inside[0].mode, port)
     routing = Routing(
         service=_port_facts(port, backends),
-        pods=tuple(_pods(backends, names or {})),
-        listed={backend.text: listed_state(backend) for backend in backends},
-        rules=rules_of(node, inside[0].mode, port),
+        pods=pods,
+        listed=listed,
+        rules=rules,
         node=node.settings.node_name,
         node_ip=node.settings.node_ip,
         counts=counted(connections),
@@ -84,13 +87,14 @@ def _port_of(walk: Walk, node: Any) -> Any:
 
 def _port_facts(port: Any, backends: Sequence[Backend]) -> ServiceFacts:
     """Return what a node knows of a Service, which does not include the selector."""
+    target_port = str(backends[0].port) if backends else "?"
     return ServiceFacts(
         port.name.name,
         port.name.namespace,
         selector=None,
         cluster_ip=port.cluster_ip,
         port=port.port,
-        target_port=str(backends[0].port) if backends else "?",
+        target_port=target_port,
         port_name=port.name.port,
         protocol=port.protocol,
         node_port=port.node_port,
@@ -175,11 +179,13 @@ def _addresses(cluster: Any, name: ServicePortName, names: Mapping[str, str]) ->
 def service_facts(service: Any, index: int = 0) -> ServiceFacts:
     """Return the fields of a Service, with one of its ports."""
     spec = service.spec
+    selector = ",".join(f"{key}={value}" for key, value in spec.selector.items())
+    cluster_ip = "" if spec.cluster_ip == "None" else spec.cluster_ip
     facts = ServiceFacts(
         service.name,
         service.namespace,
-        ",".join(f"{key}={value}" for key, value in spec.selector.items()),
-        "" if spec.cluster_ip == "None" else spec.cluster_ip,
+        selector,
+        cluster_ip,
         port=0,
         publishes_unready=bool(spec.publish_not_ready_addresses),
         alias=spec.external_name,
@@ -187,9 +193,10 @@ def service_facts(service: Any, index: int = 0) -> ServiceFacts:
     if not spec.ports:
         return facts
     port = spec.ports[index]
+    target_port = str(port.target_port or port.port)
     return facts._replace(
         port=port.port,
-        target_port=str(port.target_port or port.port),
+        target_port=target_port,
         port_name=port.name,
         protocol=port.protocol,
         more_ports=len(spec.ports) - 1,
@@ -199,9 +206,9 @@ def service_facts(service: Any, index: int = 0) -> ServiceFacts:
     )
 
 
-def _selection(used: int, listed: int) -> Words:
+def _selection(used: int, listed_count: int) -> Words:
     return Words(
         f"The controller lists each selected Pod, and rules lead to {used} of"
-        f" {plural(listed, 'endpoint')}.",
-        f"控制器列出选中的每个 Pod，规则通向 {listed} 个端点中的 {used} 个。",
+        f" {plural(listed_count, 'endpoint')}.",
+        f"控制器列出选中的每个 Pod，规则通向 {listed_count} 个端点中的 {used} 个。",
     )

@@ -8,6 +8,7 @@ a time, so you can see one mode finish while another is still checking its chain
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import Any, Literal, NamedTuple
 
 import pandas as pd
@@ -17,9 +18,9 @@ from k8sedu.kube.proxy.views.course import rule_count
 from k8sedu.kube.proxy.views.modes_lecture import modes_lecture
 from k8sedu.kube.proxy.views.packet.film import STEP_US, WalkError
 from k8sedu.kube.proxy.views.packet.words import ENDS
-from k8sedu.kube.proxy.views.rule_words import done, short_chain
+from k8sedu.kube.proxy.views.rule_words import PLACES, done, short_chain
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, both, inflected, plural
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import bold_right, bold_text, muted_right, muted_text
@@ -37,6 +38,32 @@ TOP = 52.0
 ROW = 21.5
 ROWS = 13
 FOOT = 338.0
+# A column and its heading.
+_PADDING = 14
+_DIVIDER_INSET = 12
+_TITLE_Y = 20
+_SUBTITLE_Y = 38
+# The packet waits above the rows, and then moves down along their right end.
+_PACKET_FROM_RIGHT = 24
+_PACKET_START_Y = 42
+_PACKET_IN_ROW_Y = 10
+# A hop is a box, with a stripe in the color of its hook on the left.
+_STRIPE_X = 10
+_STRIPE_WIDTH = 4
+_STRIPE_HEIGHT = 17
+_HOP_X = 17
+_HOP_HEIGHT = 19.5
+_HOP_TEXT_MARGINS = 58
+# The footer has the number of checks, a meter for it, and the results.
+_CHECKS_Y = FOOT + 17
+_ICON_FROM_RIGHT = 16
+_METER_Y = FOOT + 30
+_METER_HEIGHT = 10
+_RESULTS_Y = FOOT + 62
+_RESULT_PITCH = 22
+_RESULT_TEXT_MARGINS = 74
+_MINOR_HOPS = (PLACES["routing"], PLACES["conntrack"])
+"""Titles of the hops whose effect is not highlighted."""
 HOOKS = {
     "PREROUTING": "blue",
     "OUTPUT": "blue",
@@ -61,16 +88,8 @@ class Hop(NamedTuple):
 
 def hops(walk: Walk) -> tuple[Hop, ...]:
     """Return a walk's chains in order, one entry each time a chain is entered."""
-    groups: list[list[Step]] = []
-    for step in walk.steps:
-        if groups and (groups[-1][-1].hook, groups[-1][-1].table, groups[-1][-1].chain) == (
-            step.hook,
-            step.table,
-            step.chain,
-        ):
-            groups[-1].append(step)
-        else:
-            groups.append([step])
+    by_chain = groupby(walk.steps, key=lambda step: (step.hook, step.table, step.chain))
+    groups = [list(steps) for _, steps in by_chain]
     return tuple(
         Hop(group[0].hook, short_chain(group[0]), len(group), _effect(group)) for group in groups
     )
@@ -114,14 +133,10 @@ def four_modes_film(
     columns_of_walks = _checked(walks)
     columns = [(walk, hops(walk)) for walk in columns_of_walks]
     longest = max(len(hops) for _, hops in columns)
+    kinds = ["start", *["hop"] * longest, "end"]
     frames = tuple(
-        Frame(
-            at * STEP_US,
-            "start" if at == 0 else "end" if at == longest + 1 else "hop",
-            "",
-            modes_scene(columns, at, node),
-        )
-        for at in range(longest + 2)
+        Frame(at * STEP_US, kind, "", modes_scene(columns, at, node))
+        for at, kind in enumerate(kinds)
     )
     more.setdefault("title", Words("The same packet in every mode", "同一个数据包，不同的模式"))
     more.setdefault("lecture", modes_lecture(columns_of_walks, more["title"]))
@@ -165,17 +180,13 @@ def modes_scene(
     shapes = [
         shape
         for place, (walk, hops) in enumerate(columns)
-        for shape in _column(walk, hops, at, x=(width + GAP) * place, width=width, most=most)
+        for shape in _column(walk, hops, at, x=(width + GAP) * place, width=width, max_checks=most)
     ]
     if node is not None:
-        shapes += [
-            muted_text(
-                f"{walk.mode}/rules", x + 14, 38, _rules(rule_count(node, walk.mode)), size=LETTERS
-            )
-            for x, (walk, _) in zip(
-                ((width + GAP) * place for place in range(len(columns))), columns, strict=True
-            )
-        ]
+        for place, (walk, _) in enumerate(columns):
+            x = (width + GAP) * place + _PADDING
+            text = _rules(rule_count(node, walk.mode))
+            shapes.append(muted_text(f"{walk.mode}/rules", x, _SUBTITLE_Y, text, size=LETTERS))
     return Scene(
         shapes=tuple(shapes),
         caption=_caption(columns, at),
@@ -191,7 +202,8 @@ def _rules(count: int) -> Words:
 
 
 def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
-    packet = columns[0][0].packet
+    first_walk, _ = columns[0]
+    packet = first_walk.packet
     if at == 0:
         way = f"{packet.source} → {packet.destination}:{packet.destination_port}"
         return Words(
@@ -206,48 +218,53 @@ def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
             f"{names} 已走完。" if done_ else "都还没有走完。",
         )
         return Words(f"**Hop {at}.** {here.en}", f"**第 {at} 站。** {here.zh}")
-    asked = sorted((walk.rules_asked, LONG[walk.mode]) for walk, _ in columns)
-    summary = ", ".join(f"{name} {count}" for count, name in asked)
-    zh = "，".join(f"{name} {count} 次" for count, name in asked)
-    masked = [LONG[walk.mode] for walk, _ in columns if walk.is_masqueraded]
-    english = (
-        f" The Pod sees the client IP except in {', '.join(masked)}."
-        if masked and len(masked) < len(columns)
-        else ""
-    )
-    chinese = f"只有 {'、'.join(masked)} 模式下 Pod 看不到客户端地址。" if english else ""
-    return Words(f"**Checks: {summary}.**{english}", f"**比较次数：{zh}。** {chinese}")
+    return _summarize_walks([walk for walk, _ in columns])
+
+
+def _summarize_walks(walks: Sequence[Walk]) -> Words:
+    checks = sorted((walk.rules_asked, LONG[walk.mode]) for walk in walks)
+    checks_en = ", ".join(f"{name} {count}" for count, name in checks)
+    checks_zh = "，".join(f"{name} {count} 次" for count, name in checks)
+    masquerading = [LONG[walk.mode] for walk in walks if walk.is_masqueraded]
+    remark = Words("", "")
+    if 0 < len(masquerading) < len(walks):
+        remark = Words(
+            f" The Pod sees the client IP except in {', '.join(masquerading)}.",
+            f"只有 {'、'.join(masquerading)} 模式下 Pod 看不到客户端地址。",
+        )
+    return Words(f"**Checks: {checks_en}.**{remark.en}", f"**比较次数：{checks_zh}。** {remark.zh}")
 
 
 def _column(
-    walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, most: int
+    walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, max_checks: int
 ) -> Iterator[Shape]:
     key = walk.mode
     is_done = at >= len(found)
     count = Words(plural(min(at, len(found)), "hop"), f"{min(at, len(found))} 站")
     yield Rect(f"{key}/box", x, 0, width, HEIGHT, r=10, fill="card", stroke="line")
-    yield bold_text(f"{key}/name", x + 14, 20, LONG[walk.mode], size=14)
-    yield muted_right(f"{key}/hops", x + width - 14, 20, count, size=LETTERS)
+    yield bold_text(f"{key}/name", x + _PADDING, _TITLE_Y, LONG[walk.mode], size=14)
+    yield muted_right(f"{key}/hops", x + width - _PADDING, _TITLE_Y, count, size=LETTERS)
     yield from _rows(key, found, at, x, width)
-    yield Line(f"{key}/rule", x + 12, FOOT, x + width - 12, FOOT)
-    yield from _foot(walk, found, at, x=x, width=width, most=most, is_done=is_done)
+    yield Line(f"{key}/rule", x + _DIVIDER_INSET, FOOT, x + width - _DIVIDER_INSET, FOOT)
+    yield from _foot(walk, found, at, x=x, width=width, max_checks=max_checks, is_done=is_done)
 
 
 def _rows(key: str, found: tuple[Hop, ...], at: int, x: float, width: float) -> Iterator[Shape]:
     first = max(0, len(found) - ROWS)
     if first:
         more = Words(plural(first, "earlier hop"), f"前面还有 {first} 站")
-        right = x + width - 14
-        yield muted_right(f"{key}/more", right, 38, more, size=LETTERS)
+        right = x + width - _PADDING
+        yield muted_right(f"{key}/more", right, _SUBTITLE_Y, more, size=LETTERS)
     for place, hop in enumerate(found[first:], first):
         y = TOP + ROW * (place - first)
         yield from _hop(f"{key}/{place}", hop, Box(x, y, width, ROW), place, at)
-    here = min(at, len(found)) - 1
-    if 0 <= here < len(found) and at <= len(found):
-        y = TOP + ROW * max(0, here - first) + 10
-        yield message(f"{key}/packet", x + width - 24, y, "request", text="?", r=12, layer=9)
+    packet_x = x + width - _PACKET_FROM_RIGHT
+    if 0 < at <= len(found):
+        row = max(0, at - 1 - first)
+        y = TOP + ROW * row + _PACKET_IN_ROW_Y
+        yield message(f"{key}/packet", packet_x, y, "request", text="?", r=12, layer=9)
     elif at == 0:
-        yield message(f"{key}/packet", x + width - 24, 42, "request", r=5, layer=9)
+        yield message(f"{key}/packet", packet_x, _PACKET_START_Y, "request", r=5, layer=9)
 
 
 def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
@@ -256,20 +273,23 @@ def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
     """
     is_made = place < at
     hook = HOOKS.get(hop.hook, "orange") if is_made else "line"
-    yield Rect(f"{own}/hook", box.x + 10, box.y + 1, 4, 17, fill=hook, layer=1)
-    is_strong = is_made and hop.effect.en and hop.title.en not in {"routing", "conntrack"}
+    stripe = (box.x + _STRIPE_X, box.y + 1, _STRIPE_WIDTH, _STRIPE_HEIGHT)
+    yield Rect(f"{own}/hook", *stripe, fill=hook, layer=1)
+    is_strong = is_made and hop.effect.en and hop.title not in _MINOR_HOPS
     if is_strong:
         fill = "orange"
         stroke = "orange"
         ink = "on:orange"
     else:
-        fill, stroke, ink = ("paper", "line", "ink") if is_made else ("card", "line", "muted")
+        fill = "paper" if is_made else "card"
+        stroke = "line"
+        ink = "ink" if is_made else "muted"
     rect = Rect(
         own,
-        box.x + 17,
+        box.x + _HOP_X,
         box.y,
-        box.w - 28,
-        19.5,
+        box.w - 2 * _PADDING,
+        _HOP_HEIGHT,
         r=4,
         fill=fill,
         stroke=stroke,
@@ -277,7 +297,7 @@ def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
         label=hop.title,
         details=_details(hop),
     )
-    text = fit(hop.effect if is_strong else hop.title, box.w - 58, LETTERS)
+    text = fit(hop.effect if is_strong else hop.title, box.w - _HOP_TEXT_MARGINS, LETTERS)
     rows = [TextRow("text", text, left=7, fill=ink)]
     if is_made and at - 1 != place:
         rows.append(TextRow("asked", str(hop.asked), right=7, fill=ink))
@@ -285,69 +305,68 @@ def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
 
 
 def _details(hop: Hop) -> tuple[tuple[str | Words, str | Words], ...]:
+    hook = hop.hook or "–"
+    effect = hop.effect if hop.effect.en else "–"
     return (
-        (Words("hook", "钩子"), hop.hook or "–"),
+        (Words("hook", "钩子"), hook),
         (Words("chain or lookup", "链或查找"), hop.title),
         (Words("checks", "检查次数"), str(hop.asked)),
-        (Words("effect", "效果"), hop.effect if hop.effect.en else "–"),
+        (Words("effect", "效果"), effect),
     )
 
 
 def _foot(
-    walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, most: int, is_done: bool
+    walk: Walk,
+    found: tuple[Hop, ...],
+    at: int,
+    *,
+    x: float,
+    width: float,
+    max_checks: int,
+    is_done: bool,
 ) -> Iterator[Shape]:
     """Draw the number of checks, and the outcome."""
     key = walk.mode
-    total = sum(hop.asked for hop in found)
-    made = (
-        walk.rules_asked
-        if is_done
-        else round(walk.rules_asked * sum(hop.asked for hop in found[:at]) / max(1, total))
-    )
-    yield bold_text(
-        f"{key}/asked",
-        x + 14,
-        FOOT + 17,
-        Words(f"checks: {made}", f"检查：{made} 次"),
-        size=LETTERS,
-    )
-    whole = width - 28
-    yield Rect(
-        f"{key}/meter", x + 14, FOOT + 30, whole, 10, r=5, fill="paper", stroke="line", layer=1
-    )
-    yield Rect(
-        f"{key}/meter/done",
-        x + 14,
-        FOOT + 30,
-        max(0.1, whole * made / max(1, most)),
-        10,
-        r=5,
-        fill="orange",
-        stroke=None,
-        layer=2,
-    )
+    checks = walk.rules_asked
     if not is_done:
-        return
-    for place, (name, result) in enumerate(_end(walk)):
-        y = FOOT + 62 + 22 * place
-        yield muted_text(f"{key}/end/{place}", x + 14, y, name, size=LETTERS)
-        text = fit(result, width - 74, LETTERS)
-        yield bold_right(f"{key}/end/{place}/said", x + width - 14, y, text, size=LETTERS)
-    good = walk.is_answered
+        # A walk need not record every check as a step, so scale its total by the progress.
+        total_steps = sum(hop.asked for hop in found)
+        steps_so_far = sum(hop.asked for hop in found[:at])
+        checks = round(checks * steps_so_far / max(1, total_steps))
+    left = x + _PADDING
+    text = Words(f"checks: {checks}", f"检查：{checks} 次")
+    yield bold_text(f"{key}/asked", left, _CHECKS_Y, text, size=LETTERS)
+    meter_width = width - 2 * _PADDING
+    filled_width = max(0.1, meter_width * checks / max(1, max_checks))
+    meter = (left, _METER_Y, meter_width, _METER_HEIGHT)
+    filled_part = (left, _METER_Y, filled_width, _METER_HEIGHT)
+    yield Rect(f"{key}/meter", *meter, r=5, fill="paper", stroke="line", layer=1)
+    yield Rect(f"{key}/meter/done", *filled_part, r=5, fill="orange", stroke=None, layer=2)
+    if is_done:
+        yield from _draw_results(walk, x, width)
+
+
+def _draw_results(walk: Walk, x: float, width: float) -> Iterator[Shape]:
+    key = walk.mode
+    for row, (name, result) in enumerate(_end(walk)):
+        y = _RESULTS_Y + _RESULT_PITCH * row
+        yield muted_text(f"{key}/end/{row}", x + _PADDING, y, name, size=LETTERS)
+        text = fit(result, width - _RESULT_TEXT_MARGINS, LETTERS)
+        yield bold_right(f"{key}/end/{row}/said", x + width - _PADDING, y, text, size=LETTERS)
     yield Icon(
         f"{key}/end/icon",
-        x + width - 16,
-        FOOT + 17,
-        "check" if good else "cross",
+        x + width - _ICON_FROM_RIGHT,
+        _CHECKS_Y,
+        "check" if walk.is_answered else "cross",
         size=14,
-        fill="green" if good else "vermillion",
+        fill="green" if walk.is_answered else "vermillion",
     )
 
 
 def _end(walk: Walk) -> Iterator[tuple[Words, Words]]:
     yield Words("end", "结果"), ENDS[walk.outcome]
-    yield Words("Pod", "Pod"), Words(*(walk.endpoint or "–",) * 2)
-    yield Words("sees", "看到"), Words(*(walk.arrived.source if walk.arrived else "–",) * 2)
+    yield Words("Pod", "Pod"), both(walk.endpoint or "–")
+    yield Words("sees", "看到"), both(walk.arrived.source if walk.arrived else "–")
 
 
 LEGEND = (

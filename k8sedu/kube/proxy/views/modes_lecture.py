@@ -19,6 +19,14 @@ from k8sedu.stage.scenes.shapes import Label, Rect, Shape
 LEFT = 220.0
 RIGHT = 1256.0
 ROWS = (190.0, 332.0, 470.0)
+_QUESTION_X = 30
+_CARD_MARGIN = 8
+_CARD_TOP = 20
+_CARD_HEIGHT = 520
+_MODE_NAME_Y = 72
+_ANSWER_MARGINS = 50
+_MAX_ANSWER_WIDTH = 210.0
+_ANSWER_HEIGHT = 88
 STEP_US = 1_000_000
 LONG = {"ipvs": "IPVS"}
 PROGRAM = Words("a program", "一个程序")
@@ -35,6 +43,7 @@ class Question(NamedTuple):
     odd: Callable[[Sequence[Walk]], set[str]]
     """Returns the modes whose answer stands out."""
     says: Callable[[Sequence[Walk], set[str]], Words]
+    """Returns the caption, given the walks and the modes that stand out."""
 
 
 def modes_lecture(walks: Sequence[Walk], title: str | Words) -> Document:
@@ -83,13 +92,13 @@ def _says_fewest(walks: Sequence[Walk], odd: set[str]) -> Words:
     names = _listed(odd, walks)
     least = min(walk.rules_asked for walk in walks)
     verb = inflected(len(odd), "checks", "check")
+    if len(odd) == 1:
+        return Words(
+            f"**{names.en} {verb} only {plural(least, 'rule')}.** So is it the fastest?",
+            f"**{names.zh} 只检查 {least} 条规则。**那么它最快吗？",
+        )
     return Words(
-        f"**{names.en} {verb} only {plural(least, 'rule')}.** So is it the fastest?"
-        if len(odd) == 1
-        else f"**{names.en} {verb} {plural(least, 'rule')}.**",
-        f"**{names.zh} 只检查 {least} 条规则。**那么它最快吗？"
-        if len(odd) == 1
-        else f"**{names.zh} 检查 {least} 条规则。**",
+        f"**{names.en} {verb} {plural(least, 'rule')}.**", f"**{names.zh} 检查 {least} 条规则。**"
     )
 
 
@@ -150,28 +159,22 @@ def _picture(walks: Sequence[Walk], answered: int) -> Iterator[Shape]:
     width = (RIGHT - LEFT) / len(walks)
     for column, walk in enumerate(walks):
         x = LEFT + column * width
-        yield Rect(
-            f"mode/{walk.mode}",
-            x + 8,
-            20,
-            width - 16,
-            520,
-            r=18,
-            fill="card",
-            stroke="muted",
-            layer=-2,
-        )
+        card = (x + _CARD_MARGIN, _CARD_TOP, width - 2 * _CARD_MARGIN, _CARD_HEIGHT)
+        yield Rect(f"mode/{walk.mode}", *card, r=18, fill="card", stroke="muted", layer=-2)
         name = LONG.get(walk.mode, walk.mode)
-        yield Label(f"mode/{walk.mode}/name", x + width / 2, 72, name, size=36, weight=700)
+        yield Label(
+            f"mode/{walk.mode}/name", x + width / 2, _MODE_NAME_Y, name, size=36, weight=700
+        )
+    # Before the first answer, the first row is already there, with question marks.
     for row, question in enumerate(QUESTIONS[: max(answered, 1)]):
-        yield bold_text(f"row/{row}", 30, ROWS[row], question.text, size=30)
+        yield bold_text(f"row/{row}", _QUESTION_X, ROWS[row], question.text, size=30)
         odd = question.odd(walks) if answered else set()
         for column, walk in enumerate(walks):
             x = LEFT + (column + 0.5) * width
             is_odd = walk.mode in odd
             text = question.answer(walk) if answered else Words("?", "？")
-            wide = min(width - 50, 210.0)
+            wide = min(width - _ANSWER_MARGINS, _MAX_ANSWER_WIDTH)
             if is_odd and row == answered - 1:
-                box = (x - wide / 2, ROWS[row] - 44, wide, 88)
+                box = (x - wide / 2, ROWS[row] - _ANSWER_HEIGHT / 2, wide, _ANSWER_HEIGHT)
                 yield halo_box(f"halo/{column}", box, "orange")
             yield part(f"answer/{row}/{walk.mode}", (x, ROWS[row]), text, w=wide, is_lit=is_odd)

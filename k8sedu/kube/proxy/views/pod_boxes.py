@@ -24,6 +24,10 @@ LETTERS = 13.5
 ROOM = 386.0
 """Height of the picture's upper part, which contains the Pods."""
 SHOWN = 5
+_GAP = PITCH - HIGH
+_CENTER_X = PODS + WIDE / 2
+_MORE_LABEL_Y = ROOM - 8
+_EMPTY_LABEL_Y = 200
 
 
 class PodBox(NamedTuple):
@@ -47,7 +51,8 @@ def shown(backends: Sequence[Backend], chosen: str) -> list[Backend]:
 def pod_boxes(backends: Sequence[Backend], chosen: str) -> Iterator[PodBox]:
     """Yield the place of each Pod from top to bottom, centered if there are few."""
     boxes = shown(backends, chosen)
-    top = (ROOM - 24 - (PITCH * len(boxes) - (PITCH - HIGH))) / 2 + 12
+    stack_height = PITCH * len(boxes) - _GAP
+    top = (ROOM - stack_height) / 2
     for place, backend in enumerate(boxes):
         yield PodBox(top + PITCH * place, backend)
 
@@ -74,16 +79,10 @@ def pods(
         yield _pod(box, names, labels, is_chosen=text == chosen, is_dead=text in dead)
     if len(backends) > SHOWN:
         more = Words(f"and {len(backends) - SHOWN} more", f"另有 {len(backends) - SHOWN} 个")
-        yield Label("pods/more", PODS + WIDE / 2, ROOM - 8, more, size=LETTERS, fill="muted")
+        yield Label("pods/more", _CENTER_X, _MORE_LABEL_Y, more, size=LETTERS, fill="muted")
     if not backends:
-        yield Label(
-            "pods/none",
-            PODS + WIDE / 2,
-            200,
-            Words("no endpoint", "没有端点"),
-            size=LETTERS,
-            fill="muted",
-        )
+        notice = Words("no endpoint", "没有端点")
+        yield Label("pods/none", _CENTER_X, _EMPTY_LABEL_Y, notice, size=LETTERS, fill="muted")
 
 
 def _state(backend: Backend, *, is_dead: bool) -> str:
@@ -102,19 +101,24 @@ def _pod(
     name = names.get(box.backend.ip, "")
     place = Box(PODS, box.y, WIDE, HIGH)
     state = _state(backend, is_dead=is_dead)
+    note = None
+    if state == "Ready":
+        note = backend.text if name else backend.node_name
+    # The same color as in the picture of the Service; in a walk, orange marks the matching rule.
+    owner = "vermillion" if state == "Running" else ""
+    label = _label(name or backend.text)
     return pod_box(
         f"pod/{backend.text}",
         place,
         labels[name or backend.ip],
         state,
-        note=(backend.text if name else backend.node_name) if state == "Ready" else None,
-        # As in the picture of the Service; in a walk, orange is the rule that matches.
-        owner="vermillion" if state == "Running" else "",
+        note=note,
+        owner=owner,
         size=LETTERS,
         is_quiet=not is_chosen,
         is_chosen=is_chosen,
         layer=1,
-        label=_label(name or backend.text),
+        label=label,
         details=_details(backend),
     )
 
@@ -127,12 +131,16 @@ def _details(backend: Backend) -> tuple[tuple[str | Words, str | Words], ...]:
     yes = Words("yes", "是")
     no = Words("no", "否")
     ip, port = socket_of(backend.text)
-    return (
+    location = (
         (Words("address", "地址"), ip),
         (Words("port", "端口"), str(port)),
         (Words("node", "节点"), backend.node_name or "–"),
-        (looks.POD_LOOKS["Ready"].words, yes if backend.is_ready else no),
-        (Words("serving", "服务中"), yes if backend.is_serving else no),
-        (looks.POD_LOOKS["Terminating"].words, yes if backend.is_terminating else no),
-        (Words("on this node", "在本节点"), yes if backend.is_local else no),
     )
+    flags = {
+        looks.POD_LOOKS["Ready"].words: backend.is_ready,
+        Words("serving", "服务中"): backend.is_serving,
+        looks.POD_LOOKS["Terminating"].words: backend.is_terminating,
+        Words("on this node", "在本节点"): backend.is_local,
+    }
+    conditions = [(label, yes if is_set else no) for label, is_set in flags.items()]
+    return (*location, *conditions)

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
 
 from k8sedu.kube.proxy.packet import (
     Step,
@@ -42,18 +43,8 @@ def short_rule(step: Step) -> Words:
     >>> packet = Packet("10.244.1.9", 40001, "10.96.0.7", 80)
     >>> match = '--comment "default/web -> 10.244.1.3:8080" -m statistic --mode random'
     >>> rule = f"-A KUBE-SVC-X {match} --probability 0.5 -j KUBE-SEP-Y"
-    >>> short_rule(
-    ...     Step(
-    ...         "PREROUTING",
-    ...         "nat",
-    ...         "KUBE-SVC-X",
-    ...         2,
-    ...         rule,
-    ...         True,
-    ...         Verdict("jump", "KUBE-SEP-Y"),
-    ...         packet,
-    ...     )
-    ... ).en
+    >>> verdict = Verdict("jump", "KUBE-SEP-Y")
+    >>> short_rule(Step("PREROUTING", "nat", "KUBE-SVC-X", 2, rule, True, verdict, packet)).en
     'p = 0.5 → 10.244.1.3:8080'
     """
     return short_text(step.rule, step.table)
@@ -98,18 +89,9 @@ def short_chain(step: Step) -> Words:
     """Return the title of a chain.
 
     >>> from k8sedu.kube.proxy.packet import Packet
-    >>> short_chain(
-    ...     Step(
-    ...         "FORWARD",
-    ...         "routing",
-    ...         "",
-    ...         0,
-    ...         "to 10.244.1.3",
-    ...         True,
-    ...         Verdict("out", "cbr0", link="by"),
-    ...         Packet("10.0.0.1", 1, "10.0.0.2", 2),
-    ...     )
-    ... ).zh
+    >>> packet = Packet("10.0.0.1", 1, "10.0.0.2", 2)
+    >>> verdict = Verdict("out", "cbr0", link="by")
+    >>> short_chain(Step("FORWARD", "routing", "", 0, "to 10.244.1.3", True, verdict, packet)).zh
     '路由'
     """
     if not step.chain:
@@ -132,43 +114,49 @@ PLACES: Mapping[str, Words] = {
 # -- iptables --------------------------------------------------------------------------------------
 
 
+class _Option(NamedTuple):
+    """One option of an iptables rule, such as `! -s 10.244.0.0/16`."""
+
+    name: str
+    value: str
+    is_negated: bool
+
+
+def _find_value(options: list[_Option], *names: str) -> str:
+    """Return the value of the first option with one of these names; empty if there is none."""
+    return next((option.value for option in options if option.name in names), "")
+
+
 def _iptables(rule: str) -> Words:
-    options = [
-        option
-        for option in _options(split_leniently(rule))
-        if not (option[0] in {"-d", "--dport"} and rule.startswith(OWN))
-    ]
-    comment = next((value for name, value, _ in options if name == "--comment"), "")
-    conditions = [
-        found
-        for name, value, is_not in options
-        if (found := _condition(name, value, is_not, options)) is not None
-    ]
-    target = _target(
-        next((value for name, value, _ in options if name in {"-j", "-g"}), ""), comment, options
-    )
-    phrases = [
-        separated(conditions),
-        target,
-    ]
+    options = list(_options(split_leniently(rule)))
+    if rule.startswith(OWN):
+        options = [option for option in options if option.name not in {"-d", "--dport"}]
+    comment = _find_value(options, "--comment")
+    phrases = (_condition(option, options) for option in options)
+    conditions = [phrase for phrase in phrases if phrase is not None]
+    target = _target(_find_value(options, "-j", "-g"), comment, options)
+    match_text = separated(conditions)
     if not conditions and "-> " in comment:
-        phrases[0] = Words("otherwise", "否则")
+        # The rule of a Service's last endpoint takes all remaining packets.
+        match_text = Words("otherwise", "否则")
     if conditions and PORTAL.match(comment) and target.en.startswith(CHAINS):
-        name = comment.partition(" ")[0]
-        return Words(
-            *(f"{name}  {part.removeprefix('to ').removeprefix('去往 ')}" for part in phrases[0])
-        )
-    return Words(*(" → ".join(filter(None, parts)) for parts in zip(*phrases, strict=True)))
+        # The Service's name from the comment says more than the hashed name of its chain.
+        service = comment.partition(" ")[0]
+        addresses = (text.removeprefix("to ").removeprefix("去往 ") for text in match_text)
+        return Words(*(f"{service}  {address}" for address in addresses))
+    parts_by_language = zip(match_text, target, strict=True)
+    return Words(*(" → ".join(filter(None, parts)) for parts in parts_by_language))
 
 
 OWN = ("-A KUBE-SVC-", "-A KUBE-SVL-", "-A KUBE-SEP-", "-A KUBE-EXT-", "-A KUBE-FW-")
 """Chains of one Service, in whose rules the Service's own address is redundant."""
 CHAINS = ("KUBE-SVC-", "KUBE-EXT-", "KUBE-SVL-", "KUBE-FW-")
 PORTAL = re.compile(r"\S+/\S+( |$)")
+"""Matches a comment that begins with a Service's namespace and name."""
 
 
-def _options(words: list[str]) -> Iterator[tuple[str, str, bool]]:
-    """Yield (option, its value, whether it is negated)."""
+def _options(words: list[str]) -> Iterator[_Option]:
+    """Yield each option, with all words up to the next option as its value."""
     place = 0
     is_not = False
     while place < len(words):
@@ -180,30 +168,28 @@ def _options(words: list[str]) -> Iterator[tuple[str, str, bool]]:
             until = place + 1
             while until < len(words) and not words[until].startswith("-") and words[until] != "!":
                 until += 1
-            yield word, " ".join(words[place + 1 : until]), is_not
+            yield _Option(word, " ".join(words[place + 1 : until]), is_not)
             place = until - 1
             is_not = False
         place += 1
 
 
-def _condition(
-    name: str,
-    value: str,
-    is_not: bool,  # noqa: FBT001 (a row)
-    options: list[tuple[str, str, bool]],
-) -> Words | None:
-    if name in SILENT and not (name == "-p" and value.lower() not in NOTHING):
+def _condition(option: _Option, options: list[_Option]) -> Words | None:
+    name, value, is_not = option
+    is_unusual_protocol = name == "-p" and value.lower() not in NOTHING
+    if name in SILENT and not is_unusual_protocol:
         return None
     phrase = CONDITIONS.get(name)
     if phrase is None:
         return None
+    # A destination address and its port become one phrase.
     if name == "-d":
-        port = next((number for option, number, _ in options if option == "--dport"), "")
+        port = _find_value(options, "--dport")
         value = value.removesuffix("/32") + (f":{port}" if port else "")
-    if name == "--dport" and any(option == "-d" for option, *_ in options):
+    if name == "--dport" and any(sibling.name == "-d" for sibling in options):
         return None
     english, chinese = phrase(value)
-    return Words(("not " if is_not else "") + english, ("非" if is_not else "") + chinese)
+    return Words(f"not {english}", f"非{chinese}") if is_not else Words(english, chinese)
 
 
 def _pair(english: str, chinese: str) -> Callable[[str], tuple[str, str]]:
@@ -230,14 +216,14 @@ CONDITIONS: Mapping[str, Callable[[str], tuple[str, str]]] = {
 }
 
 
-def _target(target: str, comment: str, options: list[tuple[str, str, bool]]) -> Words:
+def _target(target: str, comment: str, options: list[_Option]) -> Words:
     if target in TARGETS:
         return TARGETS[target]
     if target == "DNAT":
-        goal = next((value for name, value, _ in options if name == "--to-destination"), "")
+        goal = _find_value(options, "--to-destination")
         return Words(f"DNAT to {goal}", f"DNAT 到 {goal}")
     if target == "REDIRECT":
-        port = next((value for name, value, _ in options if name == "--to-ports"), "")
+        port = _find_value(options, "--to-ports")
         return Words(f"port {port} of the node", f"本节点的端口 {port}")
     goal = comment.rpartition("-> ")[2] if "-> " in comment else ""
     return Words(goal or target, goal or target)
@@ -264,5 +250,6 @@ def _nft(rule: str) -> Words:
     match = re.match(r"(numgen \w+ mod (\d+)) vmap \{", text)
     if match is not None:
         return Words(f"{match[1]} → one of {match[2]}", f"{match[1]} → {match[2]} 选 1")
+    # Reduce the name of an endpoint's chain to the address and port at its end.
     text = re.sub(r"endpoint-\w+-\S*?__(\S+)/(\d+)", r"\1:\2", text)
     return Words(text, text.replace("→ mark", "→ 打标记"))

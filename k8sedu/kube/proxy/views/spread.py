@@ -32,6 +32,16 @@ from k8sedu.trace import Trace
 
 ROLES = ("blue", "orange", "green", "purple", "sky", "vermillion")
 Walks = Iterable[Walk] | Mapping[str, Iterable[Walk]]
+_CHART_SIZE = (7.6, 3.8)
+_MAX_LABEL_WIDTH = 140
+_MAX_UNROTATED_LABELS = 5
+_MAX_LABELED_BARS = 12
+_GROUP_WIDTH = 0.72
+"""The width of all bars of one endpoint, where neighboring endpoints are 1 apart."""
+_BAR_FILL = 0.92
+"""The share of its slot that a bar fills."""
+_HEADROOM = 1.15
+_HEADROOM_WITH_LEGEND = 1.28
 
 
 def labelled(walks: Walks) -> dict[str, list[Walk]]:
@@ -91,22 +101,17 @@ def _rows(
     if not total:
         raise WalkError(f"no walk reached an endpoint ({failed} given)")
     share = 1 / len(names)
-    reach = NormalDist().inv_cdf((1 + confidence) / 2) * (share * (1 - share) / total) ** 0.5
-    low = max(0.0, share - reach)
-    high = min(1.0, share + reach)
-    return [
-        (
-            label,
-            name,
-            counts[name],
-            counts[name] / total,
-            share,
-            low,
-            high,
-            low <= counts[name] / total <= high,
-        )
-        for name in names
-    ]
+    z_score = NormalDist().inv_cdf((1 + confidence) / 2)
+    standard_error = (share * (1 - share) / total) ** 0.5
+    margin = z_score * standard_error
+    low = max(0.0, share - margin)
+    high = min(1.0, share + margin)
+    rows: list[tuple[object, ...]] = []
+    for name in names:
+        observed = counts[name] / total
+        is_within = low <= observed <= high
+        rows.append((label, name, counts[name], observed, share, low, high, is_within))
+    return rows
 
 
 def distribution_chart(
@@ -135,19 +140,21 @@ def distribution_chart(
     table = table if "label" in table else table.assign(label="")
     series = dict.fromkeys(table.label)
     names = list(dict.fromkeys(table.endpoint))
-    ax = charts.axes(ax, title=_title(table).in_(language), theme=theme, size=(7.6, 3.8))
+    ax = charts.axes(ax, title=_title(table).in_(language), theme=theme, size=_CHART_SIZE)
     with charts.style(theme):
         _bars(ax, table, names, list(series), theme)
         _band(ax, table, names, confidence, language=language, theme=theme)
-    labels = label_names(names, 140)
+    labels = label_names(names, _MAX_LABEL_WIDTH)
+    is_crowded = len(names) > _MAX_UNROTATED_LABELS
     ax.set_xticks(
         range(len(names)),
         [labels[name] for name in names],
-        rotation=0 if len(names) <= 5 else 30,
-        ha="center" if len(names) <= 5 else "right",
+        rotation=30 if is_crowded else 0,
+        ha="right" if is_crowded else "center",
     )
     ax.set_xlim(-0.6, len(names) - 0.4)
-    ax.set_ylim(0, max(table.share.max(), table.high.max()) * (1.28 if len(series) > 1 else 1.15))
+    headroom = _HEADROOM_WITH_LEGEND if len(series) > 1 else _HEADROOM
+    ax.set_ylim(0, max(table.share.max(), table.high.max()) * headroom)
     ax.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     ax.set_ylabel(Words("share of the requests", "占请求的比例").in_(language))
     return ax
@@ -170,15 +177,15 @@ def _title(table: pd.DataFrame) -> Words:
 
 
 def _bars(ax: Axes, table: pd.DataFrame, names: list[str], series: list[str], theme: Theme) -> None:
-    width = 0.72 / len(series)
+    width = _GROUP_WIDTH / len(series)
     for place, label in enumerate(series):
         rows = table[table.label == label]
-        at = [names.index(name) - 0.36 + width * (place + 0.5) for name in rows.endpoint]
+        offset = width * (place + 0.5)
+        at = [names.index(name) - _GROUP_WIDTH / 2 + offset for name in rows.endpoint]
         role = ROLES[place % len(ROLES)]
-        ax.bar(
-            at, rows.share, width=width * 0.92, color=colour(role, theme), label=label, linewidth=0
-        )
-        if len(series) * len(names) <= 12:
+        fill = colour(role, theme)
+        ax.bar(at, rows.share, width=width * _BAR_FILL, color=fill, label=label, linewidth=0)
+        if len(series) * len(names) <= _MAX_LABELED_BARS:
             for x, count in zip(at, rows.requests, strict=True):
                 ax.annotate(
                     str(count),
@@ -211,9 +218,8 @@ def _band(
     share = 1 / len(names)
     ax.axhspan(low, high, color=colour("muted", theme), alpha=0.22, zorder=2.5, linewidth=0)
     ax.axhline(share, color=colour("ink", theme), linewidth=1.2, linestyle=(0, (4, 2)), zorder=3)
-    label = Words(f"1/{len(names)}\n{confidence:.0%}", f"1/{len(names)}\n{confidence:.0%}").in_(
-        language
-    )
+    text = f"1/{len(names)}\n{confidence:.0%}"
+    label = Words(text, text).in_(language)
     ax.annotate(
         label,
         (1.01, share),

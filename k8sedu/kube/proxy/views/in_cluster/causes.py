@@ -105,10 +105,14 @@ def _mismatch(pod: Pod, service: Service) -> Cause:
         )
         return Cause(NO_MATCH, why, Words(f"in {pod.namespace}", f"在 {pod.namespace} 中"))
     key, value = min(service.spec.selector.items() - pod.labels.items())
-    keys = (
-        [key] if key in pod.labels else [each for each in pod.labels if not each.endswith("-hash")]
-    )
-    has = ", ".join(f"{each}={pod.labels[each]}" for each in keys[:3]) + ", …" * (len(keys) > 3)
+    if key in pod.labels:
+        keys = [key]
+    else:
+        # Controllers add labels such as pod-template-hash, which would only distract.
+        keys = [each for each in pod.labels if not each.endswith("-hash")]
+    has = ", ".join(f"{each}={pod.labels[each]}" for each in keys[:3])
+    if len(keys) > 3:
+        has += ", …"
     why = say(
         "it needs {wanted}, but the Pods have {has}",
         "它要求 {wanted}，而 Pod 的标签是 {has}",
@@ -117,7 +121,8 @@ def _mismatch(pod: Pod, service: Service) -> Cause:
     )
     name = key.rpartition("/")[2]
     if key in pod.labels:
-        return Cause(NO_MATCH, why, f"{'…' * (name != key)}{name}={pod.labels[key]}")
+        short_key = name if name == key else f"…{name}"
+        return Cause(NO_MATCH, why, f"{short_key}={pod.labels[key]}")
     return Cause(NO_MATCH, why, Words(f"no label {name}", f"没有标签 {name}"))
 
 
@@ -161,9 +166,8 @@ def _unready(pod: Pod) -> Cause:
         )
         return Cause(title, why)
     why = Words(f"{pod.name} has the status {status}", f"{pod.name} 的状态是 {status}")
-    return Cause(
-        title, why, "" if status in {"Running", "Pending", "ContainerCreating"} else status
-    )
+    is_ordinary = status in {"Running", "Pending", "ContainerCreating"}
+    return Cause(title, why, "" if is_ordinary else status)
 
 
 def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Cause | None:
@@ -183,13 +187,13 @@ def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Ca
         )
         return Cause(OTHER_PROTOCOL, why, note)
     if target is None:
+        port_names = ", ".join(each.name or str(each.container_port) for each in ports)
         why = say(
             "no {protocol} port is named “{name}”; the Pods declare {names}",
             "没有名为“{name}”的 {protocol} 端口；Pod 声明的端口：{names}",
             protocol=port.protocol,
             name=port.target_port,
-            names=", ".join(each.name or str(each.container_port) for each in ports)
-            or Words("none", "无"),
+            names=port_names or Words("none", "无"),
         )
         return Cause(
             WRONG_PORT, why, say("no port “{name}”", "没有端口 {name}", name=port.target_port)

@@ -51,10 +51,13 @@ CHANGES = {
 }
 NO_POLICIES = Words("These clients ignore NetworkPolicies.", "这些客户端不受 NetworkPolicy 限制。")
 ACTING = {"Service": "service", "EndpointSlice": "slice", "synced": "rules"}
+"""Kind of a step → the part of the picture that is highlighted."""
+_MAX_COMMAND_WIDTH = 700
+_MAX_ERROR_WIDTH = 640
 
 
 class _Reader:
-    """Follows the snapshots, and keeps what they forget: counts and deleted Pods."""
+    """Turns snapshots into moments, and adds what snapshots lack: counts and deleted Pods."""
 
     def __init__(self, requests: Sequence[Request], calls: Sequence[Request], key: str) -> None:
         self.calls = [call for call in calls if call.service == key]
@@ -65,6 +68,7 @@ class _Reader:
         first = next((place for place, each in own.items() if not each.failure), 0)
         self.requests = {place: each for place, each in own.items() if place >= first}
         self.counts: Counter[tuple[str, str, str]] = Counter()
+        """Client's node, Pod's address and failure → the number of such requests."""
         self.pods: dict[str, PodFacts] = {}
         self.causes: dict[int, Cause | None] = {}
         self.failures: dict[int, Counter[str]] = {}
@@ -80,9 +84,8 @@ class _Reader:
         before: Diagnosis | None = None
         for step, state, count in snapshots:
             service = state.services.get(service.key, service)
-            diagnosis = diagnose(
-                state, service, choose_node(state, node if node in state.nodes else None, {}), port
-            )
+            drawn_node = choose_node(state, node if node in state.nodes else None, {})
+            diagnosis = diagnose(state, service, drawn_node, port)
             new = {n: self.requests[n] for n in range(done, count) if n in self.requests}
             is_due = step.kind in {"command", "answer", "fault", "end"} or (
                 step.kind == "request" and new
@@ -154,7 +157,8 @@ class _Reader:
             )
             counts[key] += number
             sent[node] += number
-            lost[node] += number * bool(failure)
+            if failure:
+                lost[node] += number
         others = (
             each._replace(sent=sent[each.name], lost=lost[each.name]) for each in routing.others
         )
@@ -183,7 +187,9 @@ def _add_flights(moment: Moment, requests: dict[int, Request]) -> Moment:
     own = [(number, each) for number, each in requests.items() if each.node == routing.node]
     flights = []
     from_us = step.time_us
-    for number, each in reversed(own[:: -(len(own) // DOTS + 1)]):
+    # Sample backward, so that the last request is always drawn.
+    stride = len(own) // DOTS + 1
+    for number, each in reversed(own[::-stride]):
         flights.append(Flight(_make_connection(number, each, routing), from_us, each.time_us))
         from_us = each.time_us
     return Moment(step, routing._replace(flights=tuple(flights)))
@@ -210,9 +216,8 @@ def service_film(
     last = snapshots[-1].state
     if node is None and reader.calls and reader.calls[-1].node in last.nodes:
         node = reader.calls[-1].node
-    node = choose_node(
-        last, node, Counter(each.node for each in reader.requests.values() if each.failure)
-    )
+    losses = Counter(each.node for each in reader.requests.values() if each.failure)
+    node = choose_node(last, node, losses)
     index = choose_port(last, last.services.get(service.key, service), node, port)
     if index:
         reader.requests.clear()  # the clients call only the first port
@@ -243,14 +248,15 @@ def service_film(
 
     times_us = [moment.step.time_us for moment in shown]
     title = Words(f"Service routing: {service.name}", f"Service 路由：{service.name}")
+    marks = tuple(
+        Mark(step.time_us, *fault_mark(step)) for step, _ in shown if step.kind == "fault"
+    )
     return Document(
         title=title,
         frames=FramesOnDemand(times_us, partial(draw, PAGE), redraw),
         phone=FramesOnDemand(times_us, partial(draw, PHONE)),
         lecture=slides(shown, title, story),
-        marks=tuple(
-            Mark(step.time_us, *fault_mark(step)) for step, _ in shown if step.kind == "fault"
-        ),
+        marks=marks,
         parts=PARTS,
         pace="time",
         spotlight=False,
@@ -299,18 +305,14 @@ def _events(shown: Sequence[Moment], reader: _Reader) -> Iterator[Point]:
         if step.kind in {"fault", "command"}:
             if not new:  # failures that merely continue are not the result of this line
                 seen.clear()
-            line = step.detail.text.removeprefix("kubectl ")
-            words = fault_mark(step)[1] if step.kind == "fault" else fit(step.detail.text, 700)
-            yield Point(
-                place, "line", say("**{line}**", "**{line}**", line=words), line.partition(" ")[0]
-            )
+            verb = step.detail.text.removeprefix("kubectl ").partition(" ")[0]
+            is_fault = step.kind == "fault"
+            line = fault_mark(step)[1] if is_fault else fit(step.detail.text, _MAX_COMMAND_WIDTH)
+            yield Point(place, "line", say("**{line}**", "**{line}**", line=line), verb)
         elif step.kind == "answer":
-            why = fit(str(step.detail.problem), 640)
-            yield Point(
-                place,
-                "outcome",
-                say("**The command fails:** {why}", "**命令失败：** {why}", why=why),
-            )
+            why = fit(str(step.detail.problem), _MAX_ERROR_WIDTH)
+            caption = say("**The command fails:** {why}", "**命令失败：** {why}", why=why)
+            yield Point(place, "outcome", caption)
         elif step.kind in CHANGES and routing.listed:
             yield Point(place, "detail", CHANGES[step.kind])
         elif step.kind == "request":
@@ -331,15 +333,20 @@ def _states(shown: Sequence[Moment], reader: _Reader) -> Iterator[Point]:
     yield Point(0, "opening", texts[0])
     for text, group in groupby(range(last), key=texts.__getitem__):
         places = list(group)
-        lasts_us = shown[places[-1] + 1].step.time_us - shown[places[0]].step.time_us
+        start_us = shown[places[0]].step.time_us
+        end_us = shown[places[-1] + 1].step.time_us
         # A line keeps its own caption, so its result takes the next moment.
         free = [place for place in places if shown[place].step.kind not in {"fault", "command"}]
-        if free and free[0] and lasts_us >= LASTING_US:
+        if free and free[0] > 0 and end_us - start_us >= LASTING_US:
             cause = causes[free[0]]
             yield Point(free[0], "outcome", text, cause.title.en if cause else "working")
     failures = reader.failures[shown[last].step.index].most_common(1)
     routing = shown[last].routing
     ending = _explain(routing, causes[last])
-    if causes[last] is None and (failures or routing.total()):
-        ending = _describe_failure(failures[0][0]) if failures else result(routing)
+    if causes[last] is None:
+        if failures:
+            main_failure, _ = failures[0]
+            ending = _describe_failure(main_failure)
+        elif routing.total():
+            ending = result(routing)
     yield Point(last, "ending", ending)

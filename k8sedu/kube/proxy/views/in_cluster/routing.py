@@ -153,17 +153,18 @@ def _read_rules(state: ClusterState, facts: ServiceFacts, node: NodeState) -> Ru
 def _add_pods(routing: Routing, state: ClusterState, service: Service, index: int) -> Diagnosis:
     """Add a row for each intended Pod, and for each other endpoint that is listed or has a rule."""
     port = service.spec.ports[index] if service.spec.ports else None
-    by_ip = {pod.status.pod_ip: pod for pod in state.pods}
-    owners = {
-        each: by_ip.get(address_of(each)) for each in (*routing.listed, *routing.rules.endpoints)
-    }
-    known = set(map(address_of, owners))
     intended = find_intended_pods(service, state.pods, state.services.values())
-    for each in intended:
-        ip = each.status.pod_ip
+    by_ip = {pod.status.pod_ip: pod for pod in state.pods}
+    endpoints = (*routing.listed, *routing.rules.endpoints)
+    owners = {endpoint: by_ip.get(address_of(endpoint)) for endpoint in endpoints}
+    known = set(map(address_of, owners))
+    for intended_pod in intended:
+        ip = intended_pod.status.pod_ip
         if ip not in known:
-            target = find_port(each, port) if port and ip else None
-            owners[f"{ip}:{target}" if target else ip or each.name] = each
+            # Without an endpoint, a row is identified by the Pod's address, or else by its name.
+            target = find_port(intended_pod, port) if port and ip else None
+            row_key = f"{ip}:{target}" if target else (ip or intended_pod.name)
+            owners[row_key] = intended_pod
     rows = []
     causes = []
     for endpoint, pod in sorted(owners.items()):
@@ -183,7 +184,7 @@ def _add_pods(routing: Routing, state: ClusterState, service: Service, index: in
             causes.append((rank, cause))
     selected = sum(selects(service, pod) for pod in intended) if service.spec.selector else None
     selected = 0 if routing.service.is_missing else selected
-    main = max(causes, key=lambda each: each[0])[1] if causes else None
+    _, main = max(causes, key=lambda ranked: ranked[0], default=(None, None))
     return Diagnosis(routing._replace(pods=tuple(rows), selected=selected), main)
 
 

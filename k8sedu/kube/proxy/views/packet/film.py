@@ -88,14 +88,8 @@ def packet_scene(walk: Walk, node: Any = None, *, names: Mapping[str, str] | Non
     rewritten, or the end if it is not rewritten.
     """
     walk_moments = tuple(_told(walk, node))
-    chosen = next(
-        (
-            walk_moment
-            for walk_moment in walk_moments
-            if walk_moment.step is not None and _rewrites(walk_moment.step)
-        ),
-        walk_moments[-1],
-    )
+    rewrites = (moment for moment in walk_moments if moment.step and _rewrites(moment.step))
+    chosen = next(rewrites, walk_moments[-1])
     return drawn_scene(chosen, drawn_of(walk, node, names), caption=caption(chosen, walk, node))
 
 
@@ -113,15 +107,11 @@ def _told(walk: Walk, node: Any) -> Iterator[Moment]:
 
 
 def _jumps(told: tuple[Moment, ...]) -> tuple[Jump, ...]:
+    rewrites = [index for index, moment in enumerate(told) if moment.step and _changes(moment.step)]
+    arrivals = [index for index, moment in enumerate(told) if moment.kind == "arrive"]
     wanted = {
-        Words("rewriting", "改写"): [
-            n
-            for n, walk_moment in enumerate(told)
-            if walk_moment.step is not None and _changes(walk_moment.step)
-        ],
-        Words("Pod", "Pod"): [
-            n for n, walk_moment in enumerate(told) if walk_moment.kind == "arrive"
-        ],
+        Words("rewriting", "改写"): rewrites,
+        Words("Pod", "Pod"): arrivals,
         Words("end", "结束"): [len(told) - 1],
     }
     return tuple(Jump(label, tuple(steps)) for label, steps in wanted.items() if steps)
@@ -131,10 +121,7 @@ def _changes(step: Step) -> bool:
     return step.verdict.action in CHANGES
 
 
-CHANGES = {
-    *("DNAT", "SNAT", "MASQUERADE", "REDIRECT"),
-    *("connects", "rewritten from", "rewritten to"),
-}
+CHANGES = {"DNAT", "SNAT", "MASQUERADE", "REDIRECT", "connects", "rewritten from", "rewritten to"}
 """Actions that change the addresses of a packet."""
 
 
@@ -167,6 +154,7 @@ def walk_table(walk: Walk) -> pd.DataFrame:
     """
     import pandas as pd  # imported here, because a film does not need it
 
+    # A step's first seven fields are the columns from "hook" to "verdict".
     rows = [
         (way, *step[:7], str(step.packet), step.why)
         for way, steps in (("there", walk.steps), ("back", walk.back))

@@ -44,6 +44,15 @@ CHOICE = re.compile(r'-> (\S+?)"')
 """The endpoint in the comment of the iptables rule that chooses this endpoint."""
 SHARE = re.compile(r"--probability ([\d.]+)")
 
+_CLIENT_HEIGHT = 112
+_CLIENT_BOX = (CLIENT_X - CARD_W / 2, CARD_Y - _CLIENT_HEIGHT / 2, CARD_W, _CLIENT_HEIGHT)
+_CLIENT_RIGHT = (CLIENT_X + CARD_W / 2, CARD_Y)
+_RULE_HEIGHT = 72.0
+_POD_LEFT = PROGRAM_X - PROGRAM_W / 2
+_POD_COLUMN_HEIGHT = HEIGHT - 104
+_POD_GAP = 12
+_ARROW_GAP = 4
+
 ENDS = {
     "rejected": Words(
         "**The node rejects it,** and the client knows at once.",
@@ -124,6 +133,7 @@ def walk_lecture(
     """
     choices = _choices(walk, node)
     place = next((n for n, each in enumerate(choices) if each.endpoint == walk.endpoint), 0)
+    # Scroll just far enough to show the chosen endpoint and the one after it.
     first = max(0, min(place - MOST_ROWS + 2, len(choices) - MOST_ROWS))
     shown = choices[first : first + MOST_ROWS]
     story = Story(
@@ -165,7 +175,7 @@ def _ruled(deciding: list[Step], walk: Walk, node: Any) -> Iterator[Choice]:
     shares: dict[str, Words] = {}
     for text in (*(step.rule for step in deciding), *unasked(visit, walk.mode, node)):
         found = CHOICE.search(text)
-        if found is None or "--rcheck" in text:
+        if found is None or "--rcheck" in text:  # --rcheck marks a rule for session affinity
             continue
         share = SHARE.search(text)
         one_in = round(1 / float(share[1])) if share and float(share[1]) else 0
@@ -192,44 +202,40 @@ def _steps(story: Story) -> Iterator[tuple[str, int, Words]]:
         (n for n, each in enumerate(story.choices) if each.endpoint == walk.endpoint), None
     )
     if chosen is not None and walk.endpoint:
-        count = len(story.choices) + story.hidden
-        if count > 1 and not walk.is_known:
-            yield (
-                "rules",
-                0,
-                Words(
-                    f"**{story.node or 'The node'} lists {count} Pods** for this address.",
-                    f"**{story.node or '节点'} 知道：**这个地址有 {count} 个 Pod。",
-                ),
-            )
-        for number, choice in enumerate(story.choices[:chosen], start=1):
-            if choice.share.en:
-                pod = story.pod(choice.endpoint)
-                yield (
-                    "pass",
-                    number,
-                    Words(
-                        f"**{choice.share.en} goes to {pod}.** Not this one.",
-                        f"**{choice.share.zh}，给 {pod}。**这次没有抽中。",
-                    ),
-                )
-        yield "choose", chosen, _chosen(story, story.choices[chosen])
+        yield from _iter_choice_steps(story, chosen)
     if walk.outcome != "delivered" or walk.arrived is None:
         yield "stop", 0, ENDS.get(walk.outcome, ENDS["dropped"])
         return
     pod = story.pod(walk.endpoint)
     sender = walk.arrived.source
     who = Words("the node", "节点") if walk.is_masqueraded else Words("the client", "客户端")
-    yield (
-        "arrive",
-        chosen or 0,
-        Words(
-            f"**{pod} sees {who.en}'s address,** {sender}.",
-            f"**{pod} 看到的是{who.zh}的地址，**{sender}。",
-        ),
+    caption = Words(
+        f"**{pod} sees {who.en}'s address,** {sender}.",
+        f"**{pod} 看到的是{who.zh}的地址，**{sender}。",
     )
+    yield "arrive", chosen or 0, caption
     if walk.answer is not None:
         yield "answer", chosen or 0, _closing(story, walk.answer.source)
+
+
+def _iter_choice_steps(story: Story, chosen_index: int) -> Iterator[tuple[str, int, Words]]:
+    """Yield the steps in which the node tries one rule after another, until one matches."""
+    count = len(story.choices) + story.hidden
+    if count > 1 and not story.walk.is_known:
+        caption = Words(
+            f"**{story.node or 'The node'} lists {count} Pods** for this address.",
+            f"**{story.node or '节点'} 知道：**这个地址有 {count} 个 Pod。",
+        )
+        yield "rules", 0, caption
+    for number, choice in enumerate(story.choices[:chosen_index], start=1):
+        if choice.share.en:
+            pod = story.pod(choice.endpoint)
+            caption = Words(
+                f"**{choice.share.en} goes to {pod}.** Not this one.",
+                f"**{choice.share.zh}，给 {pod}。**这次没有抽中。",
+            )
+            yield "pass", number, caption
+    yield "choose", chosen_index, _chosen(story, story.choices[chosen_index])
 
 
 def _closing(story: Story, sender: str) -> Words:
@@ -280,22 +286,22 @@ def _chosen(story: Story, choice: Choice) -> Words:
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(story: Story, kind: str, passed: int) -> Iterator[Shape]:
+def _picture(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
     walk = story.walk
     is_back = kind == "answer"
-    end = walk.answer if is_back else None
-    ip, port = (
-        (end.source, end.source_port)
-        if end is not None
-        else (walk.packet.destination, walk.packet.destination_port)
-    )
+    if is_back and walk.answer is not None:
+        ip = walk.answer.source
+        port = walk.answer.source_port
+    else:
+        ip = walk.packet.destination
+        port = walk.packet.destination_port
     first = Words(f"from {ip}", f"来自 {ip}") if is_back else Words(f"to {ip}", f"去往 {ip}")
     port_words = Words(f"port {port}", f"端口 {port}")
     yield from client(
         Words("client", "客户端"), (first, port_words), role="green" if is_back else "orange"
     )
     if kind == "ask":
-        yield halo_box("halo", (CLIENT_X - CARD_W / 2, CARD_Y - 56, CARD_W, 112), "orange")
+        yield halo_box("halo", _CLIENT_BOX, "orange")
         yield from _pods(story, "")
         return
     more = (
@@ -310,40 +316,46 @@ def _picture(story: Story, kind: str, passed: int) -> Iterator[Shape]:
     if kind == "stop":
         text = STOPS.get(walk.outcome, STOPS["dropped"])
         yield from rules((Rule("stop", text, state="fits"),))
-        yield way("way/in", (CLIENT_X + CARD_W / 2, CARD_Y), (RULES_X - 4, row_y(0, 1)))
+        yield way("way/in", _CLIENT_RIGHT, (RULES_X - _ARROW_GAP, row_y(0, 1)))
         return
-    yield from _choice(story, kind, passed)
+    yield from _choice(story, kind, rules_passed)
 
 
-def _choice(story: Story, kind: str, passed: int) -> Iterator[Shape]:
+def _choice(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
     """Draw the rules with their Pods, and the path so far."""
     count = len(story.choices)
     is_made = kind in {"choose", "arrive", "answer"}
     shown = [
-        _rule(story, choice, number, passed, is_made=is_made)
+        _rule(story, choice, number, rules_passed, is_decided=is_made)
         for number, choice in enumerate(story.choices)
     ]
     yield from rules(shown, has_halo=kind == "choose")
     reached = story.walk.endpoint if kind in {"arrive", "answer"} else ""
     yield from _pods(story, reached, is_counted=kind == "answer")
     if kind == "pass":
-        tried = (RULES_X, row_y(passed - 1, count) - 36, RULES_W, 72.0)
+        tried = (RULES_X, row_y(rules_passed - 1, count) - _RULE_HEIGHT / 2, RULES_W, _RULE_HEIGHT)
         yield halo_box("halo", tried, "orange")
     if kind == "arrive":
         high = _pod_high(story)
-        box = (PROGRAM_X - PROGRAM_W / 2, row_y(passed, count) - high / 2, PROGRAM_W, high)
+        box = (_POD_LEFT, row_y(rules_passed, count) - high / 2, PROGRAM_W, high)
         yield halo_box("halo", box, "blue")
     if kind == "answer":
-        yield halo_box("halo", (CLIENT_X - CARD_W / 2, CARD_Y - 56, CARD_W, 112), "green")
+        yield halo_box("halo", _CLIENT_BOX, "green")
     if is_made:
-        y = row_y(passed, count)
-        ends = [
-            ((CLIENT_X + CARD_W / 2, CARD_Y), (RULES_X - 4, y)),
-            ((RULES_X + RULES_W, y), (PROGRAM_X - PROGRAM_W / 2 - 4, y)),
-        ]
-        role = "green" if kind == "answer" else "orange"
-        for name, (start, end) in zip(("way/in", "way/out"), ends, strict=True):
-            yield way(name, *((end, start) if kind == "answer" else (start, end)), role=role)
+        yield from _draw_arrows(row_y(rules_passed, count), is_reply=kind == "answer")
+
+
+def _draw_arrows(rule_y: float, *, is_reply: bool) -> Iterator[Shape]:
+    """Draw the arrows from the client to the matching rule and on to its Pod, or back."""
+    arrows = {
+        "way/in": (_CLIENT_RIGHT, (RULES_X - _ARROW_GAP, rule_y)),
+        "way/out": ((RULES_X + RULES_W, rule_y), (_POD_LEFT - _ARROW_GAP, rule_y)),
+    }
+    for name, (left, right) in arrows.items():
+        if is_reply:
+            yield way(name, right, left, role="green")
+        else:
+            yield way(name, left, right, role="orange")
 
 
 def _pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[Shape]:
@@ -360,20 +372,23 @@ def _pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[S
 
 
 def _pod_high(story: Story) -> float:
-    return min(PROGRAM_H, (HEIGHT - 104) / max(len(story.choices), 1) - 12)
+    return min(PROGRAM_H, _POD_COLUMN_HEIGHT / max(len(story.choices), 1) - _POD_GAP)
 
 
-def _rule(story: Story, choice: Choice, number: int, passed: int, *, is_made: bool) -> Rule:
+def _rule(
+    story: Story, choice: Choice, number: int, rules_passed: int, *, is_decided: bool
+) -> Rule:
     """Return the picture of the rule for a Pod. Only rules with a share are checked one after the
     other.
     """
     ip, port = socket_of(choice.endpoint)
     pod = story.pod(choice.endpoint)
     has_share = bool(choice.share.en)
-    text, short = (choice.share, pod) if has_share else (pod, "")
+    text = choice.share if has_share else pod
+    short = pod if has_share else ""
     state: State = "idle"
-    if is_made and number == passed:
+    if is_decided and number == rules_passed:
         state = "fits"
-    elif has_share and number < passed:
+    elif has_share and number < rules_passed:
         state = "passed"
     return Rule(name=choice.endpoint, text=text, short=short, target=address(ip, port), state=state)

@@ -15,6 +15,10 @@ from k8sedu.stage.scenes.shapes import Circle, Label, Line, Shape
 WIDTH = 904.0
 LINE = 416.0
 LETTERS = 14.0
+_MARGIN = 55
+_LABEL_Y = LINE + 23
+_DOT_RADIUS = 6
+_CURRENT_DOT_RADIUS = 8
 
 
 class Station(NamedTuple):
@@ -47,7 +51,8 @@ def _hooks(steps: Sequence[Step]) -> Iterator[tuple[str | Words, int]]:
 
 def station_x(number: int, count: int) -> float:
     """Return the position of one of `count` stations on the line."""
-    return 55 + (WIDTH - 110) / max(1, count - 1) * number
+    pitch = (WIDTH - 2 * _MARGIN) / max(1, count - 1)
+    return _MARGIN + pitch * number
 
 
 def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
@@ -58,26 +63,16 @@ def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
     for place, (label, _, is_back) in enumerate(places):
         x = station_x(place, count)
         role = "green" if is_back else "orange"
-        if place:
-            yield Line(
-                f"line/{place}",
-                station_x(place - 1, count),
-                LINE,
-                x,
-                LINE,
-                stroke=role if place <= here else "line",
-                width=3,
-            )
-        is_here = place == here
         shade = role if place <= here else "line"
+        if place:
+            previous_x = station_x(place - 1, count)
+            yield Line(f"line/{place}", previous_x, LINE, x, LINE, stroke=shade, width=3)
+        is_here = place == here
         ink, weight = ("ink", 600) if is_here else ("muted", 400)
-        yield Label(
-            f"stop/{place}/name", x, LINE + 23, label, size=LETTERS, fill=ink, weight=weight
-        )
+        yield Label(f"stop/{place}/name", x, _LABEL_Y, label, size=LETTERS, fill=ink, weight=weight)
         fill = shade if place <= here else "paper"
-        yield Circle(
-            f"stop/{place}", x, LINE, 8 if is_here else 6, fill=fill, stroke=shade, width=2, layer=1
-        )
+        radius = _CURRENT_DOT_RADIUS if is_here else _DOT_RADIUS
+        yield Circle(f"stop/{place}", x, LINE, radius, fill=fill, stroke=shade, width=2, layer=1)
 
 
 def _is_reached(moment: Moment, number: int, *, is_back: bool) -> bool:

@@ -1,5 +1,6 @@
-"""A packet's path on a telephone: client and Service are above the node, and the Pods below it. The
-line of hooks has two rows, the second one from right to left.
+"""A packet's path on a phone: client and Service are above the node, and the Pods below it. The
+line of hooks has two rows, the second one from right to left. Each panel maps a region or a point
+of the wide picture (the source) to its place on the phone.
 
 Left out: the arrows into the node and to the Pod, which would cross the rules. The packet still
 moves there.
@@ -8,7 +9,9 @@ moves there.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import ceil
 
+from k8sedu.kube.proxy.views.packet import geometry
 from k8sedu.kube.proxy.views.packet.line import LINE, station_x
 from k8sedu.kube.proxy.views.pod_boxes import HIGH, LETTERS, PITCH, PODS, ROOM, WIDE
 from k8sedu.stage.scenes.box import Box
@@ -17,14 +20,48 @@ from k8sedu.stage.scenes.panels import LETTERS_ACROSS, Panel, left_out, moved, p
 NARROW = LETTERS * LETTERS_ACROSS
 NODE_TOP = 70.0
 PODS_IN_ROW = 3
+_NODE_GAP = 8
+_RIGHT_COLUMN_X = 318
+
+# The top row: the client, an arrow with the packet, the Service and its note.
+_CLIENT_WIDTH = 125
+_ARROW_START = (128, 30)
+_PACKET_ON_ARROW = (140, 30)
+_ARROW_END = (158, 30)
+_SERVICE_X = 162
+_NOTE_SOURCE_OFFSET = 70
+_NOTE = Box(_RIGHT_COLUMN_X, 8, NARROW - _RIGHT_COLUMN_X, 44)
+
+# The bottom of the node: the table of addresses, and the meter.
+_TABLE_TOP = 304
+_TABLE_COLUMNS = ((178, 60, 2, 44), (238, 152, 46, 126), (390, 176, 172, 146))
+"""For each column: its x and width in the source, and then on the phone."""
+_METER_SOURCE = Box(566, _TABLE_TOP, 160, 80)
+_METER = Box(_RIGHT_COLUMN_X, NODE_TOP + _TABLE_TOP, NARROW - _RIGHT_COLUMN_X - 4, 80)
+
+# The Pods, and the labels "and 3 more" and "no endpoint".
+_PACKET_FROM_POD_RIGHT = 16
+_MORE_SOURCE = Box(PODS, ROOM - 20, WIDE, 24)
+_MORE_OFFSET = 14
+_PACKET_ROOM = 30
+_NO_ENDPOINT_SOURCE = Box(PODS - _PACKET_ROOM, 180, WIDE + _PACKET_ROOM, 40)
+
+# The line of hooks.
+_MAX_SINGLE_ROW = 4
+_FIRST_ROW_OFFSET = 30
+_ROW_PITCH = 22
+_NAME_SOURCE_TOP = LINE + 14
+_NAME_SIZE = 18
+_NAME_GAP = 10
+_NAME_MARGIN = 2
 
 
 def panels(
     *, client: Box, service: Box, node: Box, pod_tops: Sequence[float], stations: int
 ) -> tuple[Panel, ...]:
     """Return the panels of a picture with these boxes, Pods and number of stations."""
-    top = NODE_TOP + node.h + 8
-    rows = max(1, -(-len(pod_tops) // PODS_IN_ROW))
+    top = NODE_TOP + node.h + _NODE_GAP
+    rows = max(1, ceil(len(pod_tops) / PODS_IN_ROW))
     return (
         left_out("way/node", "way/pod"),
         *_line(stations, top + PITCH * rows),
@@ -37,21 +74,22 @@ def panels(
 def _ends(client: Box, service: Box) -> Iterator[Panel]:
     """Yield the client, the Service with its note, and the arrow between them."""
     bottom = client.y + client.h
-    yield pinned((client.middle, bottom + 2), (128, 30), "way/service")
-    yield pinned((client.middle, service.y - 4), (158, 30), "way/service")
-    yield pinned((client.middle, bottom + 24), (140, 30), "packet")
-    yield pinned((client.x + client.w + 16, client.level), (140, 30), "packet")
-    yield Panel(client, Box(1, 2, 125, client.h))
-    yield Panel(service, Box(162, 1, service.w, service.h))
-    yield Panel(Box(0, service.y + 70, service.w, 44), Box(318, 8, NARROW - 318, 44))
+    right = client.x + client.w
+    yield pinned((client.middle, bottom + geometry.ARROW_START_GAP), _ARROW_START, "way/service")
+    yield pinned((client.middle, service.y - geometry.ARROW_END_GAP), _ARROW_END, "way/service")
+    yield pinned((client.middle, bottom + geometry.PACKET_BELOW_CLIENT), _PACKET_ON_ARROW, "packet")
+    yield pinned((right + geometry.PACKET_BESIDE_CLIENT, client.level), _PACKET_ON_ARROW, "packet")
+    yield Panel(client, Box(1, 2, _CLIENT_WIDTH, client.h))
+    yield Panel(service, Box(_SERVICE_X, 1, service.w, service.h))
+    yield Panel(Box(0, service.y + _NOTE_SOURCE_OFFSET, service.w, _NOTE.h), _NOTE)
 
 
 def _node(node: Box) -> Iterator[Panel]:
     """Yield the node. Each column of its table has a panel, so that addresses do not overlap."""
-    for x, w, new_x, new_w in ((178, 60, 2, 44), (238, 152, 46, 126), (390, 176, 172, 146)):
-        source = Box(x, 304, w, node.h - 304)
+    for x, w, new_x, new_w in _TABLE_COLUMNS:
+        source = Box(x, _TABLE_TOP, w, node.h - _TABLE_TOP)
         yield Panel(source, Box(new_x, NODE_TOP + source.y, new_w, source.h), ("table/",))
-    yield Panel(Box(566, 304, 160, 80), Box(318, NODE_TOP + 304, NARROW - 322, 80), ("meter",))
+    yield Panel(_METER_SOURCE, _METER, ("meter",))
     yield Panel(node, Box(1, NODE_TOP, NARROW - 2, node.h))
 
 
@@ -62,23 +100,31 @@ def _pods(tops: Sequence[float], top: float) -> Iterator[Panel]:
         row, column = divmod(number, PODS_IN_ROW)
         x = 1 + pitch * column
         y = top + PITCH * row
-        yield pinned((PODS - 17, old + HIGH / 2), (x + WIDE - 16, y), "packet")
+        packet_source = (PODS - geometry.PACKET_BEFORE_POD, old + HIGH / 2)
+        yield pinned(packet_source, (x + WIDE - _PACKET_FROM_POD_RIGHT, y), "packet")
         yield moved(Box(PODS, old, WIDE, PITCH - 1), x, y)
     last = top + PITCH * (len(tops) // PODS_IN_ROW)
-    yield moved(Box(PODS, ROOM - 20, WIDE, 24), NARROW - WIDE, last + 14, "pods/more")
+    yield moved(_MORE_SOURCE, NARROW - WIDE, last + _MORE_OFFSET, "pods/more")
     if not tops:
-        yield moved(Box(PODS - 30, 180, WIDE + 30, 40), NARROW / 2 - WIDE / 2 - 30, top)
+        yield moved(_NO_ENDPOINT_SOURCE, NARROW / 2 - WIDE / 2 - _PACKET_ROOM, top)
 
 
 def _line(stations: int, top: float) -> Iterator[Panel]:
     """Yield each station, with its name above the first row or below the second one."""
-    in_row = -(-stations // 2) if stations > 4 else stations
+    in_row = ceil(stations / 2) if stations > _MAX_SINGLE_ROW else stations
     pitch = NARROW / in_row
     for number in range(stations):
-        is_back = number >= in_row
-        x = pitch * (2 * in_row - 1 - number if is_back else number)
+        y = top + _FIRST_ROW_OFFSET
+        if number < in_row:
+            column = number
+            name_y = y - _NAME_GAP - _NAME_SIZE
+        else:
+            column = 2 * in_row - 1 - number
+            y += _ROW_PITCH
+            name_y = y + _NAME_GAP
+        x = pitch * column
         old = station_x(number, stations)
-        y = top + 30 + 22 * is_back
-        name = Box(x + 2, y + (10 if is_back else -28), pitch - 4, 18)
-        yield Panel(Box(old - 9, LINE + 14, 18, 18), name, ("stop/",))
+        name_source = Box(old - _NAME_SIZE / 2, _NAME_SOURCE_TOP, _NAME_SIZE, _NAME_SIZE)
+        name = Box(x + _NAME_MARGIN, name_y, pitch - 2 * _NAME_MARGIN, _NAME_SIZE)
+        yield Panel(name_source, name, ("stop/",))
         yield pinned((old, LINE), (x + pitch / 2, y), "stop/", "line/")

@@ -70,14 +70,10 @@ def backends_of(walk: Walk, node: Any) -> tuple[Any, ...]:
     """Return the endpoints of the target Service port that the node's kube-proxy knows about."""
     if node is None:
         return ()
-    return next(
-        (
-            backends
-            for name, backends in node.tracker.backends.items()
-            if str(name) == walk.service_port
-        ),
-        (),
-    )
+    for name, backends in node.tracker.backends.items():
+        if str(name) == walk.service_port:
+            return tuple(backends)
+    return ()
 
 
 def arrived(walk: Walk) -> Words:
@@ -93,9 +89,9 @@ def arrived(walk: Walk) -> Words:
         remark = Words(
             f"It sees the client's own address, {source}.", f"它看到的来源就是客户端 {source}。"
         )
+    checks = plural(walk.rules_asked, "check")
     return Words(
-        f"**The Pod at {walk.endpoint} gets the packet** after {plural(walk.rules_asked, 'check')}."
-        f" {remark.en}",
+        f"**The Pod at {walk.endpoint} gets the packet** after {checks}. {remark.en}",
         f"**{walk.endpoint} 的 Pod 收到数据包，** 共比较了 {walk.rules_asked} 次。{remark.zh}",
     )
 
@@ -110,9 +106,8 @@ def ended(walk: Walk) -> Words:
             " which Pod responded.",
             f"**响应来自 {back}，** 正是客户端访问的地址；它不知道是哪个 Pod 响应的。",
         )
-    return Words(
-        f"**{title.en}:** {_sentence(walk.reason.en)}.", f"**{title.zh}：** {walk.reason.zh}。"
-    )
+    reason_en = walk.reason.en.rstrip(".")
+    return Words(f"**{title.en}:** {reason_en}.", f"**{title.zh}：** {walk.reason.zh}。")
 
 
 ENDS = {
@@ -122,10 +117,6 @@ ENDS = {
     "unserved": Words("Not for a Service", "与 Service 无关"),
     "refused": Words("No program listens there", "无人监听"),
 }
-
-
-def _sentence(text: str) -> str:
-    return text.rstrip(".")
 
 
 def stepped(step: Step, misses: int) -> Words:
@@ -237,7 +228,7 @@ SAID = {
     ),
     "SNAT": Words("**The source is rewritten** to {from}.", "**改写源地址** 为 {from}。"),
 }
-"""Action of a verdict → its caption; `{x}` is replaced with the target."""
+"""Action of a verdict → its caption; `{x}` is the target, and `{n}` the number of the rule."""
 
 
 def _misses(moment: Moment, walk: Walk) -> int:
