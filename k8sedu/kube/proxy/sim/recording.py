@@ -59,7 +59,7 @@ class Recording(ClusterRecording):
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:  # noqa: ARG002 (what counts is the object)
         """Record that a component has written or removed an object."""
         if isinstance(found, Pod):
-            self._see(found, is_gone=is_gone)
+            self._track_pod(found, is_gone=is_gone)
         elif isinstance(found, EndpointSlice):
             self.slices.pop(found.name, None)
             if not is_gone:
@@ -68,7 +68,7 @@ class Recording(ClusterRecording):
             endpoints = tuple(f"{endpoint.addresses[0]}:{port}" for endpoint in self.endpoints())
             self.note("endpoints_changed", "controller", endpoints=endpoints)
 
-    def _see(self, pod: Pod, *, is_gone: bool) -> None:
+    def _track_pod(self, pod: Pod, *, is_gone: bool) -> None:
         before = self.pods.get(pod.name, GONE)
         if not self.has_begun and pod.status.pod_ip:
             before = Frozen(
@@ -77,10 +77,10 @@ class Recording(ClusterRecording):
         if before.state == "dead":
             return  # the Pod's death is already recorded, and this write only changes the Pod's object
         after = before.evolve(
-            state=_state(pod, is_gone=is_gone), is_ready=is_ready(pod) and not is_gone
+            state=_classify_pod(pod, is_gone=is_gone), is_ready=is_ready(pod) and not is_gone
         )
         self.pods[pod.name] = after
-        if kind := _happened(before, after):
+        if kind := _name_transition(before, after):
             self.note(kind, pod.name, ip=after.ip, node=after.node)
 
     def started(self, pod: Pod, ip: str) -> None:
@@ -106,9 +106,9 @@ class Recording(ClusterRecording):
 
     def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (only `kube.sim` records causes)
         """Record a step."""
-        self._record(kind, actor, freeze(detail))
+        self._record_service_step(kind, actor, freeze(detail))
 
-    def _record(self, kind: str, actor: str, detail: Frozen) -> None:
+    def _record_service_step(self, kind: str, actor: str, detail: Frozen) -> None:
         if self.has_begun:
             frame = self.frame() if self.recorder.frames else None
             self.recorder.record(self.cluster.now_us, kind, actor, detail, frame)
@@ -118,17 +118,17 @@ class Recording(ClusterRecording):
     def request(self, client: Sender, walk: Walk, outcome: str) -> None:
         """Record a client's new connection, with its outcome."""
         self._counts[outcome] += 1
-        tries = sum(step.verdict.action == "gives up" for step in walk.steps)
+        failed_attempts = sum(step.verdict.action == "gives up" for step in walk.steps)
         chains = (f"{step.table}/{step.chain}" for step in walk.steps if step.chain)
         distinct_chains = tuple(dict.fromkeys(chains))
-        steps = tuple(map(_told, walk.steps))
+        steps = tuple(map(_summarize_step, walk.steps))
         detail: dict[str, Any] = {
             "client": client.name,
             "node": client.node.name,
             "endpoint": walk.endpoint,
             "outcome": outcome,
             "is_known": walk.is_known,
-            "tries": tries + 1,
+            "tries": failed_attempts + 1,
             "rules_asked": walk.rules_asked,
             "reason_en": walk.reason.en,
             "reason_zh": walk.reason.zh,
@@ -136,7 +136,7 @@ class Recording(ClusterRecording):
             "steps": steps,
         }
         self._last_request = Frozen(detail)
-        self._record("request", client.name, self._last_request)
+        self._record_service_step("request", client.name, self._last_request)
 
     def opened(self, client: Sender, line: int, endpoint: str) -> None:
         """Record the start of a long-lived connection."""
@@ -167,13 +167,13 @@ class Recording(ClusterRecording):
 
     def frame(self) -> Frozen:
         """Return the current state as a `k8sedu.kube.proxy.frames.ServiceFrame`."""
-        written = tuple(
-            (endpoint.addresses[0], *_conditions(endpoint)) for endpoint in self.endpoints()
+        slice_entries = tuple(
+            (endpoint.addresses[0], *_read_conditions(endpoint)) for endpoint in self.endpoints()
         )
-        nodes = {name: _node(node) for name, node in self.cluster.nodes.items()}
+        nodes = {name: _freeze_proxy(node) for name, node in self.cluster.nodes.items()}
         return Frozen(
             pods=Frozen(self.pods),
-            slice=written,
+            slice=slice_entries,
             nodes=Frozen(nodes),
             counts=Frozen(self._counts),
             last=self._last_request,
@@ -181,7 +181,7 @@ class Recording(ClusterRecording):
         )
 
 
-def _state(pod: Pod, *, is_gone: bool) -> str:
+def _classify_pod(pod: Pod, *, is_gone: bool) -> str:
     if is_gone:
         return "dead"
     if pod.metadata.deletion_timestamp:
@@ -189,7 +189,7 @@ def _state(pod: Pod, *, is_gone: bool) -> str:
     return "running" if pod.status.phase == "Running" else "starting"
 
 
-def _happened(before: Frozen, after: Frozen) -> str:
+def _name_transition(before: Frozen, after: Frozen) -> str:
     """Return the event between two states of a Pod; empty if nothing has happened."""
     if after.state != before.state and after.state in {"dead", "terminating"}:
         return "gone" if after.state == "dead" else "delete"
@@ -198,7 +198,7 @@ def _happened(before: Frozen, after: Frozen) -> str:
     return "ready" if after.is_ready else "unready"
 
 
-def _node(proxy: ModeProxy) -> Frozen:
+def _freeze_proxy(proxy: ModeProxy) -> Frozen:
     return Frozen(
         known=proxy.known(),
         is_stale=proxy.is_stale,
@@ -209,9 +209,9 @@ def _node(proxy: ModeProxy) -> Frozen:
     )
 
 
-def _conditions(found: Endpoint) -> tuple[bool, bool, bool]:
+def _read_conditions(endpoint: Endpoint) -> tuple[bool, bool, bool]:
     """Return ready, serving and terminating, with the API's defaults for unset conditions."""
-    conditions = found.conditions
+    conditions = endpoint.conditions
     return (
         conditions.ready is not False,
         conditions.serving is not False,
@@ -219,5 +219,5 @@ def _conditions(found: Endpoint) -> tuple[bool, bool, bool]:
     )
 
 
-def _told(step: Step) -> tuple[str, str, str, str, str]:
+def _summarize_step(step: Step) -> tuple[str, str, str, str, str]:
     return step.hook, step.table, step.chain, step.rule, step.verdict

@@ -31,8 +31,10 @@ class Parameters(NamedTuple):
     @classmethod
     def thaw(cls, stored: Mapping[str, Any]) -> Parameters:
         """Return the parameters that a trace or a scenario has."""
-        flat = {name: value for name, value in stored.items() if name not in ("plan", "objects")}
-        settings = READER.read_group(RunSettings(**flat))
+        setting_values = {
+            name: value for name, value in stored.items() if name not in ("plan", "objects")
+        }
+        settings = READER.read_group(RunSettings(**setting_values))
         faults = read_script(stored["plan"])
         return cls(settings, topology_of(stored), faults, round(settings.duration_ms * 1_000))
 

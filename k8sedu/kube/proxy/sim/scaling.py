@@ -94,19 +94,21 @@ def scaling(
         LimitError: the Services have too many endpoints together.
     """
     sizes = tuple(services)
-    names = tuple(modes)
+    mode_names = tuple(modes)
     check_numbers(services=sizes, endpoints=endpoints, seed=seed, samples=samples)
-    _check(sizes, names, endpoints, samples)
-    tasks = [(mode, size) for size in sizes for mode in names]
+    _check_arguments(sizes, mode_names, endpoints, samples)
+    tasks = [(mode, size) for size in sizes for mode in mode_names]
     trial = _Trial(endpoints, samples, clock)
     costs = (trial.cost(mode, size, stream(seed, mode, size)) for mode, size in tasks)
     return tuple(collected(MEASURING, costs, len(tasks), CASES, wanted=progress))
 
 
-def _check(sizes: tuple[int, ...], modes: tuple[str, ...], endpoints: int, samples: int) -> None:
-    wrong = next((size for size in sizes if not 1 <= size <= 62_000), None)
-    if wrong is not None:
-        raise ProxyRunError(f"services contains {wrong}, expected numbers from 1 to 62,000")
+def _check_arguments(
+    sizes: tuple[int, ...], modes: tuple[str, ...], endpoints: int, samples: int
+) -> None:
+    invalid_size = next((size for size in sizes if not 1 <= size <= 62_000), None)
+    if invalid_size is not None:
+        raise ProxyRunError(f"services contains {invalid_size}, expected numbers from 1 to 62,000")
     if not 1 <= endpoints <= 250 or samples < 1:
         raise ProxyRunError(
             f"endpoints must be from 1 to 250 and samples at least 1, got {endpoints} and {samples}"
@@ -122,11 +124,11 @@ def crowd(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePor
     ports = []
     for number in range(count):
         name = ServicePortName("default", f"web-{number}", "http")
-        place = f"{number // 250}.{number % 250 + 1}"
-        ports.append(ServicePort(name, f"10.96.{place}", 80))
+        last_octets = f"{number // 250}.{number % 250 + 1}"
+        ports.append(ServicePort(name, f"10.96.{last_octets}", 80))
         tracker.ports[name] = ports[-1]
         tracker.backends[name] = tuple(
-            Backend(f"172.{16 + host}.{place}", 8080) for host in range(endpoints)
+            Backend(f"172.{16 + host}.{last_octets}", 8080) for host in range(endpoints)
         )
     return ports
 
@@ -157,25 +159,30 @@ class _Trial(NamedTuple):
         node = ProxyNode(proxy_settings("node-1", 1), (mode,))
         proxier = node.mode(mode)
         ports = crowd(node.tracker, size, self.endpoints)
-        record, full_s = self._timed(lambda: proxier.sync(node.tracker, Update(is_full=True)))
+        record, full_s = self._time_call(lambda: proxier.sync(node.tracker, Update(is_full=True)))
         rules, written_full = counted(node, mode, record)
-        first = _asked(proxier, ports[0], rng, 0)
-        last = _asked(proxier, ports[-1], rng, 1)
-        chosen = rng.sample(ports, min(self.samples, size))
-        many, walk_s = self._timed(
-            lambda: [_asked(proxier, port, rng, turn) for turn, port in enumerate(chosen, 2)]
+        checks_first = _count_checked_rules(proxier, ports[0], rng, 0)
+        checks_last = _count_checked_rules(proxier, ports[-1], rng, 1)
+        sample = rng.sample(ports, min(self.samples, size))
+        sample_checks, walk_s = self._time_call(
+            lambda: [
+                _count_checked_rules(proxier, port, rng, connection_number)
+                for connection_number, port in enumerate(sample, 2)
+            ]
         )
-        update = _changed(node.tracker, ports[size // 2].name)
-        record, change_s = self._timed(lambda: proxier.sync(node.tracker, update, now_ms=60_000))
+        update = _change_one_endpoint(node.tracker, ports[size // 2].name)
+        record, change_s = self._time_call(
+            lambda: proxier.sync(node.tracker, update, now_ms=60_000)
+        )
         _, written_change = counted(node, mode, record)
-        mean_walk_s = None if walk_s is None else walk_s / len(chosen)
+        mean_walk_s = None if walk_s is None else walk_s / len(sample)
         return Cost(
             mode,
             services=size,
             rules=rules,
-            asked_first=first,
-            asked_last=last,
-            asked_mean=sum(many) / len(many),
+            asked_first=checks_first,
+            asked_last=checks_last,
+            asked_mean=sum(sample_checks) / len(sample_checks),
             written_full=written_full,
             written_change=written_change,
             full_s=full_s,
@@ -183,7 +190,7 @@ class _Trial(NamedTuple):
             walk_s=mean_walk_s,
         )
 
-    def _timed(self, action: Callable[[], T]) -> tuple[T, float | None]:
+    def _time_call(self, action: Callable[[], T]) -> tuple[T, float | None]:
         if self.clock is None:
             return action(), None
         start = self.clock()
@@ -191,13 +198,15 @@ class _Trial(NamedTuple):
         return result, self.clock() - start
 
 
-def _changed(tracker: ChangeTracker, name: ServicePortName) -> Update:
+def _change_one_endpoint(tracker: ChangeTracker, name: ServicePortName) -> Update:
     """Give one endpoint of a Service a new address."""
     first, *others = tracker.backends[name]
     tracker.backends[name] = (replace(first, ip="172.31.255.254"), *others)
     return Update(services=frozenset({name.service}), ports={name: None})
 
 
-def _asked(found: Mode, port: ServicePort, rng: Random, turn: int) -> int:
-    packet = Packet("10.244.1.200", 20_000 + turn, port.cluster_ip, port.port)
-    return found.route(packet, rng=rng).rules_asked
+def _count_checked_rules(
+    proxier: Mode, port: ServicePort, rng: Random, connection_number: int
+) -> int:
+    packet = Packet("10.244.1.200", 20_000 + connection_number, port.cluster_ip, port.port)
+    return proxier.route(packet, rng=rng).rules_asked

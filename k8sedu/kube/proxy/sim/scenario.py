@@ -27,26 +27,26 @@ def told(scenario: Scenario | str | Path) -> tuple[tuple[str, ...], dict[str, An
         ScenarioError: the file is not a scenario.
         ProxyRunError: the scenario is for a different system, or a setting does not exist.
     """
-    given = scenario if isinstance(scenario, Scenario) else read(scenario)
+    parsed = scenario if isinstance(scenario, Scenario) else read(scenario)
     settings = {
         name: tuple(value) if isinstance(value, list) else value
-        for name, value in dict(given.parameters).items()
+        for name, value in dict(parsed.parameters).items()
     }
-    known = {*RunSettings._fields, "seed"}
+    valid_names = {*RunSettings._fields, "seed"}
     topology = settings.get("objects")
     if isinstance(topology, dict) and topology.keys() <= set(Topology._fields):
-        known.add("objects")
-    unknown = next((name for name in settings if name not in known), None)
-    if given.system != SYSTEM:
+        valid_names.add("objects")
+    unknown = next((name for name in settings if name not in valid_names), None)
+    if parsed.system != SYSTEM:
         raise ProxyRunError(
-            f"scenario {given.name!r} is for the system {given.system!r}, expected {SYSTEM}"
+            f"scenario {parsed.name!r} is for the system {parsed.system!r}, expected {SYSTEM}"
         )
     if unknown is not None:
         raise ProxyRunError(
-            f"scenario {given.name!r} has the setting {unknown!r}, expected one of"
+            f"scenario {parsed.name!r} has the setting {unknown!r}, expected one of"
             f" {', '.join(RunSettings._fields)}, seed"
         )
-    return tuple(fault.format(SYSTEM) for fault in read_script(given.faults)), settings
+    return tuple(fault.format(SYSTEM) for fault in read_script(parsed.faults)), settings
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:

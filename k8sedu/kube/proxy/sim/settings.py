@@ -94,15 +94,17 @@ class RunSettings(NamedTuple):
             LimitError: there are too many.
         """
         duration_s = self.duration_ms / 1_000
-        short = round((self.nodes * self.requests_per_s + self.outside_per_s) * duration_s)
-        on_open = round(self.nodes * self.keep_open * max(1, self.requests_per_s) * duration_s)
-        if short + on_open > PROXY_REQUESTS.most:
+        short_lived = round((self.nodes * self.requests_per_s + self.outside_per_s) * duration_s)
+        long_lived = round(self.nodes * self.keep_open * max(1, self.requests_per_s) * duration_s)
+        if short_lived + long_lived > PROXY_REQUESTS.most:
             raise PROXY_REQUESTS.error(
-                f"the run would have about {short:,} short requests and {on_open:,} on long-lived"
+                f"the run would have about {short_lived:,} short requests and {long_lived:,} on long-lived"
                 " connections"
             )
-        if short > step_limit.most:
-            raise step_limit.error(f"the run would have about {short:,} requests, each a step")
+        if short_lived > step_limit.most:
+            raise step_limit.error(
+                f"the run would have about {short_lived:,} requests, each a step"
+            )
 
     def recorded(self) -> dict[str, object]:
         """Return the settings that a trace records. The outside client is among them only if there

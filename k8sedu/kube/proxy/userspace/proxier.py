@@ -93,14 +93,18 @@ class PortalTables:
             return None
         if chain not in self._chains:
             lines = (
-                _jumps(chain)
+                _build_jump_rules(chain)
                 if chain in _JUMPS
-                else (line for of in self._lines_by_port.values() for line in of.get(chain, ()))
+                else (
+                    line
+                    for chains in self._lines_by_port.values()
+                    for line in chains.get(chain, ())
+                )
             )
-            self._chains[chain] = tuple(self._rule(line) for line in lines)
+            self._chains[chain] = tuple(self._parse_rule(line) for line in lines)
         return self._chains[chain]
 
-    def _rule(self, line: str) -> Rule:
+    def _parse_rule(self, line: str) -> Rule:
         if line not in self._parsed_rules:
             self._parsed_rules[line] = rule(line)
         return self._parsed_rules[line]
@@ -117,14 +121,14 @@ class PortalTables:
         return "ACCEPT"
 
 
-def _jumps(chain: str) -> Iterator[str]:
+def _build_jump_rules(chain: str) -> Iterator[str]:
     portals, node_ports = _JUMPS[chain]
     yield (
         f'-A {chain} -m comment --comment "handle ClusterIPs; NOTE: this must be before the'
         f' NodePort rules" -j {portals}'
     )
-    last = "handle service NodePorts; NOTE: this must be the last rule in the chain"
-    yield f'-A {chain} -m addrtype --dst-type LOCAL -m comment --comment "{last}" -j {node_ports}'
+    comment = "handle service NodePorts; NOTE: this must be the last rule in the chain"
+    yield f'-A {chain} -m addrtype --dst-type LOCAL -m comment --comment "{comment}" -j {node_ports}'
 
 
 def _append_target(matches: list[str], target: str) -> list[str]:
@@ -166,10 +170,10 @@ class Userspace:
         for name in names:
             port = tracker.ports.get(name)
             if port is None:
-                closed += self._close(name)
+                closed += self._close_listener(name)
                 continue
-            opened += self._open(name)
-            written += self.tables.put(name, self._portals(port, self.listeners[name]))
+            opened += self._open_listener(name)
+            written += self.tables.put(name, self._build_portal_rules(port, self.listeners[name]))
             ready = tuple(
                 backend.text for backend in tracker.backends.get(name, ()) if backend.is_ready
             )
@@ -185,42 +189,44 @@ class Userspace:
             stale=stale,
         )
 
-    def _open(self, name: ServicePortName) -> list[int]:
+    def _open_listener(self, name: ServicePortName) -> list[int]:
         """Listen for a Service port. Return the newly opened port, if any, as a list."""
         if name in self.listeners:
             return []
-        freed = self._released_ports.setdefault(name.protocol, [])
-        number = (
-            heappop(freed) if freed else FIRST_PORT + self._used_port_counts.get(name.protocol, 0)
+        released = self._released_ports.setdefault(name.protocol, [])
+        listen_port = (
+            heappop(released)
+            if released
+            else FIRST_PORT + self._used_port_counts.get(name.protocol, 0)
         )
-        if number > LAST_PORT:
+        if listen_port > LAST_PORT:
             raise NoPortError(
                 f"{name} needs its own port on the node, but all ports from {FIRST_PORT} to"
                 f" {LAST_PORT} are in use"
             )
         self._used_port_counts[name.protocol] = max(
-            self._used_port_counts.get(name.protocol, 0), number - FIRST_PORT + 1
+            self._used_port_counts.get(name.protocol, 0), listen_port - FIRST_PORT + 1
         )
-        self.listeners[name] = number
-        self._service_by_listener[name.protocol, number] = name
-        return [number]
+        self.listeners[name] = listen_port
+        self._service_by_listener[name.protocol, listen_port] = name
+        return [listen_port]
 
-    def _close(self, name: ServicePortName) -> list[int]:
+    def _close_listener(self, name: ServicePortName) -> list[int]:
         """Stop listening for a Service port. Return the closed port, if any, as a list."""
         self.tables.put(name, None)
         self.balancers.pop(name, None)
-        number = self.listeners.pop(name, None)
-        if number is None:
+        listen_port = self.listeners.pop(name, None)
+        if listen_port is None:
             return []
-        del self._service_by_listener[name.protocol, number]
-        heappush(self._released_ports[name.protocol], number)
-        return [number]
+        del self._service_by_listener[name.protocol, listen_port]
+        heappush(self._released_ports[name.protocol], listen_port)
+        return [listen_port]
 
     def listening(self, packet: Packet) -> ServicePortName | None:
         """Return the Service port whose listening port a packet has reached."""
         return self._service_by_listener.get((packet.protocol, packet.destination_port))
 
-    def _portals(self, port: ServicePort, number: int) -> dict[str, list[str]]:
+    def _build_portal_rules(self, port: ServicePort, listen_port: int) -> dict[str, list[str]]:
         """Return the rules for packets from Pods and from outside, and the rules for packets from
         the node's own programs.
         """
@@ -231,24 +237,24 @@ class Userspace:
             if family_of(self.settings.node_ip) == "IPv4"
             else f"[{self.settings.node_ip}]"
         )
-        redirect = f"-j REDIRECT --to-ports {number}"
-        dnat = f"-j DNAT --to-destination {host}:{number}"
-        length = 128 if self.settings.is_ipv6 else 32
+        redirect = f"-j REDIRECT --to-ports {listen_port}"
+        dnat = f"-j DNAT --to-destination {host}:{listen_port}"
+        prefix_length = 128 if self.settings.is_ipv6 else 32
         ips = (port.cluster_ip, *port.external_ips, *port.load_balancer_vips)
-        meant = [
-            f"-d {ip}/{length} -p {protocol} {comment} -m {protocol} --dport {port.port}"
+        address_matches = [
+            f"-d {ip}/{prefix_length} -p {protocol} {comment} -m {protocol} --dport {port.port}"
             for ip in ips
         ]
-        node = (
+        node_port_matches = (
             [f"-p {protocol} {comment} -m {protocol} --dport {port.node_port}"]
             if port.node_port
             else []
         )
         return {
-            "KUBE-PORTALS-CONTAINER": _append_target(meant, redirect),
-            "KUBE-PORTALS-HOST": _append_target(meant, dnat),
-            "KUBE-NODEPORT-CONTAINER": _append_target(node, redirect),
-            "KUBE-NODEPORT-HOST": _append_target(node, dnat),
+            "KUBE-PORTALS-CONTAINER": _append_target(address_matches, redirect),
+            "KUBE-PORTALS-HOST": _append_target(address_matches, dnat),
+            "KUBE-NODEPORT-CONTAINER": _append_target(node_port_matches, redirect),
+            "KUBE-NODEPORT-HOST": _append_target(node_port_matches, dnat),
         }
 
     def route(

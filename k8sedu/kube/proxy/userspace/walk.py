@@ -93,22 +93,22 @@ class UserspacePath(NetfilterPath):
         if self.sent is not None or hook not in {"PREROUTING", "OUTPUT"}:
             return Ended(packet)
         self._walker.steps = self.steps
-        before = self._walker.asked
-        ended = self._walker.enter("nat", hook, packet)
-        self.asked += self._walker.asked - before
-        return Ended(ended.packet)
+        checks_before = self._walker.asked
+        result = self._walker.enter("nat", hook, packet)
+        self.asked += self._walker.asked - checks_before
+        return Ended(result.packet)
 
     def walk(self, packet: Packet) -> Walk:
         """Send the packet into the program and on to an endpoint, and the reply back."""
-        known = self.conntrack.find(packet, now_ms=self.now_ms)
-        arrived = _keep_five_tuple(self.go(packet, known).packet)
+        connection = self.conntrack.find(packet, now_ms=self.now_ms)
+        arrived = _keep_five_tuple(self.go(packet, connection).packet)
         name = self.program.listening(arrived) if self.is_local(arrived.destination) else None
         service_port = str(name) if name else ""
-        if known is None:
+        if connection is None:
             self.conntrack.add(
                 _keep_five_tuple(packet), arrived, now_ms=self.now_ms, chosen_by=service_port
             )
-        has_session = self._session(packet) is not None
+        has_session = self._find_session(packet) is not None
         walk = Walk(
             mode="userspace",
             packet=packet,
@@ -121,87 +121,87 @@ class UserspacePath(NetfilterPath):
             answer=packet.answer(),
             reason=unserved(packet),
         )
-        return walk if name is None else self._served(walk, arrived, name)
+        return walk if name is None else self._forward_to_endpoint(walk, arrived, name)
 
-    def _served(self, walk: Walk, arrived: Packet, name: ServicePortName) -> Walk:
+    def _forward_to_endpoint(self, walk: Walk, arrived: Packet, name: ServicePortName) -> Walk:
         """Forward the packet to an endpoint, as the program does."""
-        self._program(
+        self._record_proxy_step(
             arrived, str(name), 0, LISTENS.format(port=arrived.destination_port), Verdict("accepts")
         )
-        known = self._session(walk.packet)
-        sent = known.sent if known is not None else self._connected(arrived, name)
+        session = self._find_session(walk.packet)
+        outgoing = session.sent if session is not None else self._connect_to_endpoint(arrived, name)
         is_broken = (
-            known is not None
+            session is not None
             and arrived.protocol == "TCP"
-            and not self.program.is_up(_place(known.sent))
+            and not self.program.is_up(_format_destination(session.sent))
         )
-        if sent is None or is_broken:
-            return self._hung_up(walk, name, sent)
-        self.program.sessions[walk.packet.flow] = Session(sent, self.now_ms)
-        endpoint = _place(sent)
-        there = tuple(self.steps)
+        if outgoing is None or is_broken:
+            return self._close_connection(walk, name, outgoing)
+        self.program.sessions[walk.packet.flow] = Session(outgoing, self.now_ms)
+        endpoint = _format_destination(outgoing)
+        request_steps = tuple(self.steps)
         self.steps = []
         return walk._replace(
             outcome="delivered",
-            arrived=sent,
+            arrived=outgoing,
             endpoint=endpoint,
-            steps=there,
-            back=self._back(walk.packet, sent, str(name)),
-            reason=delivered(str(name), endpoint, walk.packet, sent),
+            steps=request_steps,
+            back=self._relay_reply(walk.packet, outgoing, str(name)),
+            reason=delivered(str(name), endpoint, walk.packet, outgoing),
         )
 
-    def _session(self, packet: Packet) -> Session | None:
+    def _find_session(self, packet: Packet) -> Session | None:
         """Return the program's session for a connection."""
         session = self.program.sessions.get(packet.flow)
-        is_over = (
+        has_expired = (
             session is not None
             and packet.protocol == "UDP"
             and self.now_ms - session.used_ms > UDP_IDLE_MS
         )
-        return None if is_over else session
+        return None if has_expired else session
 
-    def _hung_up(self, walk: Walk, name: ServicePortName, lost_packet: Packet | None) -> Walk:
+    def _close_connection(
+        self, walk: Walk, name: ServicePortName, lost_packet: Packet | None
+    ) -> Walk:
         """Close the accepted connection, as the program does."""
         self.conntrack.close(walk.packet, now_ms=self.now_ms)
         self.program.sessions.pop(walk.packet.flow, None)
         reason = hung_up(
             str(name),
             has_any=bool(self.program.balancers[name].endpoints),
-            lost=_place(lost_packet) if lost_packet is not None else "",
+            lost=_format_destination(lost_packet) if lost_packet is not None else "",
         )
         return walk._replace(
             outcome="refused", arrived=None, answer=None, steps=tuple(self.steps), reason=reason
         )
 
-    def _connected(self, arrived: Packet, name: ServicePortName) -> Packet | None:
+    def _connect_to_endpoint(self, arrived: Packet, name: ServicePortName) -> Packet | None:
         """Try one endpoint after another. Return the packet to the first that accepts, if any."""
         balancer = self.program.balancers[name]
-        starts_anew = False
-        tries = DIAL_TIMEOUTS_MS if arrived.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
-        for number, timeout_ms in enumerate(tries, 1):
-            endpoint = balancer.next_for(
-                arrived.source, now_ms=self.now_ms, starts_anew=starts_anew
-            )
+        is_retry = False
+        timeouts_ms = DIAL_TIMEOUTS_MS if arrived.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
+        for attempt, timeout_ms in enumerate(timeouts_ms, 1):
+            endpoint = balancer.next_for(arrived.source, now_ms=self.now_ms, starts_anew=is_retry)
             if endpoint is None:
                 return None
             ip, port = socket_of(endpoint)
             source = node_address(self.settings, self.settings.interface_of(ip))
-            sent = Packet(
+            outgoing = Packet(
                 source,
                 source_port=self.rng.randrange(32_768, 61_000),
                 destination=ip,
                 destination_port=port,
                 protocol=arrived.protocol,
             )
-            rule = NEXT_ENDPOINT.format(number=number, endpoint=endpoint)
+            rule = NEXT_ENDPOINT.format(number=attempt, endpoint=endpoint)
             if self.program.is_up(endpoint) or arrived.protocol == "UDP":
                 success = Verdict("connects", endpoint, link="to")
-                self._program(sent, str(name), number, rule, success)
-                self._record_routing_step(sent)
-                return sent
+                self._record_proxy_step(outgoing, str(name), attempt, rule, success)
+                self._record_routing_step(outgoing)
+                return outgoing
             failure = Verdict("gives up", f"{timeout_ms} ms", link="after")
-            self._program(arrived, str(name), number, rule, failure)
-            starts_anew = True
+            self._record_proxy_step(arrived, str(name), attempt, rule, failure)
+            is_retry = True
         return None
 
     def _record_routing_step(self, packet: Packet) -> None:
@@ -219,7 +219,7 @@ class UserspacePath(NetfilterPath):
             )
         )
 
-    def _program(
+    def _record_proxy_step(
         self, packet: Packet, chain: str, number: int, rule: str, verdict: Verdict
     ) -> None:
         self.steps.append(
@@ -235,20 +235,20 @@ class UserspacePath(NetfilterPath):
             )
         )
 
-    def _back(self, packet: Packet, sent: Packet, name: str) -> tuple[Step, ...]:
+    def _relay_reply(self, packet: Packet, outgoing: Packet, name: str) -> tuple[Step, ...]:
         """Return the reply: the program copies it, and conntrack replaces its source with the
         address that the client used.
         """
-        self._program(
-            sent.answer(),
+        self._record_proxy_step(
+            outgoing.answer(),
             name,
             0,
             ANSWER,
             Verdict("copies it", "the client", link="to"),
         )
-        known = self.conntrack.find(packet, now_ms=self.now_ms)
-        if known is not None:
-            self.go(known.sent.answer(), known)
+        connection = self.conntrack.find(packet, now_ms=self.now_ms)
+        if connection is not None:
+            self.go(connection.sent.answer(), connection)
         return tuple(self.steps)
 
     def service_named(self, steps: tuple[Step, ...]) -> str:
@@ -268,8 +268,8 @@ def _keep_five_tuple(packet: Packet) -> Packet:
     return Packet(*packet[:5])
 
 
-def _place(sent: Packet) -> str:
-    return socket_text(sent.destination, sent.destination_port)
+def _format_destination(packet: Packet) -> str:
+    return socket_text(packet.destination, packet.destination_port)
 
 
 def hung_up(service: str, *, has_any: bool, lost: str = "") -> Words:

@@ -51,20 +51,22 @@ def affinity_chart(
     for walk in walk_list:
         clients.setdefault(walk.packet.source, []).append(walk.endpoint)
     endpoints = sorted({walk.endpoint for walk in walk_list if walk.endpoint})
-    most = max(map(len, clients.values()))
+    column_count = max(map(len, clients.values()))
     height = _BASE_HEIGHT + _ROW_HEIGHT * len(clients)
-    ax = charts.axes(ax, title=_title(clients).in_(language), theme=theme, size=(_WIDTH, height))
-    is_small = most > _MAX_LABELED_COLUMNS
+    ax = charts.axes(
+        ax, title=_write_title(clients).in_(language), theme=theme, size=(_WIDTH, height)
+    )
+    is_small = column_count > _MAX_LABELED_COLUMNS
     with charts.style(theme):
-        for row, answers in enumerate(clients.values()):
-            for place, endpoint in enumerate(answers):
-                _cell(ax, place, row, endpoint, endpoints, theme=theme, is_small=is_small)
+        for row, client_endpoints in enumerate(clients.values()):
+            for column, endpoint in enumerate(client_endpoints):
+                _draw_cell(ax, column, row, endpoint, endpoints, theme=theme, is_small=is_small)
         _draw_legend(ax, endpoints, len(clients), theme)
     ax.set_yticks([row + 0.5 for row in range(len(clients))], list(clients))
     ax.set_ylim(len(clients), 0)
-    ax.set_xlim(0, most)
-    ticks = range(0, most, max(1, most // 10))
-    ax.set_xticks([place + 0.5 for place in ticks], [str(place + 1) for place in ticks])
+    ax.set_xlim(0, column_count)
+    ticks = range(0, column_count, max(1, column_count // 10))
+    ax.set_xticks([column + 0.5 for column in ticks], [str(column + 1) for column in ticks])
     ax.set_xlabel(Words("request number", "第几个请求").in_(language))
     ax.tick_params(length=0)
     ax.spines[:].set_visible(False)
@@ -82,17 +84,17 @@ def _draw_legend(ax: Axes, endpoints: list[str], row_count: int, theme: Theme) -
     ax.legend(loc="upper center", bbox_to_anchor=(0.5, legend_y), ncols=columns, fontsize=9)
 
 
-def _title(clients: dict[str, list[str]]) -> Words:
-    loyal = sum(len(set(answers)) == 1 for answers in clients.values())
+def _write_title(clients: dict[str, list[str]]) -> Words:
+    sticky_count = sum(len(set(client_endpoints)) == 1 for client_endpoints in clients.values())
     return Words(
-        f"{loyal} of {plural(len(clients), 'client')} used only one endpoint",
-        f"{len(clients)} 个客户端中有 {loyal} 个始终使用同一个端点",
+        f"{sticky_count} of {plural(len(clients), 'client')} used only one endpoint",
+        f"{len(clients)} 个客户端中有 {sticky_count} 个始终使用同一个端点",
     )
 
 
-def _cell(
+def _draw_cell(
     ax: Axes,
-    place: int,
+    column: int,
     row: int,
     endpoint: str,
     endpoints: list[str],
@@ -102,10 +104,10 @@ def _cell(
 ) -> None:
     number = endpoints.index(endpoint) if endpoint else -1
     role = ROLES[number % len(ROLES)] if endpoint else "line"
-    corner = (place + _CELL_MARGIN_X, row + _CELL_MARGIN_Y)
+    corner = (column + _CELL_MARGIN_X, row + _CELL_MARGIN_Y)
     fill = colour(role, theme)
     ax.add_patch(Rectangle(corner, _CELL_WIDTH, _CELL_HEIGHT, color=fill, linewidth=0))
     if not is_small:
         label = str(number + 1) if endpoint else "×"
         ink = colour(f"on:{role}", theme) if endpoint else colour("ink", theme)
-        ax.text(place + 0.5, row + 0.5, label, ha="center", va="center", fontsize=9, color=ink)
+        ax.text(column + 0.5, row + 0.5, label, ha="center", va="center", fontsize=9, color=ink)

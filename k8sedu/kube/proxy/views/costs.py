@@ -40,10 +40,10 @@ def cost_table(costs: Iterable[Any]) -> pd.DataFrame:
     Raises:
         WalkError: there is no data to show.
     """
-    return pd.DataFrame(_checked(costs)).set_index(["mode", "services"])
+    return pd.DataFrame(_require_costs(costs)).set_index(["mode", "services"])
 
 
-def _checked(costs: Iterable[Any]) -> list[Any]:
+def _require_costs(costs: Iterable[Any]) -> list[Any]:
     cost_list = list(costs)
     if not cost_list:
         raise WalkError("got no costs, expected the result of kube.proxy.scaling(…)")
@@ -66,8 +66,10 @@ def rules_chart(
         "iptables and nftables have rules for each Service",
         "iptables 和 nftables 为每个 Service 都有规则",
     )
-    y = Words("rules on a node", "每个节点的规则数")
-    return _curves(costs, lambda cost: cost.rules, title, y, ax=ax, language=language, theme=theme)
+    y_label = Words("rules on a node", "每个节点的规则数")
+    return _draw_curves(
+        costs, lambda cost: cost.rules, title, y_label, ax=ax, language=language, theme=theme
+    )
 
 
 def first_packet_chart(
@@ -87,9 +89,9 @@ def first_packet_chart(
         "First packet: lists get longer, hash lookups do not",
         "首个数据包：列表越来越长，哈希表不变",
     )
-    y = Words("checks per first packet", "首个数据包的比较次数")
-    return _curves(
-        costs, lambda cost: cost.asked_mean, title, y, ax=ax, language=language, theme=theme
+    y_label = Words("checks per first packet", "首个数据包的比较次数")
+    return _draw_curves(
+        costs, lambda cost: cost.asked_mean, title, y_label, ax=ax, language=language, theme=theme
     )
 
 
@@ -115,11 +117,17 @@ def rewrite_chart(
     Raises:
         WalkError: there is no data to show.
     """
-    cost_list = _checked(costs)
+    cost_list = _require_costs(costs)
     title = Words("Solid: full sync; dashed: one change", "实线：全量同步；虚线：只写一处变化")
-    y = Words("lines or commands written", "写入的行或指令数")
-    ax = _curves(
-        cost_list, lambda cost: cost.written_full, title, y, ax=ax, language=language, theme=theme
+    y_label = Words("lines or commands written", "写入的行或指令数")
+    ax = _draw_curves(
+        cost_list,
+        lambda cost: cost.written_full,
+        title,
+        y_label,
+        ax=ax,
+        language=language,
+        theme=theme,
     )
     with charts.style(theme):
         for mode in dict.fromkeys(cost.mode for cost in cost_list):
@@ -127,7 +135,7 @@ def rewrite_chart(
             ax.plot(
                 [row.services for row in rows],
                 [max(1, row.written_change) for row in rows],
-                color=_shade(mode, theme),
+                color=_color_of(mode, theme),
                 dashes=_ONE_CHANGE_DASHES,
             )
         # An empty line adds the dashes to the legend.
@@ -138,17 +146,17 @@ def rewrite_chart(
             dashes=_ONE_CHANGE_DASHES,
             label=Words("one change", "一处变化").in_(language),
         )
-        chosen = [
+        measurements = [
             item for item in published if item.curve == "rewrite" and item.seconds is not None
         ]
-        if chosen:
-            _published(ax, chosen, language, theme)
+        if measurements:
+            _draw_published(ax, measurements, language, theme)
         ax.set_ylim(1, ax.get_ylim()[1] * 20)  # room for the legend above the lines
         ax.legend(loc="upper left", fontsize=9, handlelength=2.4, ncols=2)
     return ax
 
 
-def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) -> None:
+def _draw_published(ax: Axes, measurements: list[Any], language: str | None, theme: Theme) -> None:
     """Draw published measurements, in seconds, on the right axis."""
     right = ax.twinx()
     right.set_yscale("log")
@@ -159,8 +167,8 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
         Words("published times, s (hollow)", "公开测量值，秒（空心）").in_(language),
         color=colour("muted", theme),
     )
-    for source in dict.fromkeys(measurement.source for measurement in chosen):
-        from_source = [measurement for measurement in chosen if measurement.source == source]
+    for source in dict.fromkeys(measurement.source for measurement in measurements):
+        from_source = [measurement for measurement in measurements if measurement.source == source]
         for mode in dict.fromkeys(measurement.mode for measurement in from_source):
             rows = [measurement for measurement in from_source if measurement.mode == mode]
             right.plot(
@@ -170,17 +178,17 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
                 marker=MARKERS[mode],
                 markersize=6,
                 markerfacecolor="none",
-                color=_shade(mode, theme),
+                color=_color_of(mode, theme),
             )
-    lowest = min(measurement.seconds for measurement in chosen)
-    highest = max(measurement.seconds for measurement in chosen)
+    lowest = min(measurement.seconds for measurement in measurements)
+    highest = max(measurement.seconds for measurement in measurements)
     right.set_ylim(lowest / _PUBLISHED_MARGIN, highest * _PUBLISHED_MARGIN)
     right.yaxis.set_major_formatter("{x:g}")
 
 
-def _curves(
+def _draw_curves(
     costs: Iterable[Any],
-    value: Callable[[Any], float],
+    measure: Callable[[Any], float],
     title: Words,
     y_label: Words,
     *,
@@ -188,7 +196,7 @@ def _curves(
     language: str | None,
     theme: Theme,
 ) -> Axes:
-    cost_list = _checked(costs)
+    cost_list = _require_costs(costs)
     ax = charts.axes(
         ax,
         title=title.in_(language),
@@ -204,8 +212,8 @@ def _curves(
             )
             ax.plot(
                 [row.services for row in rows],
-                [max(1, value(row)) for row in rows],
-                color=_shade(mode, theme),
+                [max(1, measure(row)) for row in rows],
+                color=_color_of(mode, theme),
                 marker=MARKERS.get(mode, "o"),
                 markersize=5,
                 label=mode,
@@ -221,7 +229,7 @@ def _curves(
     return ax
 
 
-def _shade(mode: str, theme: Theme) -> str:
+def _color_of(mode: str, theme: Theme) -> str:
     return colour(ROLES.get(mode, "grey"), theme)
 
 
@@ -238,15 +246,15 @@ def cost_curves(
     Raises:
         WalkError: there is no data to show.
     """
-    cost_list = _checked(costs)
+    cost_list = _require_costs(costs)
     # This throwaway figure lets `charts.axes` set Matplotlib up before the real one is created.
     charts.axes(plt.figure(figsize=(1, 1)).add_subplot(), theme=theme)
     plt.close()
     with charts.style(theme):
-        figure, (left, other, third) = plt.subplots(1, 3, figsize=_THREE_CHARTS_SIZE)
+        figure, (left, middle, right) = plt.subplots(1, 3, figsize=_THREE_CHARTS_SIZE)
     rules_chart(cost_list, ax=left, language=language, theme=theme)
-    first_packet_chart(cost_list, ax=other, language=language, theme=theme)
-    rewrite_chart(cost_list, published=published, ax=third, language=language, theme=theme)
-    for ax in (left, other, third):
+    first_packet_chart(cost_list, ax=middle, language=language, theme=theme)
+    rewrite_chart(cost_list, published=published, ax=right, language=language, theme=theme)
+    for ax in (left, middle, right):
         ax.title.set_fontsize(10)
     return figure

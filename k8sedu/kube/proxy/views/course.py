@@ -101,29 +101,29 @@ def moments(walk: Walk, node: Any = None) -> Iterator[Moment]:
     """Yield all moments of a walk, for the request and the reply: one for each matching step,
     together with the rules before it that did not match.
     """
-    there = pages(walk.steps, walk.mode, node)
-    back = pages(walk.back, walk.mode, node)
-    yield Moment("ask", there[0] if there else (), -1, walk.packet, is_back=False)
-    yield from _way(walk.steps, there, is_back=False)
-    last = there[-1] if there else ()
+    request_pages = pages(walk.steps, walk.mode, node)
+    reply_pages = pages(walk.back, walk.mode, node)
+    yield Moment("ask", request_pages[0] if request_pages else (), -1, walk.packet, is_back=False)
+    yield from _iter_step_moments(walk.steps, request_pages, is_back=False)
+    last_request_page = request_pages[-1] if request_pages else ()
     if walk.arrived is not None:
-        yield Moment("arrive", last, len(walk.steps), walk.arrived, is_back=False)
-        yield from _way(walk.back, back, is_back=True)
-    final = walk.answer or (walk.steps[-1].packet if walk.steps else walk.packet)
+        yield Moment("arrive", last_request_page, len(walk.steps), walk.arrived, is_back=False)
+        yield from _iter_step_moments(walk.back, reply_pages, is_back=True)
+    final_packet = walk.answer or (walk.steps[-1].packet if walk.steps else walk.packet)
     is_back = walk.answer is not None
-    final_page = back[-1] if back else last
+    final_page = reply_pages[-1] if reply_pages else last_request_page
     step_count = len(walk.back if is_back else walk.steps)
-    yield Moment("end", final_page, step_count, final, is_back=is_back)
+    yield Moment("end", final_page, step_count, final_packet, is_back=is_back)
 
 
-def _way(
-    steps: Sequence[Step], found: list[tuple[Spot, ...]], *, is_back: bool
+def _iter_step_moments(
+    steps: Sequence[Step], page_list: list[tuple[Spot, ...]], *, is_back: bool
 ) -> Iterator[Moment]:
     for number, step in enumerate(steps):
         if step.is_match or number == len(steps) - 1:
             page = next(
                 page
-                for page in found
+                for page in page_list
                 if any(row.number == number for spot in page for row in spot.visit.rows)
             )
             yield Moment(
@@ -139,14 +139,14 @@ def _way(
 def pages(steps: Sequence[Step], mode: str = "", node: Any = None) -> list[tuple[Spot, ...]]:
     """Return the chains of all steps, page by page."""
     page_list: list[tuple[Spot, ...]] = []
-    for visits in _by_hook(steps):
+    for visits in _group_by_hook(steps):
         for visit in visits:
             visit.rest = unasked(visit, mode, node)
-        page_list.extend(_laid_out(visits))
+        page_list.extend(_lay_out_pages(visits))
     return page_list
 
 
-def _by_hook(steps: Sequence[Step]) -> Iterator[list[Visit]]:
+def _group_by_hook(steps: Sequence[Step]) -> Iterator[list[Visit]]:
     """Yield the chains of each hook. A chain that is entered again gets additional rows in the same
     place.
     """
@@ -169,7 +169,7 @@ def _by_hook(steps: Sequence[Step]) -> Iterator[list[Visit]]:
         yield visits
 
 
-def _laid_out(visits: list[Visit]) -> Iterator[tuple[Spot, ...]]:
+def _lay_out_pages(visits: list[Visit]) -> Iterator[tuple[Spot, ...]]:
     """Yield pages of chains, filled from top to bottom, first the left column, then the right
     one.
     """
@@ -191,17 +191,17 @@ def _laid_out(visits: list[Visit]) -> Iterator[tuple[Spot, ...]]:
 
 def unasked(visit: Visit, mode: str, node: Any) -> tuple[str, ...]:
     """Return the rules of a chain after the last checked one."""
-    number = max((row.step.number for row in visit.rows), default=0)
-    if not number or node is None:
+    checked_count = max((row.step.number for row in visit.rows), default=0)
+    if not checked_count or node is None:
         return ()
     proxier = node.mode(mode)
     if mode == "nftables":
         chain = proxier.table.chains.get(visit.chain)
-        return tuple(chain.rules[number:]) if chain is not None else ()
+        return tuple(chain.rules[checked_count:]) if chain is not None else ()
     if mode == "ipvs":
-        return tuple(proxier.tables.get(visit.table, {}).get(visit.chain, ())[number:])
+        return tuple(proxier.tables.get(visit.table, {}).get(visit.chain, ())[checked_count:])
     rules = proxier.tables.rules(visit.table, visit.chain) or ()
-    return tuple(rule.text for rule in rules[number:])
+    return tuple(rule.text for rule in rules[checked_count:])
 
 
 def rule_count(node: Any, mode: str) -> int:

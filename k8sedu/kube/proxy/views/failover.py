@@ -75,19 +75,23 @@ def windows(trace: Trace) -> Iterator[Window]:
     """Yield every time span during which a node's rules contained a dead endpoint, sorted by its
     end.
     """
-    since: dict[tuple[str, str], int] = {}
+    stale_since_us: dict[tuple[str, str], int] = {}
     steps = pictured(trace)
     for step in steps:
         if step.kind == "request":  # most steps; it changes neither Pods nor rules
             continue
         frame = frame_of(step)
-        now = {
+        stale_now = {
             (node, endpoint) for node in frame.nodes for endpoint in stale_endpoints(frame, node)
         }
-        for key in [key for key in since if key not in now]:
-            yield Window(*key, since.pop(key), step.time_us)
-        since |= {key: step.time_us for key in sorted(now) if key not in since}
-    yield from (Window(*key, start_us, steps[-1].time_us) for key, start_us in since.items())
+        for key in [key for key in stale_since_us if key not in stale_now]:
+            yield Window(*key, stale_since_us.pop(key), step.time_us)
+        stale_since_us |= {
+            key: step.time_us for key in sorted(stale_now) if key not in stale_since_us
+        }
+    yield from (
+        Window(*key, start_us, steps[-1].time_us) for key, start_us in stale_since_us.items()
+    )
 
 
 def faults(trace: Trace) -> list[Step]:
@@ -114,7 +118,7 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     """
     rows = [
         _build_table_row(mode, trace, window)
-        for mode, trace in _by_mode(traces).items()
+        for mode, trace in _index_by_mode(traces).items()
         for window in windows(trace)
     ]
     columns = ["mode", "node", "endpoint", "from_ms", "until_ms", "lasted_ms", "lost"]
@@ -125,10 +129,18 @@ def _build_table_row(mode: str, trace: Trace, window: Window) -> tuple[object, .
     from_ms = window.from_us / 1e3
     until_ms = window.until_us / 1e3
     lasted_ms = (window.until_us - window.from_us) / 1e3
-    return mode, window.node, window.endpoint, from_ms, until_ms, lasted_ms, _hits(trace, window)
+    return (
+        mode,
+        window.node,
+        window.endpoint,
+        from_ms,
+        until_ms,
+        lasted_ms,
+        _count_lost_requests(trace, window),
+    )
 
 
-def _hits(trace: Trace, window: Window) -> int:
+def _count_lost_requests(trace: Trace, window: Window) -> int:
     return sum(
         step.detail.node == window.node
         and step.detail.endpoint == window.endpoint
@@ -137,7 +149,7 @@ def _hits(trace: Trace, window: Window) -> int:
     )
 
 
-def _by_mode(traces: Traces) -> dict[str, Trace]:
+def _index_by_mode(traces: Traces) -> dict[str, Trace]:
     by_mode = {traces.parameters.mode: traces} if isinstance(traces, Trace) else dict(traces)
     if not by_mode:
         raise WalkError(
@@ -161,9 +173,9 @@ def failover_chart(
     """Draw each node's dead endpoints and lost requests over time in seconds. By default, the chart
     shows the part of the run that contains all failures.
     """
-    by_mode = _by_mode(trace)
+    by_mode = _index_by_mode(trace)
     if start_ms is None and end_ms is None:
-        period = _span(by_mode)
+        period = _find_failure_period(by_mode)
     else:
         period = period_of(trace.duration_us, start_ms=start_ms or 0, end_ms=end_ms)
     return _draw_failovers(by_mode, TimeScale(*period), ax=ax, language=language, theme=theme)
@@ -179,8 +191,8 @@ def failover_timeline(
     Raises:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
     """
-    by_mode = _by_mode(traces)
-    scale = TimeScale(*_span(by_mode), unit_us=1)
+    by_mode = _index_by_mode(traces)
+    scale = TimeScale(*_find_failure_period(by_mode), unit_us=1)
     return _draw_failovers(by_mode, scale, ax=ax, language=language, theme=theme)
 
 
@@ -192,18 +204,24 @@ def _draw_failovers(
     language: str | None,
     theme: Theme,
 ) -> Axes:
-    lanes = [(mode, node) for mode, trace in by_mode.items() for node in _nodes(trace)]
+    lanes = [(mode, node) for mode, trace in by_mode.items() for node in _list_nodes(trace)]
     height = _BASE_HEIGHT + _LANE_HEIGHT * len(lanes)
-    ax = charts.axes(ax, title=_title(by_mode).in_(language), theme=theme, size=(_WIDTH, height))
+    ax = charts.axes(
+        ax, title=_write_title(by_mode).in_(language), theme=theme, size=(_WIDTH, height)
+    )
     with charts.style(theme):
         for mode, trace in by_mode.items():
-            own = {node: y for y, (name, node) in enumerate(lanes) if name == mode}
-            _draw_lanes(ax, scale, trace, own, theme)
-        _draw_key(ax, language, theme)
+            lane_by_node = {
+                node: y for y, (lane_mode, node) in enumerate(lanes) if lane_mode == mode
+            }
+            _draw_lanes(ax, scale, trace, lane_by_node, theme)
+        _draw_legend(ax, language, theme)
     ax.set_yticks(range(len(lanes)), [f"{mode}  {node}" for mode, node in lanes])
     ax.set_ylim(len(lanes) - 0.4, -0.6)  # inverted, so that the first lane is at the top
     scale.draw_axis(ax, language)
-    incidents.mark(ax, _incidents(by_mode), theme=theme, language=language, unit_us=scale.unit_us)
+    incidents.mark(
+        ax, _collect_incidents(by_mode), theme=theme, language=language, unit_us=scale.unit_us
+    )
     period = scale.start_us, scale.end_us
     rows = [row for mode in by_mode for row in _describe_lanes(mode, by_mode[mode], period)]
     describe_axes(ax, tuple(rows), language)
@@ -211,7 +229,7 @@ def _draw_failovers(
 
 
 def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRow]:
-    bands: dict[str, list[Fact]] = {node: [] for node in _nodes(trace)}
+    bands: dict[str, list[Fact]] = {node: [] for node in _list_nodes(trace)}
     for window in windows(trace):
         bands[window.node] += describe_band(STALE, (window.from_us, window.until_us), period)
     losses = lost(trace)
@@ -222,40 +240,42 @@ def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRo
         yield StateRow(f"{node} ({mode})", (*rule_facts, *markers))
 
 
-def _nodes(trace: Trace) -> tuple[str, ...]:
+def _list_nodes(trace: Trace) -> tuple[str, ...]:
     return tuple(frame_of(pictured(trace)[0]).nodes)
 
 
-def _title(found: Mapping[str, Trace]) -> Words:
-    counts = {mode: len(lost(trace)) for mode, trace in found.items()}
+def _write_title(by_mode: Mapping[str, Trace]) -> Words:
+    counts = {mode: len(lost(trace)) for mode, trace in by_mode.items()}
     if not any(counts.values()):
         return Words("No request was lost", "没有请求丢失")
     summary = ", ".join(f"{mode} {count}" for mode, count in counts.items())
     return Words(f"Lost requests: {summary}", f"丢失的请求：{summary}")
 
 
-def _span(found: Mapping[str, Trace]) -> tuple[int, int]:
+def _find_failure_period(by_mode: Mapping[str, Trace]) -> tuple[int, int]:
     """Return the start and end of the part of the run that contains all failures."""
-    busy = [
-        moment
-        for trace in found.values()
+    times_us = [
+        time_us
+        for trace in by_mode.values()
         for window in windows(trace)
-        for moment in (window.from_us, window.until_us)
+        for time_us in (window.from_us, window.until_us)
     ]
-    busy += [step.time_us for trace in found.values() for step in (*lost(trace), *faults(trace))]
-    longest = max(trace.duration_us for trace in found.values())
-    if not busy:
-        return 0, longest
-    margin = max(_MIN_MARGIN_US, (max(busy) - min(busy)) // 4)
-    return max(0, min(busy) - margin), min(longest, max(busy) + margin)
+    times_us += [
+        step.time_us for trace in by_mode.values() for step in (*lost(trace), *faults(trace))
+    ]
+    duration_us = max(trace.duration_us for trace in by_mode.values())
+    if not times_us:
+        return 0, duration_us
+    margin_us = max(_MIN_MARGIN_US, (max(times_us) - min(times_us)) // 4)
+    return max(0, min(times_us) - margin_us), min(duration_us, max(times_us) + margin_us)
 
 
 def _draw_lanes(
     ax: Axes, scale: TimeScale, trace: Trace, lanes: Mapping[str, int], theme: Theme
 ) -> None:
-    whole = scale.x(trace.duration_us)
+    full_width = scale.x(trace.duration_us)
     for y in lanes.values():
-        ax.barh(y, whole, height=_BAR_HEIGHT, color=colour("tint:green", theme), linewidth=0)
+        ax.barh(y, full_width, height=_BAR_HEIGHT, color=colour("tint:green", theme), linewidth=0)
     for window in windows(trace):
         ax.barh(
             lanes[window.node],
@@ -276,21 +296,21 @@ def _draw_lanes(
         )
 
 
-def _incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
+def _collect_incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
     """Return the faults of all runs. A fault that occurs in only some modes lists those modes."""
-    modes: dict[tuple[int, str, str], list[str]] = {}
+    modes_by_fault: dict[tuple[int, str, str], list[str]] = {}
     for mode, trace in by_mode.items():
         for step in faults(trace):
-            modes.setdefault((step.time_us, step.actor, step.kind), []).append(mode)
-    found = []
-    for (time_us, pod, kind), own in modes.items():
-        where = f" ({', '.join(own)})" if len(own) < len(by_mode) else ""
-        text = Words(*(f"{pod} {word}{where}" for word in EVENTS[kind]))
-        found.append(Incident(time_us, "fault", text, (pod,)))
-    return found
+            modes_by_fault.setdefault((step.time_us, step.actor, step.kind), []).append(mode)
+    all_incidents = []
+    for (time_us, pod, kind), affected_modes in modes_by_fault.items():
+        suffix = f" ({', '.join(affected_modes)})" if len(affected_modes) < len(by_mode) else ""
+        text = Words(*(f"{pod} {word}{suffix}" for word in EVENTS[kind]))
+        all_incidents.append(Incident(time_us, "fault", text, (pod,)))
+    return all_incidents
 
 
-def _draw_key(ax: Axes, language: str | None, theme: Theme) -> None:
+def _draw_legend(ax: Axes, language: str | None, theme: Theme) -> None:
     # Empty bars and lines add their entries to the legend.
     ax.barh(0, 0, color=colour("tint:green", theme), label=FRESH.in_(language))
     ax.barh(0, 0, color=colour("vermillion", theme), label=STALE.in_(language))

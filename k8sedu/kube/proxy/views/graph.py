@@ -56,12 +56,12 @@ def balancing_scene(
             f"got {plural(len(inside), 'walk')} from inside and {len(outside)} from outside; at"
             " least one of each is needed"
         )
-    port = _port_of(inside[0], node)
+    port = _find_service_port(inside[0], node)
     backends = node.tracker.backends.get(port.name, ())
     connections = [connection_of(walk, number, "client") for number, walk in enumerate(inside, 1)]
     for number, walk in enumerate(outside, len(inside) + 1):
         connections.append(connection_of(walk, number, "outside"))
-    pods = tuple(_pods(backends, names or {}))
+    pods = tuple(_describe_backends(backends, names or {}))
     listed = {backend.text: listed_state(backend) for backend in backends}
     rules = rules_of(node, inside[0].mode, port)
     routing = Routing(
@@ -77,10 +77,13 @@ def balancing_scene(
     return routing_scene(routing, form)
 
 
-def _port_of(walk: Walk, node: Any) -> Any:
-    goal = walk.packet.destination, walk.packet.destination_port, walk.packet.protocol
+def _find_service_port(walk: Walk, node: Any) -> Any:
+    destination = walk.packet.destination, walk.packet.destination_port, walk.packet.protocol
     for port in node.tracker.ports.values():
-        if port.text == walk.service_port or (port.cluster_ip, port.port, port.protocol) == goal:
+        if (
+            port.text == walk.service_port
+            or (port.cluster_ip, port.port, port.protocol) == destination
+        ):
             return port
     raise WalkError(f"got a walk of {walk.packet}, expected a walk to a Service of this node")
 
@@ -104,9 +107,11 @@ def _port_facts(port: Any, backends: Sequence[Backend]) -> ServiceFacts:
     )
 
 
-def _pods(backends: Sequence[Backend], names: Mapping[str, str]) -> Iterator[PodFacts]:
+def _describe_backends(
+    backends: Sequence[Backend], pod_names: Mapping[str, str]
+) -> Iterator[PodFacts]:
     for backend in backends:
-        name = names.get(backend.ip, "Pod" if backend.node_name else backend.ip)
+        name = pod_names.get(backend.ip, "Pod" if backend.node_name else backend.ip)
         yield PodFacts(name, backend.text, backend.node_name, listed_state(backend))
 
 
@@ -125,22 +130,26 @@ def service_scene(
     Raises:
         WalkError: there is no such Service.
     """
-    found = cluster.services.get((namespace, service))
-    if found is None:
-        there = choices((name for _, name in cluster.services), nothing="it has no Services")
-        raise WalkError(f"Service {namespace}/{service} is not in the cluster{there}")
+    service_object = cluster.services.get((namespace, service))
+    if service_object is None:
+        hint = choices((name for _, name in cluster.services), nothing="it has no Services")
+        raise WalkError(f"Service {namespace}/{service} is not in the cluster{hint}")
     node = cluster.node(next(iter(cluster.machines)))
-    facts = service_facts(found)
+    facts = service_facts(service_object)
     name = ServicePortName(namespace, service, facts.port_name, facts.protocol)
-    backends = backends_of(_slices(cluster, name), node.settings).get(name, ())
+    backends = backends_of(_find_slices(cluster, name), node.settings).get(name, ())
     rules = Rules()
     if port := node.tracker.ports.get(name):
         rules = rules_of(node, "iptables", port)
         facts = _port_facts(port, backends)._replace(
             selector=facts.selector, target_port=facts.target_port, more_ports=facts.more_ports
         )
-    names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
-    pods = tuple(_pods(backends, names) if facts.port else _addresses(cluster, name, names))
+    pod_names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
+    pods = tuple(
+        _describe_backends(backends, pod_names)
+        if facts.port
+        else _describe_portless_endpoints(cluster, name, pod_names)
+    )
     listed = {pod.endpoint: pod.state for pod in pods}
     settings = node.settings
     routing = Routing(
@@ -154,26 +163,30 @@ def service_scene(
     )
     if not rules.inside or not facts.selector or facts.is_external_local:
         return routing_scene(routing, form)
-    return routing_scene(routing, form, caption=_selection(len(rules.inside), len(listed)))
+    return routing_scene(
+        routing, form, caption=_write_selection_caption(len(rules.inside), len(listed))
+    )
 
 
-def _slices(cluster: Any, name: ServicePortName) -> list[Any]:
+def _find_slices(cluster: Any, name: ServicePortName) -> list[Any]:
     """Return the EndpointSlices of a Service. A node does not know those of a headless one."""
     return [
-        piece
-        for piece in cluster.slices
-        if (piece.namespace, piece.labels.get(SERVICE_NAME)) == name.service
+        endpoint_slice
+        for endpoint_slice in cluster.slices
+        if (endpoint_slice.namespace, endpoint_slice.labels.get(SERVICE_NAME)) == name.service
     ]
 
 
-def _addresses(cluster: Any, name: ServicePortName, names: Mapping[str, str]) -> Iterator[PodFacts]:
+def _describe_portless_endpoints(
+    cluster: Any, name: ServicePortName, pod_names: Mapping[str, str]
+) -> Iterator[PodFacts]:
     """Yield the endpoints of a headless Service without ports, which are only addresses."""
-    for piece in _slices(cluster, name):
-        for endpoint in piece.endpoints:
+    for endpoint_slice in _find_slices(cluster, name):
+        for endpoint in endpoint_slice.endpoints:
             ip = endpoint.addresses[0]
             conditions = endpoint.conditions
             state: State = "not ready" if conditions.ready is False else "ready"
-            yield PodFacts(names.get(ip, ip), ip, endpoint.node_name or "", state)
+            yield PodFacts(pod_names.get(ip, ip), ip, endpoint.node_name or "", state)
 
 
 def service_facts(service: Any, index: int = 0) -> ServiceFacts:
@@ -206,9 +219,9 @@ def service_facts(service: Any, index: int = 0) -> ServiceFacts:
     )
 
 
-def _selection(used: int, listed_count: int) -> Words:
+def _write_selection_caption(routed_count: int, listed_count: int) -> Words:
     return Words(
-        f"The controller lists each selected Pod, and rules lead to {used} of"
+        f"The controller lists each selected Pod, and rules lead to {routed_count} of"
         f" {plural(listed_count, 'endpoint')}.",
-        f"控制器列出选中的每个 Pod，规则通向 {listed_count} 个端点中的 {used} 个。",
+        f"控制器列出选中的每个 Pod，规则通向 {listed_count} 个端点中的 {routed_count} 个。",
     )

@@ -91,11 +91,12 @@ def hops(walk: Walk) -> tuple[Hop, ...]:
     by_chain = groupby(walk.steps, key=lambda step: (step.hook, step.table, step.chain))
     groups = [list(steps) for _, steps in by_chain]
     return tuple(
-        Hop(group[0].hook, short_chain(group[0]), len(group), _effect(group)) for group in groups
+        Hop(group[0].hook, short_chain(group[0]), len(group), _describe_effect(group))
+        for group in groups
     )
 
 
-def _effect(group: Sequence[Step]) -> Words:
+def _describe_effect(group: Sequence[Step]) -> Words:
     """Return the last change that a chain makes to the packet."""
     for step in reversed(group):
         verdict = step.verdict
@@ -130,20 +131,20 @@ def four_modes_film(
     Raises:
         WalkError: there are no walks, more than four, or walks of different packets.
     """
-    columns_of_walks = _checked(walks)
-    columns = [(walk, hops(walk)) for walk in columns_of_walks]
-    longest = max(len(hops) for _, hops in columns)
-    kinds = ["start", *["hop"] * longest, "end"]
+    walk_list = _check_walks(walks)
+    columns = [(walk, hops(walk)) for walk in walk_list]
+    max_hops = max(len(hops) for _, hops in columns)
+    kinds = ["start", *["hop"] * max_hops, "end"]
     frames = tuple(
-        Frame(at * STEP_US, kind, "", modes_scene(columns, at, node))
-        for at, kind in enumerate(kinds)
+        Frame(hops_done * STEP_US, kind, "", modes_scene(columns, hops_done, node))
+        for hops_done, kind in enumerate(kinds)
     )
     more.setdefault("title", Words("The same packet in every mode", "同一个数据包，不同的模式"))
-    more.setdefault("lecture", modes_lecture(columns_of_walks, more["title"]))
-    ends = Jump(Words("end", "结束"), (len(frames) - 1,))
+    more.setdefault("lecture", modes_lecture(walk_list, more["title"]))
+    jump_to_end = Jump(Words("end", "结束"), (len(frames) - 1,))
     return Document(
         frames=frames,
-        jumps=(ends,),
+        jumps=(jump_to_end,),
         legend=LEGEND,
         pace="step",
         end_us=len(frames) * STEP_US,
@@ -156,17 +157,17 @@ def four_modes_film(
 four_modes = player_of(four_modes_film, "four_modes")
 
 
-def _checked(walks: Mapping[str, Walk] | Iterable[Walk]) -> list[Walk]:
+def _check_walks(walks: Mapping[str, Walk] | Iterable[Walk]) -> list[Walk]:
     walk_list = list(walks.values() if isinstance(walks, Mapping) else walks)
     if not 1 <= len(walk_list) <= 4:
         raise WalkError(f"got {len(walk_list)} walks, expected one to four")
-    goals = {
+    packets = {
         (walk.packet.source, walk.packet.destination, walk.packet.destination_port)
         for walk in walk_list
     }
-    if len(goals) > 1:
+    if len(packets) > 1:
         raise WalkError(
-            f"got walks of {len(goals)} different packets, expected the same packet in each mode"
+            f"got walks of {len(packets)} different packets, expected the same packet in each mode"
         )
     return walk_list
 
@@ -176,48 +177,52 @@ def modes_scene(
 ) -> Scene:
     """Return the picture after a number of hops; each column shows its path so far."""
     width = (WIDTH - GAP * (len(columns) - 1)) / len(columns)
-    most = max(walk.rules_asked for walk, _ in columns)
+    max_checks = max(walk.rules_asked for walk, _ in columns)
     shapes = [
         shape
-        for place, (walk, hops) in enumerate(columns)
-        for shape in _column(walk, hops, at, x=(width + GAP) * place, width=width, max_checks=most)
+        for index, (walk, hops) in enumerate(columns)
+        for shape in _draw_column(
+            walk, hops, at, x=(width + GAP) * index, width=width, max_checks=max_checks
+        )
     ]
     if node is not None:
-        for place, (walk, _) in enumerate(columns):
-            x = (width + GAP) * place + _PADDING
-            text = _rules(rule_count(node, walk.mode))
+        for index, (walk, _) in enumerate(columns):
+            x = (width + GAP) * index + _PADDING
+            text = _format_rule_count(rule_count(node, walk.mode))
             shapes.append(muted_text(f"{walk.mode}/rules", x, _SUBTITLE_Y, text, size=LETTERS))
     return Scene(
         shapes=tuple(shapes),
-        caption=_caption(columns, at),
+        caption=_write_caption(columns, at),
         width=WIDTH,
         height=HEIGHT,
         card_width=0,
     )
 
 
-def _rules(count: int) -> Words:
-    shown = f"{count:,}".replace(",", "\u202f")
-    return Words(f"{shown} {inflected(count, 'rule')}", f"{shown} 条规则")
+def _format_rule_count(count: int) -> Words:
+    digits = f"{count:,}".replace(",", "\u202f")
+    return Words(f"{digits} {inflected(count, 'rule')}", f"{digits} 条规则")
 
 
-def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
+def _write_caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], hops_done: int) -> Words:
     first_walk, _ = columns[0]
     packet = first_walk.packet
-    if at == 0:
-        way = f"{packet.source} → {packet.destination}:{packet.destination_port}"
+    if hops_done == 0:
+        route = f"{packet.source} → {packet.destination}:{packet.destination_port}"
         return Words(
-            f"**The same packet, {way},** enters a node in {plural(len(columns), 'mode')}.",
-            f"**同一个数据包 {way}，** 以 {len(columns)} 种模式进入节点。",
+            f"**The same packet, {route},** enters a node in {plural(len(columns), 'mode')}.",
+            f"**同一个数据包 {route}，** 以 {len(columns)} 种模式进入节点。",
         )
-    done_ = [LONG[walk.mode] for walk, hops in columns if len(hops) <= at]
-    if len(done_) < len(columns):
-        names = ", ".join(done_)
-        here = Words(
-            f"Finished: {names}." if done_ else "None has finished yet.",
-            f"{names} 已走完。" if done_ else "都还没有走完。",
+    finished = [LONG[walk.mode] for walk, hops in columns if len(hops) <= hops_done]
+    if len(finished) < len(columns):
+        names = ", ".join(finished)
+        progress = Words(
+            f"Finished: {names}." if finished else "None has finished yet.",
+            f"{names} 已走完。" if finished else "都还没有走完。",
         )
-        return Words(f"**Hop {at}.** {here.en}", f"**第 {at} 站。** {here.zh}")
+        return Words(
+            f"**Hop {hops_done}.** {progress.en}", f"**第 {hops_done} 站。** {progress.zh}"
+        )
     return _summarize_walks([walk for walk, _ in columns])
 
 
@@ -235,57 +240,61 @@ def _summarize_walks(walks: Sequence[Walk]) -> Words:
     return Words(f"**Checks: {checks_en}.**{remark.en}", f"**比较次数：{checks_zh}。** {remark.zh}")
 
 
-def _column(
-    walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, max_checks: int
+def _draw_column(
+    walk: Walk, path: tuple[Hop, ...], hops_done: int, *, x: float, width: float, max_checks: int
 ) -> Iterator[Shape]:
     key = walk.mode
-    is_done = at >= len(found)
-    count = Words(plural(min(at, len(found)), "hop"), f"{min(at, len(found))} 站")
+    is_done = hops_done >= len(path)
+    count = Words(plural(min(hops_done, len(path)), "hop"), f"{min(hops_done, len(path))} 站")
     yield Rect(f"{key}/box", x, 0, width, HEIGHT, r=10, fill="card", stroke="line")
     yield bold_text(f"{key}/name", x + _PADDING, _TITLE_Y, LONG[walk.mode], size=14)
     yield muted_right(f"{key}/hops", x + width - _PADDING, _TITLE_Y, count, size=LETTERS)
-    yield from _rows(key, found, at, x, width)
+    yield from _draw_hops(key, path, hops_done, x, width)
     yield Line(f"{key}/rule", x + _DIVIDER_INSET, FOOT, x + width - _DIVIDER_INSET, FOOT)
-    yield from _foot(walk, found, at, x=x, width=width, max_checks=max_checks, is_done=is_done)
+    yield from _draw_footer(
+        walk, path, hops_done, x=x, width=width, max_checks=max_checks, is_done=is_done
+    )
 
 
-def _rows(key: str, found: tuple[Hop, ...], at: int, x: float, width: float) -> Iterator[Shape]:
-    first = max(0, len(found) - ROWS)
-    if first:
-        more = Words(plural(first, "earlier hop"), f"前面还有 {first} 站")
+def _draw_hops(
+    key: str, path: tuple[Hop, ...], hops_done: int, x: float, width: float
+) -> Iterator[Shape]:
+    hidden_count = max(0, len(path) - ROWS)
+    if hidden_count:
+        hidden_note = Words(plural(hidden_count, "earlier hop"), f"前面还有 {hidden_count} 站")
         right = x + width - _PADDING
-        yield muted_right(f"{key}/more", right, _SUBTITLE_Y, more, size=LETTERS)
-    for place, hop in enumerate(found[first:], first):
-        y = TOP + ROW * (place - first)
-        yield from _hop(f"{key}/{place}", hop, Box(x, y, width, ROW), place, at)
+        yield muted_right(f"{key}/more", right, _SUBTITLE_Y, hidden_note, size=LETTERS)
+    for index, hop in enumerate(path[hidden_count:], hidden_count):
+        y = TOP + ROW * (index - hidden_count)
+        yield from _draw_hop(f"{key}/{index}", hop, Box(x, y, width, ROW), index, hops_done)
     packet_x = x + width - _PACKET_FROM_RIGHT
-    if 0 < at <= len(found):
-        row = max(0, at - 1 - first)
+    if 0 < hops_done <= len(path):
+        row = max(0, hops_done - 1 - hidden_count)
         y = TOP + ROW * row + _PACKET_IN_ROW_Y
         yield message(f"{key}/packet", packet_x, y, "request", text="?", r=12, layer=9)
-    elif at == 0:
+    elif hops_done == 0:
         yield message(f"{key}/packet", packet_x, _PACKET_START_Y, "request", r=5, layer=9)
 
 
-def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
+def _draw_hop(key: str, hop: Hop, box: Box, index: int, hops_done: int) -> Iterator[Shape]:
     """Draw one hop. Its appearance shows whether the packet has reached it, and whether it changed
     the packet.
     """
-    is_made = place < at
-    hook = HOOKS.get(hop.hook, "orange") if is_made else "line"
+    is_reached = index < hops_done
+    stripe_color = HOOKS.get(hop.hook, "orange") if is_reached else "line"
     stripe = (box.x + _STRIPE_X, box.y + 1, _STRIPE_WIDTH, _STRIPE_HEIGHT)
-    yield Rect(f"{own}/hook", *stripe, fill=hook, layer=1)
-    is_strong = is_made and hop.effect.en and hop.title not in _MINOR_HOPS
-    if is_strong:
+    yield Rect(f"{key}/hook", *stripe, fill=stripe_color, layer=1)
+    is_highlighted = is_reached and hop.effect.en and hop.title not in _MINOR_HOPS
+    if is_highlighted:
         fill = "orange"
         stroke = "orange"
         ink = "on:orange"
     else:
-        fill = "paper" if is_made else "card"
+        fill = "paper" if is_reached else "card"
         stroke = "line"
-        ink = "ink" if is_made else "muted"
+        ink = "ink" if is_reached else "muted"
     rect = Rect(
-        own,
+        key,
         box.x + _HOP_X,
         box.y,
         box.w - 2 * _PADDING,
@@ -295,16 +304,16 @@ def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
         stroke=stroke,
         layer=1,
         label=hop.title,
-        details=_details(hop),
+        details=_list_hop_details(hop),
     )
-    text = fit(hop.effect if is_strong else hop.title, box.w - _HOP_TEXT_MARGINS, LETTERS)
+    text = fit(hop.effect if is_highlighted else hop.title, box.w - _HOP_TEXT_MARGINS, LETTERS)
     rows = [TextRow("text", text, left=7, fill=ink)]
-    if is_made and at - 1 != place:
+    if is_reached and hops_done - 1 != index:
         rows.append(TextRow("asked", str(hop.asked), right=7, fill=ink))
     yield from named_box(rect, *rows, size=LETTERS)
 
 
-def _details(hop: Hop) -> tuple[tuple[str | Words, str | Words], ...]:
+def _list_hop_details(hop: Hop) -> tuple[tuple[str | Words, str | Words], ...]:
     hook = hop.hook or "–"
     effect = hop.effect if hop.effect.en else "–"
     return (
@@ -315,10 +324,10 @@ def _details(hop: Hop) -> tuple[tuple[str | Words, str | Words], ...]:
     )
 
 
-def _foot(
+def _draw_footer(
     walk: Walk,
-    found: tuple[Hop, ...],
-    at: int,
+    path: tuple[Hop, ...],
+    hops_done: int,
     *,
     x: float,
     width: float,
@@ -330,8 +339,8 @@ def _foot(
     checks = walk.rules_asked
     if not is_done:
         # A walk need not record every check as a step, so scale its total by the progress.
-        total_steps = sum(hop.asked for hop in found)
-        steps_so_far = sum(hop.asked for hop in found[:at])
+        total_steps = sum(hop.asked for hop in path)
+        steps_so_far = sum(hop.asked for hop in path[:hops_done])
         checks = round(checks * steps_so_far / max(1, total_steps))
     left = x + _PADDING
     text = Words(f"checks: {checks}", f"检查：{checks} 次")
@@ -348,7 +357,7 @@ def _foot(
 
 def _draw_results(walk: Walk, x: float, width: float) -> Iterator[Shape]:
     key = walk.mode
-    for row, (name, result) in enumerate(_end(walk)):
+    for row, (name, result) in enumerate(_list_results(walk)):
         y = _RESULTS_Y + _RESULT_PITCH * row
         yield muted_text(f"{key}/end/{row}", x + _PADDING, y, name, size=LETTERS)
         text = fit(result, width - _RESULT_TEXT_MARGINS, LETTERS)
@@ -363,7 +372,7 @@ def _draw_results(walk: Walk, x: float, width: float) -> Iterator[Shape]:
     )
 
 
-def _end(walk: Walk) -> Iterator[tuple[Words, Words]]:
+def _list_results(walk: Walk) -> Iterator[tuple[Words, Words]]:
     yield Words("end", "结果"), ENDS[walk.outcome]
     yield Words("Pod", "Pod"), both(walk.endpoint or "–")
     yield Words("sees", "看到"), both(walk.arrived.source if walk.arrived else "–")

@@ -55,12 +55,17 @@ def modes_lecture(walks: Sequence[Walk], title: str | Words) -> Document:
         f"**One packet, {modes}:** which checks the fewest rules?",
         f"**一个数据包，{len(walks)} 种模式：**哪种检查的规则最少？",
     )
-    steps = [opening, *(question.says(walks, question.odd(walks)) for question in QUESTIONS)]
+    captions = [opening, *(question.says(walks, question.odd(walks)) for question in QUESTIONS)]
     return lecture(
         title,
         [
-            Frame(number * STEP_US, "answer", "", picture(tuple(_picture(walks, number)), words))
-            for number, words in enumerate(steps)
+            Frame(
+                number * STEP_US,
+                "answer",
+                "",
+                picture(tuple(_draw_comparison(walks, number)), caption),
+            )
+            for number, caption in enumerate(captions)
         ],
     )
 
@@ -68,57 +73,58 @@ def modes_lecture(walks: Sequence[Walk], title: str | Words) -> Document:
 # -- the answers -----------------------------------------------------------------------------------
 
 
-def _is_program(walk: Walk) -> bool:
+def _passes_through_kube_proxy(walk: Walk) -> bool:
     return any(step.table == "kube-proxy" for step in walk.steps)
 
 
-def _seen(walk: Walk) -> Words:
+def _describe_visible_source(walk: Walk) -> Words:
     if walk.arrived is None:
         return Words("nothing", "什么也没有")
     return Words("the node", "节点") if walk.is_masqueraded else Words("the client", "客户端")
 
 
-def _fewest(walks: Sequence[Walk]) -> set[str]:
-    least = min(walk.rules_asked for walk in walks)
-    return {walk.mode for walk in walks if walk.rules_asked == least}
+def _find_cheapest_modes(walks: Sequence[Walk]) -> set[str]:
+    min_checks = min(walk.rules_asked for walk in walks)
+    return {walk.mode for walk in walks if walk.rules_asked == min_checks}
 
 
-def _listed(modes: set[str], walks: Sequence[Walk]) -> Words:
+def _join_mode_names(modes: set[str], walks: Sequence[Walk]) -> Words:
     names = [LONG.get(walk.mode, walk.mode) for walk in walks if walk.mode in modes]
     return Words(" and ".join(names), "、".join(names))
 
 
-def _says_fewest(walks: Sequence[Walk], odd: set[str]) -> Words:
-    names = _listed(odd, walks)
-    least = min(walk.rules_asked for walk in walks)
-    verb = inflected(len(odd), "checks", "check")
-    if len(odd) == 1:
+def _write_checks_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
+    names = _join_mode_names(highlighted, walks)
+    min_checks = min(walk.rules_asked for walk in walks)
+    verb = inflected(len(highlighted), "checks", "check")
+    if len(highlighted) == 1:
         return Words(
-            f"**{names.en} {verb} only {plural(least, 'rule')}.** So is it the fastest?",
-            f"**{names.zh} 只检查 {least} 条规则。**那么它最快吗？",
+            f"**{names.en} {verb} only {plural(min_checks, 'rule')}.** So is it the fastest?",
+            f"**{names.zh} 只检查 {min_checks} 条规则。**那么它最快吗？",
         )
     return Words(
-        f"**{names.en} {verb} {plural(least, 'rule')}.**", f"**{names.zh} 检查 {least} 条规则。**"
+        f"**{names.en} {verb} {plural(min_checks, 'rule')}.**",
+        f"**{names.zh} 检查 {min_checks} 条规则。**",
     )
 
 
-def _says_program(walks: Sequence[Walk], odd: set[str]) -> Words:
-    if not odd:
+def _write_forwarder_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
+    if not highlighted:
         return Words("**The kernel forwards it** in every mode.", "**每种模式下都由内核转发。**")
-    names = _listed(odd, walks)
+    names = _join_mode_names(highlighted, walks)
     return Words(
         f"**In {names.en}, a program copies every byte.** That is slow.",
         f"**在 {names.zh} 模式下，每个字节都由程序复制。**这很慢。",
     )
 
 
-def _says_seen(walks: Sequence[Walk], odd: set[str]) -> Words:
-    if not odd:
+def _write_source_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
+    if not highlighted:
         return Words(
             "**The Pod sees the client IP** in every mode.", "**每种模式下 Pod 都看到客户端 IP。**"
         )
-    names = _listed(odd, walks)
-    if all(_is_program(walk) for walk in walks if walk.mode in odd):
+    names = _join_mode_names(highlighted, walks)
+    if all(_passes_through_kube_proxy(walk) for walk in walks if walk.mode in highlighted):
         return Words(
             f"**In {names.en}, a program copies the bytes** and hides the client IP.",
             f"**在 {names.zh} 模式下，程序复制字节，**Pod 看不到客户端 IP。",
@@ -133,20 +139,20 @@ QUESTIONS = (
     Question(
         Words("rules", "规则"),
         lambda walk: Words(str(walk.rules_asked), str(walk.rules_asked)),
-        _fewest,
-        _says_fewest,
+        _find_cheapest_modes,
+        _write_checks_caption,
     ),
     Question(
         Words("forwards", "转发者"),
-        lambda walk: PROGRAM if _is_program(walk) else KERNEL,
-        lambda walks: {walk.mode for walk in walks if _is_program(walk)},
-        _says_program,
+        lambda walk: PROGRAM if _passes_through_kube_proxy(walk) else KERNEL,
+        lambda walks: {walk.mode for walk in walks if _passes_through_kube_proxy(walk)},
+        _write_forwarder_caption,
     ),
     Question(
         Words("Pod sees", "Pod 看到"),
-        _seen,
+        _describe_visible_source,
         lambda walks: {walk.mode for walk in walks if walk.arrived is None or walk.is_masqueraded},
-        _says_seen,
+        _write_source_caption,
     ),
 )
 """The rows of the picture from top to bottom."""
@@ -155,7 +161,7 @@ QUESTIONS = (
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(walks: Sequence[Walk], answered: int) -> Iterator[Shape]:
+def _draw_comparison(walks: Sequence[Walk], answered_count: int) -> Iterator[Shape]:
     width = (RIGHT - LEFT) / len(walks)
     for column, walk in enumerate(walks):
         x = LEFT + column * width
@@ -166,15 +172,26 @@ def _picture(walks: Sequence[Walk], answered: int) -> Iterator[Shape]:
             f"mode/{walk.mode}/name", x + width / 2, _MODE_NAME_Y, name, size=36, weight=700
         )
     # Before the first answer, the first row is already there, with question marks.
-    for row, question in enumerate(QUESTIONS[: max(answered, 1)]):
+    for row, question in enumerate(QUESTIONS[: max(answered_count, 1)]):
         yield bold_text(f"row/{row}", _QUESTION_X, ROWS[row], question.text, size=30)
-        odd = question.odd(walks) if answered else set()
+        highlighted = question.odd(walks) if answered_count else set()
         for column, walk in enumerate(walks):
             x = LEFT + (column + 0.5) * width
-            is_odd = walk.mode in odd
-            text = question.answer(walk) if answered else Words("?", "？")
-            wide = min(width - _ANSWER_MARGINS, _MAX_ANSWER_WIDTH)
-            if is_odd and row == answered - 1:
-                box = (x - wide / 2, ROWS[row] - _ANSWER_HEIGHT / 2, wide, _ANSWER_HEIGHT)
+            is_highlighted = walk.mode in highlighted
+            text = question.answer(walk) if answered_count else Words("?", "？")
+            answer_width = min(width - _ANSWER_MARGINS, _MAX_ANSWER_WIDTH)
+            if is_highlighted and row == answered_count - 1:
+                box = (
+                    x - answer_width / 2,
+                    ROWS[row] - _ANSWER_HEIGHT / 2,
+                    answer_width,
+                    _ANSWER_HEIGHT,
+                )
                 yield halo_box(f"halo/{column}", box, "orange")
-            yield part(f"answer/{row}/{walk.mode}", (x, ROWS[row]), text, w=wide, is_lit=is_odd)
+            yield part(
+                f"answer/{row}/{walk.mode}",
+                (x, ROWS[row]),
+                text,
+                w=answer_width,
+                is_lit=is_highlighted,
+            )

@@ -41,20 +41,20 @@ def shown(backends: Sequence[Backend], chosen: str) -> list[Backend]:
     """Return the Pods to draw: the first few, and the Pod that was chosen."""
     if len(backends) <= SHOWN:
         return list(backends)
-    kept = list(backends[:SHOWN])
-    chosen_one = next((backend for backend in backends if backend.text == chosen), None)
-    if chosen_one is not None and chosen_one not in kept:
-        kept[-1] = chosen_one
-    return kept
+    visible = list(backends[:SHOWN])
+    chosen_backend = next((backend for backend in backends if backend.text == chosen), None)
+    if chosen_backend is not None and chosen_backend not in visible:
+        visible[-1] = chosen_backend
+    return visible
 
 
 def pod_boxes(backends: Sequence[Backend], chosen: str) -> Iterator[PodBox]:
     """Yield the place of each Pod from top to bottom, centered if there are few."""
-    boxes = shown(backends, chosen)
-    stack_height = PITCH * len(boxes) - _GAP
+    visible = shown(backends, chosen)
+    stack_height = PITCH * len(visible) - _GAP
     top = (ROOM - stack_height) / 2
-    for place, backend in enumerate(boxes):
-        yield PodBox(top + PITCH * place, backend)
+    for row, backend in enumerate(visible):
+        yield PodBox(top + PITCH * row, backend)
 
 
 def place_of(backends: Sequence[Backend], endpoint: str) -> PodBox | None:
@@ -72,20 +72,22 @@ def pods(
     dead: Collection[str] = (),
 ) -> Iterator[Shape]:
     """Draw all boxes. `dead` contains the endpoints of dead Pods."""
-    room = name_room(Box(PODS, 0, WIDE, HIGH), LETTERS)
-    labels = label_names((names.get(each.ip) or each.ip for each in backends), room, LETTERS)
+    name_width = name_room(Box(PODS, 0, WIDE, HIGH), LETTERS)
+    labels = label_names(
+        (names.get(backend.ip) or backend.ip for backend in backends), name_width, LETTERS
+    )
     for box in pod_boxes(backends, chosen):
-        text = box.backend.text
-        yield _pod(box, names, labels, is_chosen=text == chosen, is_dead=text in dead)
+        endpoint = box.backend.text
+        yield _draw_pod(box, names, labels, is_chosen=endpoint == chosen, is_dead=endpoint in dead)
     if len(backends) > SHOWN:
-        more = Words(f"and {len(backends) - SHOWN} more", f"另有 {len(backends) - SHOWN} 个")
-        yield Label("pods/more", _CENTER_X, _MORE_LABEL_Y, more, size=LETTERS, fill="muted")
+        hidden_note = Words(f"and {len(backends) - SHOWN} more", f"另有 {len(backends) - SHOWN} 个")
+        yield Label("pods/more", _CENTER_X, _MORE_LABEL_Y, hidden_note, size=LETTERS, fill="muted")
     if not backends:
         notice = Words("no endpoint", "没有端点")
         yield Label("pods/none", _CENTER_X, _EMPTY_LABEL_Y, notice, size=LETTERS, fill="muted")
 
 
-def _state(backend: Backend, *, is_dead: bool) -> str:
+def _classify_backend(backend: Backend, *, is_dead: bool) -> str:
     """Return the state of the Pod with an endpoint."""
     if is_dead:
         return "Gone"
@@ -94,22 +96,22 @@ def _state(backend: Backend, *, is_dead: bool) -> str:
     return "Ready" if backend.is_ready else "Running"
 
 
-def _pod(
+def _draw_pod(
     box: PodBox, names: Mapping[str, str], labels: Labels, *, is_chosen: bool, is_dead: bool
 ) -> Shape:
     backend = box.backend
     name = names.get(box.backend.ip, "")
-    place = Box(PODS, box.y, WIDE, HIGH)
-    state = _state(backend, is_dead=is_dead)
+    bounds = Box(PODS, box.y, WIDE, HIGH)
+    state = _classify_backend(backend, is_dead=is_dead)
     note = None
     if state == "Ready":
         note = backend.text if name else backend.node_name
     # The same color as in the picture of the Service; in a walk, orange marks the matching rule.
     owner = "vermillion" if state == "Running" else ""
-    label = _label(name or backend.text)
+    label = _label_pod(name or backend.text)
     return pod_box(
         f"pod/{backend.text}",
-        place,
+        bounds,
         labels[name or backend.ip],
         state,
         note=note,
@@ -119,15 +121,15 @@ def _pod(
         is_chosen=is_chosen,
         layer=1,
         label=label,
-        details=_details(backend),
+        details=_list_details(backend),
     )
 
 
-def _label(name: str) -> Words:
+def _label_pod(name: str) -> Words:
     return Words(f"pod {name}", f"Pod {name}")
 
 
-def _details(backend: Backend) -> tuple[tuple[str | Words, str | Words], ...]:
+def _list_details(backend: Backend) -> tuple[tuple[str | Words, str | Words], ...]:
     yes = Words("yes", "是")
     no = Words("no", "否")
     ip, port = socket_of(backend.text)

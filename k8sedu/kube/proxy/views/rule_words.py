@@ -53,10 +53,10 @@ def short_rule(step: Step) -> Words:
 def short_text(rule: str, table: str = "nat") -> Words:
     """Return a short text for a rule."""
     if rule.startswith("-A ") and table != "ipvs":
-        return _iptables(rule)
+        return _shorten_iptables_rule(rule)
     if table == "ipvs":
-        return _ipvs(rule)
-    return in_words(rule, PROGRAM) or _nft(rule)
+        return _shorten_ipvs_rule(rule)
+    return in_words(rule, PROGRAM) or _shorten_nft_rule(rule)
 
 
 def done(verdict: Verdict) -> Words:
@@ -65,10 +65,10 @@ def done(verdict: Verdict) -> Words:
     >>> done(Verdict("rewritten from", "10.96.0.7:80")).zh, done(Verdict("out", "cbr0")).en
     ('还原为 10.96.0.7:80', 'out via cbr0')
     """
-    words = DONE.get(verdict.action)
-    if words is None:
+    templates = DONE.get(verdict.action)
+    if templates is None:
         return Words(verdict, verdict)
-    return Words(*(text.format(verdict.target) for text in words))
+    return Words(*(text.format(verdict.target) for text in templates))
 
 
 DONE = {
@@ -127,14 +127,14 @@ def _find_value(options: list[_Option], *names: str) -> str:
     return next((option.value for option in options if option.name in names), "")
 
 
-def _iptables(rule: str) -> Words:
-    options = list(_options(split_leniently(rule)))
+def _shorten_iptables_rule(rule: str) -> Words:
+    options = list(_parse_options(split_leniently(rule)))
     if rule.startswith(OWN):
         options = [option for option in options if option.name not in {"-d", "--dport"}]
     comment = _find_value(options, "--comment")
-    phrases = (_condition(option, options) for option in options)
+    phrases = (_describe_condition(option, options) for option in options)
     conditions = [phrase for phrase in phrases if phrase is not None]
-    target = _target(_find_value(options, "-j", "-g"), comment, options)
+    target = _describe_target(_find_value(options, "-j", "-g"), comment, options)
     match_text = separated(conditions)
     if not conditions and "-> " in comment:
         # The rule of a Service's last endpoint takes all remaining packets.
@@ -155,27 +155,27 @@ PORTAL = re.compile(r"\S+/\S+( |$)")
 """Matches a comment that begins with a Service's namespace and name."""
 
 
-def _options(words: list[str]) -> Iterator[_Option]:
+def _parse_options(tokens: list[str]) -> Iterator[_Option]:
     """Yield each option, with all words up to the next option as its value."""
-    place = 0
-    is_not = False
-    while place < len(words):
-        word = words[place]
-        is_option = words[place].startswith("-")
-        if word == "!":
-            is_not = True
+    index = 0
+    is_negated = False
+    while index < len(tokens):
+        token = tokens[index]
+        is_option = tokens[index].startswith("-")
+        if token == "!":
+            is_negated = True
         elif is_option:
-            until = place + 1
-            while until < len(words) and not words[until].startswith("-") and words[until] != "!":
-                until += 1
-            yield _Option(word, " ".join(words[place + 1 : until]), is_not)
-            place = until - 1
-            is_not = False
-        place += 1
+            end = index + 1
+            while end < len(tokens) and not tokens[end].startswith("-") and tokens[end] != "!":
+                end += 1
+            yield _Option(token, " ".join(tokens[index + 1 : end]), is_negated)
+            index = end - 1
+            is_negated = False
+        index += 1
 
 
-def _condition(option: _Option, options: list[_Option]) -> Words | None:
-    name, value, is_not = option
+def _describe_condition(option: _Option, options: list[_Option]) -> Words | None:
+    name, value, is_negated = option
     is_unusual_protocol = name == "-p" and value.lower() not in NOTHING
     if name in SILENT and not is_unusual_protocol:
         return None
@@ -189,57 +189,57 @@ def _condition(option: _Option, options: list[_Option]) -> Words | None:
     if name == "--dport" and any(sibling.name == "-d" for sibling in options):
         return None
     english, chinese = phrase(value)
-    return Words(f"not {english}", f"非{chinese}") if is_not else Words(english, chinese)
+    return Words(f"not {english}", f"非{chinese}") if is_negated else Words(english, chinese)
 
 
-def _pair(english: str, chinese: str) -> Callable[[str], tuple[str, str]]:
+def _make_formatter(english: str, chinese: str) -> Callable[[str], tuple[str, str]]:
     return lambda value: (english.format(value), chinese.format(value))
 
 
 CONDITIONS: Mapping[str, Callable[[str], tuple[str, str]]] = {
-    "-d": _pair("to {}", "去往 {}"),
-    "-s": _pair("from {}", "来自 {}"),
-    "--dport": _pair("port {}", "端口 {}"),
+    "-d": _make_formatter("to {}", "去往 {}"),
+    "-s": _make_formatter("from {}", "来自 {}"),
+    "--dport": _make_formatter("port {}", "端口 {}"),
     "--probability": lambda value: (text := f"p = {float(value):.5g}", text),
-    "--ctstate": _pair("{}", "{}"),
-    "--mark": _pair("marked", "有标记"),
+    "--ctstate": _make_formatter("{}", "{}"),
+    "--mark": _make_formatter("marked", "有标记"),
     "--match-set": lambda value: (
         f"in {value.partition(' ')[0]}",
         f"在 {value.partition(' ')[0]} 中",
     ),
-    "--dst-type": _pair("to {}", "目的 {}"),
-    "--src-type": _pair("from {}", "来源 {}"),
-    "--seconds": _pair("seen in {} s", "{} 秒内来过"),
-    "--vport": _pair("port {}", "端口 {}"),
-    "-i": _pair("in via {}", "入 {}"),
-    "-o": _pair("out via {}", "出 {}"),
+    "--dst-type": _make_formatter("to {}", "目的 {}"),
+    "--src-type": _make_formatter("from {}", "来源 {}"),
+    "--seconds": _make_formatter("seen in {} s", "{} 秒内来过"),
+    "--vport": _make_formatter("port {}", "端口 {}"),
+    "-i": _make_formatter("in via {}", "入 {}"),
+    "-o": _make_formatter("out via {}", "出 {}"),
 }
 
 
-def _target(target: str, comment: str, options: list[_Option]) -> Words:
+def _describe_target(target: str, comment: str, options: list[_Option]) -> Words:
     if target in TARGETS:
         return TARGETS[target]
     if target == "DNAT":
-        goal = _find_value(options, "--to-destination")
-        return Words(f"DNAT to {goal}", f"DNAT 到 {goal}")
+        endpoint = _find_value(options, "--to-destination")
+        return Words(f"DNAT to {endpoint}", f"DNAT 到 {endpoint}")
     if target == "REDIRECT":
         port = _find_value(options, "--to-ports")
         return Words(f"port {port} of the node", f"本节点的端口 {port}")
-    goal = comment.rpartition("-> ")[2] if "-> " in comment else ""
-    return Words(goal or target, goal or target)
+    endpoint = comment.rpartition("-> ")[2] if "-> " in comment else ""
+    return Words(endpoint or target, endpoint or target)
 
 
 # -- the others ------------------------------------------------------------------------------------
 
 
-def _ipvs(rule: str) -> Words:
+def _shorten_ipvs_rule(rule: str) -> Words:
     scheduler = re.search(r"-s (\w+)", rule)
     if scheduler is None:
         return Words(rule, "已知的连接" if rule == KNOWN_CONNECTION else rule)
     return Words(f"scheduler {scheduler[1]}", f"调度算法 {scheduler[1]}")
 
 
-def _nft(rule: str) -> Words:
+def _shorten_nft_rule(rule: str) -> Words:
     """Shorten an nft rule: remove the parts of the lookup key and the list of verdicts."""
     text = re.sub(r"^ip6? daddr \. meta l4proto \. th dport ", "", rule)
     text = re.sub(

@@ -57,7 +57,8 @@ def _count_series(walks: Walks | Trace) -> dict[str, Counter[str]]:
     """Count each series by endpoint, or a run by Pod. The empty name counts failed requests."""
     if not isinstance(walks, Trace):
         return {
-            name: Counter(walk.endpoint for walk in own) for name, own in labelled(walks).items()
+            name: Counter(walk.endpoint for walk in series)
+            for name, series in labelled(walks).items()
         }
     counts = Counter(row.pod or "" for row in connections_of(walks))
     counts.update(dict.fromkeys(frame_of(walks[-1]).pods, 0))
@@ -82,13 +83,15 @@ def distribution_table(
         WalkError: no walk reached an endpoint, or the confidence is not between 0 and 1.
     """
     series = _count_series(walks).items()
-    rows = [row for label, counts in series for row in _rows(label, counts, endpoints, confidence)]
+    rows = [
+        row for label, counts in series for row in _build_rows(label, counts, endpoints, confidence)
+    ]
     columns = ["label", "endpoint", "requests", "share", "expected", "low", "high", "is_within"]
     table = pd.DataFrame(rows, columns=columns).astype({"requests": "int64"})
     return table if isinstance(walks, Mapping) else table.drop(columns="label")
 
 
-def _rows(
+def _build_rows(
     label: str, counts: Counter[str], endpoints: Sequence[str] | None, confidence: float
 ) -> list[tuple[object, ...]]:
     if not 0 < confidence < 1:
@@ -100,17 +103,17 @@ def _rows(
     total = sum(counts.values())
     if not total:
         raise WalkError(f"no walk reached an endpoint ({failed} given)")
-    share = 1 / len(names)
+    expected = 1 / len(names)
     z_score = NormalDist().inv_cdf((1 + confidence) / 2)
-    standard_error = (share * (1 - share) / total) ** 0.5
+    standard_error = (expected * (1 - expected) / total) ** 0.5
     margin = z_score * standard_error
-    low = max(0.0, share - margin)
-    high = min(1.0, share + margin)
+    low = max(0.0, expected - margin)
+    high = min(1.0, expected + margin)
     rows: list[tuple[object, ...]] = []
     for name in names:
         observed = counts[name] / total
         is_within = low <= observed <= high
-        rows.append((label, name, counts[name], observed, share, low, high, is_within))
+        rows.append((label, name, counts[name], observed, expected, low, high, is_within))
     return rows
 
 
@@ -140,10 +143,10 @@ def distribution_chart(
     table = table if "label" in table else table.assign(label="")
     series = dict.fromkeys(table.label)
     names = list(dict.fromkeys(table.endpoint))
-    ax = charts.axes(ax, title=_title(table).in_(language), theme=theme, size=_CHART_SIZE)
+    ax = charts.axes(ax, title=_write_title(table).in_(language), theme=theme, size=_CHART_SIZE)
     with charts.style(theme):
-        _bars(ax, table, names, list(series), theme)
-        _band(ax, table, names, confidence, language=language, theme=theme)
+        _draw_bars(ax, table, names, list(series), theme)
+        _draw_confidence_band(ax, table, names, confidence, language=language, theme=theme)
     labels = label_names(names, _MAX_LABEL_WIDTH)
     is_crowded = len(names) > _MAX_UNROTATED_LABELS
     ax.set_xticks(
@@ -160,33 +163,35 @@ def distribution_chart(
     return ax
 
 
-def _title(table: pd.DataFrame) -> Words:
+def _write_title(table: pd.DataFrame) -> Words:
     total = int(table.groupby("label").requests.sum().max())
-    out = int((~table.is_within).sum())
+    outliers = int((~table.is_within).sum())
     total_text = f"{total:,}".replace(",", "\u202f")
-    if out == 0:
+    if outliers == 0:
         return Words(
             f"{total_text} {inflected(total, 'request')}: every share is within random variation",
             f"{total_text} 个请求：每个端点得到的都在随机波动之内",
         )
     return Words(
-        f"{total_text} {inflected(total, 'request')}: {out} of the shares"
-        f" {inflected(out, 'is', 'are')} outside random variation",
-        f"{total_text} 个请求：有 {out} 个份额超出随机波动",
+        f"{total_text} {inflected(total, 'request')}: {outliers} of the shares"
+        f" {inflected(outliers, 'is', 'are')} outside random variation",
+        f"{total_text} 个请求：有 {outliers} 个份额超出随机波动",
     )
 
 
-def _bars(ax: Axes, table: pd.DataFrame, names: list[str], series: list[str], theme: Theme) -> None:
+def _draw_bars(
+    ax: Axes, table: pd.DataFrame, names: list[str], series: list[str], theme: Theme
+) -> None:
     width = _GROUP_WIDTH / len(series)
-    for place, label in enumerate(series):
+    for index, label in enumerate(series):
         rows = table[table.label == label]
-        offset = width * (place + 0.5)
-        at = [names.index(name) - _GROUP_WIDTH / 2 + offset for name in rows.endpoint]
-        role = ROLES[place % len(ROLES)]
+        offset = width * (index + 0.5)
+        centers = [names.index(name) - _GROUP_WIDTH / 2 + offset for name in rows.endpoint]
+        role = ROLES[index % len(ROLES)]
         fill = colour(role, theme)
-        ax.bar(at, rows.share, width=width * _BAR_FILL, color=fill, label=label, linewidth=0)
+        ax.bar(centers, rows.share, width=width * _BAR_FILL, color=fill, label=label, linewidth=0)
         if len(series) * len(names) <= _MAX_LABELED_BARS:
-            for x, count in zip(at, rows.requests, strict=True):
+            for x, count in zip(centers, rows.requests, strict=True):
                 ax.annotate(
                     str(count),
                     (x, 0),
@@ -194,17 +199,17 @@ def _bars(ax: Axes, table: pd.DataFrame, names: list[str], series: list[str], th
                     textcoords="offset points",
                     ha="center",
                     fontsize=9,
-                    color=_on(role, theme, count),
+                    color=_choose_text_color(role, theme, count),
                 )
     if len(series) > 1:
         ax.legend(loc="upper center", ncols=min(4, len(series)), fontsize=9)
 
 
-def _on(role: str, theme: Theme, count: int) -> str:
+def _choose_text_color(role: str, theme: Theme, count: int) -> str:
     return colour(f"on:{role}" if count else "ink", theme)
 
 
-def _band(
+def _draw_confidence_band(
     ax: Axes,
     table: pd.DataFrame,
     names: list[str],

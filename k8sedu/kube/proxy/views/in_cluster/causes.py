@@ -65,130 +65,137 @@ def diagnose_pod(
     if service.spec.selector and not selects(service, pod):
         return diagnose_selector(pod, service, state)
     if node is not None and node.failure:
-        return _lost_node(pod, node.failure, is_listed=is_listed)
+        return _explain_node_failure(pod, node.failure, is_listed=is_listed)
     if pod.metadata.deletion_timestamp:
         return None
     probe = state.waiting.get(pod.metadata.uid) if runs_steadily(pod) else None
     if not is_ready(pod) and not probe:
-        return _unready(pod) if pod.spec.node_name else _pending(pod)
+        return _explain_unready(pod) if pod.spec.node_name else _explain_pending(pod)
     cause = diagnose_port(pod, port, state.ports.get(pod.metadata.uid, ())) if port else None
     if cause or not probe:
         return cause
     kind, delay = probe
-    why = Words(
+    evidence = Words(
         f"{pod.name} is waiting for its {kind} probe (initialDelaySeconds: {delay})",
         f"{pod.name} 正在等待{PROBES[kind].zh}探针（initialDelaySeconds: {delay}）",
     )
-    return Cause(STARTING, why)
+    return Cause(STARTING, evidence)
 
 
 def diagnose_selector(pod: Pod, service: Service, state: ClusterState) -> Cause | None:
     """Return why a Service does not select a Pod, unless that seems intended."""
-    other = next((each for each in state.pods if selects(service, each)), None)
-    if other is None:
-        return _mismatch(pod, service)
+    selected_pod = next(
+        (candidate for candidate in state.pods if selects(service, candidate)), None
+    )
+    if selected_pod is None:
+        return _explain_selector_mismatch(pod, service)
     if pod not in find_overlooked_pods(service, state.pods, state.services.values()):
         return None  # a Pod that has just lost its label says nothing about the selector
-    wanted = "=".join(min(service.spec.selector.items() - pod.labels.items()))
-    why = Words(
-        f"{wanted} selects {other.name}, but not {pod.name}",
-        f"{wanted} 选中了 {other.name}，却没有选中 {pod.name}",
+    requirement = "=".join(min(service.spec.selector.items() - pod.labels.items()))
+    evidence = Words(
+        f"{requirement} selects {selected_pod.name}, but not {pod.name}",
+        f"{requirement} 选中了 {selected_pod.name}，却没有选中 {pod.name}",
     )
-    return Cause(WRONG_SELECTOR, why, _mismatch(pod, service).note)
+    return Cause(WRONG_SELECTOR, evidence, _explain_selector_mismatch(pod, service).note)
 
 
-def _mismatch(pod: Pod, service: Service) -> Cause:
+def _explain_selector_mismatch(pod: Pod, service: Service) -> Cause:
     if pod.namespace != service.namespace:
-        why = Words(
+        evidence = Words(
             f"the Service is in namespace {service.namespace}, but the Pods are in {pod.namespace}",
             f"Service 在命名空间 {service.namespace} 中，而 Pod 在 {pod.namespace} 中",
         )
-        return Cause(NO_MATCH, why, Words(f"in {pod.namespace}", f"在 {pod.namespace} 中"))
+        return Cause(NO_MATCH, evidence, Words(f"in {pod.namespace}", f"在 {pod.namespace} 中"))
     key, value = min(service.spec.selector.items() - pod.labels.items())
     if key in pod.labels:
         keys = [key]
     else:
         # Controllers add labels such as pod-template-hash, which would only distract.
-        keys = [each for each in pod.labels if not each.endswith("-hash")]
-    has = ", ".join(f"{each}={pod.labels[each]}" for each in keys[:3])
+        keys = [label for label in pod.labels if not label.endswith("-hash")]
+    pod_labels = ", ".join(f"{label}={pod.labels[label]}" for label in keys[:3])
     if len(keys) > 3:
-        has += ", …"
-    why = say(
+        pod_labels += ", …"
+    evidence = say(
         "it needs {wanted}, but the Pods have {has}",
         "它要求 {wanted}，而 Pod 的标签是 {has}",
         wanted=f"{key}={value}",
-        has=has or Words("no labels", "空的"),
+        has=pod_labels or Words("no labels", "空的"),
     )
     name = key.rpartition("/")[2]
     if key in pod.labels:
         short_key = name if name == key else f"…{name}"
-        return Cause(NO_MATCH, why, f"{short_key}={pod.labels[key]}")
-    return Cause(NO_MATCH, why, Words(f"no label {name}", f"没有标签 {name}"))
+        return Cause(NO_MATCH, evidence, f"{short_key}={pod.labels[key]}")
+    return Cause(NO_MATCH, evidence, Words(f"no label {name}", f"没有标签 {name}"))
 
 
-def _lost_node(pod: Pod, failure: str, *, is_listed: bool) -> Cause:
+def _explain_node_failure(pod: Pod, failure: str, *, is_listed: bool) -> Cause:
     state = NODE_FAILURES[failure]
     title = say("{node} is {state}", "{node} {state}", node=pod.spec.node_name, state=state)
-    why = Words(
+    evidence = Words(
         "its Pods stayed in the rules until the control plane noticed",
         "控制平面察觉之前，它的 Pod 一直留在规则里",
     )
     if is_listed:
         title = say("{title}, but still listed", "{title}，但仍在端点列表中", title=title)
-        why = Words(
+        evidence = Words(
             f"the EndpointSlice has {pod.name} as ready, so connections to it are lost",
             f"EndpointSlice 仍把 {pod.name} 记为就绪，发往它的连接会丢失",
         )
-    return Cause(title, why, Words(failure, f"节点{state.zh}"))
+    return Cause(title, evidence, Words(failure, f"节点{state.zh}"))
 
 
-def _pending(pod: Pod) -> Cause:
-    why = Words("the scheduler has not chosen a node", "调度器还没有选出节点")
+def _explain_pending(pod: Pod) -> Cause:
+    evidence = Words("the scheduler has not chosen a node", "调度器还没有选出节点")
     for condition in pod.status.conditions:
         if condition.type == "PodScheduled" and condition.message:
             message = condition.message.partition(". ")[0].rstrip(".")
-            why = Words(message, f"调度器报告 {message}")
-    return Cause(Words("Pending Pods have no address", "Pending 的 Pod 没有地址"), why, "Pending")
+            evidence = Words(message, f"调度器报告 {message}")
+    return Cause(
+        Words("Pending Pods have no address", "Pending 的 Pod 没有地址"), evidence, "Pending"
+    )
 
 
-def _unready(pod: Pod) -> Cause:
+def _explain_unready(pod: Pod) -> Cause:
     title = Words("A Pod is not ready", "有 Pod 未就绪")
     status = pod_cells(pod, 0).status
-    has_started = all(each.started for each in pod.status.container_statuses)
+    has_started = all(container.started for container in pod.status.container_statuses)
     kind = PROBES["readiness" if has_started else "startup"]
     probes = (
-        each.readiness_probe if has_started else each.startup_probe for each in containers_of(pod)
+        container.readiness_probe if has_started else container.startup_probe
+        for container in containers_of(pod)
     )
     if status == "Running" and any(probes):
-        why = Words(
+        evidence = Words(
             f"{pod.name} is running, but does not pass its {kind.en} probe",
             f"{pod.name} 正在运行，但没有通过{kind.zh}探针",
         )
-        return Cause(title, why)
-    why = Words(f"{pod.name} has the status {status}", f"{pod.name} 的状态是 {status}")
+        return Cause(title, evidence)
+    evidence = Words(f"{pod.name} has the status {status}", f"{pod.name} 的状态是 {status}")
     is_ordinary = status in {"Running", "Pending", "ContainerCreating"}
-    return Cause(title, why, "" if is_ordinary else status)
+    return Cause(title, evidence, "" if is_ordinary else status)
 
 
 def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Cause | None:
     """Return why a Service's port misses a Pod that is `listening` on some ports, if known."""
     target = find_port(pod, port)
-    ports = [each for container in containers_of(pod) for each in container.ports]
+    ports = [pod_port for container in containers_of(pod) for pod_port in container.ports]
     protocols = [
-        each.protocol for each in ports if port.target_port in {each.name, each.container_port}
+        pod_port.protocol
+        for pod_port in ports
+        if port.target_port in {pod_port.name, pod_port.container_port}
     ]
     if protocols and port.protocol not in protocols:
         note = Words(
             f"{port.target_port} is {protocols[0]}", f"{port.target_port} 是 {protocols[0]}"
         )
-        why = Words(
+        evidence = Words(
             f"the Service uses {port.protocol}, but the Pod’s port {note.en}",
             f"Service 使用 {port.protocol}，而 Pod 的端口 {note.zh}",
         )
-        return Cause(OTHER_PROTOCOL, why, note)
+        return Cause(OTHER_PROTOCOL, evidence, note)
     if target is None:
-        port_names = ", ".join(each.name or str(each.container_port) for each in ports)
-        why = say(
+        port_names = ", ".join(pod_port.name or str(pod_port.container_port) for pod_port in ports)
+        evidence = say(
             "no {protocol} port is named “{name}”; the Pods declare {names}",
             "没有名为“{name}”的 {protocol} 端口；Pod 声明的端口：{names}",
             protocol=port.protocol,
@@ -196,7 +203,7 @@ def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Ca
             names=port_names or Words("none", "无"),
         )
         return Cause(
-            WRONG_PORT, why, say("no port “{name}”", "没有端口 {name}", name=port.target_port)
+            WRONG_PORT, evidence, say("no port “{name}”", "没有端口 {name}", name=port.target_port)
         )
     if target in listening or (not listening and is_listening(pod, target, "") is not False):
         return None
@@ -204,8 +211,8 @@ def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Ca
     note = Words(f"declares {numbers}", f"声明了 {numbers}")
     if listening:
         note = Words(f"listens on {numbers}", f"监听 {numbers}")
-    why = Words(
+    evidence = Words(
         f"the Service sends to {target}, but {pod.name} {note.en}",
         f"Service 发往端口 {target}，而 {pod.name} {note.zh}",
     )
-    return Cause(WRONG_PORT if listening else UNDECLARED, why, note)
+    return Cause(WRONG_PORT if listening else UNDECLARED, evidence, note)

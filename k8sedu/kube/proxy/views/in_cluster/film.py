@@ -56,17 +56,25 @@ _MAX_COMMAND_WIDTH = 700
 _MAX_ERROR_WIDTH = 640
 
 
-class _Reader:
+class _SnapshotReader:
     """Turns snapshots into moments, and adds what snapshots lack: counts and deleted Pods."""
 
     def __init__(self, requests: Sequence[Request], calls: Sequence[Request], key: str) -> None:
         self.calls = [call for call in calls if call.service == key]
         self.arrived: dict[int, Request] = {}
         """The calls that have been counted, by their number."""
-        own = {place: each for place, each in enumerate(requests) if each.service == key}
+        service_requests = {
+            number: request for number, request in enumerate(requests) if request.service == key
+        }
         # A run counts from the first answer. Without one, the failures are drawn, but not counted.
-        first = next((place for place, each in own.items() if not each.failure), 0)
-        self.requests = {place: each for place, each in own.items() if place >= first}
+        first_answered = next(
+            (number for number, request in service_requests.items() if not request.failure), 0
+        )
+        self.requests = {
+            number: request
+            for number, request in service_requests.items()
+            if number >= first_answered
+        }
         self.counts: Counter[tuple[str, str, str]] = Counter()
         """Client's node, Pod's address and failure → the number of such requests."""
         self.pods: dict[str, PodFacts] = {}
@@ -78,42 +86,49 @@ class _Reader:
         self, snapshots: Sequence[Snapshot], service: Service, node: str, port: int
     ) -> list[Moment]:
         """Return the snapshots that change the picture, and the lines of the script."""
-        shown: list[Moment] = []
-        _, _, done = snapshots[0]
+        moments: list[Moment] = []
+        _, _, counted_until = snapshots[0]
         failures: Counter[str] = Counter()
-        before: Diagnosis | None = None
-        for step, state, count in snapshots:
+        previous: Diagnosis | None = None
+        for step, state, request_count in snapshots:
             service = state.services.get(service.key, service)
             drawn_node = choose_node(state, node if node in state.nodes else None, {})
             diagnosis = diagnose(state, service, drawn_node, port)
-            new = {n: self.requests[n] for n in range(done, count) if n in self.requests}
-            is_due = step.kind in {"command", "answer", "fault", "end"} or (
-                step.kind == "request" and new
+            new_requests = {
+                number: self.requests[number]
+                for number in range(counted_until, request_count)
+                if number in self.requests
+            }
+            must_show = step.kind in {"command", "answer", "fault", "end"} or (
+                step.kind == "request" and new_requests
             )
-            if diagnosis == before and not is_due:
+            if diagnosis == previous and not must_show:
                 continue
-            before = diagnosis
-            done = count
-            new |= self._take_calls(step.time_us)
+            previous = diagnosis
+            counted_until = request_count
+            new_requests |= self._take_calls(step.time_us)
             self.counts.update(
-                (each.node, address_of(each.endpoint), each.failure) for each in new.values()
+                (request.node, address_of(request.endpoint), request.failure)
+                for request in new_requests.values()
             )
-            failures = failures + Counter(each.failure for each in new.values() if each.failure)
+            failures = failures + Counter(
+                request.failure for request in new_requests.values() if request.failure
+            )
             self.failures[step.index] = failures
             self.causes[step.index] = diagnosis.cause
-            if shown:
-                shown[-1] = _add_flights(shown[-1], new)
+            if moments:
+                moments[-1] = _add_flights(moments[-1], new_requests)
             routing = self._add_counts(self._add_deleted_pods(diagnosis.routing))
             routing = routing._replace(resting=self._list_resting(routing))
-            shown.append(Moment(step, routing._replace(acting=ACTING.get(step.kind, ""))))
-        return shown
+            moments.append(Moment(step, routing._replace(acting=ACTING.get(step.kind, ""))))
+        return moments
 
     def _take_calls(self, now_us: int) -> dict[int, Request]:
         """Return the calls that arrive now. A call takes no time in the model, so its dot travels
         until the next picture.
         """
-        sent = bisect_left(self.calls, now_us, key=lambda call: call.time_us)
-        numbers = range(len(self.arrived), sent)
+        sent_count = bisect_left(self.calls, now_us, key=lambda call: call.time_us)
+        numbers = range(len(self.arrived), sent_count)
         arriving = {number: self.calls[number]._replace(time_us=now_us) for number in numbers}
         self.arrived |= arriving
         return arriving
@@ -127,22 +142,26 @@ class _Reader:
         return (_make_connection(number, call, routing),)
 
     def _add_deleted_pods(self, routing: Routing) -> Routing:
-        present = {address_of(pod.endpoint) for pod in routing.pods}
+        present_ips = {address_of(pod.endpoint) for pod in routing.pods}
         self.pods |= {address_of(pod.endpoint): pod for pod in routing.pods if pod.node}
         pods = []
         for pod in routing.pods:
-            known = self.pods.get(address_of(pod.endpoint), pod)
+            remembered = self.pods.get(address_of(pod.endpoint), pod)
             pods.append(
-                pod._replace(name=known.name, node=known.node) if pod.state == "dead" else pod
+                pod._replace(name=remembered.name, node=remembered.node)
+                if pod.state == "dead"
+                else pod
             )
-        used = {ip for _, ip, _ in self.counts} - present
+        deleted_ips = {ip for _, ip, _ in self.counts} - present_ips
         pods += [
-            pod._replace(state="dead", problem="") for ip, pod in self.pods.items() if ip in used
+            pod._replace(state="dead", problem="")
+            for ip, pod in self.pods.items()
+            if ip in deleted_ips
         ]
         return routing._replace(pods=tuple(pods))
 
     def _add_counts(self, routing: Routing) -> Routing:
-        if not self.calls and not any(each.is_counted for each in self.requests.values()):
+        if not self.calls and not any(request.is_counted for request in self.requests.values()):
             return routing
         # A Pod keeps its counts when the targetPort changes.
         endpoints = {address_of(pod.endpoint): pod.endpoint for pod in routing.pods}
@@ -159,10 +178,10 @@ class _Reader:
             sent[node] += number
             if failure:
                 lost[node] += number
-        others = (
-            each._replace(sent=sent[each.name], lost=lost[each.name]) for each in routing.others
+        other_nodes = (
+            peer._replace(sent=sent[peer.name], lost=lost[peer.name]) for peer in routing.others
         )
-        routing = routing._replace(counts=counts, others=tuple(others))
+        routing = routing._replace(counts=counts, others=tuple(other_nodes))
         if {call.node for call in self.calls} == {routing.node}:
             return routing._replace(silent=("outside", "others"))
         return routing._replace(silent=("outside",))
@@ -184,14 +203,16 @@ def _make_connection(number: int, request: Request, routing: Routing) -> Connect
 def _add_flights(moment: Moment, requests: dict[int, Request]) -> Moment:
     """Let a few of the requests before the next moment travel, one after the other."""
     step, routing = moment
-    own = [(number, each) for number, each in requests.items() if each.node == routing.node]
+    local_requests = [
+        (number, request) for number, request in requests.items() if request.node == routing.node
+    ]
     flights = []
     from_us = step.time_us
     # Sample backward, so that the last request is always drawn.
-    stride = len(own) // DOTS + 1
-    for number, each in reversed(own[::-stride]):
-        flights.append(Flight(_make_connection(number, each, routing), from_us, each.time_us))
-        from_us = each.time_us
+    stride = len(local_requests) // DOTS + 1
+    for number, request in reversed(local_requests[::-stride]):
+        flights.append(Flight(_make_connection(number, request, routing), from_us, request.time_us))
+        from_us = request.time_us
     return Moment(step, routing._replace(flights=tuple(flights)))
 
 
@@ -212,50 +233,54 @@ def service_film(
     or else that it does not select `pod`. A run without `requests` of built-in clients shows the
     `calls` of its own Pods.
     """
-    reader = _Reader(requests, calls, service.key)
-    last = snapshots[-1].state
-    if node is None and reader.calls and reader.calls[-1].node in last.nodes:
+    reader = _SnapshotReader(requests, calls, service.key)
+    final_state = snapshots[-1].state
+    if node is None and reader.calls and reader.calls[-1].node in final_state.nodes:
         node = reader.calls[-1].node
-    losses = Counter(each.node for each in reader.requests.values() if each.failure)
-    node = choose_node(last, node, losses)
-    index = choose_port(last, last.services.get(service.key, service), node, port)
-    if index:
+    losses = Counter(request.node for request in reader.requests.values() if request.failure)
+    node = choose_node(final_state, node, losses)
+    port_index = choose_port(
+        final_state, final_state.services.get(service.key, service), node, port
+    )
+    if port_index:
         reader.requests.clear()  # the clients call only the first port
         reader.calls.clear()
-    shown = reader.read(snapshots, service, node, index)
-    labels = label_moments([routing for _, routing in shown])
-    shown = [Moment(step, routing._replace(labels=labels)) for step, routing in shown]
-    shown = cut_moments(shown, start_ms=start_ms, end_ms=end_ms)
-    *states, ending = _states(shown, reader)
-    step = shown[-1].step
-    is_well = step.kind == "end" and not reader.causes[step.index]
-    if is_well and pod and not selects(last.services.get(service.key, service), pod):
-        forms = "The Service does not select {pod}.", "Service 没有选中 {pod}。"
-        ending = ending._replace(caption=sentences(ending.caption, say(*forms, pod=pod.name)))
-    if is_well and has_policies:
+    moments = reader.read(snapshots, service, node, port_index)
+    labels = label_moments([routing for _, routing in moments])
+    moments = [Moment(step, routing._replace(labels=labels)) for step, routing in moments]
+    moments = cut_moments(moments, start_ms=start_ms, end_ms=end_ms)
+    *states, ending = _iter_state_points(moments, reader)
+    step = moments[-1].step
+    ends_healthy = step.kind == "end" and not reader.causes[step.index]
+    if ends_healthy and pod and not selects(final_state.services.get(service.key, service), pod):
+        templates = "The Service does not select {pod}.", "Service 没有选中 {pod}。"
+        ending = ending._replace(caption=sentences(ending.caption, say(*templates, pod=pod.name)))
+    if ends_healthy and has_policies:
         ending = ending._replace(caption=sentences(ending.caption, NO_POLICIES))
-    story = choose_steps([*_events(shown, reader), *states, ending])
-    captions = {point.place: point.caption for point in (*_events(shown, reader), *story)}
-    keys = {point.place for point in story}
+    story = choose_steps([*_iter_event_points(moments, reader), *states, ending])
+    captions = {
+        point.place: point.caption for point in (*_iter_event_points(moments, reader), *story)
+    }
+    key_frames = {point.place for point in story}
 
-    def draw(form: Form, place: int) -> Frame:
-        step, routing = shown[place]
-        scene = _draw_scene(routing, reader.causes[step.index], form, captions.get(place))
-        return Frame(step.time_us, step.kind, step.actor, scene, is_key=place in keys)
+    def draw(form: Form, frame_index: int) -> Frame:
+        step, routing = moments[frame_index]
+        scene = _draw_scene(routing, reader.causes[step.index], form, captions.get(frame_index))
+        return Frame(step.time_us, step.kind, step.actor, scene, is_key=frame_index in key_frames)
 
-    def redraw(staging: Staging, place: int) -> Frame:
-        return draw(choose_paper(staging), place)
+    def redraw(staging: Staging, frame_index: int) -> Frame:
+        return draw(choose_paper(staging), frame_index)
 
-    times_us = [moment.step.time_us for moment in shown]
+    times_us = [moment.step.time_us for moment in moments]
     title = Words(f"Service routing: {service.name}", f"Service 路由：{service.name}")
     marks = tuple(
-        Mark(step.time_us, *fault_mark(step)) for step, _ in shown if step.kind == "fault"
+        Mark(step.time_us, *fault_mark(step)) for step, _ in moments if step.kind == "fault"
     )
     return Document(
         title=title,
         frames=FramesOnDemand(times_us, partial(draw, PAGE), redraw),
         phone=FramesOnDemand(times_us, partial(draw, PHONE)),
-        lecture=slides(shown, title, story),
+        lecture=slides(moments, title, story),
         marks=marks,
         parts=PARTS,
         pace="time",
@@ -271,7 +296,7 @@ def service_still(state: ClusterState, service: Service, form: Form = PAGE) -> S
 
 
 def _draw_scene(routing: Routing, cause: Cause | None, form: Form, caption: Words | None) -> Scene:
-    caption = caption or _explain(routing, cause)
+    caption = caption or _explain_state(routing, cause)
     if cause is None:
         return routing_scene(routing, form, caption=caption)
     name = routing.service.name
@@ -281,7 +306,7 @@ def _draw_scene(routing: Routing, cause: Cause | None, form: Form, caption: Word
     )
 
 
-def _explain(routing: Routing, cause: Cause | None) -> Words:
+def _explain_state(routing: Routing, cause: Cause | None) -> Words:
     if cause is None:
         return explanation(routing)
     if cause.title == UNDECLARED and routing.total() and not routing.failed:
@@ -297,56 +322,62 @@ def _describe_failure(failure: str) -> Words:
     return say("**Connections failed:** {why}.", "**有连接失败：** {why}。", why=FAILURES[failure])
 
 
-def _events(shown: Sequence[Moment], reader: _Reader) -> Iterator[Point]:
+def _iter_event_points(moments: Sequence[Moment], reader: _SnapshotReader) -> Iterator[Point]:
     """Yield the lines of the script, the first failure of each kind after them, and the changes."""
-    seen: set[str] = set()
-    new: Counter[str] = Counter()
-    for place, (step, routing) in enumerate(shown[1:-1], 1):
+    reported: set[str] = set()
+    new_failures: Counter[str] = Counter()
+    for index, (step, routing) in enumerate(moments[1:-1], 1):
         if step.kind in {"fault", "command"}:
-            if not new:  # failures that merely continue are not the result of this line
-                seen.clear()
+            if not new_failures:  # failures that merely continue are not the result of this line
+                reported.clear()
             verb = step.detail.text.removeprefix("kubectl ").partition(" ")[0]
             is_fault = step.kind == "fault"
             line = fault_mark(step)[1] if is_fault else fit(step.detail.text, _MAX_COMMAND_WIDTH)
-            yield Point(place, "line", say("**{line}**", "**{line}**", line=line), verb)
+            yield Point(index, "line", say("**{line}**", "**{line}**", line=line), verb)
         elif step.kind == "answer":
-            why = fit(str(step.detail.problem), _MAX_ERROR_WIDTH)
-            caption = say("**The command fails:** {why}", "**命令失败：** {why}", why=why)
-            yield Point(place, "outcome", caption)
+            error = fit(str(step.detail.problem), _MAX_ERROR_WIDTH)
+            caption = say("**The command fails:** {why}", "**命令失败：** {why}", why=error)
+            yield Point(index, "outcome", caption)
         elif step.kind in CHANGES and routing.listed:
-            yield Point(place, "detail", CHANGES[step.kind])
+            yield Point(index, "detail", CHANGES[step.kind])
         elif step.kind == "request":
-            new = reader.failures[step.index] - reader.failures[shown[place - 1].step.index]
-            for failure in sorted(new.keys() - seen):
-                seen.add(failure)
-                yield Point(place, "outcome", _describe_failure(failure))
+            new_failures = (
+                reader.failures[step.index] - reader.failures[moments[index - 1].step.index]
+            )
+            for failure in sorted(new_failures.keys() - reported):
+                reported.add(failure)
+                yield Point(index, "outcome", _describe_failure(failure))
 
 
-def _states(shown: Sequence[Moment], reader: _Reader) -> Iterator[Point]:
+def _iter_state_points(moments: Sequence[Moment], reader: _SnapshotReader) -> Iterator[Point]:
     """Yield the opening, each state of the Service that lasts, and the ending."""
-    causes = [reader.causes[step.index] for step, _ in shown]
+    causes = [reader.causes[step.index] for step, _ in moments]
     texts = [
-        _explain(routing, cause) if cause else say("{state}.", "{state}。", state=headline(routing))
-        for (_, routing), cause in zip(shown, causes, strict=True)
+        _explain_state(routing, cause)
+        if cause
+        else say("{state}.", "{state}。", state=headline(routing))
+        for (_, routing), cause in zip(moments, causes, strict=True)
     ]
-    last = len(shown) - 1
+    last_index = len(moments) - 1
     yield Point(0, "opening", texts[0])
-    for text, group in groupby(range(last), key=texts.__getitem__):
-        places = list(group)
-        start_us = shown[places[0]].step.time_us
-        end_us = shown[places[-1] + 1].step.time_us
+    for text, group in groupby(range(last_index), key=texts.__getitem__):
+        indices = list(group)
+        start_us = moments[indices[0]].step.time_us
+        end_us = moments[indices[-1] + 1].step.time_us
         # A line keeps its own caption, so its result takes the next moment.
-        free = [place for place in places if shown[place].step.kind not in {"fault", "command"}]
-        if free and free[0] > 0 and end_us - start_us >= LASTING_US:
-            cause = causes[free[0]]
-            yield Point(free[0], "outcome", text, cause.title.en if cause else "working")
-    failures = reader.failures[shown[last].step.index].most_common(1)
-    routing = shown[last].routing
-    ending = _explain(routing, causes[last])
-    if causes[last] is None:
+        uncaptioned = [
+            index for index in indices if moments[index].step.kind not in {"fault", "command"}
+        ]
+        if uncaptioned and uncaptioned[0] > 0 and end_us - start_us >= LASTING_US:
+            cause = causes[uncaptioned[0]]
+            yield Point(uncaptioned[0], "outcome", text, cause.title.en if cause else "working")
+    failures = reader.failures[moments[last_index].step.index].most_common(1)
+    routing = moments[last_index].routing
+    ending = _explain_state(routing, causes[last_index])
+    if causes[last_index] is None:
         if failures:
             main_failure, _ = failures[0]
             ending = _describe_failure(main_failure)
         elif routing.total():
             ending = result(routing)
-    yield Point(last, "ending", ending)
+    yield Point(last_index, "ending", ending)

@@ -58,17 +58,17 @@ def choose_node(state: ClusterState, node: str | None, losses: Mapping[str, int]
 def choose_port(state: ClusterState, service: Service, node: str, port: int | str | None) -> int:
     """Return the index of the port with this name or number; by default, the first that fails."""
     ports = service.spec.ports
-    for index, each in enumerate(ports):
-        if str(port) in {each.name, str(each.port)}:
+    for index, candidate in enumerate(ports):
+        if str(port) in {candidate.name, str(candidate.port)}:
             return index
         cause = diagnose(state, service, node, index).cause if port is None else None
         if cause and cause.title != STARTING:
             return index
     if port is not None:
-        names = [each.name for each in ports if each.name]
-        numbers = [str(each.port) for each in ports]
-        known = did_you_mean(port, names) or choices(numbers + names, nothing="it has no ports")
-        raise SubjectError(f"Service {service.name} has no port {port!r}{known}")
+        names = [candidate.name for candidate in ports if candidate.name]
+        numbers = [str(candidate.port) for candidate in ports]
+        hint = did_you_mean(port, names) or choices(numbers + names, nothing="it has no ports")
+        raise SubjectError(f"Service {service.name} has no port {port!r}{hint}")
     return 0
 
 
@@ -78,13 +78,19 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
     facts = service_facts(service, index)._replace(is_missing=service.key not in state.services)
     if route := state.nodes[node].routes.get((facts.cluster_ip, facts.port, facts.protocol)):
         facts = facts._replace(affinity_seconds=route.port.affinity_seconds)
-    rules = {name: _read_rules(state, facts, each) for name, each in state.nodes.items()}
+    rules = {
+        name: _read_rules(state, facts, node_state) for name, node_state in state.nodes.items()
+    }
     listed = _read_slices(state, facts, state.nodes[node])
-    others = (
+    other_nodes = (
         OtherNode(
-            name, rules[name].is_stale, sent=None, lost=0, problem=NODE_FAILURES.get(each.failure)
+            name,
+            rules[name].is_stale,
+            sent=None,
+            lost=0,
+            problem=NODE_FAILURES.get(node_state.failure),
         )
-        for name, each in state.nodes.items()
+        for name, node_state in state.nodes.items()
         if name != node
     )
     node_ip = state.nodes[node].settings.node_ip
@@ -96,57 +102,69 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
         node=node,
         node_ip=node_ip,
         counts=None,
-        others=tuple(others),
+        others=tuple(other_nodes),
     )
     routing, cause = _add_pods(routing, state, service, index)
-    stopped = [name for name in rules if rules[name].is_stale and not state.nodes[name].has_proxy]
+    stopped_nodes = [
+        name for name in rules if rules[name].is_stale and not state.nodes[name].has_proxy
+    ]
     if facts.is_missing:
-        why = Words(
+        evidence = Words(
             f"the API server has no Service {service.name}", f"API 服务器中没有 {service.name}"
         )
-        cause = Cause(Words("The Service does not exist", "Service 不存在"), why)
-    elif stopped:
-        why = Words(f"the rules on {stopped[0]} stay stale", f"{stopped[0]} 上的规则得不到更新")
-        cause = Cause(Words("kube-proxy has stopped", "kube-proxy 已停止"), why)
+        cause = Cause(Words("The Service does not exist", "Service 不存在"), evidence)
+    elif stopped_nodes:
+        evidence = Words(
+            f"the rules on {stopped_nodes[0]} stay stale", f"{stopped_nodes[0]} 上的规则得不到更新"
+        )
+        cause = Cause(Words("kube-proxy has stopped", "kube-proxy 已停止"), evidence)
     elif facts.selector and not routing.pods:
-        why = Words(
+        evidence = Words(
             f"no running Pod has {facts.selector}", f"没有带 {facts.selector} 的 Pod 在运行"
         )
-        cause = Cause(NO_MATCH, why)
+        cause = Cause(NO_MATCH, evidence)
     return Diagnosis(routing, cause)
 
 
-def _slices(state: ClusterState, facts: ServiceFacts) -> list[EndpointSlice]:
-    own = facts.namespace, facts.name
-    return [each for each in state.slices if (each.namespace, each.labels.get(SERVICE_NAME)) == own]
+def _find_slices(state: ClusterState, facts: ServiceFacts) -> list[EndpointSlice]:
+    service_key = facts.namespace, facts.name
+    return [
+        endpoint_slice
+        for endpoint_slice in state.slices
+        if (endpoint_slice.namespace, endpoint_slice.labels.get(SERVICE_NAME)) == service_key
+    ]
 
 
-def _backends(state: ClusterState, facts: ServiceFacts, node: NodeState) -> tuple[Backend, ...]:
+def _find_backends(
+    state: ClusterState, facts: ServiceFacts, node: NodeState
+) -> tuple[Backend, ...]:
     name = ServicePortName(facts.namespace, facts.name, facts.port_name, facts.protocol)
-    return backends_of(_slices(state, facts), node.settings).get(name, ())
+    return backends_of(_find_slices(state, facts), node.settings).get(name, ())
 
 
 def _read_slices(state: ClusterState, facts: ServiceFacts, node: NodeState) -> dict[str, State]:
     if facts.port:
-        return {each.text: listed_state(each) for each in _backends(state, facts, node)}
+        return {
+            backend.text: listed_state(backend) for backend in _find_backends(state, facts, node)
+        }
     return {
         endpoint.addresses[0]: "not ready" if endpoint.conditions.ready is False else "ready"
-        for piece in _slices(state, facts)
-        for endpoint in piece.endpoints
+        for endpoint_slice in _find_slices(state, facts)
+        for endpoint in endpoint_slice.endpoints
     }
 
 
 def _read_rules(state: ClusterState, facts: ServiceFacts, node: NodeState) -> Rules:
-    backends = _backends(state, facts, node)
+    backends = _find_backends(state, facts, node)
     route = node.routes.get((facts.cluster_ip, facts.port, facts.protocol))
     if route is None:
         return Rules(is_stale=bool(facts.cluster_ip and backends))
     external = node.routes.get((node.settings.node_ip, facts.node_port, facts.protocol))
-    _, wanted = next(routes_of(route.port, backends, node.settings))
+    _, desired = next(routes_of(route.port, backends, node.settings))
     return Rules(
-        inside=tuple(each.text for each in route.inside),
-        outside=tuple(each.text for each in external.outside) if external else (),
-        is_stale=wanted.inside != route.inside,
+        inside=tuple(backend.text for backend in route.inside),
+        outside=tuple(backend.text for backend in external.outside) if external else (),
+        is_stale=desired.inside != route.inside,
     )
 
 
@@ -156,18 +174,18 @@ def _add_pods(routing: Routing, state: ClusterState, service: Service, index: in
     intended = find_intended_pods(service, state.pods, state.services.values())
     by_ip = {pod.status.pod_ip: pod for pod in state.pods}
     endpoints = (*routing.listed, *routing.rules.endpoints)
-    owners = {endpoint: by_ip.get(address_of(endpoint)) for endpoint in endpoints}
-    known = set(map(address_of, owners))
+    pod_by_endpoint = {endpoint: by_ip.get(address_of(endpoint)) for endpoint in endpoints}
+    covered_ips = set(map(address_of, pod_by_endpoint))
     for intended_pod in intended:
         ip = intended_pod.status.pod_ip
-        if ip not in known:
+        if ip not in covered_ips:
             # Without an endpoint, a row is identified by the Pod's address, or else by its name.
             target = find_port(intended_pod, port) if port and ip else None
             row_key = f"{ip}:{target}" if target else (ip or intended_pod.name)
-            owners[row_key] = intended_pod
+            pod_by_endpoint[row_key] = intended_pod
     rows = []
     causes = []
-    for endpoint, pod in sorted(owners.items()):
+    for endpoint, pod in sorted(pod_by_endpoint.items()):
         if pod is None:
             condition: State = (
                 "dead" if service.spec.selector else routing.listed.get(endpoint, "dead")
@@ -182,10 +200,12 @@ def _add_pods(routing: Routing, state: ClusterState, service: Service, index: in
             # After the selector, a Pod that gets connections and cannot answer matters most.
             rank = cause.title == WRONG_SELECTOR, is_listed, bool(note), cause.title != STARTING
             causes.append((rank, cause))
-    selected = sum(selects(service, pod) for pod in intended) if service.spec.selector else None
-    selected = 0 if routing.service.is_missing else selected
-    _, main = max(causes, key=lambda ranked: ranked[0], default=(None, None))
-    return Diagnosis(routing._replace(pods=tuple(rows), selected=selected), main)
+    selected_count = (
+        sum(selects(service, pod) for pod in intended) if service.spec.selector else None
+    )
+    selected_count = 0 if routing.service.is_missing else selected_count
+    _, main_cause = max(causes, key=lambda ranked: ranked[0], default=(None, None))
+    return Diagnosis(routing._replace(pods=tuple(rows), selected=selected_count), main_cause)
 
 
 def _state_of(pod: Pod) -> State:

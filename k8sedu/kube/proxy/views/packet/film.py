@@ -55,14 +55,14 @@ def packet_walk_film(
     Raises:
         WalkError: the walk has no steps.
     """
-    walk_moments = tuple(_told(walk, node))
-    drawn = drawn_of(walk, node, names)
+    walk_moments = tuple(_split_into_moments(walk, node))
+    context = drawn_of(walk, node, names)
     frames = tuple(
         Frame(
             number * STEP_US,
             moment.kind,
             "",
-            drawn_scene(moment, drawn, caption=caption(moment, walk, node)),
+            drawn_scene(moment, context, caption=caption(moment, walk, node)),
         )
         for number, moment in enumerate(walk_moments)
     )
@@ -70,7 +70,7 @@ def packet_walk_film(
     more.setdefault("lecture", walk_lecture(walk, node, names, more["title"], requests))
     return Document(
         frames=frames,
-        jumps=_jumps(walk_moments),
+        jumps=_build_jumps(walk_moments),
         legend=LEGEND,
         pace="step",
         end_us=len(frames) * STEP_US,
@@ -87,17 +87,19 @@ def packet_scene(walk: Walk, node: Any = None, *, names: Mapping[str, str] | Non
     """Return one picture of the walk for a slide or a page: the moment at which the destination is
     rewritten, or the end if it is not rewritten.
     """
-    walk_moments = tuple(_told(walk, node))
-    rewrites = (moment for moment in walk_moments if moment.step and _rewrites(moment.step))
-    chosen = next(rewrites, walk_moments[-1])
-    return drawn_scene(chosen, drawn_of(walk, node, names), caption=caption(chosen, walk, node))
+    walk_moments = tuple(_split_into_moments(walk, node))
+    rewrites = (moment for moment in walk_moments if moment.step and _chooses_endpoint(moment.step))
+    key_moment = next(rewrites, walk_moments[-1])
+    return drawn_scene(
+        key_moment, drawn_of(walk, node, names), caption=caption(key_moment, walk, node)
+    )
 
 
-def _rewrites(step: Step) -> bool:
+def _chooses_endpoint(step: Step) -> bool:
     return step.verdict.action in {"DNAT", "connects"}
 
 
-def _told(walk: Walk, node: Any) -> Iterator[Moment]:
+def _split_into_moments(walk: Walk, node: Any) -> Iterator[Moment]:
     if not walk.steps:
         raise WalkError(
             f"got a walk of {walk.packet} without steps, expected the result of route(packet, node,"
@@ -106,18 +108,22 @@ def _told(walk: Walk, node: Any) -> Iterator[Moment]:
     return moments(walk, node)
 
 
-def _jumps(told: tuple[Moment, ...]) -> tuple[Jump, ...]:
-    rewrites = [index for index, moment in enumerate(told) if moment.step and _changes(moment.step)]
-    arrivals = [index for index, moment in enumerate(told) if moment.kind == "arrive"]
-    wanted = {
+def _build_jumps(walk_moments: tuple[Moment, ...]) -> tuple[Jump, ...]:
+    rewrites = [
+        index
+        for index, moment in enumerate(walk_moments)
+        if moment.step and _changes_addresses(moment.step)
+    ]
+    arrivals = [index for index, moment in enumerate(walk_moments) if moment.kind == "arrive"]
+    targets = {
         Words("rewriting", "改写"): rewrites,
         Words("Pod", "Pod"): arrivals,
-        Words("end", "结束"): [len(told) - 1],
+        Words("end", "结束"): [len(walk_moments) - 1],
     }
-    return tuple(Jump(label, tuple(steps)) for label, steps in wanted.items() if steps)
+    return tuple(Jump(label, tuple(steps)) for label, steps in targets.items() if steps)
 
 
-def _changes(step: Step) -> bool:
+def _changes_addresses(step: Step) -> bool:
     return step.verdict.action in CHANGES
 
 
@@ -156,8 +162,8 @@ def walk_table(walk: Walk) -> pd.DataFrame:
 
     # A step's first seven fields are the columns from "hook" to "verdict".
     rows = [
-        (way, *step[:7], str(step.packet), step.why)
-        for way, steps in (("there", walk.steps), ("back", walk.back))
+        (direction, *step[:7], str(step.packet), step.why)
+        for direction, steps in (("there", walk.steps), ("back", walk.back))
         for step in steps
     ]
     columns = [

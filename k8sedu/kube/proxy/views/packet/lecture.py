@@ -131,23 +131,30 @@ def walk_lecture(
     """Return a packet's path as a film for a slide: the choice of an endpoint, the new address, and
     the reply. With `requests`, the reply shows how many of them each endpoint has answered.
     """
-    choices = _choices(walk, node)
-    place = next((n for n, each in enumerate(choices) if each.endpoint == walk.endpoint), 0)
+    choices = _list_choices(walk, node)
+    chosen_index = next(
+        (index for index, choice in enumerate(choices) if choice.endpoint == walk.endpoint), 0
+    )
     # Scroll just far enough to show the chosen endpoint and the one after it.
-    first = max(0, min(place - MOST_ROWS + 2, len(choices) - MOST_ROWS))
-    shown = choices[first : first + MOST_ROWS]
+    first_row = max(0, min(chosen_index - MOST_ROWS + 2, len(choices) - MOST_ROWS))
+    visible = choices[first_row : first_row + MOST_ROWS]
     story = Story(
         walk,
-        choices=shown,
+        choices=visible,
         names=names or {},
         node=node.settings.node_name if node is not None else "",
-        hidden=len(choices) - len(shown),
+        hidden=len(choices) - len(visible),
         is_virtual=_is_virtual(walk, node),
         requests=requests,
     )
     frames = [
-        Frame(number * STEP_US, kind, "", picture(tuple(_picture(story, kind, passed)), words))
-        for number, (kind, passed, words) in enumerate(_steps(story))
+        Frame(
+            number * STEP_US,
+            kind,
+            "",
+            picture(tuple(_draw_step(story, kind, rules_passed)), caption),
+        )
+        for number, (kind, rules_passed, caption) in enumerate(_iter_steps(story))
     ]
     return lecture(title, frames)
 
@@ -158,64 +165,69 @@ def _is_virtual(walk: Walk, node: Any) -> bool:
     return any(port.cluster_ip == walk.packet.destination for port in ports)
 
 
-def _choices(walk: Walk, node: Any) -> tuple[Choice, ...]:
+def _list_choices(walk: Walk, node: Any) -> tuple[Choice, ...]:
     """Return the endpoints in the order in which the node's rules try them."""
-    deciding = [step for step in walk.steps if CHOICE.search(step.rule)]
-    if deciding:
-        return tuple(_ruled(deciding, walk, node))
-    known = [backend.text for backend in backends_of(walk, node)]
-    if walk.endpoint and walk.endpoint not in known:
-        known.append(walk.endpoint)
-    return tuple(Choice(endpoint, Words("", "")) for endpoint in known)
+    choice_steps = [step for step in walk.steps if CHOICE.search(step.rule)]
+    if choice_steps:
+        return tuple(_read_choices_from_rules(choice_steps, walk, node))
+    endpoints = [backend.text for backend in backends_of(walk, node)]
+    if walk.endpoint and walk.endpoint not in endpoints:
+        endpoints.append(walk.endpoint)
+    return tuple(Choice(endpoint, Words("", "")) for endpoint in endpoints)
 
 
-def _ruled(deciding: list[Step], walk: Walk, node: Any) -> Iterator[Choice]:
-    chain = deciding[0]
-    visit = Visit(chain.table, chain.chain, chain.hook, [Row(0, step) for step in deciding])
+def _read_choices_from_rules(choice_steps: list[Step], walk: Walk, node: Any) -> Iterator[Choice]:
+    first_step = choice_steps[0]
+    visit = Visit(
+        first_step.table, first_step.chain, first_step.hook, [Row(0, step) for step in choice_steps]
+    )
     shares: dict[str, Words] = {}
-    for text in (*(step.rule for step in deciding), *unasked(visit, walk.mode, node)):
-        found = CHOICE.search(text)
-        if found is None or "--rcheck" in text:  # --rcheck marks a rule for session affinity
+    for text in (*(step.rule for step in choice_steps), *unasked(visit, walk.mode, node)):
+        match = CHOICE.search(text)
+        if match is None or "--rcheck" in text:  # --rcheck marks a rule for session affinity
             continue
         share = SHARE.search(text)
         one_in = round(1 / float(share[1])) if share and float(share[1]) else 0
-        shares[found[1]] = (
+        shares[match[1]] = (
             Words(f"1 in {one_in}", f"取 1/{one_in}") if one_in else Words("the rest", "其余全部")
         )
     if walk.endpoint and walk.endpoint not in shares:
         shares[walk.endpoint] = Words("known", "已记住")
-    only = Words("every packet", "每个数据包")
-    for endpoint, words in shares.items():
-        yield Choice(endpoint, words if len(shares) > 1 else only)
+    sole_label = Words("every packet", "每个数据包")
+    for endpoint, label in shares.items():
+        yield Choice(endpoint, label if len(shares) > 1 else sole_label)
 
 
 # -- the steps -------------------------------------------------------------------------------------
 
 
-def _steps(story: Story) -> Iterator[tuple[str, int, Words]]:
+def _iter_steps(story: Story) -> Iterator[tuple[str, int, Words]]:
     """Yield each step: its kind, the number of rules that have let the packet pass, and its
     sentence.
     """
     walk = story.walk
-    yield "ask", 0, _opening(walk)
-    chosen = next(
-        (n for n, each in enumerate(story.choices) if each.endpoint == walk.endpoint), None
+    yield "ask", 0, _describe_request(walk)
+    chosen_index = next(
+        (index for index, choice in enumerate(story.choices) if choice.endpoint == walk.endpoint),
+        None,
     )
-    if chosen is not None and walk.endpoint:
-        yield from _iter_choice_steps(story, chosen)
+    if chosen_index is not None and walk.endpoint:
+        yield from _iter_choice_steps(story, chosen_index)
     if walk.outcome != "delivered" or walk.arrived is None:
         yield "stop", 0, ENDS.get(walk.outcome, ENDS["dropped"])
         return
     pod = story.pod(walk.endpoint)
     sender = walk.arrived.source
-    who = Words("the node", "节点") if walk.is_masqueraded else Words("the client", "客户端")
-    caption = Words(
-        f"**{pod} sees {who.en}'s address,** {sender}.",
-        f"**{pod} 看到的是{who.zh}的地址，**{sender}。",
+    address_owner = (
+        Words("the node", "节点") if walk.is_masqueraded else Words("the client", "客户端")
     )
-    yield "arrive", chosen or 0, caption
+    caption = Words(
+        f"**{pod} sees {address_owner.en}'s address,** {sender}.",
+        f"**{pod} 看到的是{address_owner.zh}的地址，**{sender}。",
+    )
+    yield "arrive", chosen_index or 0, caption
     if walk.answer is not None:
-        yield "answer", chosen or 0, _closing(story, walk.answer.source)
+        yield "answer", chosen_index or 0, _describe_reply(story, walk.answer.source)
 
 
 def _iter_choice_steps(story: Story, chosen_index: int) -> Iterator[tuple[str, int, Words]]:
@@ -235,10 +247,10 @@ def _iter_choice_steps(story: Story, chosen_index: int) -> Iterator[tuple[str, i
                 f"**{choice.share.zh}，给 {pod}。**这次没有抽中。",
             )
             yield "pass", number, caption
-    yield "choose", chosen_index, _chosen(story, story.choices[chosen_index])
+    yield "choose", chosen_index, _describe_choice(story, story.choices[chosen_index])
 
 
-def _closing(story: Story, sender: str) -> Words:
+def _describe_reply(story: Story, sender: str) -> Words:
     """Return the sentence of the last step, the reply. It is also the conclusion of the film."""
     walk = story.walk
     if walk.is_known:
@@ -258,17 +270,20 @@ def _closing(story: Story, sender: str) -> Words:
     )
 
 
-def _opening(walk: Walk) -> Words:
-    goal = socket_text(walk.packet.destination, walk.packet.destination_port)
+def _describe_request(walk: Walk) -> Words:
+    destination = socket_text(walk.packet.destination, walk.packet.destination_port)
     if walk.is_known:
         return Words(
-            f"**The next packet to {goal},** in an open connection.",
-            f"**下一个去往 {goal} 的数据包，**连接早已打开。",
+            f"**The next packet to {destination},** in an open connection.",
+            f"**下一个去往 {destination} 的数据包，**连接早已打开。",
         )
-    return Words(f"**A client calls {goal}.** Who answers?", f"**客户端访问 {goal}。**谁来响应？")
+    return Words(
+        f"**A client calls {destination}.** Who answers?",
+        f"**客户端访问 {destination}。**谁来响应？",
+    )
 
 
-def _chosen(story: Story, choice: Choice) -> Words:
+def _describe_choice(story: Story, choice: Choice) -> Words:
     pod = story.pod(choice.endpoint)
     if story.walk.is_known:
         return Words(
@@ -279,14 +294,14 @@ def _chosen(story: Story, choice: Choice) -> Words:
             f"**This rule matches:** it rewrites the destination to {pod}.",
             f"**这条规则匹配：**把目的地址改写为 {pod}。",
         )
-    how = HOW.get(story.walk.mode, HOW["nftables"])
-    return Words(how.en.format(pod=pod), how.zh.format(pod=pod))
+    template = HOW.get(story.walk.mode, HOW["nftables"])
+    return Words(template.en.format(pod=pod), template.zh.format(pod=pod))
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
+def _draw_step(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
     walk = story.walk
     is_back = kind == "answer"
     if is_back and walk.answer is not None:
@@ -295,53 +310,58 @@ def _picture(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
     else:
         ip = walk.packet.destination
         port = walk.packet.destination_port
-    first = Words(f"from {ip}", f"来自 {ip}") if is_back else Words(f"to {ip}", f"去往 {ip}")
-    port_words = Words(f"port {port}", f"端口 {port}")
+    address_text = Words(f"from {ip}", f"来自 {ip}") if is_back else Words(f"to {ip}", f"去往 {ip}")
+    port_text = Words(f"port {port}", f"端口 {port}")
     yield from client(
-        Words("client", "客户端"), (first, port_words), role="green" if is_back else "orange"
+        Words("client", "客户端"), (address_text, port_text), role="green" if is_back else "orange"
     )
     if kind == "ask":
         yield halo_box("halo", _CLIENT_BOX, "orange")
-        yield from _pods(story, "")
+        yield from _draw_pods(story, "")
         return
-    more = (
+    hidden_note = (
         Words(f", {plural(story.hidden, 'more Pod')}", f"，另有 {story.hidden} 个 Pod")
         if story.hidden
         else Words("", "")
     )
     node = story.node or "node"
     yield from machine(
-        Words(f"rules of {node}{more.en}", f"{story.node or '节点'} 的规则{more.zh}")
+        Words(f"rules of {node}{hidden_note.en}", f"{story.node or '节点'} 的规则{hidden_note.zh}")
     )
     if kind == "stop":
         text = STOPS.get(walk.outcome, STOPS["dropped"])
         yield from rules((Rule("stop", text, state="fits"),))
         yield way("way/in", _CLIENT_RIGHT, (RULES_X - _ARROW_GAP, row_y(0, 1)))
         return
-    yield from _choice(story, kind, rules_passed)
+    yield from _draw_choice(story, kind, rules_passed)
 
 
-def _choice(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
+def _draw_choice(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
     """Draw the rules with their Pods, and the path so far."""
     count = len(story.choices)
-    is_made = kind in {"choose", "arrive", "answer"}
-    shown = [
-        _rule(story, choice, number, rules_passed, is_decided=is_made)
+    is_decided = kind in {"choose", "arrive", "answer"}
+    rule_rows = [
+        _build_rule(story, choice, number, rules_passed, is_decided=is_decided)
         for number, choice in enumerate(story.choices)
     ]
-    yield from rules(shown, has_halo=kind == "choose")
+    yield from rules(rule_rows, has_halo=kind == "choose")
     reached = story.walk.endpoint if kind in {"arrive", "answer"} else ""
-    yield from _pods(story, reached, is_counted=kind == "answer")
+    yield from _draw_pods(story, reached, is_counted=kind == "answer")
     if kind == "pass":
-        tried = (RULES_X, row_y(rules_passed - 1, count) - _RULE_HEIGHT / 2, RULES_W, _RULE_HEIGHT)
-        yield halo_box("halo", tried, "orange")
+        rule_box = (
+            RULES_X,
+            row_y(rules_passed - 1, count) - _RULE_HEIGHT / 2,
+            RULES_W,
+            _RULE_HEIGHT,
+        )
+        yield halo_box("halo", rule_box, "orange")
     if kind == "arrive":
-        high = _pod_high(story)
-        box = (_POD_LEFT, row_y(rules_passed, count) - high / 2, PROGRAM_W, high)
+        height = _compute_pod_height(story)
+        box = (_POD_LEFT, row_y(rules_passed, count) - height / 2, PROGRAM_W, height)
         yield halo_box("halo", box, "blue")
     if kind == "answer":
         yield halo_box("halo", _CLIENT_BOX, "green")
-    if is_made:
+    if is_decided:
         yield from _draw_arrows(row_y(rules_passed, count), is_reply=kind == "answer")
 
 
@@ -358,7 +378,7 @@ def _draw_arrows(rule_y: float, *, is_reply: bool) -> Iterator[Shape]:
             yield way(name, left, right, role="orange")
 
 
-def _pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[Shape]:
+def _draw_pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[Shape]:
     """Draw each Pod beside the rule that leads to it."""
     for number, choice in enumerate(story.choices):
         pod = story.pod(choice.endpoint)
@@ -367,15 +387,15 @@ def _pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[S
         if is_counted and story.requests:
             count = story.requests.get(choice.endpoint, 0)
             lines = (Words(plural(count, "request"), f"{count} 个请求"),)
-        shown = Program(pod, lines, is_lit=choice.endpoint == reached)
-        yield from program(shown, row_y(number, len(story.choices)), high=_pod_high(story))
+        card = Program(pod, lines, is_lit=choice.endpoint == reached)
+        yield from program(card, row_y(number, len(story.choices)), high=_compute_pod_height(story))
 
 
-def _pod_high(story: Story) -> float:
+def _compute_pod_height(story: Story) -> float:
     return min(PROGRAM_H, _POD_COLUMN_HEIGHT / max(len(story.choices), 1) - _POD_GAP)
 
 
-def _rule(
+def _build_rule(
     story: Story, choice: Choice, number: int, rules_passed: int, *, is_decided: bool
 ) -> Rule:
     """Return the picture of the rule for a Pod. Only rules with a share are checked one after the

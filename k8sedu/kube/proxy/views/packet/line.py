@@ -33,19 +33,23 @@ class Station(NamedTuple):
 def stations(walk: Walk) -> Iterator[Station]:
     """Yield the hooks on the path of the request and the reply."""
     yield Station(Words("client", "客户端"), -1, is_back=False)
-    yield from (Station(hook, number, is_back=False) for hook, number in _hooks(walk.steps))
+    yield from (
+        Station(hook, number, is_back=False) for hook, number in _iter_hook_starts(walk.steps)
+    )
     if walk.arrived is not None:
         yield Station("Pod", len(walk.steps), is_back=False)
-        yield from (Station(hook, number, is_back=True) for hook, number in _hooks(walk.back))
+        yield from (
+            Station(hook, number, is_back=True) for hook, number in _iter_hook_starts(walk.back)
+        )
     if walk.answer is not None:
         yield Station(Words("client", "客户端"), len(walk.back), is_back=True)
 
 
-def _hooks(steps: Sequence[Step]) -> Iterator[tuple[str | Words, int]]:
-    last: str | None = None
+def _iter_hook_starts(steps: Sequence[Step]) -> Iterator[tuple[str | Words, int]]:
+    previous_hook: str | None = None
     for number, step in enumerate(steps):
-        if step.hook != last:
-            last = step.hook
+        if step.hook != previous_hook:
+            previous_hook = step.hook
             yield step.hook or Words("program", "程序"), number
 
 
@@ -59,20 +63,20 @@ def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
     """Draw the whole path as a line with a dot per hook."""
     count = len(places)
     reached = [_is_reached(moment, number, is_back=is_back) for _, number, is_back in places]
-    here = max((place for place, is_made in enumerate(reached) if is_made), default=0)
-    for place, (label, _, is_back) in enumerate(places):
-        x = station_x(place, count)
+    current = max((index for index, is_reached in enumerate(reached) if is_reached), default=0)
+    for index, (label, _, is_back) in enumerate(places):
+        x = station_x(index, count)
         role = "green" if is_back else "orange"
-        shade = role if place <= here else "line"
-        if place:
-            previous_x = station_x(place - 1, count)
-            yield Line(f"line/{place}", previous_x, LINE, x, LINE, stroke=shade, width=3)
-        is_here = place == here
-        ink, weight = ("ink", 600) if is_here else ("muted", 400)
-        yield Label(f"stop/{place}/name", x, _LABEL_Y, label, size=LETTERS, fill=ink, weight=weight)
-        fill = shade if place <= here else "paper"
-        radius = _CURRENT_DOT_RADIUS if is_here else _DOT_RADIUS
-        yield Circle(f"stop/{place}", x, LINE, radius, fill=fill, stroke=shade, width=2, layer=1)
+        stroke = role if index <= current else "line"
+        if index:
+            previous_x = station_x(index - 1, count)
+            yield Line(f"line/{index}", previous_x, LINE, x, LINE, stroke=stroke, width=3)
+        is_current = index == current
+        ink, weight = ("ink", 600) if is_current else ("muted", 400)
+        yield Label(f"stop/{index}/name", x, _LABEL_Y, label, size=LETTERS, fill=ink, weight=weight)
+        fill = stroke if index <= current else "paper"
+        radius = _CURRENT_DOT_RADIUS if is_current else _DOT_RADIUS
+        yield Circle(f"stop/{index}", x, LINE, radius, fill=fill, stroke=stroke, width=2, layer=1)
 
 
 def _is_reached(moment: Moment, number: int, *, is_back: bool) -> bool:

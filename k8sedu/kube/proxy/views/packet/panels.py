@@ -64,14 +64,14 @@ def panels(
     rows = max(1, ceil(len(pod_tops) / PODS_IN_ROW))
     return (
         left_out("way/node", "way/pod"),
-        *_line(stations, top + PITCH * rows),
-        *_pods(pod_tops, top),
-        *_ends(client, service),
-        *_node(node),
+        *_place_stations(stations, top + PITCH * rows),
+        *_place_pods(pod_tops, top),
+        *_place_client_and_service(client, service),
+        *_place_node(node),
     )
 
 
-def _ends(client: Box, service: Box) -> Iterator[Panel]:
+def _place_client_and_service(client: Box, service: Box) -> Iterator[Panel]:
     """Yield the client, the Service with its note, and the arrow between them."""
     bottom = client.y + client.h
     right = client.x + client.w
@@ -84,7 +84,7 @@ def _ends(client: Box, service: Box) -> Iterator[Panel]:
     yield Panel(Box(0, service.y + _NOTE_SOURCE_OFFSET, service.w, _NOTE.h), _NOTE)
 
 
-def _node(node: Box) -> Iterator[Panel]:
+def _place_node(node: Box) -> Iterator[Panel]:
     """Yield the node. Each column of its table has a panel, so that addresses do not overlap."""
     for x, w, new_x, new_w in _TABLE_COLUMNS:
         source = Box(x, _TABLE_TOP, w, node.h - _TABLE_TOP)
@@ -93,38 +93,38 @@ def _node(node: Box) -> Iterator[Panel]:
     yield Panel(node, Box(1, NODE_TOP, NARROW - 2, node.h))
 
 
-def _pods(tops: Sequence[float], top: float) -> Iterator[Panel]:
+def _place_pods(source_tops: Sequence[float], top: float) -> Iterator[Panel]:
     """Yield each Pod with its count, and the place of a packet that arrives."""
     pitch = NARROW / PODS_IN_ROW
-    for number, old in enumerate(tops):
+    for number, source_y in enumerate(source_tops):
         row, column = divmod(number, PODS_IN_ROW)
         x = 1 + pitch * column
         y = top + PITCH * row
-        packet_source = (PODS - geometry.PACKET_BEFORE_POD, old + HIGH / 2)
+        packet_source = (PODS - geometry.PACKET_BEFORE_POD, source_y + HIGH / 2)
         yield pinned(packet_source, (x + WIDE - _PACKET_FROM_POD_RIGHT, y), "packet")
-        yield moved(Box(PODS, old, WIDE, PITCH - 1), x, y)
-    last = top + PITCH * (len(tops) // PODS_IN_ROW)
-    yield moved(_MORE_SOURCE, NARROW - WIDE, last + _MORE_OFFSET, "pods/more")
-    if not tops:
+        yield moved(Box(PODS, source_y, WIDE, PITCH - 1), x, y)
+    last_row_y = top + PITCH * (len(source_tops) // PODS_IN_ROW)
+    yield moved(_MORE_SOURCE, NARROW - WIDE, last_row_y + _MORE_OFFSET, "pods/more")
+    if not source_tops:
         yield moved(_NO_ENDPOINT_SOURCE, NARROW / 2 - WIDE / 2 - _PACKET_ROOM, top)
 
 
-def _line(stations: int, top: float) -> Iterator[Panel]:
+def _place_stations(count: int, top: float) -> Iterator[Panel]:
     """Yield each station, with its name above the first row or below the second one."""
-    in_row = ceil(stations / 2) if stations > _MAX_SINGLE_ROW else stations
-    pitch = NARROW / in_row
-    for number in range(stations):
+    per_row = ceil(count / 2) if count > _MAX_SINGLE_ROW else count
+    pitch = NARROW / per_row
+    for number in range(count):
         y = top + _FIRST_ROW_OFFSET
-        if number < in_row:
+        if number < per_row:
             column = number
             name_y = y - _NAME_GAP - _NAME_SIZE
         else:
-            column = 2 * in_row - 1 - number
+            column = 2 * per_row - 1 - number
             y += _ROW_PITCH
             name_y = y + _NAME_GAP
         x = pitch * column
-        old = station_x(number, stations)
-        name_source = Box(old - _NAME_SIZE / 2, _NAME_SOURCE_TOP, _NAME_SIZE, _NAME_SIZE)
+        source_x = station_x(number, count)
+        name_source = Box(source_x - _NAME_SIZE / 2, _NAME_SOURCE_TOP, _NAME_SIZE, _NAME_SIZE)
         name = Box(x + _NAME_MARGIN, name_y, pitch - 2 * _NAME_MARGIN, _NAME_SIZE)
         yield Panel(name_source, name, ("stop/",))
-        yield pinned((old, LINE), (x + pitch / 2, y), "stop/", "line/")
+        yield pinned((source_x, LINE), (x + pitch / 2, y), "stop/", "line/")

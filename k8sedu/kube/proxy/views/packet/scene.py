@@ -90,18 +90,18 @@ def drawn_of(walk: Walk, node: Any, names: Mapping[str, str] | None) -> Drawn:
 def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Scene:
     """Return the picture of one moment."""
     node_shapes = (
-        *_node(moment, drawn),
-        *_chains(moment),
-        *_trail(moment, drawn),
-        *_addresses(moment, drawn),
-        *_meter(moment, drawn),
+        *_draw_node(moment, drawn),
+        *_draw_chains(moment),
+        *_draw_trail(moment, drawn),
+        *_draw_address_table(moment, drawn),
+        *_draw_meter(moment, drawn),
     )
     shapes = (
-        *_left(moment, drawn),
+        *_draw_client_and_service(moment, drawn),
         *node_shapes,
-        *_all_pods(moment, drawn),
+        *_draw_pods(moment, drawn),
         *whole_way(moment, drawn.stations),
-        *_token(moment, drawn),
+        *_draw_packet(moment, drawn),
     )
     mode = Words(f"mode {drawn.walk.mode}", f"{drawn.walk.mode} 模式")
     tops = [box.y for box in pod_boxes(drawn.backends, "")]
@@ -118,27 +118,27 @@ def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Sc
     )
 
 
-def _all_pods(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
-    chosen = _chosen(moment, drawn)
-    yield from pods(drawn.backends, drawn.names, chosen=chosen, dead=drawn.dead)
+def _draw_pods(moment: Moment, context: Drawn) -> Iterator[Shape]:
+    endpoint = _find_revealed_endpoint(moment, context)
+    yield from pods(context.backends, context.names, chosen=endpoint, dead=context.dead)
 
 
-def _chosen(moment: Moment, drawn: Drawn) -> str:
+def _find_revealed_endpoint(moment: Moment, context: Drawn) -> str:
     """Return the chosen endpoint, or "" if the packet is not on its way to the endpoint yet."""
     is_known = moment.is_back or moment.kind in {"arrive", "end"}
-    goal = socket_text(moment.packet.destination, moment.packet.destination_port)
-    return drawn.walk.endpoint if is_known or goal == drawn.walk.endpoint else ""
+    destination = socket_text(moment.packet.destination, moment.packet.destination_port)
+    return context.walk.endpoint if is_known or destination == context.walk.endpoint else ""
 
 
 # -- left ------------------------------------------------------------------------------------------
 
 
-def _left(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_client_and_service(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw the client and the Service."""
-    packet = drawn.walk.packet
-    walk = drawn.walk
+    packet = context.walk.packet
+    walk = context.walk
     stroke, width = ("ink", 2) if moment.kind in {"ask", "end"} else ("line", 1.5)
-    sender = f"{drawn.names.get(packet.source, '')} {packet.source}".strip()
+    sender = f"{context.names.get(packet.source, '')} {packet.source}".strip()
     sender = fit(sender, CLIENT.w - geometry.NAME_MARGINS, LETTERS)
     yield from named_box(
         Rect("client", *CLIENT, r=8, fill="paper", stroke=stroke, width=width, layer=1),
@@ -148,17 +148,17 @@ def _left(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     )
     name = walk.service_port or Words("no Service", "不是 Service")
     title = fit(name, SERVICE.w - geometry.NAME_MARGINS, LETTERS)
-    asked = socket_text(packet.destination, packet.destination_port)
-    asked = fit(asked, SERVICE.w - geometry.ADDRESS_MARGINS, LETTERS)
+    address = socket_text(packet.destination, packet.destination_port)
+    address = fit(address, SERVICE.w - geometry.ADDRESS_MARGINS, LETTERS)
     yield from named_box(
         Rect("service", *SERVICE, r=8, fill="tint:blue", stroke="blue", width=2, layer=1),
         TextRow("name", title, geometry.SERVICE_NAME_Y, weight=600),
-        TextRow("ip", asked, geometry.SERVICE_ADDRESS_Y),
+        TextRow("ip", address, geometry.SERVICE_ADDRESS_Y),
         size=LETTERS,
     )
-    for place, words in enumerate(NOTE if walk.mode != "userspace" else NOTE_USERSPACE):
-        y = SERVICE.y + geometry.SERVICE_NOTE_Y + geometry.NOTE_PITCH * place
-        yield Label(f"service/note/{place}", CLIENT.middle, y, words, size=LETTERS, fill="muted")
+    for line, note in enumerate(NOTE if walk.mode != "userspace" else NOTE_USERSPACE):
+        y = SERVICE.y + geometry.SERVICE_NOTE_Y + geometry.NOTE_PITCH * line
+        yield Label(f"service/note/{line}", CLIENT.middle, y, note, size=LETTERS, fill="muted")
 
 
 NOTE = (
@@ -174,99 +174,101 @@ NOTE_USERSPACE = (
 # -- the node --------------------------------------------------------------------------------------
 
 
-def _node(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_node(moment: Moment, context: Drawn) -> Iterator[Shape]:
     hook = moment.page[0].visit.hook if moment.page else ""
     hook_note = f" · {hook}" if hook else ""
     direction = Words(" · reply", " · 响应") if moment.is_back else Words("", "")
-    name = drawn.node.settings.node_name if drawn.node is not None else ""
+    name = context.node.settings.node_name if context.node is not None else ""
     title = Words(
         f"{name or 'the node'}{hook_note}{direction.en}",
         f"{name or '节点'}{hook_note}{direction.zh}",
     )
     y = geometry.NODE_TITLE_Y
     rows = [TextRow("name", title, y, left=geometry.NODE_PADDING, weight=600)]
-    if drawn.rules:
-        rules = f"{drawn.rules:,}".replace(",", "\u202f")
+    if context.rules:
+        rules = f"{context.rules:,}".replace(",", "\u202f")
         summary = Words(
-            f"{drawn.walk.mode}, {rules} {inflected(drawn.rules, 'rule')}",
-            f"{drawn.walk.mode}，{rules} 条规则",
+            f"{context.walk.mode}, {rules} {inflected(context.rules, 'rule')}",
+            f"{context.walk.mode}，{rules} 条规则",
         )
         rows.append(TextRow("rules", summary, y, right=geometry.NODE_PADDING, fill="muted"))
     return named_box(Rect("node", *NODE, r=10, fill="card", stroke="line"), *rows, size=LETTERS)
 
 
-def _chains(moment: Moment) -> Iterator[Shape]:
+def _draw_chains(moment: Moment) -> Iterator[Shape]:
     """Draw the chains that the packet has entered and the one that it enters next. Later chains are
     hidden, because they would reveal the chosen endpoint.
     """
-    way = "back" if moment.is_back else "there"
+    direction = "back" if moment.is_back else "there"
     for spot in moment.page:
         if moment.kind != "end" and spot.visit.rows[0].number > moment.number + 1:
             continue
         visit = spot.visit
         x = LEFT[spot.column]
         y = TOP + spot.y
-        key = f"{way}/{visit.hook}/{visit.table}/{visit.chain}"
-        words = short_chain(visit.rows[0].step)
+        key = f"{direction}/{visit.hook}/{visit.table}/{visit.chain}"
+        chain_name = short_chain(visit.rows[0].step)
         prefix = f"{visit.table} · " if visit.table == "filter" else ""
-        title = Words(*(fit(prefix + word, WIDE, LETTERS) for word in words))
+        title = Words(*(fit(prefix + text, WIDE, LETTERS) for text in chain_name))
         yield bold_text(f"chain/{key}", x, y + geometry.TEXT_Y, title, size=LETTERS, layer=1)
         line = 0
         if visit.skipped:
-            more = Words(
+            skipped_note = Words(
                 f"{visit.skipped} more that do not match", f"另有 {visit.skipped} 条不匹配"
             )
-            yield from _dashed(f"{key}/skipped", x, y + TITLE, more)
+            yield from _draw_note_row(f"{key}/skipped", x, y + TITLE, skipped_note)
             line = 1
         for row in visit.lines:
-            yield from _row(f"{way}/{row.number}", row, x, y + TITLE + ROW * line, moment)
+            yield from _draw_rule(
+                f"{direction}/{row.number}", row, x, y + TITLE + ROW * line, moment
+            )
             line += 1
         if visit.rests:
-            is_asked = visit.rows[-1].number <= moment.number
-            note = _rest(spot, is_checked=is_asked)
+            is_checked = visit.rows[-1].number <= moment.number
+            note = _describe_remaining_rules(spot, is_checked=is_checked)
             note_y = y + TITLE + ROW * line
-            yield from _dashed(f"{key}/rest", x, note_y, note, is_dashed=is_asked)
+            yield from _draw_note_row(f"{key}/rest", x, note_y, note, is_dashed=is_checked)
 
 
-def _rest(spot: Spot, *, is_checked: bool) -> Words:
+def _describe_remaining_rules(spot: Spot, *, is_checked: bool) -> Words:
     """Return the text for the remaining rules of a chain. Until a rule has matched, the text does
     not say whether they will be checked.
     """
-    rest = spot.visit.rest
-    if len(rest) == 1:
-        words = short_text(rest[0], spot.visit.table)
-        return fit(words, WIDE - geometry.UNCHECKED_RULE_MARGINS, LETTERS)
+    remaining = spot.visit.rest
+    if len(remaining) == 1:
+        text = short_text(remaining[0], spot.visit.table)
+        return fit(text, WIDE - geometry.UNCHECKED_RULE_MARGINS, LETTERS)
     if is_checked:
-        return Words(f"{len(rest)} more, not checked", f"另有 {len(rest)} 条，不再检查")
-    return Words(f"{len(rest)} more", f"另有 {len(rest)} 条")
+        return Words(f"{len(remaining)} more, not checked", f"另有 {len(remaining)} 条，不再检查")
+    return Words(f"{len(remaining)} more", f"另有 {len(remaining)} 条")
 
 
-def _dashed(
-    key: str, x: float, y: float, words: Words, *, is_dashed: bool = True
+def _draw_note_row(
+    key: str, x: float, y: float, text: Words, *, is_dashed: bool = True
 ) -> Iterator[Shape]:
     fill, ink = ("card", "muted") if is_dashed else ("paper", "ink")
-    place = x, y, WIDE, geometry.RULE_HEIGHT
+    bounds = x, y, WIDE, geometry.RULE_HEIGHT
     return named_box(
-        Rect(f"row/{key}", *place, r=4, fill=fill, stroke="line", dashed=is_dashed, layer=1),
-        TextRow("text", words, left=geometry.TEXT_X, fill=ink),
+        Rect(f"row/{key}", *bounds, r=4, fill=fill, stroke="line", dashed=is_dashed, layer=1),
+        TextRow("text", text, left=geometry.TEXT_X, fill=ink),
         size=LETTERS,
     )
 
 
-def _row(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterator[Shape]:
+def _draw_rule(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterator[Shape]:
     """Draw a rule: not reached yet, not matching, or matching."""
     step = row.step
-    is_asked = row.number <= moment.number
-    is_missed = is_asked and not step.is_match
-    if is_asked and step.is_match:
+    is_checked = row.number <= moment.number
+    is_missed = is_checked and not step.is_match
+    if is_checked and step.is_match:
         fill = stroke = "green" if moment.is_back else "orange"
         ink = f"on:{fill}"
     else:
         fill = "paper"
         stroke = "line"
         ink = "muted" if is_missed else "ink"
-    is_now = row.number == moment.number and moment.kind in {"step", "answer"}
-    stroke, stroke_width = ("ink", 2) if is_now else (stroke, 1.5)
+    is_current = row.number == moment.number and moment.kind in {"step", "answer"}
+    stroke, stroke_width = ("ink", 2) if is_current else (stroke, 1.5)
     yield Rect(
         f"row/{key}",
         x,
@@ -279,12 +281,12 @@ def _row(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterator[Sha
         width=stroke_width,
         layer=1,
         opacity=0.75 if is_missed else 1.0,
-        details=_details(step),
-        label=_named(step),
+        details=_list_rule_details(step),
+        label=_label_rule(step),
     )
     margins = geometry.MISSED_RULE_MARGINS if is_missed else geometry.RULE_MARGINS
     # The estimated width is slightly too large, and the name must stay complete.
-    text = fit(_told(step), 1.05 * (WIDE - margins), LETTERS)
+    text = fit(_describe_step(step), 1.05 * (WIDE - margins), LETTERS)
     text_position = (x + geometry.TEXT_X, y + geometry.TEXT_Y)
     yield body_text(f"row/{key}/text", *text_position, text, size=LETTERS, fill=ink, layer=2)
     if is_missed:
@@ -292,24 +294,24 @@ def _row(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterator[Sha
         yield Icon(f"row/{key}/miss", *center, "cross", size=11, fill="muted", layer=2)
 
 
-def _told(step: Step) -> Words:
-    words = short_rule(step)
+def _describe_step(step: Step) -> Words:
+    rule_text = short_rule(step)
     if step.table == "ipvs" and step.verdict.action == "DNAT":
-        return Words(*(f"{word} → {step.verdict.target}" for word in words))
+        return Words(*(f"{text} → {step.verdict.target}" for text in rule_text))
     if step.table == "conntrack":
         return done(step.verdict)
     if step.table == "routing":
         effect = done(step.verdict)
-        return Words(f"{words.en} → {effect.en}", f"{words.zh} → {effect.zh}")
-    return words
+        return Words(f"{rule_text.en} → {effect.en}", f"{rule_text.zh} → {effect.zh}")
+    return rule_text
 
 
-def _named(step: Step) -> Words:
+def _label_rule(step: Step) -> Words:
     chain = short_chain(step)
     return Words(f"rule {step.number} of {chain.en}", f"{chain.zh} 的第 {step.number} 条规则")
 
 
-def _details(step: Step) -> tuple[tuple[str | Words, str], ...]:
+def _list_rule_details(step: Step) -> tuple[tuple[str | Words, str], ...]:
     return (
         (Words("hook", "钩子"), step.hook or "–"),
         (Words("table", "表"), step.table),
@@ -323,7 +325,7 @@ def _details(step: Step) -> tuple[tuple[str | Words, str], ...]:
 # -- the path --------------------------------------------------------------------------------------
 
 
-def _spot_of(moment: Moment, number: int) -> _RowPosition | None:
+def _locate_row(moment: Moment, number: int) -> _RowPosition | None:
     """Return the position of a step's row, if the page shows it."""
     for spot in moment.page:
         first_line = 1 if spot.visit.skipped else 0
@@ -334,23 +336,27 @@ def _spot_of(moment: Moment, number: int) -> _RowPosition | None:
     return None
 
 
-def _trail(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_trail(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw arrows between matching rows, up to the packet's position on this page."""
     role = "green" if moment.is_back else "orange"
-    steps = drawn.walk.back if moment.is_back else drawn.walk.steps
-    made = [number for number, step in enumerate(steps[: moment.number + 1]) if step.is_match]
-    spots = [(number, spot) for number in made if (spot := _spot_of(moment, number)) is not None]
+    steps = context.walk.back if moment.is_back else context.walk.steps
+    matched = [number for number, step in enumerate(steps[: moment.number + 1]) if step.is_match]
+    positions = [
+        (number, position)
+        for number in matched
+        if (position := _locate_row(moment, number)) is not None
+    ]
     if not moment.is_back:
-        yield from _entry(_spot_of(moment, made[0]) if made else None, role)
-    for (_, start), (other, end) in pairwise(spots):
-        if _is_first(moment, other):
-            yield from _arrow(f"trail/{moment.is_back}/{other}", start, end, role)
-    has_arrived = moment.kind in {"arrive", "end"} and drawn.walk.arrived is not None
-    if has_arrived and not moment.is_back and spots:
-        yield from _to_pod(drawn, role)
+        yield from _draw_entry_arrows(_locate_row(moment, matched[0]) if matched else None, role)
+    for (_, start), (target_number, end) in pairwise(positions):
+        if _is_first_match(moment, target_number):
+            yield from _draw_jump_arrow(f"trail/{moment.is_back}/{target_number}", start, end, role)
+    has_arrived = moment.kind in {"arrive", "end"} and context.walk.arrived is not None
+    if has_arrived and not moment.is_back and positions:
+        yield from _draw_arrow_to_pod(context, role)
 
 
-def _is_first(moment: Moment, number: int) -> bool:
+def _is_first_match(moment: Moment, number: int) -> bool:
     """Return whether this is the first match of its chain. Arrows lead into a chain, but not back
     out of it.
     """
@@ -361,7 +367,7 @@ def _is_first(moment: Moment, number: int) -> bool:
     return False
 
 
-def _entry(first_match: _RowPosition | None, role: str) -> Iterator[Shape]:
+def _draw_entry_arrows(first_match: _RowPosition | None, role: str) -> Iterator[Shape]:
     """Draw the arrows from the client to the Service, and on to the first match if it is shown."""
     x = CLIENT.x + CLIENT.w / 2
     top = CLIENT.y + CLIENT.h + geometry.ARROW_START_GAP
@@ -375,7 +381,9 @@ def _entry(first_match: _RowPosition | None, role: str) -> Iterator[Shape]:
         yield from draw_curved_arrow("way/node", start, end, controls, direction=1, role=role)
 
 
-def _arrow(key: str, source: _RowPosition, target: _RowPosition, role: str) -> Iterator[Shape]:
+def _draw_jump_arrow(
+    key: str, source: _RowPosition, target: _RowPosition, role: str
+) -> Iterator[Shape]:
     """Draw an arrow between two rules: a loop on the right, or a curve to the other column."""
     direction = 1 if target.column > source.column else -1
     start_x = source.left if target.column < source.column else source.left + WIDE
@@ -391,8 +399,8 @@ def _arrow(key: str, source: _RowPosition, target: _RowPosition, role: str) -> I
     return draw_curved_arrow(key, start, end, controls, direction=direction, role=role)
 
 
-def _to_pod(drawn: Drawn, role: str) -> Iterator[Shape]:
-    box = place_of(drawn.backends, drawn.walk.endpoint)
+def _draw_arrow_to_pod(context: Drawn, role: str) -> Iterator[Shape]:
+    box = place_of(context.backends, context.walk.endpoint)
     if box is not None:
         edge = NODE.x + NODE.w
         y = box.y + HIGH / 2
@@ -401,13 +409,13 @@ def _to_pod(drawn: Drawn, role: str) -> Iterator[Shape]:
         yield draw_arrowhead("way/pod/head", tip_x, y, direction=1, role=role)
 
 
-def _token(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_packet(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw the packet itself."""
-    x, y = _where(moment, drawn)
+    x, y = _locate_packet(moment, context)
     is_lost = (
         moment.kind == "end"
-        and bool(drawn.walk.steps)
-        and (drawn.is_lost or not drawn.walk.is_answered)
+        and bool(context.walk.steps)
+        and (context.is_lost or not context.walk.is_answered)
     )
     usual_kind = "answered" if moment.is_back else "request"
     kind = "lost" if is_lost else usual_kind
@@ -415,20 +423,20 @@ def _token(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     yield message("packet", x, y, kind, text=text, r=12, layer=9)
 
 
-def _where(moment: Moment, drawn: Drawn) -> tuple[float, float]:
+def _locate_packet(moment: Moment, context: Drawn) -> tuple[float, float]:
     if moment.kind == "ask":
         return CLIENT.x + CLIENT.w / 2, CLIENT.y + CLIENT.h + geometry.PACKET_BELOW_CLIENT
-    is_without_answer = drawn.walk.arrived is not None and (
-        drawn.walk.answer is None or drawn.is_lost
+    is_without_answer = context.walk.arrived is not None and (
+        context.walk.answer is None or context.is_lost
     )
     if moment.kind == "arrive" or (moment.kind == "end" and is_without_answer):
-        box = place_of(drawn.backends, drawn.walk.endpoint)
+        box = place_of(context.backends, context.walk.endpoint)
         y = box.y + HIGH / 2 if box is not None else geometry.PACKET_WITHOUT_POD_Y
         return PODS - geometry.PACKET_BEFORE_POD, y
     if moment.kind == "end" and moment.is_back:
         return CLIENT.x + CLIENT.w + geometry.PACKET_BESIDE_CLIENT, CLIENT.y + CLIENT.h / 2
     number = moment.number if moment.step is not None else moment.number - 1
-    row = _spot_of(moment, number)
+    row = _locate_row(moment, number)
     if row is None:
         return NODE.x + NODE.w / 2, _DIVIDER_Y
     return row.left + WIDE + geometry.PACKET_BESIDE_RULE, row.center_y
@@ -437,14 +445,14 @@ def _where(moment: Moment, drawn: Drawn) -> tuple[float, float]:
 # -- its addresses -------------------------------------------------------------------------------
 
 
-def _addresses(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_address_table(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw the original and the current addresses."""
-    before = (
-        drawn.walk.arrived.answer()
-        if moment.is_back and drawn.walk.arrived is not None
-        else drawn.walk.packet
+    original = (
+        context.walk.arrived.answer()
+        if moment.is_back and context.walk.arrived is not None
+        else context.walk.packet
     )
-    now = moment.packet
+    current = moment.packet
     left = NODE.x + geometry.NODE_PADDING
     right = NODE.x + NODE.w - geometry.NODE_PADDING
     yield Line("table/rule", left, _DIVIDER_Y, right, _DIVIDER_Y)
@@ -456,7 +464,7 @@ def _addresses(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     yield muted_text(
         "table/now", _CURRENT_X, _HEADING_Y, Words("as it is now", "现在"), size=LETTERS
     )
-    packets = (before, now)
+    packets = (original, current)
     sources = [socket_text(packet.source, packet.source_port) for packet in packets]
     destinations = [socket_text(packet.destination, packet.destination_port) for packet in packets]
     yield from _draw_address_row(1, "table/from", Words("from", "来自"), *sources)
@@ -478,27 +486,29 @@ def _draw_address_row(
         yield Icon(f"{key}/swap", _SWAP_ICON_X, y, "swap", size=13, fill="orange")
 
 
-def _meter(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
+def _draw_meter(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw the number of checked rules and of hops."""
-    walk = drawn.walk
-    done = _asked(moment, walk)
-    made = walk.steps if moment.is_back else walk.steps[: moment.number + 1]
-    hops = len({(step.hook, step.table, step.chain) for step in made})
+    walk = context.walk
+    checks = _count_checks(moment, walk)
+    steps_so_far = walk.steps if moment.is_back else walk.steps[: moment.number + 1]
+    hops = len({(step.hook, step.table, step.chain) for step in steps_so_far})
     x = METER.x
     hops_text = Words(f"chains passed: {hops}", f"经过的链：{hops}")
     yield muted_text("meter/hops", x, _HEADING_Y, hops_text, size=LETTERS)
-    asked = Words(f"checked: {done} of {walk.rules_asked}", f"已检查：{done} / {walk.rules_asked}")
-    yield bold_text("meter/asked", x, _HEADING_Y + geometry.TABLE_PITCH, asked, size=LETTERS)
+    checks_text = Words(
+        f"checked: {checks} of {walk.rules_asked}", f"已检查：{checks} / {walk.rules_asked}"
+    )
+    yield bold_text("meter/asked", x, _HEADING_Y + geometry.TABLE_PITCH, checks_text, size=LETTERS)
     yield Rect("meter", *METER, r=5, fill="paper", stroke="line")
-    width = max(0.1, METER.w * done / max(1, walk.rules_asked))
+    width = max(0.1, METER.w * checks / max(1, walk.rules_asked))
     yield Rect("meter/done", x, METER.y, width, METER.h, r=5, fill="orange", layer=1)
 
 
-def _asked(moment: Moment, walk: Walk) -> int:
+def _count_checks(moment: Moment, walk: Walk) -> int:
     """Return the number of rules checked so far. If the walk was recorded without misses, the total
     is spread over the path.
     """
     if moment.is_back or moment.kind in {"arrive", "end"}:
         return walk.rules_asked
-    made = moment.number + 1
-    return round(walk.rules_asked * made / max(1, len(walk.steps)))
+    steps_done = moment.number + 1
+    return round(walk.rules_asked * steps_done / max(1, len(walk.steps)))

@@ -19,22 +19,24 @@ def caption(moment: Moment, walk: Walk, node: Any = None) -> Words:
         return arrived(walk)
     if moment.kind == "end" or moment.step is None:
         return ended(walk)
-    return stepped(moment.step, _misses(moment, walk))
+    return stepped(moment.step, _count_misses(moment, walk))
 
 
 def asked(walk: Walk, node: Any = None) -> Words:
     """Return the caption at the start: the client does not know which Pod will respond."""
-    meant = socket_text(walk.packet.destination, walk.packet.destination_port)
+    destination = socket_text(walk.packet.destination, walk.packet.destination_port)
     if not walk.service_port:
-        return Words(f"**A client sends a packet to {meant}.**", f"**客户端向 {meant} 发包。**")
-    choice = _choice(_candidates(walk, node))
+        return Words(
+            f"**A client sends a packet to {destination}.**", f"**客户端向 {destination} 发包。**"
+        )
+    choice = _describe_candidates(_count_candidates(walk, node))
     return Words(
-        f"**The client connects to {meant}, Service {walk.service_port}.** {choice.en}",
-        f"**客户端访问 {meant}，即 Service {walk.service_port}。** {choice.zh}",
+        f"**The client connects to {destination}, Service {walk.service_port}.** {choice.en}",
+        f"**客户端访问 {destination}，即 Service {walk.service_port}。** {choice.zh}",
     )
 
 
-def _choice(count: int | None) -> Words:
+def _describe_candidates(count: int | None) -> Words:
     if count is None:
         return Words("The node's rules decide where it goes.", "节点的规则决定它的去向。")
     if not count:
@@ -47,7 +49,7 @@ def _choice(count: int | None) -> Words:
     )
 
 
-def _candidates(walk: Walk, node: Any) -> int | None:
+def _count_candidates(walk: Walk, node: Any) -> int | None:
     """Return how many endpoints the rules can choose for this packet, or None if that is unknown.
 
     The node also knows endpoints that have no rule, such as those that are not ready.
@@ -100,11 +102,11 @@ def ended(walk: Walk) -> Words:
     """Return the caption for the outcome."""
     title = ENDS[walk.outcome]
     if walk.is_answered:
-        back = socket_text(walk.packet.destination, walk.packet.destination_port)
+        reply_source = socket_text(walk.packet.destination, walk.packet.destination_port)
         return Words(
-            f"**The reply comes from {back},** the address that the client used; it never learns"
+            f"**The reply comes from {reply_source},** the address that the client used; it never learns"
             " which Pod responded.",
-            f"**响应来自 {back}，** 正是客户端访问的地址；它不知道是哪个 Pod 响应的。",
+            f"**响应来自 {reply_source}，** 正是客户端访问的地址；它不知道是哪个 Pod 响应的。",
         )
     reason_en = walk.reason.en.rstrip(".")
     return Words(f"**{title.en}:** {reason_en}.", f"**{title.zh}：** {walk.reason.zh}。")
@@ -122,39 +124,41 @@ ENDS = {
 def stepped(step: Step, misses: int) -> Words:
     """Return the caption of a step, such as a matching rule."""
     chain = short_chain(step)
-    before = _before(misses)
+    misses_note = _describe_misses(misses)
     verdict = step.verdict
     phrase = MARKED if verdict.target == "KUBE-MARK-MASQ" else SAID.get(verdict.action)
     if phrase is None:
         text = verdict or step.rule
-        return Words(f"**{chain.en}: {text}.**{before.en}", f"**{chain.zh}：{text}。**{before.zh}")
-    known = {"x": verdict.target, "n": step.number, **_ends(step.packet)}
-    why = _why(step.why)
+        return Words(
+            f"**{chain.en}: {text}.**{misses_note.en}", f"**{chain.zh}：{text}。**{misses_note.zh}"
+        )
+    fields = {"x": verdict.target, "n": step.number, **_format_addresses(step.packet)}
+    reason = _parenthesize_reason(step.why)
     return Words(
-        phrase.en.format(chain=chain.en, **known) + why.en + before.en,
-        phrase.zh.format(chain=chain.zh, **known) + why.zh + before.zh,
+        phrase.en.format(chain=chain.en, **fields) + reason.en + misses_note.en,
+        phrase.zh.format(chain=chain.zh, **fields) + reason.zh + misses_note.zh,
     )
 
 
-def _ends(packet: Packet) -> dict[str, str]:
+def _format_addresses(packet: Packet) -> dict[str, str]:
     return {
         "to": socket_text(packet.destination, packet.destination_port),
         "from": socket_text(packet.source, packet.source_port),
     }
 
 
-def _before(misses: int) -> Words:
+def _describe_misses(misses: int) -> Words:
     if not misses:
         return Words("", "")
     rules = "One rule" if misses == 1 else f"{misses} rules"
     return Words(f" {rules} before it did not match.", f"此前有 {misses} 条规则不匹配。")
 
 
-def _why(why: Reason) -> Words:
+def _parenthesize_reason(reason: Reason) -> Words:
     """Return the reason for a rule's choice in parentheses."""
-    if not why:
+    if not reason:
         return Words("", "")
-    return Words(f" ({why})", f"（{why.zh}）")
+    return Words(f" ({reason})", f"（{reason.zh}）")
 
 
 JUMP = Words(
@@ -231,7 +235,7 @@ SAID = {
 """Action of a verdict → its caption; `{x}` is the target, and `{n}` the number of the rule."""
 
 
-def _misses(moment: Moment, walk: Walk) -> int:
+def _count_misses(moment: Moment, walk: Walk) -> int:
     """Return the number of rules that did not match since the last match in the same chain."""
     steps = walk.back if moment.is_back else walk.steps
     count = 0
