@@ -19,7 +19,7 @@ Left out: protobuf responses.
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import Any
 
@@ -126,9 +126,9 @@ class RestApi(Handler):
         super().__init__(server, catalog=catalog)
         self.address = address
         self.nodes = nodes
-        self._defined = ""
-        self._published: tuple[str | None, bytes] = None, b""
-        """The OpenAPI 2 description as protobuf, preceded by the value of `_defined` for which it
+        self._definition_versions = ""
+        self._openapi_cache: tuple[str | None, bytes] = None, b""
+        """The OpenAPI 2 description as protobuf, preceded by the value of `_definition_versions` for which it
         was generated.
         """
 
@@ -155,26 +155,28 @@ class RestApi(Handler):
         """Serve the custom resources that are currently defined, and the resources of registered
         API servers.
         """
-        definitions, registered = (
-            self.server.list(resource.cls).items
-            for place in (
-                ("apiextensions.k8s.io", "v1", "customresourcedefinitions"),
-                ("apiregistration.k8s.io", "v1", "apiservices"),
-            )
-            if (resource := self.catalog.find(*place)) is not None
-        )
+        definitions = self._list_objects("apiextensions.k8s.io", "customresourcedefinitions")
+        registered = self._list_objects("apiregistration.k8s.io", "apiservices")
         versions = " ".join(item.metadata.resource_version for item in (*definitions, *registered))
-        if versions != self._defined:
-            self._defined = versions
+        if versions != self._definition_versions:
+            self._definition_versions = versions
             self.catalog.define(definitions)
             measures = any(
                 item.name == metrics_api.SERVICE["metadata"]["name"] for item in registered
             )
             self.catalog.others = metrics_api.RESOURCES if measures else ()
 
+    def _list_objects(self, group: str, resource_name: str) -> Any:
+        resource = self.catalog.find(group, "v1", resource_name)
+        if resource is None:
+            raise ValueError(f"the catalog lacks the built-in resource {resource_name}")
+        return self.server.list(resource.cls).items
+
     def _answer(self, request: Request, now_ms: int) -> Any:
         words = request.path.strip("/").split("/")
-        if words[0] not in {"api", "apis"} or len(words) < (3 if words[0] == "api" else 4):
+        # The shortest paths of resources are api/v1/pods and apis/apps/v1/deployments.
+        min_segments = 3 if words[0] == "api" else 4
+        if words[0] not in {"api", "apis"} or len(words) < min_segments:
             return self._about(request, words)
         place = place_of(request.path, self.catalog)
         asked = ApiRequest(
@@ -202,16 +204,15 @@ class RestApi(Handler):
             timeout_s = number_in(request.query, "timeoutSeconds")
             return Stream(reply.result, EventWriter(request, place.resource), timeout_s)
         document = self._in_form(request, place, reply.result, now_ms)
-        warnings = (
-            *reply.warnings,
-            *metrics_api.usage_warnings(reply.result),
-            *result_warnings(asked, reply.result, self.access),
-            *dump_warnings(request.header("kubectl-command")),
-            *run_warnings(asked, reply.result),
-            *class_warnings(asked, reply.result, self.server, parse),
-            *update_warnings(old, reply.result, self.server),
-        )
-        return 201 if reply.is_created else 200, document, warnings
+        warnings = list(reply.warnings)
+        warnings += metrics_api.usage_warnings(reply.result)
+        warnings += result_warnings(asked, reply.result, self.access)
+        warnings += dump_warnings(request.header("kubectl-command"))
+        warnings += run_warnings(asked, reply.result)
+        warnings += class_warnings(asked, reply.result, self.server, parse)
+        warnings += update_warnings(old, reply.result, self.server)
+        status = 201 if reply.is_created else 200
+        return status, document, warnings
 
     def _user(self, request: Request) -> User:
         """Return the user for whom a request is sent. If this is not the sender, check that the
@@ -252,10 +253,11 @@ class RestApi(Handler):
             )
         if path == "openapi/v2" and "protobuf" in request.header("accept"):
             kind = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
-            if self._published[0] != self._defined:
-                packed = openapi.as_protobuf(openapi.everything(self.catalog))
-                self._published = self._defined, packed
-            return Answer(200, self._published[1], kind)
+            generated_for, encoded = self._openapi_cache
+            if generated_for != self._definition_versions:
+                encoded = openapi.as_protobuf(openapi.everything(self.catalog))
+                self._openapi_cache = self._definition_versions, encoded
+            return Answer(200, encoded, kind)
         if path == "openapi/v3":
             # The prefix is a token, so only a client that has sent it gets it back.
             index = openapi.index(self.catalog, request.header(PREFIX))
@@ -263,25 +265,24 @@ class RestApi(Handler):
         shown = self._document(path, words)
         if shown is None:
             is_version = words[0] == "api" or (words[0] == "apis" and len(words) > 2)
-            raise (
-                UnknownResourceError
-                if is_version
-                and any(resource.group == "/".join(words[1:-1]) for resource in self.catalog)
-                else NoPageError
-            )
+            group = "/".join(words[1:-1])
+            if is_version and any(resource.group == group for resource in self.catalog):
+                raise UnknownResourceError
+            raise NoPageError
         if request.method not in {"GET", "HEAD"}:
             raise MethodNotAllowedError
         return 200, shown, ()
 
     def _document(self, path: str, words: list[str]) -> Document | None:
-        plain: Mapping[str, Callable[[], Document]] = {
-            "version": lambda: discovery.VERSION,
-            "api": lambda: discovery.versions(self.address),
-            "apis": lambda: discovery.groups(self.catalog),
-            "openapi/v2": lambda: openapi.everything(self.catalog),
-        }
-        if path in plain:
-            return plain[path]()
+        match path:
+            case "version":
+                return discovery.VERSION
+            case "api":
+                return discovery.versions(self.address)
+            case "apis":
+                return discovery.groups(self.catalog)
+            case "openapi/v2":
+                return openapi.everything(self.catalog)
         if self.credentials is not None and path in self.credentials.pages:
             return self.credentials.pages[path]
         if path.startswith("openapi/v3/"):
@@ -378,9 +379,8 @@ class RestApi(Handler):
         headers = _as_headers(guesses_of(pod, name, nodes))
         if query.get("follow") != "true":
             text = "".join(f"{line}\n" for line in lines).encode()
-            return Answer(
-                200, text[: number_in(query, "limitBytes") or None], "text/plain", headers
-            )
+            limit = number_in(query, "limitBytes") or None
+            return Answer(200, text[:limit], "text/plain", headers)
         shape = {"timestamps": query.get("timestamps", "false")}
 
         def read() -> tuple[list[str], bool]:
@@ -390,12 +390,9 @@ class RestApi(Handler):
             except ApiError:  # the Pod was deleted
                 return [], False
 
-        return Stream(
-            FollowedLog(read, skipped=len(read()[0]) - len(lines)),
-            line_of,
-            content_type="text/plain",
-            headers=headers,
-        )
+        all_lines, _ = read()
+        log = FollowedLog(read, skipped=len(all_lines) - len(lines))
+        return Stream(log, line_of, content_type="text/plain", headers=headers)
 
 
 def _as_headers(warnings: Iterable[str]) -> tuple[tuple[str, str], ...]:
@@ -416,8 +413,10 @@ def _check_method(method: str, place: Place) -> None:
         return
     if place.subresource in SUBRESOURCE_METHODS:
         is_allowed = method in SUBRESOURCE_METHODS[place.subresource]
-    elif method in {"POST", "PUT", "PATCH"}:
-        is_allowed = (method == "POST") != bool(place.name)
+    elif method == "POST":
+        is_allowed = not place.name
+    elif method in {"PUT", "PATCH"}:
+        is_allowed = bool(place.name)
     else:
         is_allowed = method in METHODS
     if not is_allowed:

@@ -25,10 +25,9 @@ def run_warnings(asked: ApiRequest, result: object) -> tuple[str, ...]:
     if asked.verb != "create" or not isinstance(result, Pod):
         return ()
     container = result.spec.containers[0]
+    is_from_run = asked.options.get("fieldManager") == "kubectl-run"
     # `kubectl run` sets `stdinOnce` only if it attaches.
-    is_attached = asked.options.get("fieldManager") == "kubectl-run" and container.document().get(
-        "stdinOnce"
-    )
+    is_attached = is_from_run and container.document().get("stdinOnce")
     has_command = (container.command or container.args) and not is_prompt(container)
     restarts = result.spec.restart_policy == "Always"
     return (MAY_TIME_OUT,) if is_attached and has_command and restarts else ()

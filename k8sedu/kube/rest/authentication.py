@@ -19,7 +19,9 @@ from k8sedu.kube.apiserver.rbac import (
 )
 from k8sedu.kube.rest.messages import Request
 
-REMOTE_USER, REMOTE_GROUPS, REMOTE_UID = "x-remote-user", "x-remote-group", "x-remote-uid"
+REMOTE_USER = "x-remote-user"
+REMOTE_GROUPS = "x-remote-group"
+REMOTE_UID = "x-remote-uid"
 """The headers in which an authenticating proxy passes the name, groups and UID of the user."""
 EXTRA = "impersonate-extra-"
 SEPARATOR = "\n"
@@ -57,21 +59,20 @@ def user_of(request: Request) -> User:
     if not name:
         return sender_of(request)
     groups = tuple(filter(None, request.header("impersonate-group").split(SEPARATOR)))
-    return user_called(name, groups)._replace(
-        uid=request.header("impersonate-uid"),
-        extra={
-            unquote(header.removeprefix(EXTRA)): tuple(values.split(SEPARATOR))
-            for header, values in request.headers.items()
-            if header.startswith(EXTRA)
-        },
-    )
+    extra = {
+        unquote(header.removeprefix(EXTRA)): tuple(values.split(SEPARATOR))
+        for header, values in request.headers.items()
+        if header.startswith(EXTRA)
+    }
+    return user_called(name, groups)._replace(uid=request.header("impersonate-uid"), extra=extra)
 
 
 def impersonated(request: Request) -> Iterator[Attributes]:
     """Yield the permissions that the sender needs for `--as`: one for each part of the identity.
 
     >>> headers = {"Impersonate-User": "ann", "Impersonate-Group": "dev"}
-    >>> [(each.resource, each.name) for each in impersonated(Request.of("GET", "/", headers))]
+    >>> permissions = impersonated(Request.of("GET", "/", headers))
+    >>> [(permission.resource, permission.name) for permission in permissions]
     [('users', 'ann'), ('groups', 'dev')]
     """
     if not request.header("impersonate-user"):

@@ -33,7 +33,12 @@ from k8sedu.kube.rest.signers import SIGNERS, check_request
 
 ISSUER = "https://kubernetes.default.svc.cluster.local"
 ALGORITHM = "ES256"
-HOUR_S, YEAR_S = 3_600, 365 * 24 * 3_600
+HOUR_S = 3_600
+YEAR_S = 365 * 24 * HOUR_S
+_DAY_MS = 24 * HOUR_S * 1000
+_DECADE_MS = 10 * YEAR_S * 1000
+_BACKDATE_MS = 300_000
+"""A requested certificate is valid this long before its issue, in case a clock is slow."""
 ACCOUNT = ACCOUNT_NAME
 ACCOUNT_TOKEN = TOKEN_TYPE
 BOUND_KINDS: Mapping[str, type[ApiObject]] = {"pod": Pod, "secret": Secret, "node": Node}
@@ -62,19 +67,20 @@ class Credentials:
         against the real clock, which a fast cluster leaves behind.
         """
         key = {**authority.key.jwk, "alg": ALGORITHM, "use": "sig"}
+        openid_configuration = {
+            "issuer": ISSUER,
+            "jwks_uri": f"{ISSUER}/openid/v1/jwks",
+            "response_types_supported": ["id_token"],
+            "subject_types_supported": ["public"],
+            "id_token_signing_alg_values_supported": [ALGORITHM],
+        }
         self.pages: dict[str, dict[str, Any]] = {
-            ".well-known/openid-configuration": {
-                "issuer": ISSUER,
-                "jwks_uri": f"{ISSUER}/openid/v1/jwks",
-                "response_types_supported": ["id_token"],
-                "subject_types_supported": ["public"],
-                "id_token_signing_alg_values_supported": [ALGORITHM],
-            },
+            ".well-known/openid-configuration": openid_configuration,
             "openid/v1/jwks": {"keys": [key]},
         }
         """Path → the document at this path. Other programs use these documents to verify tokens."""
-        since = to_text(clock_ms - 24 * HOUR_S * 1000)
-        self.certificate = authority.certificate(since, to_text(clock_ms + 10 * YEAR_S * 1000))
+        since = to_text(clock_ms - _DAY_MS)
+        self.certificate = authority.certificate(since, to_text(clock_ms + _DECADE_MS))
         """The certificate of the authority."""
 
     # -- tokens ------------------------------------------------------------------------------------
@@ -101,17 +107,18 @@ class Credentials:
             about["warnafter"] = now_s + EXTENDED_S
             seconds = YEAR_S
         claims: dict[str, Any] = {"aud": [*audiences] or [ISSUER]}
-        claims |= {} if seconds is None else {"exp": now_s + seconds}
+        if seconds is not None:
+            claims["exp"] = now_s + seconds
         claims |= {
             "iat": now_s,
             "iss": ISSUER,
             "kubernetes.io": about,
             "sub": f"system:serviceaccount:{account.namespace}:{account.name}",
         }
-        text = ".".join(
-            map(_packed, ({"alg": ALGORITHM, "kid": self.authority.key.jwk["kid"]}, claims))
-        )
-        return f"{text}.{_signature_text(self.authority.key.signature(text.encode()))}"
+        header = {"alg": ALGORITHM, "kid": self.authority.key.jwk["kid"]}
+        text = f"{_packed(header)}.{_packed(claims)}"
+        signature = self.authority.key.signature(text.encode())
+        return f"{text}.{_signature_text(signature)}"
 
     def requested_token(
         self, account: ApiObject, spec: Mapping[str, Any], *, now_ms: int
@@ -131,7 +138,8 @@ class Credentials:
     def _has_signed(self, text: str, signature: str) -> bool:
         """Return whether the last part of a token is the authority's signature of the rest."""
         try:
-            data, raw = text.encode(), base64.urlsafe_b64decode(f"{signature}==")
+            data = text.encode()
+            raw = base64.urlsafe_b64decode(f"{signature}==")
         except ValueError:
             return False
         numbers = int.from_bytes(raw[:32], "big"), int.from_bytes(raw[32:64], "big")
@@ -148,8 +156,10 @@ class Credentials:
         text, _, signature = token.rpartition(".")
         if not self._has_signed(text, signature):
             return None
-        claims = json.loads(base64.urlsafe_b64decode(f"{text.rpartition('.')[2]}=="))
-        if not {*claims["aud"]} & ({*audiences} or {ISSUER}):
+        payload = text.rpartition(".")[2]
+        claims = json.loads(base64.urlsafe_b64decode(f"{payload}=="))
+        accepted_audiences = set(audiences) or {ISSUER}
+        if accepted_audiences.isdisjoint(claims["aud"]):
             return None
         about = claims["kubernetes.io"]
         now_s = (UNIX_MS + self.clock_ms + now_ms) // 1000
@@ -193,13 +203,14 @@ class Credentials:
 
     def server_certificate(self, names: Iterable[str], key: Key) -> str:
         """Return the certificate of the API server at these names and addresses."""
+        all_names = (*dict.fromkeys(names), "kubernetes", "kubernetes.default.svc", "10.96.0.1")
         return self.authority.issue(
             Subject("kube-apiserver").distinguished_name,
             key.public,
-            since=to_text(self.clock_ms - 24 * HOUR_S * 1000),
-            until=to_text(self.clock_ms + 10 * YEAR_S * 1000),
+            since=to_text(self.clock_ms - _DAY_MS),
+            until=to_text(self.clock_ms + _DECADE_MS),
             uses=("server auth",),
-            names=(*dict.fromkeys(names), "kubernetes", "kubernetes.default.svc", "10.96.0.1"),
+            names=all_names,
         )
 
     def sign(self, request: dict[str, Any], *, now_ms: int) -> dict[str, Any]:
@@ -216,13 +227,16 @@ class Credentials:
         try:
             wanted = SigningRequest.read(base64.b64decode(spec["request"]).decode())
             _refuse_masters(wanted)
-            check_request(spec["signerName"], wanted, spec.get("usages", ()))
+            usages = spec.get("usages", ())
+            check_request(spec["signerName"], wanted, usages)
+            lifetime_s = spec.get("expirationSeconds") or YEAR_S
+            allowed_uses = [use for use in usages if use in SIGNERS[spec["signerName"]]]
             made = self.authority.issue(
                 wanted.subject,
                 wanted.public,
-                since=to_text(since_ms - 300_000),
-                until=to_text(since_ms + 1000 * (spec.get("expirationSeconds") or YEAR_S)),
-                uses=[use for use in spec.get("usages", ()) if use in SIGNERS[spec["signerName"]]],
+                since=to_text(since_ms - _BACKDATE_MS),
+                until=to_text(since_ms + 1000 * lifetime_s),
+                uses=allowed_uses,
             )
         except (CertificateError, ValueError) as error:
             failed = {"type": "Failed", "status": "True", "reason": "SignerValidationFailure"}

@@ -41,6 +41,7 @@ from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
 Span = tuple[str, str, int, int]
+"""A band's lane, its state, and its start and end in microseconds."""
 
 NARROW_PT = 330
 """Narrower Axes have no room for a legend beside them, or for the nodes of Pods."""
@@ -57,6 +58,21 @@ MARKERS = {
     "failed": ("x", "vermillion", Words("failed", "失败")),
     "broken": ("o", "text:blue", Words("broken", "中断")),
 }
+
+# The figure's size, in inches.
+_WIDTH = 7.6
+_BASE_HEIGHT = 2
+_LANE_HEIGHT = 0.36
+# Its margins, in multiples of the font size.
+_TOP_MARGIN_EM = 3.2
+_BOTTOM_MARGIN_EM = 7.4
+_LEFT_MARGIN_EM = 2
+# Distances within a lane, whose height is 1. Offsets point downward from its center.
+_BAND_HALF_HEIGHT = 0.4
+_MARKER_OFFSETS = {"answered": -0.16, "broken": 0.24}
+_FIRST_LINE_OFFSET = 0.34
+_MAX_LINE_PITCH = 0.11
+_ALL_LINES_HEIGHT = 0.7
 
 
 @chart
@@ -84,7 +100,7 @@ def routing_chart(
     ax = charts.axes(
         ax,
         title=_title(rows).in_(language),
-        size=(7.6, charts.scale_pt(2 + 0.36 * len(lanes))),
+        size=(_WIDTH, charts.scale_pt(_BASE_HEIGHT + _LANE_HEIGHT * len(lanes))),
         theme=theme,
     )
     ax.set(xlim=(start_us / SECOND_US, end_us / SECOND_US), ylim=(len(lanes) - 0.5, -0.5))
@@ -172,9 +188,10 @@ def _fix_margins(ax: Axes, labels: list[str]) -> None:
     """Leave room for the names of the lanes, and for one line each of title and legend."""
     size = float(ax.yaxis.majorTicks[0].label1.get_fontsize())
     lines = (line for label in labels for line in label.splitlines())
-    left = 1.1 * max(text_width(line, size) for line in lines) + 2 * size
-    top = 3.2 * size + incidents.labels_height_pt(ax)
-    charts.set_margins(ax, edge=0.02, top_pt=top, left_pt=left, bottom_pt=7.4 * size)
+    # Text widths are estimates, so allow 10% more.
+    left = 1.1 * max(text_width(line, size) for line in lines) + _LEFT_MARGIN_EM * size
+    top = _TOP_MARGIN_EM * size + incidents.labels_height_pt(ax)
+    charts.set_margins(ax, edge=0.02, top_pt=top, left_pt=left, bottom_pt=_BOTTOM_MARGIN_EM * size)
 
 
 def _title(rows: list[ConnectionRow]) -> Words:
@@ -189,7 +206,8 @@ def _title(rows: list[ConnectionRow]) -> Words:
 def _spans(trace: Trace) -> Iterator[Span]:
     """Yield the lane, the state, the start and the end of each band."""
     last = frame_of(trace[-1])
-    changes = [step for step in trace if not step.index or "ip" in step.detail]
+    # Only the steps that change a Pod have an IP address in their detail.
+    changes = [step for step in trace if step.index == 0 or "ip" in step.detail]
     for name in last.pods:
         pods = ((step.time_us, frame_of(step).pods.get(name)) for step in changes)
         states = ((time_us, pod_state(pod)) for time_us, pod in pods if pod is not None)
@@ -206,8 +224,11 @@ def _draw_bands(
     boxes = defaultdict(list)
     for lane, state, from_us, until_us in spans:
         if lane in lanes and from_us < until_us:
-            corners = (from_us, -0.4), (until_us, -0.4), (until_us, 0.4), (from_us, 0.4)
-            boxes[state].append([(us / SECOND_US, lanes[lane] + dy) for us, dy in corners])
+            left = from_us / SECOND_US
+            right = until_us / SECOND_US
+            top = lanes[lane] - _BAND_HALF_HEIGHT
+            bottom = lanes[lane] + _BAND_HALF_HEIGHT
+            boxes[state].append([(left, top), (right, top), (right, bottom), (left, bottom)])
     for state, (role, words) in BANDS.items():
         if state in boxes:
             bands = PolyCollection(boxes[state], facecolor=colour(role, theme), linewidth=0)
@@ -226,7 +247,8 @@ def _draw_long_lived(
     for pod, y in lanes.items():
         own = [row for row in rows if row.is_long_lived and row.pod == pod]
         for place, row in enumerate(own):
-            level = y + 0.34 - place * min(0.11, 0.7 / len(own))
+            pitch = min(_MAX_LINE_PITCH, _ALL_LINES_HEIGHT / len(own))
+            level = y + _FIRST_LINE_OFFSET - place * pitch
             lines.append((level, row.time_ms / 1_000, (row.time_ms + row.duration_ms) / 1_000))
     if lines:
         label = Words("long-lived", "长连接").in_(language)
@@ -245,11 +267,12 @@ def _draw_markers(
     for row in rows:
         time_s = (row.time_ms + row.duration_ms) / 1_000
         name = _marker_of(row)
-        shift = {"answered": -0.16, "broken": 0.24}.get(name, 0)
+        shift = _MARKER_OFFSETS.get(name, 0)
         points[name] += [
             (time_s, lanes[at] + shift) for at in (row.pod, row.node) if at and at in lanes
         ]
     for name, (marker, role, words) in MARKERS.items():
         if points[name]:
-            (line,) = ax.plot(*zip(*points[name], strict=True), marker, color=colour(role, theme))
+            xs, ys = zip(*points[name], strict=True)
+            (line,) = ax.plot(xs, ys, marker, color=colour(role, theme))
             line.set(markersize=6, markeredgewidth=1.1, label=words.in_(language), gid=name)

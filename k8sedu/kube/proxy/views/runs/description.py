@@ -8,6 +8,7 @@ from k8sedu.language import Words, plural, say
 from k8sedu.stage.scenes.descriptions import Fact
 
 Period = tuple[int, int]
+"""A start and an end, in microseconds."""
 
 
 def describe_band(state: Words, band: Period, period: Period) -> Iterator[Fact]:

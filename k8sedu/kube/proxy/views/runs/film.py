@@ -4,7 +4,7 @@ nodes are notified one by one.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import pairwise
 from operator import attrgetter
@@ -89,11 +89,12 @@ def film(
     more.setdefault("parts", PARTS_WITH_DIRECT if direct else PARTS)
     more.setdefault("spotlight", False)
     more.setdefault("key_steps", frozenset(point.place for point in story))
+    steps = tuple(moment.step for moment in shown)
     document = Document(
         frames=_frames(shown, story, pods, PAGE, menu, direct=direct),
         bands=tuple(_bands(trace)),
         marks=_marks(trace),
-        jumps=_jumps(tuple(moment.step for moment in shown)),
+        jumps=_jumps(steps),
         pace="time",
         slowdown=4,
         end_us=trace[-1].time_us,
@@ -156,8 +157,10 @@ def _bands(trace: Trace) -> Iterator[Band]:
     spans = sorted((window.from_us, window.until_us) for window in windows(trace))
     merged: list[tuple[int, int]] = []
     for start, end in spans:
-        if merged and start <= merged[-1][1]:
-            merged[-1] = (merged[-1][0], max(end, merged[-1][1]))
+        overlaps_previous = merged and start <= merged[-1][1]
+        if overlaps_previous:
+            previous_start, previous_end = merged.pop()
+            merged.append((previous_start, max(end, previous_end)))
         else:
             merged.append((start, end))
     for start, end in merged:
@@ -173,7 +176,7 @@ def _marks(trace: Trace) -> tuple[Mark, ...]:
             icon, words = icons[step.kind]
             marks.append(Mark(step.time_us, icon, fill_caption(words, step.actor, {})))
     times = [step.time_us for step in trace if _is_lost(step)]
-    # A series of losses has one mark, at its start.
+    # A series of losses has one mark, at its start. A pause of a tenth of the run ends a series.
     lost = [
         Mark(time_us, "alert", Words("connections are lost", "连接丢失"))
         for before_us, time_us in pairwise([-trace.duration_us, *times])
@@ -187,17 +190,16 @@ def _is_lost(step: Step) -> bool:
 
 
 def _jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
-    changes = {*FAULTS.by_step(), "gone", "endpoints_changed"}
-    wanted: dict[Words, Callable[[Step], bool]] = {
-        Words("change", "变化"): lambda step: step.kind in changes,
-        Words("sync", "同步"): lambda step: step.kind == "synced",
-        Words("lost", "丢失"): _is_lost,
+    change_kinds = {*FAULTS.by_step(), "gone", "endpoints_changed"}
+    changes = tuple(index for index, step in enumerate(steps) if step.kind in change_kinds)
+    syncs = tuple(index for index, step in enumerate(steps) if step.kind == "synced")
+    losses = tuple(index for index, step in enumerate(steps) if _is_lost(step))
+    targets = {
+        Words("change", "变化"): changes,
+        Words("sync", "同步"): syncs,
+        Words("lost", "丢失"): losses,
     }
-    jumps = {
-        label: tuple(place for place, step in enumerate(steps) if test(step))
-        for label, test in wanted.items()
-    }
-    return tuple(Jump(label, places) for label, places in jumps.items() if places)
+    return tuple(Jump(label, indices) for label, indices in targets.items() if indices)
 
 
 # -- sentences -------------------------------------------------------------------------------------
@@ -217,13 +219,9 @@ def caption(step: Step, pods: Mapping[str, str]) -> Words:
         "kind": step.kind,
         "count": count,
         "listed": plural(count, "endpoint"),
-        **_ends(step.detail, pods),
+        "pod": _name(str(step.detail.get("endpoint", "")), pods),
     }
     return Words(english.format(**words), chinese.format(**words))
-
-
-def _ends(detail: Frozen, pods: Mapping[str, str]) -> dict[str, str]:
-    return {"pod": _name(str(detail.get("endpoint", "")), pods)}
 
 
 def _name(endpoint: str, pods: Mapping[str, str]) -> str:
@@ -234,12 +232,12 @@ def _asked(detail: Frozen, pods: Mapping[str, str]) -> Words:
     pod = _name(str(detail.endpoint), pods)
     tries = detail.tries
     if detail.outcome == "answered":
-        again, again_zh = (
-            (f" on attempt {tries}", f"（第 {tries} 次尝试）") if tries > 1 else ("", "")
-        )
+        attempt = Words("", "")
+        if tries > 1:
+            attempt = Words(f" on attempt {tries}", f"（第 {tries} 次尝试）")
         return Words(
-            f"**{pod} answers {detail.client}**{again}.",
-            f"**{detail.client} 得到 {pod} 的响应**{again_zh}。",
+            f"**{pod} answers {detail.client}**{attempt.en}.",
+            f"**{detail.client} 得到 {pod} 的响应**{attempt.zh}。",
         )
     if detail.outcome == "lost":
         return Words(
@@ -287,15 +285,11 @@ def table(trace: Trace) -> pd.DataFrame:
     `endpoint` is the Pod of a request, and `says` is the caption in the chosen language.
     """
     pods = addresses(trace)
-    rows = [
-        (
-            step.time_us / 1_000,
-            step.kind,
-            step.actor,
-            _name(str(step.detail.get("endpoint", "")), pods).replace("–", ""),
-            step.detail.get("outcome", ""),
-            caption(step, pods).in_().replace("**", ""),
-        )
-        for step in trace
-    ]
+    rows = []
+    for step in trace:
+        endpoint = str(step.detail.get("endpoint", ""))
+        pod = _name(endpoint, pods) if endpoint else ""
+        outcome = step.detail.get("outcome", "")
+        plain_caption = caption(step, pods).in_().replace("**", "")
+        rows.append((step.time_us / 1_000, step.kind, step.actor, pod, outcome, plain_caption))
     return pd.DataFrame(rows, columns=["time_ms", "kind", "actor", "endpoint", "outcome", "says"])

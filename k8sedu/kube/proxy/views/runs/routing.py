@@ -90,7 +90,7 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
         routing = reader.read(step)
         if not step.time_us and step.kind in {"synced", "connection_opened"} and len(found) < 2:
             # The first syncs and connections set the stage, and are one step together.
-            found[:] = [Moment(step._replace(kind="begin"), routing._replace(acting=""))]
+            found = [Moment(step._replace(kind="begin"), routing._replace(acting=""))]
         elif step.kind == "end" or not found or _differ(routing, found[-1].routing):
             found.append(Moment(step, routing))
     _add_lines(found, trace)
@@ -156,30 +156,39 @@ def _differ(one: Routing, other: Routing) -> bool:
     return one._replace(acting="", ended=None) != other._replace(acting="", ended=None)
 
 
+def _read_service_facts(parameters: Frozen, topology: Topology) -> ServiceFacts:
+    has_node_port = parameters.get("outside_per_s") or parameters.get("external_policy")
+    node_port = topology.node_port if has_node_port else 0
+    is_internal_local = parameters.internal_policy == "Local"
+    is_external_local = parameters.get("external_policy") == "Local"
+    return ServiceFacts(
+        topology.name,
+        topology.namespace,
+        topology.selector,
+        port=topology.port,
+        target_port=str(topology.target_port),
+        port_name=topology.port_name,
+        protocol=parameters.protocol,
+        node_port=node_port,
+        publishes_unready=topology.publishes_unready,
+        affinity_seconds=parameters.affinity_seconds,
+        is_internal_local=is_internal_local,
+        is_external_local=is_external_local,
+    )
+
+
 class _Reader:
-    """Follows a run step by step, and keeps what its frames forget: counts and replaced Pods."""
+    """Follows a run step by step, and adds what its frames lack: counts and replaced Pods."""
 
     def __init__(self, trace: Trace, node: str) -> None:
         given = trace.parameters
         self.node = node
-        self.mode, self.scheduler = given.mode, given.scheduler
+        self.mode = given.mode
+        self.scheduler = given.scheduler
         self.topology = topology_of(given)
-        has_node_port = given.get("outside_per_s") or given.get("external_policy")
-        self.service = ServiceFacts(
-            self.topology.name,
-            self.topology.namespace,
-            self.topology.selector,
-            port=self.topology.port,
-            target_port=str(self.topology.target_port),
-            port_name=self.topology.port_name,
-            protocol=given.protocol,
-            node_port=self.topology.node_port if has_node_port else 0,
-            publishes_unready=self.topology.publishes_unready,
-            affinity_seconds=given.affinity_seconds,
-            is_internal_local=given.internal_policy == "Local",
-            is_external_local=given.get("external_policy") == "Local",
-        )
+        self.service = _read_service_facts(given, self.topology)
         self.silent: tuple[Origin, ...] = () if given.requests_per_s else ("client", "others")
+        """The origins that open no connections in this run."""
         if not given.get("outside_per_s"):
             self.silent += ("outside",)
         self.first_ips = {pod.ip for pod in frame_of(trace[0]).pods.values()}
@@ -213,15 +222,17 @@ class _Reader:
         )
 
     def _count(self, step: Step, connection: Connection) -> None:
-        self.counts = self.counts.copy()
+        self.counts = self.counts.copy()  # earlier moments still refer to the old counter
         node = step.detail.node
         origin: Origin = "outside" if step.detail.client == "outside" else connection.origin
         self.counts[Count(origin, connection.endpoint, connection.outcome, node != self.node)] += 1
         if origin != "outside":
             self.sent[node] += 1
-            self.lost[node] += connection.outcome != "answered"
+            if connection.outcome != "answered":
+                self.lost[node] += 1
 
     def _acting(self, step: Step) -> str:
+        """Return the part of the picture that a step highlights; empty if there is none."""
         if step.kind == "endpoints_changed":
             return "slice"
         if step.kind == "synced":
@@ -232,6 +243,7 @@ class _Reader:
 
     def _state(self, step: Step) -> Routing:
         frame = frame_of(step)
+        # A Pod counts as dead unless this frame still has its address.
         self.pods = {key: pod._replace(state="dead") for key, pod in self.pods.items()}
         for name, pod in frame.pods.items():
             endpoint = f"{pod.ip}:{self.service.target_port}"
@@ -243,27 +255,34 @@ class _Reader:
             ready = (endpoint for endpoint, state in listed.items() if state == "ready")
             self.balanced[step.actor] = tuple(sorted(ready))
             self.synced[step.actor] = step.detail
+        return self._build_routing(frame, listed)
+
+    def _build_routing(self, frame: ServiceFrame, listed: dict[str, State]) -> Routing:
         rules = {name: self._rules(frame, name, listed) for name in frame.nodes}
+        other_nodes = tuple(
+            OtherNode(name, self._is_stale(node_rules), sent=0, lost=0)
+            for name, node_rules in rules.items()
+            if name != self.node
+        )
+        node_ip, _ = addresses_on(self.node, self.topology)
         client = f"client-{self.topology.number_of(self.node)}"
+        # `frame.open` maps "CLIENT/NUMBER" to an endpoint, which is empty after a break.
+        long_lived = {key: endpoint for key, endpoint in frame.open.items() if endpoint}
+        kept_open = frame.open.get(f"{client}/0", "") if frame.open else None
+        own_long_lived = sum(key.startswith(f"{client}/") for key in long_lived)
         return Routing(
             self.service,
             pods=tuple(self.pods.values()),
             listed=listed,
             rules=rules[self.node],
             node=self.node,
-            node_ip=addresses_on(self.node, self.topology)[0],
+            node_ip=node_ip,
             client=client,
-            others=tuple(
-                OtherNode(name, self._is_stale(own), 0, 0)
-                for name, own in rules.items()
-                if name != self.node
-            ),
-            kept_open=frame.open.get(f"{client}/0", "") if frame.open else None,
-            long_lived=tuple(filter(None, frame.open.values())),
+            others=other_nodes,
+            kept_open=kept_open,
+            long_lived=tuple(long_lived.values()),
             silent=self.silent,
-            own_long_lived=sum(
-                key.startswith(f"{client}/") for key, pod in frame.open.items() if pod
-            ),
+            own_long_lived=own_long_lived,
         )
 
     def _is_stale(self, rules: Rules) -> bool:
@@ -278,6 +297,7 @@ class _Reader:
         outside: tuple[str, ...] = ()
         is_stale = set(inside) != wanted
         if "outside" in self.synced.get(node, ()):
+            # With an external policy, each sync records the endpoints of both addresses.
             inside = self.synced[node].inside
             outside = self.synced[node].outside
             usable = self._usable(frame, node if self.service.is_external_local else None)
@@ -301,8 +321,12 @@ class _Reader:
         """Return the endpoints that rules should have by now, on one node or on all nodes."""
         rows = {f"{row[0]}:{self.service.target_port}": row for row in frame.slice}
         near = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
-        ready = {key for key, row in near.items() if row[1]}
-        return ready or {key for key, row in near.items() if row[2] and row[3]}
+        ready = {key for key, (_, is_ready, _, _) in near.items() if is_ready}
+        if ready:
+            return ready
+        return {
+            key for key, (_, _, serving, terminating) in near.items() if serving and terminating
+        }
 
 
 def pod_state(pod: PodFrame) -> State:
@@ -359,6 +383,7 @@ def _with_flights(found: Sequence[Moment], given: Frozen) -> Iterator[Moment]:
         rate = given.outside_per_s if connection.origin == "outside" else given.requests_per_s
         lasts_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
         from_us = max(step.time_us - lasts_us, found[synced].step.time_us)
+        # Add the flight to each earlier moment that it overlaps.
         earlier = place
         while earlier > synced and found[earlier].step.time_us >= from_us:
             earlier -= 1

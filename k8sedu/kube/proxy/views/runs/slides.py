@@ -1,5 +1,5 @@
-"""What a run of a Service has to tell: each line of its script, a change on its way from the Pod
-through the EndpointSlice to each node, the lost connections, and how the run ended.
+"""The story of a Service's run: each line of its script, a change on its way from the Pod through
+the EndpointSlice to each node, the lost connections, and how the run ended.
 """
 
 from __future__ import annotations
@@ -30,6 +30,8 @@ EVENTS = {
         "The controller updates the EndpointSlice.", "控制器更新 EndpointSlice。"
     ),
 }
+_CLOCK_X = 2
+_CLOCK_Y = 68
 
 
 def slides(
@@ -89,7 +91,7 @@ def _frame(moment: Moment, point: Point) -> Frame:
     step, routing = moment
     scene = routing_scene(routing, SLIDE, title="", caption=point.full_caption)
     time = f"{step.time_us // 1_000} ms"
-    clock = bold_text("clock", 2, 68, time, size=15)
+    clock = bold_text("clock", _CLOCK_X, _CLOCK_Y, time, size=15)
     clock_row = StateRow(Words("Time", "时间"), (Fact(time),), "notes")
     scene = replace(
         scene, shapes=(*scene.shapes, clock), description=(*scene.description, clock_row)
@@ -122,12 +124,13 @@ def _caption(moment: Moment) -> Words:
 
 
 def _ending(moments: Sequence[Moment]) -> Words:
-    """Return the result, with what only the course of the run can tell."""
+    """Return the closing caption. Unlike `result`, it also considers the earlier moments."""
     routing = moments[-1].routing
     kinds = {step.kind for step, _ in moments}
     if routing.failed:
         return _describe_outage(moments) or result(routing)
     if "gone" in kinds and "kill" not in kinds and routing.total():
+        # At a "gone" step, `acting` is the endpoint of the Pod that has just ended.
         ends = (each for step, each in moments if step.kind == "gone")
         if not any(each.acting in each.rules.endpoints for each in ends):
             return Words(
@@ -153,7 +156,8 @@ def _describe_outage(moments: Sequence[Moment]) -> Words | None:
     inside = [step.detail for step in requests if step.detail.client != "outside"]
     outside = [step.detail for step in requests if step.detail.client == "outside"]
     # Only the last round from outside counts: a load balancer stops using a node without Pods.
-    recent = inside + outside[-len(routing.others) - 1 :]
+    node_count = len(routing.others) + 1
+    recent = inside + outside[-node_count:]
     latest = {(each.node, each.client): each.outcome for each in recent}
     dropping = {node for (node, _), outcome in latest.items() if outcome == "dropped"} - serving
     is_local = routing.service.is_internal_local or routing.service.is_external_local
@@ -168,9 +172,8 @@ def _describe_outage(moments: Sequence[Moment]) -> Words | None:
         return Words(
             "Connections failed, and no Pod is ready now.", "连接失败，现在没有就绪的 Pod。"
         )
-    is_stale = any(map(routing.is_stale, routing.rules.endpoints)) or any(
-        node.is_stale for node in routing.others
-    )
+    is_stale_here = any(map(routing.is_stale, routing.rules.endpoints))
+    is_stale = is_stale_here or any(node.is_stale for node in routing.others)
     if is_stale or set(latest.values()) != {"answered"}:
         return None
     return say(

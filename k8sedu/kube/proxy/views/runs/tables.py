@@ -29,7 +29,9 @@ class ConnectionRow(NamedTuple):
 
 def connections_of(trace: Trace, last: Step | None = None) -> list[ConnectionRow]:
     """Return the connections in the order of their opening, as they are after the `last` step."""
-    steps = pictured(trace)[: None if last is None else last.index + 1]
+    steps = pictured(trace)
+    if last is not None:
+        steps = steps[: last.index + 1]
     rows: list[ConnectionRow] = []
     places: dict[tuple[str, int], int] = {}
     for step, pod in _with_pods(steps):

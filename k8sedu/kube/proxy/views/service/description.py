@@ -1,7 +1,7 @@
 """The picture of a Service in words: its objects, the rules, the Pods and the connections.
 
 The Pods that share a row in the picture share one here. Most steps change only a few counts, so the
-other rows are kept.
+other rows are cached.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from k8sedu.language import Words, joined, plural, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 
 MOST_NODES = 4
-"""Of more other nodes, those in the same state share a row."""
+"""If there are more other nodes than this, those in the same state share a row."""
 MOST_NAMES = 6
 
 
@@ -229,7 +229,9 @@ def _describe_hosts(hosts: tuple[str, ...], own: str, own_ip: str) -> StateRow:
 
 
 def _describe_other_nodes(nodes: tuple[OtherNode, ...], acting: str) -> Iterator[StateRow]:
-    """The first nodes of each state, and the one that acts, may have their own box."""
+    """Group the nodes by state. The acting node and the first of each group get their own rows,
+    because the picture may give them their own boxes.
+    """
     groups: dict[object, list[OtherNode]] = {}
     for node in nodes:
         is_single = len(nodes) <= MOST_NODES or node.name == acting

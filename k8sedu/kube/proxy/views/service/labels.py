@@ -16,13 +16,14 @@ from k8sedu.stage.scenes.theme import HEALTH
 
 ROLES = {"client": "orange", "outside": "purple", "others": "sky"}
 """Origin of a connection → its color. Each origin also has its own shape; see `draw_mark`."""
-SIGNS = {
-    "ready": HEALTH["healthy"][::-1],
-    "not ready": HEALTH["failing"][::-1],
-    "starting": HEALTH["waiting"][::-1],
-    "terminating": HEALTH["gone"][::-1],
-    "dead": HEALTH["failing"][::-1],
+_HEALTH_BY_STATE = {
+    "ready": HEALTH["healthy"],
+    "not ready": HEALTH["failing"],
+    "starting": HEALTH["waiting"],
+    "terminating": HEALTH["gone"],
+    "dead": HEALTH["failing"],
 }
+SIGNS = {state: (icon, role) for state, (role, icon) in _HEALTH_BY_STATE.items()}
 """State of a Pod or an endpoint → its icon and color."""
 LONG_LIVED_X = 190.0
 """Where the note on the long-lived connection begins, to the right of the node's name."""
@@ -32,6 +33,7 @@ SHORT_NAME = 47.0
 ENDPOINT_WIDTH = 140
 NODE_NAME_WIDTH = 104
 POD_NAME_WIDTH = 92
+_DIAMOND_SIZE_PER_RADIUS = 2.8
 
 
 def label_moments(moments: Sequence[Routing]) -> Labels:
@@ -46,7 +48,7 @@ def label_moments(moments: Sequence[Routing]) -> Labels:
 def label_pods_and_nodes(pods: Iterable[str], nodes: Iterable[str]) -> Labels:
     """Return the labels that all pictures of a Service use."""
     of_nodes = label_names(nodes, NODE_NAME_WIDTH, weight=600)
-    # Among its own Pods alone, a StatefulSet's name would be dropped as shared.
+    # Labels drop a prefix that all names share. Including the nodes preserves a StatefulSet's name.
     return Labels(label_names((*pods, *of_nodes), POD_NAME_WIDTH, weight=600) | of_nodes)
 
 
@@ -59,8 +61,11 @@ def name_text(shape_id: str, x: float, y: float, name: str, labels: Labels, **st
 
 
 def text(name: str, x: float, y: float, words: str | Words, room: float, **style: Any) -> Label:
-    """Return a text of at most `room` px, which is whole on hover. By default it starts at `x`."""
-    room /= BOLD if style.get("weight", 400) >= 600 else 1
+    """Return a label of at most `room` px, with its full text on hover. By default it starts at
+    `x`.
+    """
+    if style.get("weight", 400) >= 600:
+        room /= BOLD
     if widest(words, style.get("size", LETTER)) > room:
         style["size"] = LETTER
     fitted = fit(words, room, style.get("size", LETTER))
@@ -73,9 +78,10 @@ def draw_mark(name: str, x: float, y: float, origin: Origin, *, r: float = 5, **
     """Draw a connection: a dot from the client, a diamond from outside, a square from others."""
     role = ROLES[origin]
     if origin == "outside":
-        return Icon(name, x, y, "diamond", size=2.8 * r, fill=role, **more)
+        return Icon(name, x, y, "diamond", size=_DIAMOND_SIZE_PER_RADIUS * r, fill=role, **more)
     if origin == "others":
-        return Rect(name, x - r + 0.5, y - r + 0.5, 2 * r - 1, 2 * r - 1, r=1, fill=role, **more)
+        side = 2 * r - 1  # half a pixel smaller than the dot on every side
+        return Rect(name, x - r + 0.5, y - r + 0.5, side, side, r=1, fill=role, **more)
     return Circle(name, x, y, r, fill=role, stroke="paper" if r > 5 else None, **more)
 
 

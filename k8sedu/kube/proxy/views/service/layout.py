@@ -52,6 +52,16 @@ PHONE_RULES_TOP = 376
 PHONE_HEIGHT = 566
 """The height without the outside client and the other nodes."""
 
+_INBOUND_BELOW_CENTER = 10
+_PHONE_INBOUND_X = 16
+_NODE_PORT_FROM_RIGHT = 66
+_RULES_BOTTOM_PADDING = 3
+_MAX_RULE_GAP = 4
+_FREE_SPACE_ABOVE_PODS = 0.6
+"""The share of the unused height that goes above the Pods."""
+_BEND_MARGIN = 12
+_PHONE_BEND_MARGIN = 2
+
 
 class Layout(NamedTuple):
     """The places that do not change during a run."""
@@ -74,16 +84,18 @@ class Layout(NamedTuple):
         """The line from the client Pod to the rules."""
         client = self.client
         if self.form.name == "phone":
-            return (client.x + 16, client.y + client.h), (client.x + 16, self.rules.y)
-        return (client.x + client.w, client.level + 10), (self.rules.x, client.level + 10)
+            x = client.x + _PHONE_INBOUND_X
+            return (x, bottom(client)), (x, self.rules.y)
+        y = client.level + _INBOUND_BELOW_CENTER
+        return (right(client), y), (self.rules.x, y)
 
     @property
     def from_outside(self) -> tuple[Point, ...]:
         """The line from the outside client through the NodePort to the rules."""
         assert self.outside is not None
         is_left = self.outside.x < self.rules.x
-        start = self.outside.x + self.outside.w if is_left else self.outside.x
-        x = self.rules.x + self.rules.w - 66
+        start = right(self.outside) if is_left else self.outside.x
+        x = right(self.rules) - _NODE_PORT_FROM_RIGHT
         return (start, self.outside.level), (x, self.outside.level), (x, bottom(self.rules))
 
 
@@ -91,7 +103,9 @@ class Rows(NamedTuple):
     """The places of the Pods and rules of one moment."""
 
     shown: tuple[PodFacts, ...]
+    """The Pods with their own rows."""
     folded: tuple[PodFacts, ...]
+    """The Pods that share the row `REST`."""
     nodes: tuple[tuple[str, Box], ...]
     pods: Mapping[str, Box]
     rules: Mapping[str, Box]
@@ -119,13 +133,16 @@ def choose_paper(staging: Staging) -> Form:
 @cache
 def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
     """Return the layout for a form, with room below the node for the further clients."""
-    below = (STRIP + OUTSIDE_GAP) * has_outside + (STRIP + OTHERS_GAP) * has_others
+    below = 0.0
+    if has_outside:
+        below += STRIP + OUTSIDE_GAP
+    if has_others:
+        below += STRIP + OTHERS_GAP
     if form.name == "phone":
         form = form._replace(height=PHONE_HEIGHT + below)
     floor = form.height - 1 - below
-    layout = {"page": _page_layout, "slide": _slide_layout, "phone": _phone_layout}[form.name](
-        form, floor
-    )
+    builders = {"page": _page_layout, "slide": _slide_layout, "phone": _phone_layout}
+    layout = builders[form.name](form, floor)
     if has_outside:
         x = form.width - 1 - OUTSIDE_WIDTH if form.name == "phone" else 1
         layout = layout._replace(outside=Box(x, floor + OUTSIDE_GAP, OUTSIDE_WIDTH, STRIP))
@@ -136,16 +153,28 @@ def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
 
 
 def _page_layout(form: Form, floor: float) -> Layout:
-    client_y = (228 + floor - 30) / 2 - CLIENT_HEIGHT / 2
+    # The client is centered between the step "look up the name" and the node's name.
+    client_area_top = 228
+    node_name_height = 30
+    client_y = (client_area_top + floor - node_name_height) / 2 - CLIENT_HEIGHT / 2
+    margin_below_rules = 22
+    pods_top = 124
+    service = Box(x=1, y=1, w=251, h=114)
+    endpoint_slice = Box(x=386, y=1, w=365, h=114)
+    dns = Box(x=1, y=134, w=251, h=42)
+    node = Box(x=1, y=PAGE_NODE_TOP, w=503, h=floor - PAGE_NODE_TOP)
+    client = Box(x=12, y=client_y, w=106, h=CLIENT_HEIGHT)
+    rules = Box(x=272, y=PAGE_RULES_TOP, w=220, h=floor - PAGE_RULES_TOP - margin_below_rules)
+    pods = Box(x=560, y=pods_top, w=191, h=form.height - 1 - pods_top)
     return Layout(
         form,
-        service=Box(1, 1, 251, 114),
-        slice=Box(386, 1, 365, 114),
-        dns=Box(1, 134, 251, 42),
-        node=Box(1, PAGE_NODE_TOP, 503, floor - PAGE_NODE_TOP),
-        client=Box(12, client_y, 106, CLIENT_HEIGHT),
-        rules=Box(272, PAGE_RULES_TOP, 220, floor - PAGE_RULES_TOP - 22),
-        pods=Box(560, 124, 191, form.height - 125),
+        service,
+        endpoint_slice,
+        dns,
+        node,
+        client,
+        rules,
+        pods,
         outside=None,
         others=None,
         most=5,
@@ -156,16 +185,25 @@ def _slide_layout(form: Form, floor: float) -> Layout:
     dns = SLIDE_DNS if form.has_all_parts else None
     node_top = SLIDE_NODE_TOP if dns is None else bottom(dns) + GROUP_GAP
     rules_top = node_top + SLIDE_RULES_TOP - SLIDE_NODE_TOP
-    client_y = (node_top + floor - 20) / 2 - CLIENT_HEIGHT / 2
+    node_name_height = 20
+    client_y = (node_top + floor - node_name_height) / 2 - CLIENT_HEIGHT / 2
+    margin_below_rules = 16
+    pods_top = 60
+    service = Box(x=1, y=1, w=186, h=52)
+    endpoint_slice = Box(x=311, y=1, w=380, h=52)
+    node = Box(x=1, y=node_top, w=461, h=floor - node_top)
+    client = Box(x=10, y=client_y, w=100, h=CLIENT_HEIGHT)
+    rules = Box(x=256, y=rules_top, w=196, h=floor - rules_top - margin_below_rules)
+    pods = Box(x=516, y=pods_top, w=175, h=form.height - 1 - pods_top)
     return Layout(
         form,
-        service=Box(1, 1, 186, 52),
-        slice=Box(311, 1, 380, 52),
-        dns=dns,
-        node=Box(1, node_top, 461, floor - node_top),
-        client=Box(10, client_y, 100, CLIENT_HEIGHT),
-        rules=Box(256, rules_top, 196, floor - rules_top - 16),
-        pods=Box(516, 60, 175, form.height - 61),
+        service,
+        endpoint_slice,
+        dns,
+        node,
+        client,
+        rules,
+        pods,
         outside=None,
         others=None,
         most=4,
@@ -173,15 +211,23 @@ def _slide_layout(form: Form, floor: float) -> Layout:
 
 
 def _phone_layout(form: Form, floor: float) -> Layout:
+    margin_below_rules = 26
+    service = Box(x=1, y=1, w=364, h=78)
+    endpoint_slice = Box(x=1, y=100, w=364, h=97)
+    dns = Box(x=1, y=205, w=160, h=40)
+    node = Box(x=1, y=PHONE_NODE_TOP, w=193, h=floor - PHONE_NODE_TOP)
+    client = Box(x=7, y=282, w=158, h=42)
+    rules = Box(x=7, y=PHONE_RULES_TOP, w=181, h=floor - PHONE_RULES_TOP - margin_below_rules)
+    pods = Box(x=226, y=PHONE_NODE_TOP, w=139, h=floor - PHONE_NODE_TOP)
     return Layout(
         form,
-        service=Box(1, 1, 364, 78),
-        slice=Box(1, 100, 364, 97),
-        dns=Box(1, 205, 160, 40),
-        node=Box(1, PHONE_NODE_TOP, 193, floor - PHONE_NODE_TOP),
-        client=Box(7, 282, 158, 42),
-        rules=Box(7, PHONE_RULES_TOP, 181, floor - PHONE_RULES_TOP - 26),
-        pods=Box(226, PHONE_NODE_TOP, 139, floor - PHONE_NODE_TOP),
+        service,
+        endpoint_slice,
+        dns,
+        node,
+        client,
+        rules,
+        pods,
         outside=None,
         others=None,
         most=4,
@@ -193,7 +239,7 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
     shown = _choose_pods(routing, layout)
     kept = set(shown)
     folded = tuple(pod for pod in routing.pods if pod not in kept)
-    nodes, pods = _places(shown, layout.pods, has_rest=bool(folded))
+    nodes, pods = _places(shown, layout.pods, has_folded=bool(folded))
     ruled = set(routing.rules.endpoints)
     keys = [pod.endpoint for pod in shown if pod.endpoint in ruled]
     if len(keys) < len(ruled):
@@ -207,11 +253,13 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
     count = len(ranked) if len(ranked) <= layout.most else layout.most - 1
     if count < len(ranked) and len(_endpoints_with_losses(routing)) != 1:
         # The Pods that a rollout has replaced share one row, which has the sum of their losses.
-        count = min(count, sum(not _is_history(pod, routing) for pod in ranked) or count)
+        relevant_count = sum(not _is_history(pod, routing) for pod in ranked)
+        if relevant_count:
+            count = min(count, relevant_count)
     # On a phone, each of three kinds of clients has its own line in a Pod.
     is_tall = layout.form.name == "phone" and layout.outside and layout.others
     lowest = LOWEST_POD + (EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0)
-    while _pod_height(ranked[:count], layout.pods, has_rest=count < len(ranked)) < lowest:
+    while _pod_height(ranked[:count], layout.pods, has_folded=count < len(ranked)) < lowest:
         count -= 1
     kept = set(ranked[:count])
     shown = (pod for pod in routing.pods if pod in kept)
@@ -221,7 +269,8 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
 
 def stacks_counts(routing: Routing, layout: Layout) -> bool:
     """Return whether the counts of a Pod need a line of their own, below its name and state."""
-    is_tight = len(routing.origins) > (0 if layout.form.name == "phone" else 2)
+    max_counts_beside_name = 0 if layout.form.name == "phone" else 2
+    is_tight = len(routing.origins) > max_counts_beside_name
     return is_tight and any(
         pod.problem or text_width(routing.labels[pod.name]) > SHORT_NAME for pod in routing.pods
     )
@@ -246,7 +295,7 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
     wanted = (*(used if routing.service.affinity_seconds else ()), *routing.rules.inside)
     working = next((each for each in wanted if routing.listed.get(each) == "ready"), "")
 
-    # Uneven load shows only if a Pod of each sort has a row: old and new, near and far.
+    # Uneven load shows only if a Pod of each kind has a row: old and new, local and remote.
     ready = (pod for pod in reversed(routing.pods) if pod.state == "ready")
     contrasts = {(pod.is_new, pod.node == routing.node): pod.endpoint for pod in ready}.values()
 
@@ -270,23 +319,23 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
     return sorted(routing.pods, key=urgency)
 
 
-def _pod_height(shown: Sequence[PodFacts], area: Box, *, has_rest: bool) -> float:
+def _pod_height(shown: Sequence[PodFacts], area: Box, *, has_folded: bool) -> float:
     groups = len({pod.node for pod in shown})
     free = area.h + GROUP_GAP - groups * (GROUP_HEAD + GROUP_GAP + 1)
-    if has_rest:
+    if has_folded:
         free -= REST_HEIGHT + GROUP_GAP
     return min(HIGHEST_POD, free / len(shown) - POD_GAP) if shown else HIGHEST_POD
 
 
 def _places(
-    shown: Sequence[PodFacts], area: Box, *, has_rest: bool
+    shown: Sequence[PodFacts], area: Box, *, has_folded: bool
 ) -> tuple[tuple[tuple[str, Box], ...], dict[str, Box]]:
-    high = _pod_height(shown, area, has_rest=has_rest)
+    high = _pod_height(shown, area, has_folded=has_folded)
     groups = [(node, list(pods)) for node, pods in groupby(shown, key=lambda pod: pod.node)]
     used = len(groups) * (GROUP_HEAD + GROUP_GAP + 1) + len(shown) * (high + POD_GAP)
-    used += REST_HEIGHT if has_rest else -GROUP_GAP
+    used += REST_HEIGHT if has_folded else -GROUP_GAP
     # The rules are in the lower part of the stage, so a short column moves down beside them.
-    y = area.y + (area.h - used) * 0.6
+    y = area.y + (area.h - used) * _FREE_SPACE_ABOVE_PODS
     nodes = []
     places = {}
     for node, pods in groups:
@@ -297,7 +346,7 @@ def _places(
             y += high + POD_GAP
         nodes.append((node, Box(area.x, top, area.w, y + 1 - top)))
         y += 1 + GROUP_GAP
-    if has_rest:
+    if has_folded:
         places[REST] = Box(area.x + INSET, y, area.w - 2 * INSET, REST_HEIGHT)
     return tuple(nodes), places
 
@@ -305,22 +354,18 @@ def _places(
 def _rule_places(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box]]:
     box = layout.rules
     head = RULES_HEAD - STEP_HEIGHT if layout.form.name == "slide" else RULES_HEAD
-    room = box.h - head - 3
+    room = box.h - head - _RULES_BOTTOM_PADDING
     pitch = min(MAX_RULE_PITCH, room / max(len(keys), 1))
-    top = box.y + head + (room - pitch * len(keys)) / 3
+    gap = min(_MAX_RULE_GAP, pitch / 9)
+    unused_height = room - pitch * len(keys)
+    top = box.y + head + unused_height / 3
     for place, key in enumerate(keys):
-        yield (
-            key,
-            Box(box.x + INSET, top + pitch * place, box.w - 2 * INSET, pitch - min(4, pitch / 9)),
-        )
+        yield key, Box(box.x + INSET, top + pitch * place, box.w - 2 * INSET, pitch - gap)
 
 
 def outbound(rule: Box, pod: Box, layout: Layout) -> tuple[Point, ...]:
     """Return the line from a rule to its Pod."""
-    margin = 2 if layout.form.name == "phone" else 12
-    return (
-        (right(rule), rule.level),
-        (right(layout.rules) + margin + 2, rule.level),
-        (layout.pods.x - margin, pod.level),
-        (pod.x, pod.level),
-    )
+    margin = _PHONE_BEND_MARGIN if layout.form.name == "phone" else _BEND_MARGIN
+    first_bend = (right(layout.rules) + margin + 2, rule.level)
+    second_bend = (layout.pods.x - margin, pod.level)
+    return (right(rule), rule.level), first_bend, second_bend, (pod.x, pod.level)

@@ -178,9 +178,10 @@ class Routing(NamedTuple):
         self, *, origin: str | None = None, endpoint: str | None = None, outcome: str | None = None
     ) -> int:
         """Return the number of ended connections with these properties."""
+        counts = self.counts or {}
         return sum(
             number
-            for key, number in (self.counts or {}).items()
+            for key, number in counts.items()
             if origin in {None, key.origin}
             and endpoint in {None, key.endpoint}
             and outcome in {None, key.outcome}
@@ -267,6 +268,8 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
     outcome: str = walk.outcome
     if outcome == "delivered":
         outcome = "answered" if walk.is_answered and not is_lost else "lost"
+    elif outcome == "unserved":
+        outcome = "dropped"
     new_source = ""
     if walk.arrived is not None and walk.is_masqueraded:
         new_source = walk.arrived.source
@@ -276,7 +279,7 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
         source=socket_text(packet.source, packet.source_port),
         destination=socket_text(packet.destination, packet.destination_port),
         endpoint=walk.endpoint if walk.arrived is not None else "",
-        outcome="dropped" if outcome == "unserved" else outcome,
+        outcome=outcome,
         new_source=new_source,
     )
 

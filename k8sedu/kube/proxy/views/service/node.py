@@ -58,6 +58,58 @@ SHARE_WIDTH = 60
 LONG_DESTINATION = 18
 """A rule's destination with more characters is written without "to"."""
 
+# Below, an x or y is relative to the box or point that the shape belongs to.
+# The clients and their counts.
+_NAME_X = 9
+_MARK_TO_TEXT = 10
+_COUNT_GAP = 6
+_RIGHT_PADDING = 7
+_LOW_NAME_Y = 12
+_LOW_MARK_X = 14
+_LOW_RIGHT_PADDING = 5
+_TALL_TEXT_MARGINS = 6
+_TALL_NAME_Y = 18
+_TALL_NAME_WITHOUT_COUNTS_Y = 28
+_TALL_LINE_PITCH = 19
+_TALL_MIDDLE_LINE_Y = 38
+_TALL_MARK_X = 12
+_OUTSIDE_MARK_X = 122
+_OUTSIDE_MARK_WITH_LOSSES_X = 76
+_OUTSIDE_COUNT_GAP = 10
+# Notes and numbered steps along the lines.
+_NOTE_INDENT = 10
+_LONG_LIVED_WIDTH = 300
+_LONG_LIVED_FROM_BOTTOM = 12
+_PHONE_LONG_LIVED_X = 86
+_SLIDE_LONG_LIVED_Y = 30
+_LOOKUP_ARROW_X = 22
+_PHONE_LOOKUP_ARROW_X = 12
+_STEP_NUMBER_X = 18
+_CONNECT_OFFSET = (20, -STEP_RISE)
+_PHONE_CONNECT_OFFSET = (24, 16)
+_ADDRESS_Y = 20
+_ADDRESS_WIDTH = 136
+_DOT_NOTE_Y = 21
+_DOT_NOTE_PITCH = 16
+# The NodePort, which straddles the node's lower edge.
+_NODE_PORT_RISE = 8
+_NODE_PORT_HEIGHT = 19
+_PHONE_NODE_PORT_DROP = 4
+_NODE_ADDRESS_RISE = 15
+_NODE_ADDRESS_WIDTH = 148
+# The rules.
+_RULES_TITLE_X = 10
+_RULES_TITLE_Y = 14
+_RULES_NOTE_FROM_RIGHT = 8
+_RULES_STEP_Y = 35
+_NO_RULES_BELOW_CENTER = 16
+_TEXT_GAP = 4
+_STUB_LENGTH = 8
+_MIN_SHARE_WIDTH = 18
+_SHARE_MARGINS = 9
+_MIN_HEIGHT_FOR_LARGE_TEXT = 20
+_MARK_WIDTH = 14
+
 
 class RuleRow(NamedTuple):
     """One rule, or with the key `REST` all rules that have no room."""
@@ -79,51 +131,60 @@ def draw_client_box(name: str, command: str, sent: int | None, lost: int, box: B
     its command replaces that count.
     """
     title = name or Words("client Pod", "客户端 Pod")
-    parts: list[Shape] = [_draw_edge("client", box)]
     if box.h < TALL_CLIENT:
-        parts.append(text("client/name", 9, 12, title, box.w - 18, weight=600))
-        parts += _draw_sent_count(
-            "client", 14, LOW_CLIENT_COUNTS_Y, sent, box.w - (_lost_width(lost) + 6 if lost else 0)
-        )
-        if lost:
-            parts.append(
-                _draw_lost_count("client/lost", box.w - 5, LOW_CLIENT_COUNTS_Y, lost, "end")
-            )
+        contents = _draw_low_client(title, sent, lost, box.w)
     else:
-        middle = box.w / 2
-        room = box.w - 6
-        top = 18 if sent is not None else 28
-        parts.append(text("client/name", middle, top, title, room, anchor="middle", weight=600))
-        second = text(
-            "client/command", middle, top + 19, command, room, anchor="middle", fill="muted"
-        )
-        parts += _draw_sent_count("client", 12, 38 if lost else TALL_CLIENT_COUNTS_Y, sent, box.w)
-        parts.append(
-            _draw_lost_count("client/lost", 22, TALL_CLIENT_COUNTS_Y, lost, "start")
-            if lost
-            else second
-        )
-    return Group("client", box.x, box.y, tuple(parts), layer=3)
+        contents = _draw_tall_client(title, command, sent, lost, box.w)
+    return Group("client", box.x, box.y, (_draw_edge("client", box), *contents), layer=3)
+
+
+def _draw_low_client(
+    title: str | Words, sent: int | None, lost: int, width: float
+) -> Iterator[Shape]:
+    yield text("client/name", _NAME_X, _LOW_NAME_Y, title, width - 2 * _NAME_X, weight=600)
+    reserved = _lost_width(lost) + _COUNT_GAP if lost else 0
+    yield from _draw_sent_count("client", _LOW_MARK_X, LOW_CLIENT_COUNTS_Y, sent, width - reserved)
+    if lost:
+        lost_x = width - _LOW_RIGHT_PADDING
+        yield _draw_lost_count("client/lost", lost_x, LOW_CLIENT_COUNTS_Y, lost, "end")
+
+
+def _draw_tall_client(
+    title: str | Words, command: str, sent: int | None, lost: int, width: float
+) -> Iterator[Shape]:
+    middle = width / 2
+    room = width - _TALL_TEXT_MARGINS
+    name_y = _TALL_NAME_WITHOUT_COUNTS_Y if sent is None else _TALL_NAME_Y
+    yield text("client/name", middle, name_y, title, room, anchor="middle", weight=600)
+    sent_y = _TALL_MIDDLE_LINE_Y if lost else TALL_CLIENT_COUNTS_Y
+    yield from _draw_sent_count("client", _TALL_MARK_X, sent_y, sent, width)
+    if lost:
+        lost_x = _TALL_MARK_X + _MARK_TO_TEXT
+        yield _draw_lost_count("client/lost", lost_x, TALL_CLIENT_COUNTS_Y, lost, "start")
+    else:
+        y = name_y + _TALL_LINE_PITCH
+        yield text("client/command", middle, y, command, room, anchor="middle", fill="muted")
 
 
 @lru_cache(maxsize=64)
 def draw_long_lived_note(pod: str, layout: Layout, count: int = 1) -> Label:
     """Say how many long-lived connections the client has open. Its first one ends at `pod`."""
     words: str | Words = Words(f"↔ {plural(count, 'long-lived connection')}", f"↔ {count} 个长连接")
-    at = LONG_LIVED_X, bottom(layout.node) - 12
+    client = layout.client
+    at = LONG_LIVED_X, bottom(layout.node) - _LONG_LIVED_FROM_BOTTOM
     if layout.outside is not None or layout.form.name != "page":
         words = Words(f"↔ {count} long-lived", f"↔ {count} 个长连接")
     if layout.form.name == "phone":
-        at = layout.client.x + 86, layout.client.y + 12
+        at = client.x + _PHONE_LONG_LIVED_X, client.y + _LOW_NAME_Y
         words = f"↔ {count}"
     if layout.form.name == "slide":
-        at = layout.client.x + layout.client.w + 10, layout.client.level + 30
+        at = client.x + client.w + _NOTE_INDENT, client.level + _SLIDE_LONG_LIVED_Y
     state = Words(f"leads to {pod}", f"连到 {pod}") if pod else Words("is broken", "已中断")
     why = Words(
         f"Rules choose a Pod only for new connections. This client’s first one {state.en}.",
         f"规则只为新连接选择 Pod。这个客户端的第一个长连接{state.zh}。",
     )
-    return text("client/open", *at, words, 300, fill="muted", layer=4, label=why)
+    return text("client/open", *at, words, _LONG_LIVED_WIDTH, fill="muted", layer=4, label=why)
 
 
 def _draw_lost_count(
@@ -146,7 +207,8 @@ def _draw_sent_count(
 ) -> Iterator[Shape]:
     if sent is not None:
         yield draw_mark(f"{origin}/mark", x, y, origin)
-        yield body_text(f"{origin}/sent", x + 10, y, _sent_words(sent, end - x - 11))
+        room = end - x - (_MARK_TO_TEXT + 1)
+        yield body_text(f"{origin}/sent", x + _MARK_TO_TEXT, y, _sent_words(sent, room))
 
 
 def _sent_words(sent: int, room: float) -> str | Words:
@@ -158,14 +220,16 @@ def _sent_words(sent: int, room: float) -> str | Words:
 def draw_outside_box(sent: int | None, lost: int, box: Box) -> Group:
     """Draw the client outside the cluster, and how many connections it has opened and lost."""
     title = Words("outside", "集群外") if lost else Words("outside client", "集群外的客户端")
-    end = box.w - (_lost_width(lost) + 10 if lost else 0)
+    reserved = _lost_width(lost) + _OUTSIDE_COUNT_GAP if lost else 0
+    mark_x = _OUTSIDE_MARK_WITH_LOSSES_X if lost else _OUTSIDE_MARK_X
+    y = box.h / 2
     parts = [
         _draw_edge("outside", box),
-        bold_text("outside/name", 9, box.h / 2, title),
-        *_draw_sent_count("outside", 76 if lost else 122, box.h / 2, sent, end),
+        bold_text("outside/name", _NAME_X, y, title),
+        *_draw_sent_count("outside", mark_x, y, sent, box.w - reserved),
     ]
     if lost:
-        parts.append(_draw_lost_count("outside/lost", box.w - 7, box.h / 2, lost, "end"))
+        parts.append(_draw_lost_count("outside/lost", box.w - _RIGHT_PADDING, y, lost, "end"))
     return Group("outside", box.x, box.y, tuple(parts), layer=3)
 
 
@@ -182,7 +246,7 @@ def _draw_lookup(layout: Layout) -> Iterator[Shape]:
     if layout.dns is None:
         return
     is_phone = layout.form.name == "phone"
-    x = layout.client.x + (12 if is_phone else 22)
+    x = layout.client.x + (_PHONE_LOOKUP_ARROW_X if is_phone else _LOOKUP_ARROW_X)
     low = (x, layout.client.y)
     high = (x, bottom(layout.dns) + 1)
     yield thread("step/1/arrow", (low, high), role="muted", width=1.4)
@@ -190,9 +254,9 @@ def _draw_lookup(layout: Layout) -> Iterator[Shape]:
     y = (layout.node.y + layout.client.y) / 2
     words = Words("look up the name", "查询域名")
     if layout.form.name == "slide":  # it does not number its steps
-        yield text("step/1/text", x + 10, y, words, layout.dns.w, fill="muted")
+        yield text("step/1/text", x + _NOTE_INDENT, y, words, layout.dns.w, fill="muted")
     else:
-        yield numbered("step/1", (x + 18, y), 1, words)
+        yield numbered("step/1", (x + _STEP_NUMBER_X, y), 1, words)
 
 
 def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]:
@@ -202,27 +266,31 @@ def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]
     if not service.cluster_ip:
         words = Words("connect directly", "直接连接")
         address = ""
-    at = (x + 24, y + 16) if layout.form.name == "phone" else (x + 20, y - STEP_RISE)
+    dx, dy = _PHONE_CONNECT_OFFSET if layout.form.name == "phone" else _CONNECT_OFFSET
+    number_x = x + dx
+    step_y = y + dy
     if layout.form.name == "slide":
-        yield text("step/2/text", x + 10, y - STEP_RISE, words, INBOUND_TEXT_WIDTH, fill="muted")
+        yield text("step/2/text", x + _NOTE_INDENT, step_y, words, INBOUND_TEXT_WIDTH, fill="muted")
     else:
-        yield numbered("step/2", at, 2, words)
+        yield numbered("step/2", (number_x, step_y), 2, words)
     if address:
         size = 16 if layout.form.name == "slide" else 13
-        yield text("step/2/address", at[0] - 10, at[1] + 20, address, 136, size=size)
+        left = number_x - _NOTE_INDENT
+        yield text("step/2/address", left, step_y + _ADDRESS_Y, address, _ADDRESS_WIDTH, size=size)
 
 
 def _draw_node_port(service: ServiceFacts, node_ip: str, layout: Layout) -> Iterator[Shape]:
     (start, y), (x, _), _ = layout.from_outside
     # On a phone, the box stays below the node's name.
-    edge = bottom(layout.node) + (4 if layout.form.name == "phone" else 0)
+    edge = bottom(layout.node) + (_PHONE_NODE_PORT_DROP if layout.form.name == "phone" else 0)
     words = f"NodePort {service.node_port}"
-    area = x - NODE_PORT_WIDTH // 2, edge - 8, NODE_PORT_WIDTH, 19
+    area = Box(x - NODE_PORT_WIDTH // 2, edge - _NODE_PORT_RISE, NODE_PORT_WIDTH, _NODE_PORT_HEIGHT)
     yield Rect("nodeport/box", *area, r=5, fill="tint:purple", stroke="purple")
-    yield Label("nodeport", x, edge + 1.5, words, weight=600)
+    yield Label("nodeport", x, area.level, words, weight=600)
     if layout.form.name == "page":
         address = socket_text(node_ip, service.node_port)
-        yield text("nodeport/address", start + 9, y - 15, address, 148, fill="text:purple")
+        position = (start + _NAME_X, y - _NODE_ADDRESS_RISE)
+        yield text("nodeport/address", *position, address, _NODE_ADDRESS_WIDTH, fill="text:purple")
 
 
 @lru_cache(maxsize=8)
@@ -230,10 +298,10 @@ def draw_dot_note(layout: Layout) -> Group:
     """Say what a dot is, below the line from the client Pod."""
     (x, y), _ = layout.inbound
     lines = (Words("each dot is one", "每个圆点是"), Words("connection", "一个连接"))
-    labels = (
-        text(f"dots/{row}", x + 10, y + 21 + 16 * row, line, INBOUND_TEXT_WIDTH, fill="muted")
-        for row, line in enumerate(lines)
-    )
+    labels = []
+    for row, line in enumerate(lines):
+        position = (x + _NOTE_INDENT, y + _DOT_NOTE_Y + _DOT_NOTE_PITCH * row)
+        labels.append(text(f"dots/{row}", *position, line, INBOUND_TEXT_WIDTH, fill="muted"))
     return Group("dots", 0, 0, tuple(labels), layer=1)
 
 
@@ -250,21 +318,25 @@ def draw_rules_box(
     note: str | Words = STALE if rules.is_stale else ""
     if refused:
         total = sum(count for _, count in refused)
-        word = OUTCOMES[refused[0][0]] if len(refused) == 1 else Words("failed", "失败")
+        first_outcome, _ = refused[0]
+        word = OUTCOMES[first_outcome] if len(refused) == 1 else Words("failed", "失败")
         note = Words(f"{total} {word.en}", f"{total} 个{word.zh}")
     title = MODE_WORDS[rules.mode].box
-    room = box.w - 18 - (widest(note, weight=600) + 4 if note else 0)
+    note_x = box.w - _RULES_NOTE_FROM_RIGHT
+    note_width = widest(note, weight=600) + _TEXT_GAP if note else 0
+    room = note_x - _RULES_TITLE_X - note_width
     if widest(title, weight=600) > room:
         title = Words("list", "列表") if rules.mode == "userspace" else Words("rules", "规则")
-    parts.append(text("rules/title", 10, 14, title, room, weight=600))
+    parts.append(text("rules/title", _RULES_TITLE_X, _RULES_TITLE_Y, title, room, weight=600))
     if note:
-        at = box.w - 8, 14
-        parts.append(bold_right("rules/note", *at, note, fill="text:bad"))
+        parts.append(bold_right("rules/note", note_x, _RULES_TITLE_Y, note, fill="text:bad"))
     if layout.form.name != "slide":
-        parts.append(numbered("step/3", (18, 35), 3, choice_words(rules, service)))
+        step_text = choice_words(rules, service)
+        parts.append(numbered("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), 3, step_text))
     if not rules.endpoints:
         words = Words("no endpoint", "没有端点")
-        parts.append(Label("rules/none", box.w / 2, box.h / 2 + 16, words, fill="text:bad"))
+        y = box.h / 2 + _NO_RULES_BELOW_CENTER
+        parts.append(Label("rules/none", box.w / 2, y, words, fill="text:bad"))
     return Group("rules", box.x, box.y, tuple(parts), layer=3)
 
 
@@ -286,9 +358,9 @@ def draw_rule_row(
     fill = "tint:vermillion" if row.is_stale else f"tint:{role}"
     wire = "vermillion" if row.is_stale else role
     parts: list[Shape] = [Rect(f"rule#{row.key}", 0, 0, box.w, box.h, r=5, fill=fill)]
-    parts.append(Line(f"{name}/out", box.w, box.h / 2, box.w + 8, box.h / 2, stroke=wire, width=3))
-    size = 15 if form == "slide" and box.h >= 20 else 13
     y = box.h / 2
+    parts.append(Line(f"{name}/out", box.w, y, box.w + _STUB_LENGTH, y, stroke=wire, width=3))
+    size = 15 if form == "slide" and box.h >= _MIN_HEIGHT_FOR_LARGE_TEXT else 13
     share = row.note or share_of(row, rules, service)
     if row.is_stale:
         parts.append(Icon(f"{name}/stale", SIGN_X, y, "cross", size=14, fill="text:vermillion"))
@@ -298,18 +370,19 @@ def draw_rule_row(
         parts.append(
             text(f"{name}/share", RULE_PADDING, y, share, SHARE_WIDTH, size=size, weight=600)
         )
-    left = 9 + max(widest(share, size, weight=600), 18)
+    # `left` follows the end of what has been drawn; the destination gets the remaining room.
+    left = _SHARE_MARGINS + max(widest(share, size, weight=600), _MIN_SHARE_WIDTH)
     is_split = has_local_node_port(rules, service)
     if is_split and row.outside and not (row.is_stale or is_outside_only):
-        parts.append(draw_mark(f"{name}/outside", left + 6, y, "outside", r=4.5))
-        left += 10
+        parts.append(draw_mark(f"{name}/outside", left + RULE_PADDING, y, "outside", r=4.5))
+        left += _MARK_TO_TEXT
         # The NodePort chooses among its own endpoints, so it has a share of its own.
-        own = share_of(
-            row._replace(size=row.outside), rules._replace(inside=rules.outside), service
-        )
+        outside_rules = rules._replace(inside=rules.outside)
+        own = share_of(row._replace(size=row.outside), outside_rules, service)
         if own and form != "phone":
-            parts.append(text(f"{name}/outside/share", left + 4, y, own, SHARE_WIDTH, weight=600))
-            left += widest(own, weight=600) + 6
+            x = left + _TEXT_GAP
+            parts.append(text(f"{name}/outside/share", x, y, own, SHARE_WIDTH, weight=600))
+            left += widest(own, weight=600) + RULE_PADDING
     destination = _destination(row, form, labels, is_brief=is_split)
     room = box.w - RULE_PADDING - left
     if isinstance(destination, str) and widest(destination) > room:
@@ -320,16 +393,9 @@ def draw_rule_row(
     )
     if row.key == REST:
         return Group(name, box.x, box.y, tuple(parts), layer=4)
-    return Group(
-        name,
-        box.x,
-        box.y,
-        tuple(parts),
-        layer=4,
-        label=Words(f"rule for {row.pod}", f"通向 {row.pod} 的规则"),
-        details=rule_details(row.key, rules, service),
-        menu=menu,
-    )
+    label = Words(f"rule for {row.pod}", f"通向 {row.pod} 的规则")
+    details = rule_details(row.key, rules, service)
+    return Group(name, box.x, box.y, tuple(parts), layer=4, label=label, details=details, menu=menu)
 
 
 def share_of(row: RuleRow, rules: Rules, service: ServiceFacts) -> str | Words:
@@ -355,12 +421,14 @@ def choose_other_nodes(
 ) -> tuple[OtherNode, ...]:
     """Return the nodes that get a box of their own."""
     longest = max(widest(labels[node.name]) for node in nodes)
-    room = int((box.w + CHIP_GAP) // (CHIP + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)))
+    pitch = CHIP + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)
+    room = int((box.w + CHIP_GAP) // pitch)
     if len(nodes) <= room:
         return nodes
     ranked = sorted(
         nodes, key=lambda node: (node.name != acting, not node.problem, not node.is_stale)
     )
+    # One box is reserved for the summary of the remaining nodes.
     return tuple(node for node in nodes if node in ranked[: room - 1])
 
 
@@ -384,7 +452,7 @@ def draw_other_nodes(
 
 
 def _draw_other_node(node: OtherNode, box: Box, acting: str, labels: Labels) -> Group:
-    is_rest = node.name.startswith("+")
+    is_rest = node.name.startswith("+")  # the summary of several nodes has a name such as "+3"
     name = "others/more" if is_rest else f"others/{node.name}"
     title: str | Words = node.name
     if is_rest and (box.w > 1.25 * CHIP or not node.lost):
@@ -399,15 +467,13 @@ def _draw_other_node(node: OtherNode, box: Box, acting: str, labels: Labels) -> 
     if not is_rest:
         label = name_text(label.id, CHIP_NAME_X, box.level, node.name, labels, weight=600)
     assert isinstance(label.text, str | Words), "a name is not a countdown"
-    x = CHIP_NAME_X + 4 + widest(label.text, weight=600)
-    parts: list[Shape] = [
-        Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),
-        Icon(f"{name}/sign", SIGN_X, box.level, icon, size=14, fill=role),
-        label,
-    ]
-    if node.lost and not is_failing:
-        del parts[1]  # a check mark for the rules would seem to approve of the losses
-    parts += _draw_tally(name, node, state, Box(x, 0, box.w - 7 - x, box.h))
+    x = CHIP_NAME_X + _TEXT_GAP + widest(label.text, weight=600)
+    parts: list[Shape] = [Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge)]
+    # Beside losses, a check mark for the rules would seem to approve of them.
+    if is_failing or not node.lost:
+        parts.append(Icon(f"{name}/sign", SIGN_X, box.level, icon, size=14, fill=role))
+    parts.append(label)
+    parts += _draw_tally(name, node, state, Box(x, 0, box.w - _RIGHT_PADDING - x, box.h))
     details = (
         (Words("rules", "规则"), state),
         (Words("connections from its client", "其客户端发起的连接"), str(node.sent or 0)),
@@ -423,14 +489,15 @@ def _draw_tally(name: str, node: OtherNode, state: Words, box: Box) -> Iterator[
     end = box.x + box.w
     if node.lost:
         yield _draw_lost_count(f"{name}/lost", end, box.level, node.lost, "end")
-        end -= _lost_width(node.lost) + 6
+        end -= _lost_width(node.lost) + _COUNT_GAP
     brief = STALE if node.is_stale and not node.problem else state
     stale_width = widest(STALE) if node.is_stale else 0
-    sent = _sent_words(node.sent or 0, end - box.x - stale_width - 20)
-    if node.sent is not None and widest(sent) + 14 <= end - box.x:
+    sent = _sent_words(node.sent or 0, end - box.x - stale_width - (_MARK_WIDTH + _COUNT_GAP))
+    if node.sent is not None and widest(sent) + _MARK_WIDTH <= end - box.x:
         yield body_right(f"{name}/sent", end, box.level, sent)
-        end -= widest(sent) + 18
-        yield draw_mark(f"{name}/mark", end + 9, box.level, "others")
+        mark_slot = _MARK_WIDTH + _TEXT_GAP
+        end -= widest(sent) + mark_slot
+        yield draw_mark(f"{name}/mark", end + mark_slot / 2, box.level, "others")
     words = next((each for each in (state, brief) if widest(each) <= end - box.x), None)
     if words is not None:
         yield muted_text(f"{name}/state", box.x + 2, box.level, words)

@@ -47,6 +47,51 @@ PHONE_ARROW_X = 30
 PORT_FIELDS = frozenset({"port", "nodePort"})
 """The fields in the second column of a wide Service."""
 
+# The fields of the Service. A wide box has two columns, each with names and values.
+_RIGHT_PADDING = 8
+_WIDE_VALUE_X = 78.0
+_WIDE_VALUE_END = 206.0
+_PORT_NAME_X = 208.0
+_PORT_VALUE_X = 271.0
+_PORT_RIGHT_PADDING = 3
+# An endpoint is a row or, on a slide, a chip.
+_ROW_SIGN_X = 258
+_ROW_STATE_X = 270
+_ROW_STATE_WIDTH = 92
+_CHIP_SIGN_X = 8
+_CHIP_NAME_X = 20
+_MORE_RIGHT_PADDING = 4
+# The DNS record.
+_DNS_TEXT_X = 10
+_DNS_TITLE_Y = 13
+_DNS_ANSWER_Y = 30
+_DNS_ANSWER_MARGINS = 16
+# The arrow from the Service to the EndpointSlice, and its notes.
+_MAX_SELECTOR_ARROW_Y = 38
+_SELECTOR_MARGINS = 6
+_COUNT_ABOVE_ARROW = 13
+_TERMS_BELOW_ARROW = 14
+_PHONE_COUNT_Y = 11
+_LONG_NOTE_WIDTH = 300
+# The arrow from the EndpointSlice to the rules, and its note.
+_PROXY_ARROW_FROM_RIGHT = 36
+_PHONE_PROXY_ARROW_FROM_RIGHT = 12
+_PROXY_NOTE_PLACES = {
+    "page": (-9, 30, 190),
+    "slide": (-9, 15, _LONG_NOTE_WIDTH),
+    "phone": (7, 20, 186),
+}
+"""Form → the note's x and y relative to the arrow's start, and its width."""
+
+
+class _FieldPlace(NamedTuple):
+    """Where the name and the value of a Service's field are drawn."""
+
+    name_x: float
+    value_x: float
+    value_end: float
+    y: float
+
 
 class Entry(NamedTuple):
     """One row of the EndpointSlice."""
@@ -68,10 +113,9 @@ def draw_service_box(service: ServiceFacts, layout: Layout) -> Group:
         )
     elif layout.form.name == "slide":
         address = socket_text(service.cluster_ip, service.port) if service.cluster_ip else "None"
+        room = box.w - PADDING - _RIGHT_PADDING
         parts.append(
-            text(
-                "service/ClusterIP", PADDING, SINGLE_ROW_Y, address, box.w - 20, size=16, weight=600
-            )
+            text("service/ClusterIP", PADDING, SINGLE_ROW_Y, address, room, size=16, weight=600)
         )
     else:
         parts += _draw_table(fields, box, is_wide=layout.form.name == "phone")
@@ -100,10 +144,8 @@ def _fields(service: ServiceFacts) -> Iterator[tuple[str, str | Words]]:
         return
     if service.selector is not None:
         yield "selector", service.selector or NONE
-    yield (
-        "ClusterIP",
-        (service.cluster_ip or "None") + (", Local" if service.is_internal_local else ""),
-    )
+    internal_policy = ", Local" if service.is_internal_local else ""
+    yield "ClusterIP", (service.cluster_ip or "None") + internal_policy
     if service.port:
         more = f", +{service.more_ports}" if service.more_ports else ""
         protocol = "" if service.protocol == "TCP" else f" {service.protocol}"
@@ -123,16 +165,14 @@ def _draw_table(
     fields: tuple[tuple[str, str | Words], ...], box: Box, *, is_wide: bool
 ) -> Iterator[Label]:
     """Draw the fields in one column, or in two if the box is wide and low."""
-    # Each place has the x of the name, the start and end of the value, and the line's y.
-    places = [(TABLE_X, VALUE_X, box.w - 8, FIRST_ROW_Y + ROW * row) for row in range(len(fields))]
     if is_wide:
-        fields = tuple(sorted(fields, key=lambda field: field[0] in PORT_FIELDS))
-        first = sum(name not in PORT_FIELDS for name, _ in fields)
-        places = [(TABLE_X, 78.0, 206.0, PHONE_FIRST_ROW_Y + ROW * row) for row in range(first)]
-        places += [
-            (208.0, 271.0, box.w - 3, PHONE_FIRST_ROW_Y + ROW * row)
-            for row in range(len(fields) - first)
-        ]
+        left_fields = [(name, value) for name, value in fields if name not in PORT_FIELDS]
+        port_fields = [(name, value) for name, value in fields if name in PORT_FIELDS]
+        fields = (*left_fields, *port_fields)
+        places = _place_two_columns(len(left_fields), len(port_fields), box.w)
+    else:
+        first_place = _FieldPlace(TABLE_X, VALUE_X, box.w - _RIGHT_PADDING, FIRST_ROW_Y)
+        places = _place_column(first_place, len(fields))
     spare_rows = 0 if is_wide else TABLE_ROWS - len(fields)
     shift = 0.0
     for (name, value), (left, x, end, y) in zip(fields, places, strict=True):
@@ -148,6 +188,16 @@ def _draw_table(
                 yield body_text(f"service/selector{row or ''}", start, y + shift, line, label=value)
         else:
             yield text(f"service/{name}", x, y + shift, words, end - x, weight=weight)
+
+
+def _place_column(first: _FieldPlace, count: int) -> list[_FieldPlace]:
+    return [first._replace(y=first.y + ROW * row) for row in range(count)]
+
+
+def _place_two_columns(left_count: int, port_count: int, width: float) -> list[_FieldPlace]:
+    left = _FieldPlace(TABLE_X, _WIDE_VALUE_X, _WIDE_VALUE_END, PHONE_FIRST_ROW_Y)
+    ports = _FieldPlace(_PORT_NAME_X, _PORT_VALUE_X, width - _PORT_RIGHT_PADDING, PHONE_FIRST_ROW_Y)
+    return _place_column(left, left_count) + _place_column(ports, port_count)
 
 
 def _break_selector(selector: str, rooms: list[float]) -> list[str]:
@@ -194,7 +244,7 @@ def draw_slice_box(
     if not count:
         note = Words("no endpoints", "没有端点")
     if count or not entries:
-        parts.append(text("slice/more", x, y, note, box.w - x - 4, fill="muted"))
+        parts.append(text("slice/more", x, y, note, box.w - x - _MORE_RIGHT_PADDING, fill="muted"))
     return Group("slice", box.x, box.y, tuple(parts))
 
 
@@ -215,21 +265,24 @@ def _draw_row(entry: Entry, place: int, labels: Labels) -> Group:
     ink = "muted" if role == "grey" else f"text:{role}"
     weight = 400 if entry.state == "ready" else 600
     pod_x, pod_labels = _place_pod_column(labels)
-    parts = (
-        name_text(f"{name}/address", PADDING, 0, entry.endpoint, labels),
-        name_text(f"{name}/pod", pod_x, 0, entry.pod, pod_labels, fill="muted"),
-        Icon(f"{name}/sign", 258, 0, icon, size=14, fill=role),
-        text(f"{name}/state", 270, 0, STATES[entry.state], 92, fill=ink, weight=weight),
+    address = name_text(f"{name}/address", PADDING, 0, entry.endpoint, labels)
+    pod = name_text(f"{name}/pod", pod_x, 0, entry.pod, pod_labels, fill="muted")
+    sign = Icon(f"{name}/sign", _ROW_SIGN_X, 0, icon, size=14, fill=role)
+    state_name = STATES[entry.state]
+    state = text(
+        f"{name}/state", _ROW_STATE_X, 0, state_name, _ROW_STATE_WIDTH, fill=ink, weight=weight
     )
+    parts = (address, pod, sign, state)
     return Group(f"slice#{entry.endpoint}", 0, FIRST_ROW_Y + ROW * place, parts)
 
 
 def _draw_chip(entry: Entry, at: Point, labels: Labels) -> Group:
     icon, role = SIGNS[entry.state]
     name = f"slice/{entry.endpoint}"
+    title = entry.pod or address_of(entry.endpoint)
     parts = (
-        Icon(f"{name}/sign", 8, 0, icon, size=17, fill=role),
-        name_text(f"{name}/pod", 20, 0, entry.pod or address_of(entry.endpoint), labels, size=16),
+        Icon(f"{name}/sign", _CHIP_SIGN_X, 0, icon, size=17, fill=role),
+        name_text(f"{name}/pod", _CHIP_NAME_X, 0, title, labels, size=16),
     )
     return Group(f"slice#{entry.endpoint}", *at, parts)
 
@@ -250,11 +303,12 @@ def draw_dns_box(service: ServiceFacts, ready: tuple[str, ...], box: Box) -> Gro
         answer_text = Words(f"resolves to {answer}", f"解析为 {answer}")
     if not answer or service.is_missing:
         answer_text = Words("has no address", "没有地址")
+    frame = Rect("dns/box", 0, 0, box.w, box.h, r=8, fill="paper", stroke="grey", width=1)
     parts = (
-        Rect("dns/box", 0, 0, box.w, box.h, r=8, fill="paper", stroke="grey", width=1),
-        bold_text("dns/title", 10, 13, "DNS"),
-        text("dns/name", DNS_NAME_X, 13, name, name_room),
-        text("dns/answer", 10, 30, answer_text, box.w - 16),
+        frame,
+        bold_text("dns/title", _DNS_TEXT_X, _DNS_TITLE_Y, "DNS"),
+        text("dns/name", DNS_NAME_X, _DNS_TITLE_Y, name, name_room),
+        text("dns/answer", _DNS_TEXT_X, _DNS_ANSWER_Y, answer_text, box.w - _DNS_ANSWER_MARGINS),
     )
     return Group("dns", box.x, box.y, parts)
 
@@ -288,23 +342,21 @@ def _draw_selector_arrow(service: ServiceFacts, selected: int, layout: Layout) -
     target = layout.slice
     if layout.form.name == "phone":
         yield _draw_arrow("arrow/slice", (PHONE_ARROW_X, bottom(source)), (PHONE_ARROW_X, target.y))
-        yield text("selects", PHONE_ARROW_X + 12, bottom(source) + 11, first, 300, fill="text:blue")
+        position = (PHONE_ARROW_X + PADDING, bottom(source) + _PHONE_COUNT_Y)
+        yield text("selects", *position, first, _LONG_NOTE_WIDTH, fill="text:blue")
         return
-    y = source.y + min(38, source.h / 2)
+    y = source.y + min(_MAX_SELECTOR_ARROW_Y, source.h / 2)
     middle = (right(source) + target.x) / 2
-    room = target.x - right(source) - 6
+    room = target.x - right(source) - _SELECTOR_MARGINS
+    style = {"anchor": "middle", "fill": "text:blue"}
     yield _draw_arrow("arrow/slice", (right(source), y), (target.x - 1, y))
-    yield text("selects", middle, y - 13, first, room, anchor="middle", fill="text:blue")
-    for row, term in enumerate(each for each in terms if each):
+    yield text("selects", middle, y - _COUNT_ABOVE_ARROW, first, room, **style)
+    for row, term in enumerate(term for term in terms if term):
+        term_y = y + _TERMS_BELOW_ARROW + ROW * row
+        short_term = label_name(term, room) if isinstance(term, str) else term
+        tooltip = term if widest(term) > room else None
         yield text(
-            f"selects/by{row or ''}",
-            middle,
-            y + 14 + ROW * row,
-            label_name(term, room) if isinstance(term, str) else term,
-            room,
-            label=term if widest(term) > room else None,
-            anchor="middle",
-            fill="text:blue",
+            f"selects/by{row or ''}", middle, term_y, short_term, room, label=tooltip, **style
         )
 
 
@@ -316,16 +368,16 @@ def _draw_proxy_note(service: ServiceFacts, mode: str, layout: Layout) -> Iterat
         follows = Words("kube-proxy ignores it", "kube-proxy 不理会它，")
         writes = Words("writes no rules", "不写规则")
     lines = [follows, Words(f"and {writes.en}", writes.zh)]
-    x = right(layout.rules) - (12 if layout.form.name == "phone" else 36)
+    is_phone = layout.form.name == "phone"
+    inset = _PHONE_PROXY_ARROW_FROM_RIGHT if is_phone else _PROXY_ARROW_FROM_RIGHT
+    x = right(layout.rules) - inset
     if service.cluster_ip:
         yield _draw_arrow("arrow/rules", (x, top), (x, layout.rules.y - 1))
+    dx, dy, width = _PROXY_NOTE_PLACES[layout.form.name]
+    style = {"anchor": "start" if is_phone else "end", "fill": "text:blue"}
     if layout.form.name == "slide":
         line = Words(f"kube-proxy {writes.en}", f"kube-proxy {writes.zh}")
-        yield text("writes/0", x - 9, top + 15, line, 300, anchor="end", fill="text:blue")
+        yield text("writes/0", x + dx, top + dy, line, width, **style)
         return
     for row, line in enumerate(lines):
-        name = f"writes/{row}"
-        if layout.form.name == "phone":
-            yield text(name, x + 7, top + 20 + ROW * row, line, 186, fill="text:blue")
-        else:
-            yield text(name, x - 9, top + 30 + ROW * row, line, 190, anchor="end", fill="text:blue")
+        yield text(f"writes/{row}", x + dx, top + dy + ROW * row, line, width, **style)

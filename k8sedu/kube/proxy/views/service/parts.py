@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from k8sedu.stage.scenes.parts import Parts
 
+# The first table maps names of parts to a pattern for the ids of their shapes; see `Parts`.
 PARTS = Parts(
     {
         "pods": "pod|pods",

@@ -39,6 +39,27 @@ TEXT_X = 8
 NODE_NAME_X = 9
 EMPTY_HEIGHT = 48
 
+# The nodes.
+_NODE_NAME_Y = 11
+_NODE_NAME_FROM_BOTTOM = 12
+_NODE_IP_OFFSET = 16
+_NODE_IP_WIDTH = 140
+# The outline of the client's node steps up or down to its Pods.
+_UPPER_STEP_AFTER_RULES = 4
+_UPPER_STEP_BEFORE_PODS = 20
+_LOWER_STEP_BEFORE_PODS = 7
+# A Pod. Its counts are placed from right to left, each with a slot for its mark.
+_RIGHT_PADDING = 7
+_MAX_LINE_PITCH = 20
+_MARK_SLOT = 19
+_NARROW_MARK_SLOT = 17
+_MARK_IN_SLOT_X = 9
+_TEXT_GAP = 4
+_STATE_MARGINS = 6
+_OPEN_COUNT_GAP = 3
+_OPEN_COUNT_WIDTH = 34
+_ADDRESS_AND_OPEN_COUNT_WIDTH = 70
+
 
 class Served(NamedTuple):
     """The connections that a Pod has answered, by origin, and those that were lost at it."""
@@ -61,16 +82,17 @@ def draw_grounds(
     local = next((box for name, box in nodes if name == own), None)
     outline = thread("node", _outline(layout, local), is_arrow=False).shapes[0]
     parts: list[Shape] = [replace(outline, fill="card", stroke="line", width=1)]
-    y = bottom(node) - 12
+    y = bottom(node) - _NODE_NAME_FROM_BOTTOM
     name = name_text("node/name", node.x + NODE_NAME_X, y, own, labels)
     parts.append(replace(name, weight=600, fill="muted"))
-    x = node.x + 16 + widest(str(name.text), weight=600)
+    x = node.x + _NODE_IP_OFFSET + widest(str(name.text), weight=600)
     if layout.form.name == "page" and x + widest(own_ip) <= LONG_LIVED_X:
-        parts.append(text("node/ip", x, y, own_ip, 140, fill="muted"))
+        parts.append(text("node/ip", x, y, own_ip, _NODE_IP_WIDTH, fill="muted"))
     for other, box in nodes:
         if other != own:
             parts.append(Rect(f"node/{other}", *box, r=10, fill="card", stroke="line", width=1))
-        title = name_text(f"node/{other}/name", box.x + NODE_NAME_X, box.y + 11, other, labels)
+        position = (box.x + NODE_NAME_X, box.y + _NODE_NAME_Y)
+        title = name_text(f"node/{other}/name", *position, other, labels)
         words = title.text or Words("no node", "没有节点")
         parts.append(replace(title, text=words, weight=600, fill="muted"))
     return Group("nodes", 0, 0, tuple(parts))
@@ -82,16 +104,15 @@ def _outline(layout: Layout, local: Box | None) -> list[Point]:
     start = node.x, node.level
     corners = [(right(node), node.y), (right(node), bottom(node))]
     if local is not None:
-        near = right(layout.rules) + 4 if local.y < node.y else local.x - 20
-        far = local.x - 7
-        corners = [
-            (near, node.y),
-            (near, local.y),
-            (right(local), local.y),
-            (right(local), bottom(local)),
-            (far, bottom(local)),
-            (far, bottom(node)),
-        ]
+        if local.y < node.y:
+            upper_x = right(layout.rules) + _UPPER_STEP_AFTER_RULES
+        else:
+            upper_x = local.x - _UPPER_STEP_BEFORE_PODS
+        lower_x = local.x - _LOWER_STEP_BEFORE_PODS
+        upper_step = [(upper_x, node.y), (upper_x, local.y)]
+        right_side = [(right(local), local.y), (right(local), bottom(local))]
+        lower_step = [(lower_x, bottom(local)), (lower_x, bottom(node))]
+        corners = upper_step + right_side + lower_step
     return [start, (node.x, node.y), *corners, (node.x, bottom(node)), start]
 
 
@@ -108,21 +129,10 @@ def draw_pod_box(
 ) -> Group:
     """Draw a Pod with its state and counts. `size` is the size of its name."""
     name = f"pod/{pod.endpoint}"
-    is_dead = pod.state == "dead" or (pod.state == "ready" and pod.problem)
-    edge = Rect(
-        f"pod#{pod.endpoint}",
-        0,
-        0,
-        box.w,
-        box.h,
-        r=8,
-        fill="wash:vermillion" if is_dead else "paper",
-        stroke=SIGNS["dead" if is_dead else pod.state][1],
-        dashed=pod.state != "ready",
-    )
     lines = max(len(served.answered), 2) if box.w < WIDE else 2
     levels = _levels(box, 3 if is_stacked else lines)
-    ends = [box.w - 7.0] * len(levels)
+    # Where the free space of each line ends. Each count moves this to the left.
+    ends = [float(box.w - _RIGHT_PADDING)] * len(levels)
     title = name_text(f"{name}/name", TEXT_X, levels[0], pod.name, labels, size=size, weight=600)
     is_small = is_stacked or text_width(labels[pod.name]) > SHORT_NAME
     # Zeros would only take the room of the problem that explains them.
@@ -130,31 +140,46 @@ def draw_pod_box(
     counts: list[Shape] = []
     for place, (origin, count) in enumerate(() if is_idle else served.answered):
         line = 2 if is_stacked else place % len(levels)
+        # The first count is emphasized.
         letters = 13.0 if place or is_small else size + 2
         weight = 400 if place else 600
         at = ends[line], levels[line]
         counts.append(body_right(f"{name}/{origin}", *at, str(count), size=letters, weight=weight))
-        ends[line] -= widest(str(count), letters, weight=weight) + 19
-        counts.append(draw_mark(f"{name}/{origin}/mark", ends[line] + 9, levels[line], origin))
-    is_open_count_useful = served.long_lived or (
-        pod.state == "ready" and (pod.is_new or not served.answered)
-    )
-    needed = 70 if pod.state == "ready" else 34 + widest(STATES[pod.state])
-    if served.long_lived is not None and is_open_count_useful and needed <= ends[1]:
+        ends[line] -= widest(str(count), letters, weight=weight) + _MARK_SLOT
+        mark_x = ends[line] + _MARK_IN_SLOT_X
+        counts.append(draw_mark(f"{name}/{origin}/mark", mark_x, levels[line], origin))
+    # The second line has the state, and the number of long-lived connections.
+    state_y = levels[1]
+    state_end = ends[1]
+    if _shows_open_count(pod, served, state_end):
         words = _open_words(served)
         weight = 400 if served.answered else 600
-        counts.append(body_right(f"{name}/open", ends[1], levels[1], words, weight=weight))
-        ends[1] -= widest(words, weight=600) + 3
-    return Group(
-        name,
-        box.x,
-        box.y,
-        (edge, title, _draw_state(name, pod, served.lost, levels[1], ends[1] - 6), *counts),
-        layer=3,
-        label=Words(f"pod {pod.name}", f"Pod {pod.name}"),
-        details=_details(pod, served),
-        menu=menu,
-    )
+        counts.append(body_right(f"{name}/open", state_end, state_y, words, weight=weight))
+        state_end -= widest(words, weight=600) + _OPEN_COUNT_GAP
+    state = _draw_state(name, pod, served.lost, state_y, state_end - _STATE_MARGINS)
+    parts = (_draw_pod_outline(pod, box), title, state, *counts)
+    label = Words(f"pod {pod.name}", f"Pod {pod.name}")
+    details = _details(pod, served)
+    return Group(name, box.x, box.y, parts, layer=3, label=label, details=details, menu=menu)
+
+
+def _draw_pod_outline(pod: PodFacts, box: Box) -> Rect:
+    is_ready = pod.state == "ready"
+    is_broken = pod.state == "dead" or (is_ready and pod.problem)
+    fill = "wash:vermillion" if is_broken else "paper"
+    _, stroke = SIGNS["dead" if is_broken else pod.state]
+    name = f"pod#{pod.endpoint}"
+    return Rect(name, 0, 0, box.w, box.h, r=8, fill=fill, stroke=stroke, dashed=not is_ready)
+
+
+def _shows_open_count(pod: PodFacts, served: Served, room: float) -> bool:
+    """Return whether the number of long-lived connections is informative, and fits."""
+    if served.long_lived is None:
+        return False
+    if pod.state == "ready":
+        is_informative = served.long_lived > 0 or pod.is_new or not served.answered
+        return is_informative and room >= _ADDRESS_AND_OPEN_COUNT_WIDTH
+    return served.long_lived > 0 and room >= _OPEN_COUNT_WIDTH + widest(STATES[pod.state])
 
 
 def _open_words(served: Served) -> str | Words:
@@ -163,9 +188,10 @@ def _open_words(served: Served) -> str | Words:
 
 
 def _levels(box: Box, lines: int) -> list[float]:
-    """Return the heights of a Pod's lines."""
-    pitch = min(20, box.h / (lines + 0.2))
-    return [box.h / 2 + pitch * (line - (lines - 1) / 2) for line in range(lines)]
+    """Return the y of each line of a Pod. Together, the lines are centered in the box."""
+    pitch = min(_MAX_LINE_PITCH, box.h / (lines + 0.2))  # a fifth of a line is padding
+    middle_line = (lines - 1) / 2
+    return [box.h / 2 + pitch * (line - middle_line) for line in range(lines)]
 
 
 def _draw_state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> Label:
@@ -182,56 +208,57 @@ def _draw_state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> L
         short = Words(f"{lost} lost", f"丢失 {lost}")
         words = Words(f"{words.en}, {short.en}", f"{words.zh}，{short.zh}")
         words = words if widest(words, weight=600) <= room else short
-    ink = "text:vermillion" if SIGNS[pod.state][1] == "vermillion" else "ink"
+    _, role = SIGNS[pod.state]
+    ink = "text:vermillion" if role == "vermillion" else "ink"
     weight = 600 if widest(words, weight=600) <= room else 400
     return text(f"{name}/state", TEXT_X, y, words, room, fill=ink, weight=weight)
 
 
 def _details(pod: PodFacts, served: Served) -> tuple[Detail, ...]:
-    return (
+    state = pod.problem or STATES[pod.state]
+    details: list[Detail] = [
         (Words("endpoint", "端点"), pod.endpoint),
         (Words("node", "节点"), pod.node or "–"),
-        (Words("state", "状态"), pod.problem or STATES[pod.state]),
-        *((FROM[origin], str(count)) for origin, count in served.answered),
-        *([(Words("lost", "丢失"), str(served.lost))] if served.lost else []),
-        *([(Words("long-lived", "长连接"), str(served.long_lived))] if served.long_lived else []),
-    )
+        (Words("state", "状态"), state),
+    ]
+    details += [(FROM[origin], str(count)) for origin, count in served.answered]
+    if served.lost:
+        details.append((Words("lost", "丢失"), str(served.lost)))
+    if served.long_lived:
+        details.append((Words("long-lived", "长连接"), str(served.long_lived)))
+    return tuple(details)
 
 
 @lru_cache(maxsize=64)
 def draw_rest_box(count: int, served: Served, box: Box, *, are_gone: bool = False) -> Group:
     """Draw one row for all Pods that have no room, with the sum of their counts."""
     parts: list[Shape] = [Rect("pod#more", 0, 0, box.w, box.h, r=8, fill="paper", stroke="grey")]
-    end = box.w - 7
-    sums = served.answered[: 2 if box.w >= WIDE else 1]
+    end = box.w - _RIGHT_PADDING
+    y = box.h / 2
+    # A narrow column has room for one sum; the details have the others.
+    max_sums = 2 if box.w >= WIDE else 1
+    sums = served.answered[:max_sums]
     if served.lost and are_gone:
         lost = Words(f"{served.lost} lost", f"丢失 {served.lost}")
-        parts.append(body_right("pod/more/state", end, box.h / 2, lost, fill="text:bad"))
-        end -= widest(lost) + 4
+        parts.append(body_right("pod/more/state", end, y, lost, fill="text:bad"))
+        end -= widest(lost) + _TEXT_GAP
         sums = ()
     elif served.long_lived is not None and not sums:
-        parts.append(body_right("pod/more/open", end, box.h / 2, _open_words(served)))
-        end -= widest(_open_words(served)) + 4
-    # A narrow column has room for one sum; the details have the others.
+        parts.append(body_right("pod/more/open", end, y, _open_words(served)))
+        end -= widest(_open_words(served)) + _TEXT_GAP
     for origin, number in reversed(sums):
-        parts.append(body_right(f"pod/more/{origin}", end, box.h / 2, str(number)))
-        end -= widest(str(number)) + 17
-        parts.append(draw_mark(f"pod/more/{origin}/mark", end + 9, box.h / 2, origin))
+        parts.append(body_right(f"pod/more/{origin}", end, y, str(number)))
+        end -= widest(str(number)) + _NARROW_MARK_SLOT
+        parts.append(draw_mark(f"pod/more/{origin}/mark", end + _MARK_IN_SLOT_X, y, origin))
     words: str | Words = Words(f"+{count} more", f"另 {count} 个")
     if are_gone:
         words = Words(f"+{count} gone", f"{count} 个已消失")
     words = words if widest(words) <= end - TEXT_X else f"+{count}"
-    parts.append(text("pod/more/name", TEXT_X, box.h / 2, words, end - TEXT_X))
-    details = [(FROM[origin], str(number)) for origin, number in served.answered]
-    return Group(
-        "pod/more",
-        box.x,
-        box.y,
-        tuple(parts),
-        layer=3,
-        label=Words(plural(count, "more Pod"), f"另外 {count} 个 Pod"),
-        details=(*details, (Words("lost", "丢失"), str(served.lost))),
-    )
+    parts.append(text("pod/more/name", TEXT_X, y, words, end - TEXT_X))
+    answered = [(FROM[origin], str(number)) for origin, number in served.answered]
+    details = (*answered, (Words("lost", "丢失"), str(served.lost)))
+    label = Words(plural(count, "more Pod"), f"另外 {count} 个 Pod")
+    return Group("pod/more", box.x, box.y, tuple(parts), layer=3, label=label, details=details)
 
 
 @lru_cache(maxsize=8)

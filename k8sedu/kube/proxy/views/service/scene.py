@@ -66,19 +66,18 @@ def routing_scene(
     served = {pod.endpoint: _count_connections(routing, (pod,)) for pod in rows.shown}
     if rows.folded:
         served[REST] = _count_connections(routing, rows.folded)
-    shapes = (
-        routing_pods.draw_grounds(
-            rows.nodes, routing.node, routing.node_ip, layout, routing.labels
-        ),
-        *_draw_objects(routing, rows, layout),
-        *_draw_clients(routing, layout),
-        *_draw_rules(routing, rule_rows, layout, rule_menu if pod_menu else None),
-        *_draw_pods(routing, rows, served, layout, pod_menu),
-        *routing_traffic.draw_lines(routing, rows, layout),
-        *(routing_traffic.draw_direct_connection(direct, rows, layout) if direct else ()),
-        *routing_traffic.draw_dots(routing, rows, layout),
-        *_draw_highlight(routing, rows, layout),
-    )
+    shapes: list[Shape] = [
+        routing_pods.draw_grounds(rows.nodes, routing.node, routing.node_ip, layout, routing.labels)
+    ]
+    shapes += _draw_objects(routing, rows, layout)
+    shapes += _draw_clients(routing, layout)
+    shapes += _draw_rules(routing, rule_rows, layout, rule_menu if pod_menu else None)
+    shapes += _draw_pods(routing, rows, served, layout, pod_menu)
+    shapes += routing_traffic.draw_lines(routing, rows, layout)
+    if direct:
+        shapes += routing_traffic.draw_direct_connection(direct, rows, layout)
+    shapes += routing_traffic.draw_dots(routing, rows, layout)
+    shapes += _draw_highlight(routing, rows, layout)
     if "title" not in fields:
         fields["title"] = _choose_headline(routing, layout)
     if "caption" not in fields:
@@ -92,7 +91,7 @@ def routing_scene(
         *describe_routing(routing, rows, layout, rule_rows, served),
         *(describe_direct_connection(direct, rows) if direct else ()),
     )
-    return layout.form.scene(shapes, description=description, **fields)
+    return layout.form.scene(tuple(shapes), description=description, **fields)
 
 
 def _choose_headline(routing: Routing, layout: Layout) -> Words:
@@ -127,7 +126,8 @@ def _draw_objects(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shap
 def _draw_clients(routing: Routing, layout: Layout) -> Iterator[Shape]:
     has_traffic = "client" in routing.origins
     sent = routing.sent("client") if has_traffic else None
-    command = f"{'curl' if routing.service.protocol == 'TCP' else 'nc -u'} {routing.service.name}"
+    tool = "curl" if routing.service.protocol == "TCP" else "nc -u"
+    command = f"{tool} {routing.service.name}"
     lost = routing.unanswered("client")
     yield routing_node.draw_client_box(routing.client, command, sent, lost, layout.client)
     if routing.kept_open is not None:

@@ -23,11 +23,9 @@ FLIGHT = 5
 """The number of steps in which a dot travels from its client to its Pod."""
 ONE_BY_ONE = 9
 SAMPLES = 7
-POD, SLICE, RULES = (
-    Words("Pod", "Pod"),
-    Words("EndpointSlice", "EndpointSlice"),
-    Words("rules", "规则"),
-)
+POD = Words("Pod", "Pod")
+SLICE = Words("EndpointSlice", "EndpointSlice")
+RULES = Words("rules", "规则")
 ARRIVAL = Words("result", "结果")
 FAST = Words("fast-forward", "快进")
 SKIPPING = Words(
@@ -45,7 +43,7 @@ class Beat(NamedTuple):
 
 
 def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
-    """Return the steps of a change. The last one is `after`, with the caption `said`."""
+    """Return the steps of a change. The last one shows `after`, with the given caption."""
     now = {pod.endpoint for pod in after.pods}
     removed = tuple(pod._replace(state="dead") for pod in before.pods if pod.endpoint not in now)
     changed = [pod for pod in (*after.pods, *removed) if pod not in before.pods]
@@ -72,10 +70,11 @@ def _pods_changed(changed: Sequence[PodFacts]) -> Words:
             f"**{len(changed)} Pods change first;** the EndpointSlice and the rules are still old.",
             f"**{len(changed)} 个 Pod 先发生变化，** EndpointSlice 和规则还是旧的。",
         )
-    event = {
+    events = {
         "ready": Words("passes its readiness probe", "的就绪探针成功"),
         "not ready": Words("fails its readiness probe", "的就绪探针失败"),
-    }.get(pod.state, Words("is deleted", "被删除"))
+    }
+    event = events.get(pod.state, Words("is deleted", "被删除"))
     return Words(
         f"**{pod.name} {event.en};** the EndpointSlice and the rules are still old.",
         f"**{pod.name} {event.zh}，** EndpointSlice 和规则还是旧的。",
@@ -137,6 +136,7 @@ def _one(start: Routing, connections: Sequence[Connection], end_us: int) -> Iter
 
 
 def _many(start: Routing, connections: Sequence[Connection], end_us: int) -> Iterator[Beat]:
+    """Start one dot per step. It stands for all connections since that of the previous dot."""
     ends = _drawn(len(connections))
     steps = len(ends) + FLIGHT - 1
     first_us = end_us - steps * STEP_US
@@ -153,13 +153,12 @@ def _many(start: Routing, connections: Sequence[Connection], end_us: int) -> Ite
             arrived = ends[step - FLIGHT]
             landed = connections[arrived - 1]
         left = ends[min(step, len(ends)) - 1] if step else 0
-        routing = start._replace(
-            counts=counts,
-            flights=tuple(flights[max(step - FLIGHT + 1, 0) : step + 1]),
-            departed=tuple(each.origin for each in connections[arrived:left]),
-            ended=landed,
-        )
-        if left > step:
+        oldest_flight = max(step - FLIGHT + 1, 0)
+        in_flight = tuple(flights[oldest_flight : step + 1])
+        departed = tuple(each.origin for each in connections[arrived:left])
+        routing = start._replace(counts=counts, flights=in_flight, departed=departed, ended=landed)
+        is_skipping = left > step
+        if is_skipping:
             yield Beat(routing, SKIPPING, FAST)
         else:
             yield Beat(routing, explanation(start), Words("connect", "发起连接"))
@@ -186,13 +185,15 @@ def outcome_words(after: Routing, connections: Sequence[Connection]) -> Words:
         return _answered(after, connections)
     kinds = {each.outcome for each in failed}
     word = OUTCOMES[failed[0].outcome] if len(kinds) == 1 else Words("not answered", "没有得到响应")
-    why = Words("the node has no working endpoint for them", "节点没有可用的端点")
     if kinds == {"lost"}:
         why = Words("a stale rule still leads to a dead Pod", "过期的规则仍通向已死亡的 Pod")
+    elif total == 1:
+        why = Words("the node has no working endpoint", "节点没有可用的端点")
+    else:
+        why = Words("the node has no working endpoint for them", "节点没有可用的端点")
     if total == 1:
-        reason = why.en.removesuffix(" for them")
         return Words(
-            f"**The connection is {word.en}:** {reason}.", f"**连接{word.zh}：** {why.zh}。"
+            f"**The connection is {word.en}:** {why.en}.", f"**连接{word.zh}：** {why.zh}。"
         )
     if len(kinds) > 1:
         why = Words("some rules are stale, and some are missing", "有的规则已过时，有的规则不存在")

@@ -29,6 +29,16 @@ Way = tuple[Point, ...]
 LINE_WIDTH = 3
 RESTING_SHARES = (0.4, 0.68, 0.16)
 """Where the latest connections rest on the line to the rules, as shares of its first stretch."""
+# Where they rest on the slanted stretch to their Pod.
+_ARRIVAL_SHARE = 0.62
+_OUTSIDE_ARRIVAL_SHARE = 0.15
+_CLIENT_LINE_WIDTH = 4
+_PARALLEL_OFFSET = 8
+_DEAD_END_OFFSET = 4
+_DIRECT_LABEL_RISE = 14
+_DIRECT_FORK_FROM_RIGHT = 40
+_DIRECT_BEND_MARGIN = 12
+_HIDING_DEPTH = DOT + 3
 
 
 def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
@@ -36,7 +46,7 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     if not routing.service.cluster_ip:
         yield from _draw_direct_lines(routing, rows, layout)
         return
-    yield _draw_line("line/client", layout.inbound, "orange", 4)
+    yield _draw_line("line/client", layout.inbound, "orange", _CLIENT_LINE_WIDTH)
     if layout.outside is not None:
         yield _draw_line("line/outside", layout.from_outside, "purple", LINE_WIDTH)
     is_split = has_local_node_port(routing.rules, routing.service)
@@ -47,11 +57,12 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
         way = outbound(rule, rows.pods[key], layout)
         yield _draw_line(f"line#{key}", way, role, LINE_WIDTH)
         if is_split and role == "orange" and key in map(rows.key, routing.rules.outside):
-            beside = tuple((x, y + 8) for x, y in way)
+            beside = tuple((x, y + _PARALLEL_OFFSET) for x, y in way)
             yield _draw_line(f"line/outside#{key}", beside, "purple", LINE_WIDTH)
     if is_split and not routing.rules.outside:
         x, y = layout.from_outside[-1]
-        yield Icon("line/outside/end", x, y + 4, "cross", size=18, fill="text:vermillion", layer=6)
+        y += _DEAD_END_OFFSET
+        yield Icon("line/outside/end", x, y, "cross", size=18, fill="text:vermillion", layer=6)
 
 
 def _draw_direct_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
@@ -65,18 +76,20 @@ def draw_direct_connection(name: str, rows: Rows, layout: Layout) -> Iterator[Sh
     """Draw a connection to the address of one Pod, which fails once that Pod is dead."""
     for pod in (pod for pod in rows.shown if pod.name == name):
         way = _direct_way(rows.pods[pod.endpoint], layout)
-        (left, y), (fork_x, _) = way[1:3]
+        _, (left, y), (fork_x, _), bend, _ = way
         is_dead = pod.state == "dead"
         yield _draw_line("direct", way, "vermillion" if is_dead else "orange", LINE_WIDTH)
-        yield Label("direct/text", (left + fork_x) / 2, y - 14, pod.endpoint)
+        yield Label("direct/text", (left + fork_x) / 2, y - _DIRECT_LABEL_RISE, pod.endpoint)
         if is_dead:
-            yield Icon("direct/cross", *way[-2], "cross", size=22, fill="text:vermillion", layer=6)
+            yield Icon("direct/cross", *bend, "cross", size=22, fill="text:vermillion", layer=6)
 
 
 def _direct_way(pod: Box, layout: Layout) -> Way:
     start, end = layout.inbound
-    fork = right(layout.rules) - 40, end[1]
-    return start, end, fork, (layout.pods.x - 12, pod.level), (pod.x, pod.level)
+    _, y = end
+    fork = (right(layout.rules) - _DIRECT_FORK_FROM_RIGHT, y)
+    bend = (layout.pods.x - _DIRECT_BEND_MARGIN, pod.level)
+    return start, end, fork, bend, (pod.x, pod.level)
 
 
 @lru_cache(maxsize=256)
@@ -121,10 +134,13 @@ def _draw_moving_dot(flight: Flight, before: Way, after: Way, pod: str, mode: st
     of one group, and the groups are nested.
     """
     name = f"dot/{flight.connection.number}"
-    way = (_beyond(before[1], before[0]), *before[1:-1], _beyond(before[-2], before[-1]))
-    hidden = len(way) - 1
+    inside_client = _beyond(before[1], before[0])
+    inside_rules = _beyond(before[-2], before[-1])
+    way = (inside_client, *before[1:-1], inside_rules)
+    hidden = len(way) - 1  # the next stretch passes below the rules
     if after:
-        way += (*after[:-1], _beyond(after[-2], after[-1]))
+        inside_pod = _beyond(after[-2], after[-1])
+        way += (*after[:-1], inside_pod)
     lengths = [math.dist(*stretch) for stretch in pairwise(way)]
     if after:
         lengths[hidden] *= HIDDEN
@@ -132,19 +148,21 @@ def _draw_moving_dot(flight: Flight, before: Way, after: Way, pod: str, mode: st
     shares = (done / sum(lengths) for done in accumulate(lengths, initial=0))
     times = [flight.from_us + round(span_us * share) for share in shares]
     shape = _draw_dot(name, way[0], flight.connection, pod, mode)
-    for number, (start, end) in enumerate(pairwise(way)):
-        ramps = (
-            Ramp(times[number], times[number + 1], 0.0, distance) if distance else 0.0
-            for distance in (end[0] - start[0], end[1] - start[1])
-        )
-        shape = Group(f"{name}/way/{number}", next(ramps), next(ramps), (shape,), layer=2)
+    for number, ((x1, y1), (x2, y2)) in enumerate(pairwise(way)):
+        x = _move_by(x2 - x1, times[number], times[number + 1])
+        y = _move_by(y2 - y1, times[number], times[number + 1])
+        shape = Group(f"{name}/way/{number}", x, y, (shape,), layer=2)
     assert isinstance(shape, Group)
     return shape
 
 
+def _move_by(distance: float, from_us: int, until_us: int) -> Ramp | float:
+    return Ramp(from_us, until_us, 0.0, distance) if distance else 0.0
+
+
 def _beyond(origin: Point, edge: Point) -> Point:
     """Return the point just behind the edge of a box, where a dot is out of sight."""
-    return _along((origin, edge), 1 + (DOT + 3) / math.dist(origin, edge))
+    return _along((origin, edge), 1 + _HIDING_DEPTH / math.dist(origin, edge))
 
 
 def _along(way: Sequence[Point], share: float) -> Point:
@@ -177,7 +195,8 @@ def _draw_arrival(
     name = f"dot/{connection.number}"
     is_outside = connection.origin == "outside"
     if after and not (is_outside and layout.form.name == "phone"):
-        at = _along(after[1:3], 0.15 if is_outside else 0.62)
+        slanted_stretch = after[1:3]
+        at = _along(slanted_stretch, _OUTSIDE_ARRIVAL_SHARE if is_outside else _ARRIVAL_SHARE)
         yield _draw_dot(f"{name}/arrived", at, connection, *_pod_and_mode(connection, routing))
     yield from _draw_cross(connection, routing, rows, layout)
 
@@ -189,9 +208,10 @@ def _draw_cross(
     if connection.outcome == "answered":
         return
     before, after = _ways(connection, rows, layout)
+    end = after[-1] if after else before[-1]
     yield Icon(
         f"failed/{connection.number}",
-        *(after or before)[-1],
+        *end,
         "cross",
         size=22,
         fill="text:vermillion",

@@ -166,8 +166,9 @@ def _settled(routing: Routing) -> Words:
         return _local_node_port(routing)
     state = STATES[routing.listed.get(inside[0], "ready")]
     is_pod = any(pod.node for pod in routing.pods)
-    pods = plural(count, f"{state.en} {'Pod' if is_pod else 'endpoint'}")
-    pods_zh = f"{count} 个{state.zh}的{' Pod' if is_pod else '端点'}"
+    noun = Words("Pod", " Pod") if is_pod else Words("endpoint", "端点")
+    pods = plural(count, f"{state.en} {noun.en}")
+    pods_zh = f"{count} 个{state.zh}的{noun.zh}"
     if is_local:
         return Words(
             f"The ClusterIP leads to {pods} on the client’s node",
