@@ -135,9 +135,9 @@ class RestApi(Handler):
     def answer(self, request: Request, *, now_ms: int) -> Answer | Stream | Upgrade:
         """Return the response to a request."""
         pretty = request.is_for_people
-        self._learn_kinds()
+        self._refresh_catalog()
         try:
-            answer = self._answer(request, now_ms)
+            answer = self._route_request(request, now_ms)
         except NoPageError as error:
             if reasons := path_warnings(request.path):
                 # kubectl drops the warnings of an error in plain text.
@@ -151,20 +151,22 @@ class RestApi(Handler):
         pretty = pretty or request.path == "/version"
         return Answer(status, written(document, pretty=pretty), headers=_as_headers(warnings))
 
-    def _learn_kinds(self) -> None:
+    def _refresh_catalog(self) -> None:
         """Serve the custom resources that are currently defined, and the resources of registered
         API servers.
         """
         definitions = self._list_objects("apiextensions.k8s.io", "customresourcedefinitions")
-        registered = self._list_objects("apiregistration.k8s.io", "apiservices")
-        versions = " ".join(item.metadata.resource_version for item in (*definitions, *registered))
+        api_services = self._list_objects("apiregistration.k8s.io", "apiservices")
+        versions = " ".join(
+            item.metadata.resource_version for item in (*definitions, *api_services)
+        )
         if versions != self._definition_versions:
             self._definition_versions = versions
             self.catalog.define(definitions)
-            measures = any(
-                item.name == metrics_api.SERVICE["metadata"]["name"] for item in registered
+            has_metrics = any(
+                item.name == metrics_api.SERVICE["metadata"]["name"] for item in api_services
             )
-            self.catalog.others = metrics_api.RESOURCES if measures else ()
+            self.catalog.others = metrics_api.RESOURCES if has_metrics else ()
 
     def _list_objects(self, group: str, resource_name: str) -> Any:
         resource = self.catalog.find(group, "v1", resource_name)
@@ -172,54 +174,54 @@ class RestApi(Handler):
             raise ValueError(f"the catalog lacks the built-in resource {resource_name}")
         return self.server.list(resource.cls).items
 
-    def _answer(self, request: Request, now_ms: int) -> Any:
-        words = request.path.strip("/").split("/")
+    def _route_request(self, request: Request, now_ms: int) -> Any:
+        segments = request.path.strip("/").split("/")
         # The shortest paths of resources are api/v1/pods and apis/apps/v1/deployments.
-        min_segments = 3 if words[0] == "api" else 4
-        if words[0] not in {"api", "apis"} or len(words) < min_segments:
-            return self._about(request, words)
+        min_segments = 3 if segments[0] == "api" else 4
+        if segments[0] not in {"api", "apis"} or len(segments) < min_segments:
+            return self._serve_non_resource(request, segments)
         place = place_of(request.path, self.catalog)
-        asked = ApiRequest(
-            verb_of(request, place), place, None, request.query, user=self._user(request)
+        api_request = ApiRequest(
+            verb_of(request, place), place, None, request.query, user=self._resolve_user(request)
         )
         if place.resource.group == metrics_api.GROUP:
-            self.authorize(asked)
+            self.authorize(api_request)
             if self.nodes is None or self.nodes.metrics is None:
                 raise NoMetricsError
             usage = metrics_api.answer(request, place, self.server, self.nodes.metrics)
             return 200, usage, (metrics_api.MADE_UP,)
-        old = before_change(asked, self.server)
+        old_object = before_change(api_request, self.server)
         parse = partial(self.with_body, request)
         try:
-            reply = self.handle(asked, now_ms=now_ms, parse=parse)
+            reply = self.handle(api_request, now_ms=now_ms, parse=parse)
         except NotFoundError as error:
-            missing = refusal(error, pretty=request.is_for_people)
+            not_found = refusal(error, pretty=request.is_for_people)
             reasons = (*absence_warnings(place), *path_warnings(request.path))
-            return missing._replace(headers=_as_headers(reasons))
+            return not_found._replace(headers=_as_headers(reasons))
         if place.subresource in SESSIONS:
             return Upgrade(place)
         if place.subresource == "log":
-            return self._log(reply.result, request.query, now_ms)
-        if asked.verb == "watch" and place.subresource in {"", "status"}:
+            return self._serve_log(reply.result, request.query, now_ms)
+        if api_request.verb == "watch" and place.subresource in {"", "status"}:
             timeout_s = number_in(request.query, "timeoutSeconds")
             return Stream(reply.result, EventWriter(request, place.resource), timeout_s)
-        document = self._in_form(request, place, reply.result, now_ms)
+        document = self._format_result(request, place, reply.result, now_ms)
         warnings = list(reply.warnings)
         warnings += metrics_api.usage_warnings(reply.result)
-        warnings += result_warnings(asked, reply.result, self.access)
+        warnings += result_warnings(api_request, reply.result, self.access)
         warnings += dump_warnings(request.header("kubectl-command"))
-        warnings += run_warnings(asked, reply.result)
-        warnings += class_warnings(asked, reply.result, self.server, parse)
-        warnings += update_warnings(old, reply.result, self.server)
+        warnings += run_warnings(api_request, reply.result)
+        warnings += class_warnings(api_request, reply.result, self.server, parse)
+        warnings += update_warnings(old_object, reply.result, self.server)
         status = 201 if reply.is_created else 200
         return status, document, warnings
 
-    def _user(self, request: Request) -> User:
+    def _resolve_user(self, request: Request) -> User:
         """Return the user for whom a request is sent. If this is not the sender, check that the
         sender may impersonate the user.
         """
-        for wanted in impersonated(request):
-            self.access.check(sender_of(request), wanted)
+        for permission in impersonated(request):
+            self.access.check(sender_of(request), permission)
         return user_of(request)
 
     def check(self, request: Request) -> None:
@@ -228,11 +230,11 @@ class RestApi(Handler):
         Raises:
             ForbiddenError: no role allows it.
         """
-        self.access.check(self._user(request), wanted_by(request, self.catalog))
+        self.access.check(self._resolve_user(request), wanted_by(request, self.catalog))
 
     # -- the server itself -------------------------------------------------------------------------
 
-    def _about(self, request: Request, words: list[str]) -> Any:
+    def _serve_non_resource(self, request: Request, segments: list[str]) -> Any:
         """Return the response to a request for discovery, API descriptions or health.
 
         Raises:
@@ -240,9 +242,12 @@ class RestApi(Handler):
         """
         # Health checkers often send HEAD, which the default roles do not name.
         verb = "get" if request.method == "HEAD" else request.method.lower()
-        path = "/".join(words)
-        self.access.check(self._user(request), Attributes(verb, path=f"/{path}"))
-        if words[0] in {"healthz", "livez", "readyz"} and "/".join(words[1:]) in {"", *CHECKS}:
+        path = "/".join(segments)
+        self.access.check(self._resolve_user(request), Attributes(verb, path=f"/{path}"))
+        if segments[0] in {"healthz", "livez", "readyz"} and "/".join(segments[1:]) in {
+            "",
+            *CHECKS,
+        }:
             return Answer(200, health(path, is_verbose="verbose" in request.query).encode(), TEXT)
         if path in {"api", "apis"} and "apidiscovery" in request.header("accept"):
             document = discovery.aggregated(self.catalog, core=path == "api")
@@ -252,28 +257,28 @@ class RestApi(Handler):
                 discovery.AGGREGATED,
             )
         if path == "openapi/v2" and "protobuf" in request.header("accept"):
-            kind = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
+            content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
             generated_for, encoded = self._openapi_cache
             if generated_for != self._definition_versions:
                 encoded = openapi.as_protobuf(openapi.everything(self.catalog))
                 self._openapi_cache = self._definition_versions, encoded
-            return Answer(200, encoded, kind)
+            return Answer(200, encoded, content_type)
         if path == "openapi/v3":
             # The prefix is a token, so only a client that has sent it gets it back.
             index = openapi.index(self.catalog, request.header(PREFIX))
             return Answer(200, written(index) + b"\n")
-        shown = self._document(path, words)
-        if shown is None:
-            is_version = words[0] == "api" or (words[0] == "apis" and len(words) > 2)
-            group = "/".join(words[1:-1])
+        page = self._find_document(path, segments)
+        if page is None:
+            is_version = segments[0] == "api" or (segments[0] == "apis" and len(segments) > 2)
+            group = "/".join(segments[1:-1])
             if is_version and any(resource.group == group for resource in self.catalog):
                 raise UnknownResourceError
             raise NoPageError
         if request.method not in {"GET", "HEAD"}:
             raise MethodNotAllowedError
-        return 200, shown, ()
+        return 200, page, ()
 
-    def _document(self, path: str, words: list[str]) -> Document | None:
+    def _find_document(self, path: str, segments: list[str]) -> Document | None:
         match path:
             case "version":
                 return discovery.VERSION
@@ -286,12 +291,12 @@ class RestApi(Handler):
         if self.credentials is not None and path in self.credentials.pages:
             return self.credentials.pages[path]
         if path.startswith("openapi/v3/"):
-            return openapi.described(self.catalog, "/".join(words[3:]))
-        if words[0] == "apis" and len(words) == 2:
-            return discovery.group(self.catalog, words[1])
+            return openapi.described(self.catalog, "/".join(segments[3:]))
+        if segments[0] == "apis" and len(segments) == 2:
+            return discovery.group(self.catalog, segments[1])
         return (
-            discovery.resources(self.catalog, "/".join(words[1:]))
-            if words[0] in {"api", "apis"}
+            discovery.resources(self.catalog, "/".join(segments[1:]))
+            if segments[0] in {"api", "apis"}
             else None
         )
 
@@ -305,7 +310,7 @@ class RestApi(Handler):
             return asked
         patch_type = ""
         if request.method == "PATCH":
-            patch_type, body = self._patch(request, place)
+            patch_type, body = self._parse_patch(request, place)
         else:
             is_object = request.method != "DELETE" and place.subresource not in SUBRESOURCE_METHODS
             is_object = is_object and place.resource.verbs != ("create",)
@@ -318,7 +323,7 @@ class RestApi(Handler):
             duplicates=tuple(prefix + text for text in duplicates_in(request)),
         )
 
-    def _patch(self, request: Request, place: Place) -> tuple[str, Any]:
+    def _parse_patch(self, request: Request, place: Place) -> tuple[str, Any]:
         """Return the type and the content of a patch."""
         patch_type = SHORT.get(request.header("content-type").partition(";")[0].strip())
         if patch_type is None:
@@ -330,10 +335,10 @@ class RestApi(Handler):
         except BadRequestError as error:
             # The real server looks for the object before it decodes the patch.
             self.server.get(place.resource.cls, place.name, namespace=place.namespace)
-            start = "" if patch_type == "strategic" else "error decoding patch: "
-            raise BadRequestError(f"{start}{error}") from None
+            prefix = "" if patch_type == "strategic" else "error decoding patch: "
+            raise BadRequestError(f"{prefix}{error}") from None
 
-    def _in_form(self, request: Request, place: Place, result: Any, now_ms: int) -> Document:
+    def _format_result(self, request: Request, place: Place, result: Any, now_ms: int) -> Document:
         """Return the handler's result in the form that the client accepts."""
         resource = place.resource
         if isinstance(result, dict):
@@ -341,7 +346,7 @@ class RestApi(Handler):
         if place.subresource == "scale":
             return scale_in_form(request, scale_of(result, resource.replicas), now_ms)
         if request.method == "DELETE":
-            return self._deleted(place, result)
+            return self._format_deletion(place, result)
         if not isinstance(result, Listing):
             return in_form(request, resource, result, now_ms)
         metadata: Document = {"resourceVersion": result.resource_version}
@@ -351,23 +356,25 @@ class RestApi(Handler):
             metadata["remainingItemCount"] = result.remaining_item_count
         return list_in_form(request, resource, result.items, metadata, now_ms)
 
-    def _deleted(self, place: Place, last: Any) -> Document:
+    def _format_deletion(self, place: Place, deleted: Any) -> Document:
         """Return the response to a delete: the objects, or only a Status if the object is gone."""
         if not place.name:
             metadata = {"resourceVersion": self.server.resource_version}
-            return whole_list(place.resource, last, metadata)
-        if place.resource.is_returned or (last.metadata.deletion_timestamp and not is_gone(last)):
-            return whole(place.resource, last)
+            return whole_list(place.resource, deleted, metadata)
+        if place.resource.is_returned or (
+            deleted.metadata.deletion_timestamp and not is_gone(deleted)
+        ):
+            return whole(place.resource, deleted)
         details = {
             "name": place.name,
             "group": place.resource.group,
             "kind": place.resource.name,
-            "uid": last.metadata.uid,
+            "uid": deleted.metadata.uid,
         }
         status = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"}
         return {**status, "details": {name: value for name, value in details.items() if value}}
 
-    def _log(self, pod: Pod, query: Mapping[str, str], now_ms: int) -> Answer | Stream:
+    def _serve_log(self, pod: Pod, query: Mapping[str, str], now_ms: int) -> Answer | Stream:
         """Return the log of a container, or a stream that follows it until the container
         terminates.
         """
@@ -381,12 +388,14 @@ class RestApi(Handler):
             text = "".join(f"{line}\n" for line in lines).encode()
             limit = number_in(query, "limitBytes") or None
             return Answer(200, text[:limit], "text/plain", headers)
-        shape = {"timestamps": query.get("timestamps", "false")}
+        format_options = {"timestamps": query.get("timestamps", "false")}
 
         def read() -> tuple[list[str], bool]:
             try:
                 stored_pod = self.server.get(Pod, pod.name, namespace=pod.namespace)
-                return list(lines_of(stored_pod, name, shape, nodes)), runs(stored_pod, name)
+                return list(lines_of(stored_pod, name, format_options, nodes)), runs(
+                    stored_pod, name
+                )
             except ApiError:  # the Pod was deleted
                 return [], False
 

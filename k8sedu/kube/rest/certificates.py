@@ -45,12 +45,12 @@ class Key(NamedTuple):
     @property
     def public(self) -> bytes:
         """The public key in DER, as a certificate contains it."""
-        return _public_der(self._private().public_key())
+        return _public_der(self._derive_private_key().public_key())
 
     @property
     def pem(self) -> str:
         """The key as a file."""
-        private = self._private()
+        private = self._derive_private_key()
         from cryptography.hazmat.primitives import serialization
 
         return private.private_bytes(
@@ -62,7 +62,7 @@ class Key(NamedTuple):
     @property
     def jwk(self) -> dict[str, str]:
         """The public key as a JSON Web Key (RFC 7517)."""
-        point = self._private().public_key().public_numbers()
+        point = self._derive_private_key().public_key().public_numbers()
         x, y = (
             base64.urlsafe_b64encode(part.to_bytes(32, "big")).decode().rstrip("=")
             for part in (point.x, point.y)
@@ -71,7 +71,7 @@ class Key(NamedTuple):
 
     def sign(self, data: bytes) -> bytes:
         """Return the ECDSA signature of data in DER."""
-        private = self._private()
+        private = self._derive_private_key()
         from cryptography.hazmat.primitives import hashes
         from cryptography.hazmat.primitives.asymmetric import ec
 
@@ -79,10 +79,10 @@ class Key(NamedTuple):
 
     def signature(self, data: bytes) -> tuple[int, int]:
         """Return the ECDSA signature of data as the two numbers that a token contains."""
-        signed = self.sign(data)
+        der_signature = self.sign(data)
         from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 
-        return decode_dss_signature(signed)
+        return decode_dss_signature(der_signature)
 
     def has_signed(self, data: bytes, signature: tuple[int, int]) -> bool:
         """Return whether a signature of data was made with this key.
@@ -91,7 +91,7 @@ class Key(NamedTuple):
         >>> Key(7).has_signed(b"yes", signature), Key(7).has_signed(b"no", signature)
         (True, False)
         """
-        public = self._private().public_key()
+        public = self._derive_private_key().public_key()
         from cryptography.exceptions import InvalidSignature
         from cryptography.hazmat.primitives import hashes
         from cryptography.hazmat.primitives.asymmetric import ec
@@ -103,7 +103,7 @@ class Key(NamedTuple):
             return False
         return True
 
-    def _private(self) -> ec.EllipticCurvePrivateKey:
+    def _derive_private_key(self) -> ec.EllipticCurvePrivateKey:
         """Return the key as a `cryptography` object. Callers do this before their own imports, so
         that a missing package is reported in one sentence.
         """
@@ -160,7 +160,9 @@ class Authority(NamedTuple):
         """Return the certificate of the authority itself, which clients trust."""
         public = self.key.public
         subject = Subject(self.name).distinguished_name
-        return self._signed(_unsigned(subject, public, since=since, until=until, is_authority=True))
+        return self._sign_certificate(
+            _start_certificate(subject, public, since=since, until=until, is_authority=True)
+        )
 
     def issue(
         self,
@@ -187,22 +189,26 @@ class Authority(NamedTuple):
         """
         from cryptography import x509
 
-        made = _unsigned(subject, public, since=since, until=until, is_authority=False)
-        if known := [x509.ObjectIdentifier(USES[use]) for use in uses if use in USES]:
-            made = made.add_extension(x509.ExtendedKeyUsage(known), critical=False)
-        if places := [_alternative_name(name) for name in names if name]:
-            made = made.add_extension(x509.SubjectAlternativeName(places), critical=False)
-        return self._signed(made)
+        builder = _start_certificate(subject, public, since=since, until=until, is_authority=False)
+        if usage_ids := [x509.ObjectIdentifier(USES[use]) for use in uses if use in USES]:
+            builder = builder.add_extension(x509.ExtendedKeyUsage(usage_ids), critical=False)
+        if alternative_names := [_alternative_name(name) for name in names if name]:
+            builder = builder.add_extension(
+                x509.SubjectAlternativeName(alternative_names), critical=False
+            )
+        return self._sign_certificate(builder)
 
-    def _signed(self, made: x509.CertificateBuilder) -> str:
+    def _sign_certificate(self, builder: x509.CertificateBuilder) -> str:
         from cryptography import x509
         from cryptography.hazmat.primitives import hashes, serialization
 
         signer = x509.AuthorityKeyIdentifier(_key_identifier(self.key.public), None, None)
-        made = made.issuer_name(Subject(self.name).distinguished_name)
-        made = made.add_extension(signer, critical=False)
-        signed = made.sign(self.key._private(), hashes.SHA256(), ecdsa_deterministic=True)
-        return signed.public_bytes(serialization.Encoding.PEM).decode()
+        builder = builder.issuer_name(Subject(self.name).distinguished_name)
+        builder = builder.add_extension(signer, critical=False)
+        certificate = builder.sign(
+            self.key._derive_private_key(), hashes.SHA256(), ecdsa_deterministic=True
+        )
+        return certificate.public_bytes(serialization.Encoding.PEM).decode()
 
 
 class SigningRequest(NamedTuple):
@@ -239,7 +245,7 @@ class SigningRequest(NamedTuple):
         return content
 
 
-def _unsigned(
+def _start_certificate(
     subject: x509.Name, public: bytes, *, since: str, until: str, is_authority: bool
 ) -> x509.CertificateBuilder:
     """Return the parts that every certificate has, except for the issuer."""
@@ -248,11 +254,11 @@ def _unsigned(
 
     digest = hashlib.sha256(subject.public_bytes() + public + since.encode()).digest()
     key: Any = load_der_public_key(public)
-    made = x509.CertificateBuilder().subject_name(subject).public_key(key)
-    made = made.serial_number(int.from_bytes(digest[:8], "big"))
+    builder = x509.CertificateBuilder().subject_name(subject).public_key(key)
+    builder = builder.serial_number(int.from_bytes(digest[:8], "big"))
     try:
-        made = made.not_valid_before(datetime.fromisoformat(since))
-        made = made.not_valid_after(datetime.fromisoformat(until))
+        builder = builder.not_valid_before(datetime.fromisoformat(since))
+        builder = builder.not_valid_after(datetime.fromisoformat(until))
     except ValueError:
         raise CertificateError(
             f"got a validity period from {since} to {until}, expected one that ends after it begins"
@@ -269,9 +275,9 @@ def _unsigned(
         encipher_only=False,
         decipher_only=False,
     )
-    made = made.add_extension(x509.BasicConstraints(is_authority, None), critical=True)
-    made = made.add_extension(usage, critical=True)
-    return made.add_extension(x509.SubjectKeyIdentifier(_key_identifier(public)), critical=False)
+    builder = builder.add_extension(x509.BasicConstraints(is_authority, None), critical=True)
+    builder = builder.add_extension(usage, critical=True)
+    return builder.add_extension(x509.SubjectKeyIdentifier(_key_identifier(public)), critical=False)
 
 
 def _key_identifier(public: bytes) -> bytes:

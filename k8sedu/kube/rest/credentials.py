@@ -99,12 +99,12 @@ class Credentials:
         the object exists whose `kind`, `name` and `uid` are in `bound`.
         """
         now_s = (UNIX_MS + self.clock_ms + now_ms) // 1000
-        about: dict[str, Any] = {"namespace": account.namespace}
+        private_claims: dict[str, Any] = {"namespace": account.namespace}
         if bound:
-            about[bound["kind"].lower()] = {"name": bound["name"], "uid": bound["uid"]}
-        about["serviceaccount"] = {"name": account.name, "uid": account.metadata.uid}
-        if seconds == EXTENDED_S and "pod" in about and {*audiences} <= {ISSUER}:
-            about["warnafter"] = now_s + EXTENDED_S
+            private_claims[bound["kind"].lower()] = {"name": bound["name"], "uid": bound["uid"]}
+        private_claims["serviceaccount"] = {"name": account.name, "uid": account.metadata.uid}
+        if seconds == EXTENDED_S and "pod" in private_claims and {*audiences} <= {ISSUER}:
+            private_claims["warnafter"] = now_s + EXTENDED_S
             seconds = YEAR_S
         claims: dict[str, Any] = {"aud": [*audiences] or [ISSUER]}
         if seconds is not None:
@@ -112,13 +112,13 @@ class Credentials:
         claims |= {
             "iat": now_s,
             "iss": ISSUER,
-            "kubernetes.io": about,
+            "kubernetes.io": private_claims,
             "sub": f"system:serviceaccount:{account.namespace}:{account.name}",
         }
         header = {"alg": ALGORITHM, "kid": self.authority.key.jwk["kid"]}
-        text = f"{_packed(header)}.{_packed(claims)}"
+        text = f"{_encode_token_part(header)}.{_encode_token_part(claims)}"
         signature = self.authority.key.signature(text.encode())
-        return f"{text}.{_signature_text(signature)}"
+        return f"{text}.{_encode_signature(signature)}"
 
     def requested_token(
         self, account: ApiObject, spec: Mapping[str, Any], *, now_ms: int
@@ -144,7 +144,7 @@ class Credentials:
             return False
         numbers = int.from_bytes(raw[:32], "big"), int.from_bytes(raw[32:64], "big")
         # Base64 decoding skips stray characters, so several texts decode to the same numbers.
-        is_exact = _signature_text(numbers) == signature
+        is_exact = _encode_signature(numbers) == signature
         return is_exact and self.authority.key.has_signed(data, numbers)
 
     def user(
@@ -161,12 +161,14 @@ class Credentials:
         accepted_audiences = set(audiences) or {ISSUER}
         if accepted_audiences.isdisjoint(claims["aud"]):
             return None
-        about = claims["kubernetes.io"]
+        private_claims = claims["kubernetes.io"]
         now_s = (UNIX_MS + self.clock_ms + now_ms) // 1000
-        if claims.get("exp", now_s) < now_s or not _all_exist(server, about, now_ms):
+        if claims.get("exp", now_s) < now_s or not _do_bound_objects_exist(
+            server, private_claims, now_ms
+        ):
             return None
         groups = (*service_account_groups(claims["sub"]), AUTHENTICATED)
-        return User(claims["sub"], groups, about["serviceaccount"]["uid"])
+        return User(claims["sub"], groups, private_claims["serviceaccount"]["uid"])
 
     def complete(self, server: Any, item: Any, user: User, *, now_ms: int) -> Any:
         """Add what the server knows to a new object: the token to a Secret for a service account,
@@ -191,13 +193,13 @@ class Credentials:
         account = server.storage.get(ServiceAccount, secret.namespace, name) if name else None
         if account is None:
             return secret
-        notes = {ACCOUNT_UID: account.metadata.uid, **secret.metadata.annotations}
+        annotations = {ACCOUNT_UID: account.metadata.uid, **secret.metadata.annotations}
         bound = {"kind": "Secret", "name": secret.name, "uid": secret.metadata.uid}
         token = self.token(account, now_ms=now_ms, seconds=None, bound=bound)
         data = {"ca.crt": self.certificate, "namespace": secret.namespace, "token": token}
-        packed = {key: base64.b64encode(text.encode()).decode() for key, text in data.items()}
-        metadata = secret.metadata.evolve(annotations=notes)
-        return server.update(secret.evolve(metadata=metadata, data={**secret.data, **packed}))
+        encoded = {key: base64.b64encode(text.encode()).decode() for key, text in data.items()}
+        metadata = secret.metadata.evolve(annotations=annotations)
+        return server.update(secret.evolve(metadata=metadata, data={**secret.data, **encoded}))
 
     # -- certificates ------------------------------------------------------------------------------
 
@@ -225,49 +227,51 @@ class Credentials:
             return status
         since_ms = now_ms + self.shift_ms()
         try:
-            wanted = SigningRequest.read(base64.b64decode(spec["request"]).decode())
-            _refuse_masters(wanted)
+            signing_request = SigningRequest.read(base64.b64decode(spec["request"]).decode())
+            _refuse_masters(signing_request)
             usages = spec.get("usages", ())
-            check_request(spec["signerName"], wanted, usages)
+            check_request(spec["signerName"], signing_request, usages)
             lifetime_s = spec.get("expirationSeconds") or YEAR_S
             allowed_uses = [use for use in usages if use in SIGNERS[spec["signerName"]]]
-            made = self.authority.issue(
-                wanted.subject,
-                wanted.public,
+            certificate = self.authority.issue(
+                signing_request.subject,
+                signing_request.public,
                 since=to_text(since_ms - _BACKDATE_MS),
                 until=to_text(since_ms + 1000 * lifetime_s),
                 uses=allowed_uses,
             )
         except (CertificateError, ValueError) as error:
-            failed = {"type": "Failed", "status": "True", "reason": "SignerValidationFailure"}
-            return {**status, "conditions": [*conditions, {**failed, "message": str(error)}]}
-        return {**status, "certificate": base64.b64encode(made.encode()).decode()}
+            failure = {"type": "Failed", "status": "True", "reason": "SignerValidationFailure"}
+            return {**status, "conditions": [*conditions, {**failure, "message": str(error)}]}
+        return {**status, "certificate": base64.b64encode(certificate.encode()).decode()}
 
 
-def _all_exist(server: Any, about: Mapping[str, Any], now_ms: int) -> bool:
+def _do_bound_objects_exist(server: Any, private_claims: Mapping[str, Any], now_ms: int) -> bool:
     """Return whether a token's account, and the object to which it is bound, still exist."""
     kinds: dict[str, type[ApiObject]] = {"serviceaccount": ServiceAccount, **BOUND_KINDS}
     for claim, kind in kinds.items():
-        if claim not in about:
+        if claim not in private_claims:
             continue
-        namespace = about["namespace"] if kind.NAMESPACED else ""
+        namespace = private_claims["namespace"] if kind.NAMESPACED else ""
         try:
-            meta = server.get(kind, about[claim]["name"], namespace=namespace).metadata
+            meta = server.get(kind, private_claims[claim]["name"], namespace=namespace).metadata
         except ApiError:
             return False
-        deleted = meta.deletion_timestamp
-        if meta.uid != about[claim]["uid"] or (deleted and to_ms(deleted) + LEEWAY_MS < now_ms):
+        deleted_at = meta.deletion_timestamp
+        if meta.uid != private_claims[claim]["uid"] or (
+            deleted_at and to_ms(deleted_at) + LEEWAY_MS < now_ms
+        ):
             return False
     return True
 
 
-def _refuse_masters(wanted: SigningRequest) -> None:
+def _refuse_masters(signing_request: SigningRequest) -> None:
     """Check the groups in a request. `kubectl get csr` does not show them to the approver.
 
     Raises:
         CertificateError: the request names the group that no role limits.
     """
-    if any(part.value == MASTERS for part in wanted.subject):
+    if any(part.value == MASTERS for part in signing_request.subject):
         raise CertificateError(f"a certificate with the group {MASTERS} is not allowed")
 
 
@@ -277,11 +281,11 @@ def requested_by(request: ApiObject, user: User) -> ApiObject:
     return type(request).of({**document, "spec": {**document["spec"], **user.document()}})
 
 
-def _signature_text(numbers: tuple[int, int]) -> str:
+def _encode_signature(numbers: tuple[int, int]) -> str:
     raw = b"".join(number.to_bytes(32, "big") for number in numbers)
     return base64.urlsafe_b64encode(raw).decode().rstrip("=")
 
 
-def _packed(part: Any) -> str:
+def _encode_token_part(part: Any) -> str:
     text = json.dumps(part, separators=(",", ":"))
     return base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")

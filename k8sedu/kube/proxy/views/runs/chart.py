@@ -99,20 +99,20 @@ def routing_chart(
     is_own_figure = ax is None and charts.can_fix_margins()
     ax = charts.axes(
         ax,
-        title=_title(rows).in_(language),
+        title=_write_title(rows).in_(language),
         size=(_WIDTH, charts.scale_pt(_BASE_HEIGHT + _LANE_HEIGHT * len(lanes))),
         theme=theme,
     )
     ax.set(xlim=(start_us / SECOND_US, end_us / SECOND_US), ylim=(len(lanes) - 0.5, -0.5))
     counts = Counter(row.pod for row in rows)
-    short = label_pods_and_nodes(frame.pods, frame.nodes)
-    form = "{pod} ({count})" if _is_narrow(ax) else "{pod} @ {node} ({count})"
-    of_pods = {
-        name: form.format(pod=short[name], node=short[pod.node], count=counts[name])
+    short_names = label_pods_and_nodes(frame.pods, frame.nodes)
+    template = "{pod} ({count})" if _is_narrow(ax) else "{pod} @ {node} ({count})"
+    pod_labels = {
+        name: template.format(pod=short_names[name], node=short_names[pod.node], count=counts[name])
         for name, pod in frame.pods.items()
     }
-    labels = [of_pods.get(name) or short[name] for name in lanes]
-    spans = list(_spans(trace))
+    labels = [pod_labels.get(name) or short_names[name] for name in lanes]
+    spans = list(_iter_spans(trace))
     period = start_us, end_us
     lane_rows = [_describe_lane(name, trace, spans, rows, period) for name in lanes]
     describe_axes(ax, tuple(lane_rows), language)
@@ -125,7 +125,9 @@ def routing_chart(
         _draw_markers(ax, rows, lanes, language, theme)
         label_seconds(ax, language)
         _draw_legend(ax, is_own_figure=is_own_figure)
-        incidents.mark(ax, _incidents(trace), theme=theme, language=language, unit_us=SECOND_US)
+        incidents.mark(
+            ax, _iter_incidents(trace), theme=theme, language=language, unit_us=SECOND_US
+        )
     if is_own_figure:
         _fix_margins(ax, labels)
     return ax
@@ -135,21 +137,24 @@ def _describe_lane(
     name: str, trace: Trace, spans: list[Span], rows: list[ConnectionRow], period: Period
 ) -> StateRow:
     pod = frame_of(trace[-1]).pods.get(name)
-    own = [row for row in rows if name in (row.pod, row.node)]
+    connections = [row for row in rows if name in (row.pod, row.node)]
     facts: list[Fact] = []
     for lane, state, from_us, until_us in spans:
         if lane == name and state != "node":
-            words = BANDS[state][1] if state in BANDS else STATES[state]
-            facts += describe_band(words, (from_us, until_us), period)
-    for marker, (_, _, words) in MARKERS.items():
-        ends_us = [_span_of(row)[1] for row in own if _marker_of(row) == marker]
-        facts += describe_markers(words, ends_us, period)
+            label = BANDS[state][1] if state in BANDS else STATES[state]
+            facts += describe_band(label, (from_us, until_us), period)
+    for marker, (_, _, label) in MARKERS.items():
+        ends_us = [_span_of(row)[1] for row in connections if _marker_of(row) == marker]
+        facts += describe_markers(label, ends_us, period)
     if pod is None:
         return StateRow(say("Node {n}", "节点 {n}", n=name), tuple(facts))
-    for band, count in Counter(_span_of(row) for row in own if row.is_long_lived).items():
-        words = Words(plural(count, "long-lived connection"), f"有 {count} 个长连接")
-        facts += describe_band(words, band, period)
-    total = Words(f"{plural(len(own), 'connection')} in the whole run", f"全程共 {len(own)} 个连接")
+    for band, count in Counter(_span_of(row) for row in connections if row.is_long_lived).items():
+        label = Words(plural(count, "long-lived connection"), f"有 {count} 个长连接")
+        facts += describe_band(label, band, period)
+    total = Words(
+        f"{plural(len(connections), 'connection')} in the whole run",
+        f"全程共 {len(connections)} 个连接",
+    )
     subject = say("Pod {p} on {n}", "{n} 上的 Pod {p}", p=name, n=pod.node)
     return StateRow(subject, (*facts, Fact(total)))
 
@@ -179,7 +184,7 @@ def _draw_legend(ax: Axes, *, is_own_figure: bool) -> None:
         )
 
 
-def _incidents(trace: Trace) -> Iterator[incidents.Incident]:
+def _iter_incidents(trace: Trace) -> Iterator[incidents.Incident]:
     for line in read_faults(trace.parameters.plan, SYSTEM):
         yield incidents.quote_line(line.at_us, "fault", FAULTS[line.kind].words(line))
 
@@ -194,7 +199,7 @@ def _fix_margins(ax: Axes, labels: list[str]) -> None:
     charts.set_margins(ax, edge=0.02, top_pt=top, left_pt=left, bottom_pt=_BOTTOM_MARGIN_EM * size)
 
 
-def _title(rows: list[ConnectionRow]) -> Words:
+def _write_title(rows: list[ConnectionRow]) -> Words:
     failed = sum(row.outcome in LOST for row in rows)
     broken = sum(row.outcome == "broken" for row in rows)
     return Words(
@@ -203,19 +208,23 @@ def _title(rows: list[ConnectionRow]) -> Words:
     )
 
 
-def _spans(trace: Trace) -> Iterator[Span]:
+def _iter_spans(trace: Trace) -> Iterator[Span]:
     """Yield the lane, the state, the start and the end of each band."""
-    last = frame_of(trace[-1])
+    final_frame = frame_of(trace[-1])
     # Only the steps that change a Pod have an IP address in their detail.
     changes = [step for step in trace if step.index == 0 or "ip" in step.detail]
-    for name in last.pods:
+    for name in final_frame.pods:
         pods = ((step.time_us, frame_of(step).pods.get(name)) for step in changes)
         states = ((time_us, pod_state(pod)) for time_us, pod in pods if pod is not None)
-        starts = [next(same) for _, same in groupby(states, key=lambda each: each[1])]
+        starts = [
+            next(group) for _, group in groupby(states, key=lambda timed_state: timed_state[1])
+        ]
         for (from_us, state), (until_us, _) in pairwise([*starts, (trace.duration_us, "")]):
             yield name, state, from_us, until_us
-    yield from ((node, "node", 0, trace.duration_us) for node in last.nodes)
-    yield from ((each.node, "stale", each.from_us, each.until_us) for each in windows(trace))
+    yield from ((node, "node", 0, trace.duration_us) for node in final_frame.nodes)
+    yield from (
+        (window.node, "stale", window.from_us, window.until_us) for window in windows(trace)
+    )
 
 
 def _draw_bands(
@@ -229,10 +238,10 @@ def _draw_bands(
             top = lanes[lane] - _BAND_HALF_HEIGHT
             bottom = lanes[lane] + _BAND_HALF_HEIGHT
             boxes[state].append([(left, top), (right, top), (right, bottom), (left, bottom)])
-    for state, (role, words) in BANDS.items():
+    for state, (role, label) in BANDS.items():
         if state in boxes:
             bands = PolyCollection(boxes[state], facecolor=colour(role, theme), linewidth=0)
-            bands.set(label=words.in_(language), gid=state, zorder=0.9)
+            bands.set(label=label.in_(language), gid=state, zorder=0.9)
             ax.add_collection(bands, autolim=False)
 
 
@@ -245,10 +254,10 @@ def _draw_long_lived(
 ) -> None:
     lines = []
     for pod, y in lanes.items():
-        own = [row for row in rows if row.is_long_lived and row.pod == pod]
-        for place, row in enumerate(own):
-            pitch = min(_MAX_LINE_PITCH, _ALL_LINES_HEIGHT / len(own))
-            level = y + _FIRST_LINE_OFFSET - place * pitch
+        connections = [row for row in rows if row.is_long_lived and row.pod == pod]
+        for index, row in enumerate(connections):
+            pitch = min(_MAX_LINE_PITCH, _ALL_LINES_HEIGHT / len(connections))
+            level = y + _FIRST_LINE_OFFSET - index * pitch
             lines.append((level, row.time_ms / 1_000, (row.time_ms + row.duration_ms) / 1_000))
     if lines:
         label = Words("long-lived", "长连接").in_(language)
@@ -269,10 +278,10 @@ def _draw_markers(
         name = _marker_of(row)
         shift = _MARKER_OFFSETS.get(name, 0)
         points[name] += [
-            (time_s, lanes[at] + shift) for at in (row.pod, row.node) if at and at in lanes
+            (time_s, lanes[lane] + shift) for lane in (row.pod, row.node) if lane and lane in lanes
         ]
-    for name, (marker, role, words) in MARKERS.items():
+    for name, (marker, role, label) in MARKERS.items():
         if points[name]:
             xs, ys = zip(*points[name], strict=True)
             (line,) = ax.plot(xs, ys, marker, color=colour(role, theme))
-            line.set(markersize=6, markeredgewidth=1.1, label=words.in_(language), gid=name)
+            line.set(markersize=6, markeredgewidth=1.1, label=label.in_(language), gid=name)

@@ -28,7 +28,7 @@ def describe_markers(outcome: Words, times_us: Sequence[int], period: Period) ->
 
 
 def _add_times(text: Words, start_us: int, end_us: int) -> Words:
-    forms = "{text} from {a:g} s to {b:g} s", "{a:g} 到 {b:g} 秒 {text}"
+    templates = "{text} from {a:g} s to {b:g} s", "{a:g} 到 {b:g} 秒 {text}"
     if start_us == end_us:
-        forms = "{text} at {a:g} s", "{a:g} 秒时 {text}"
-    return say(*forms, text=text, a=round(start_us / 1e6, 3), b=round(end_us / 1e6, 3))
+        templates = "{text} at {a:g} s", "{a:g} 秒时 {text}"
+    return say(*templates, text=text, a=round(start_us / 1e6, 3), b=round(end_us / 1e6, 3))

@@ -76,25 +76,25 @@ def film(
         WalkError: the trace is not a run of `kube.proxy.simulate`, has no frames, or has no such
             node or Pod.
     """
-    shown = cut_moments(moments(trace, node or only), start_ms=start_ms, end_ms=end_ms)
-    story = choose_story(shown)
+    timeline = cut_moments(moments(trace, node or only), start_ms=start_ms, end_ms=end_ms)
+    story = choose_story(timeline)
     pods = addresses(trace)
     if direct is not None and direct not in pods.values():
         raise WalkError(f"direct is {short(direct)}, expected one of {', '.join(pods.values())}")
     menu = attrgetter("state") if "menus" in more else None
     mode = trace.parameters.mode
     more.setdefault("title", Words(f"Service routing: {mode}", f"Service 路由：{mode}"))
-    more.setdefault("lecture", slides(shown, more["title"], story))
-    more.setdefault("phone", _frames(shown, story, pods, PHONE, menu, direct=direct))
+    more.setdefault("lecture", slides(timeline, more["title"], story))
+    more.setdefault("phone", _build_frames(timeline, story, pods, PHONE, menu, direct=direct))
     more.setdefault("parts", PARTS_WITH_DIRECT if direct else PARTS)
     more.setdefault("spotlight", False)
     more.setdefault("key_steps", frozenset(point.place for point in story))
-    steps = tuple(moment.step for moment in shown)
+    steps = tuple(moment.step for moment in timeline)
     document = Document(
-        frames=_frames(shown, story, pods, PAGE, menu, direct=direct),
-        bands=tuple(_bands(trace)),
-        marks=_marks(trace),
-        jumps=_jumps(steps),
+        frames=_build_frames(timeline, story, pods, PAGE, menu, direct=direct),
+        bands=tuple(_iter_stale_bands(trace)),
+        marks=_build_marks(trace),
+        jumps=_build_jumps(steps),
         pace="time",
         slowdown=4,
         end_us=trace[-1].time_us,
@@ -105,8 +105,8 @@ def film(
     return cut_film(document, start_ms=start_ms, end_ms=end_ms)
 
 
-def _frames(
-    shown: Sequence[Moment],
+def _build_frames(
+    timeline: Sequence[Moment],
     story: Sequence[Point],
     pods: Mapping[str, str],
     form: Form,
@@ -114,12 +114,12 @@ def _frames(
     *,
     direct: str | None,
 ) -> FramesOnDemand:
-    keys = {point.place: point for point in story}
+    key_points = {point.place: point for point in story}
 
-    def draw(paper: Form, place: int) -> Frame:
-        step, routing = shown[place]
+    def draw(paper: Form, index: int) -> Frame:
+        step, routing = timeline[index]
         if step.kind == "end":
-            text = keys[place].caption
+            text = key_points[index].caption
         elif step.kind == "begin" or _is_routine(step):
             text = explanation(routing)
         else:
@@ -127,12 +127,12 @@ def _frames(
         scene = routing_scene(
             routing, paper, caption=text, pod_menu=menu, rule_menu=None, direct=direct
         )
-        return Frame(step.time_us, step.kind, step.actor, scene, is_key=place in keys)
+        return Frame(step.time_us, step.kind, step.actor, scene, is_key=index in key_points)
 
-    def redraw(staging: Staging, place: int) -> Frame:
-        return draw(choose_paper(staging), place)
+    def redraw(staging: Staging, index: int) -> Frame:
+        return draw(choose_paper(staging), index)
 
-    return FramesOnDemand([moment.step.time_us for moment in shown], partial(draw, form), redraw)
+    return FramesOnDemand([moment.step.time_us for moment in timeline], partial(draw, form), redraw)
 
 
 def _is_routine(step: Step) -> bool:
@@ -152,7 +152,7 @@ def addresses(trace: Trace) -> dict[str, str]:
     }
 
 
-def _bands(trace: Trace) -> Iterator[Band]:
+def _iter_stale_bands(trace: Trace) -> Iterator[Band]:
     """Yield the time spans during which any node's rules contained a dead Pod."""
     spans = sorted((window.from_us, window.until_us) for window in windows(trace))
     merged: list[tuple[int, int]] = []
@@ -167,29 +167,29 @@ def _bands(trace: Trace) -> Iterator[Band]:
         yield Band(start, end, Words("stale", "过期"), "vermillion")
 
 
-def _marks(trace: Trace) -> tuple[Mark, ...]:
+def _build_marks(trace: Trace) -> tuple[Mark, ...]:
     icons = {name: (kind.icon, kind.caption) for name, kind in FAULTS.by_step().items()}
     icons["connection_broken"] = "alert", Words("a connection breaks", "连接中断")
     marks = []
     for step in trace:
         if step.kind in icons:
-            icon, words = icons[step.kind]
-            marks.append(Mark(step.time_us, icon, fill_caption(words, step.actor, {})))
-    times = [step.time_us for step in trace if _is_lost(step)]
+            icon, template = icons[step.kind]
+            marks.append(Mark(step.time_us, icon, fill_caption(template, step.actor, {})))
+    loss_times_us = [step.time_us for step in trace if _is_lost(step)]
     # A series of losses has one mark, at its start. A pause of a tenth of the run ends a series.
-    lost = [
+    loss_marks = [
         Mark(time_us, "alert", Words("connections are lost", "连接丢失"))
-        for before_us, time_us in pairwise([-trace.duration_us, *times])
-        if time_us - before_us > trace.duration_us // 10
+        for previous_us, time_us in pairwise([-trace.duration_us, *loss_times_us])
+        if time_us - previous_us > trace.duration_us // 10
     ]
-    return tuple(sorted((*marks, *lost), key=lambda mark: mark.time_us))
+    return tuple(sorted((*marks, *loss_marks), key=lambda mark: mark.time_us))
 
 
 def _is_lost(step: Step) -> bool:
     return step.kind == "request" and step.detail.outcome != "answered"
 
 
-def _jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
+def _build_jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
     change_kinds = {*FAULTS.by_step(), "gone", "endpoints_changed"}
     changes = tuple(index for index, step in enumerate(steps) if step.kind in change_kinds)
     syncs = tuple(index for index, step in enumerate(steps) if step.kind == "synced")
@@ -208,28 +208,28 @@ def _jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
 def caption(step: Step, pods: Mapping[str, str]) -> Words:
     """Return the caption of a step."""
     if step.kind == "request":
-        return _asked(step.detail, pods)
+        return _describe_request(step.detail, pods)
     english, chinese = SENTENCES.get(
         step.kind, Words("**{actor}: {kind}.**", "**{actor}：{kind}。**")
     )
     count = len(step.detail.get("endpoints", ()))
-    words = {
+    fields = {
         **step.detail,
         "actor": step.actor,
         "kind": step.kind,
         "count": count,
         "listed": plural(count, "endpoint"),
-        "pod": _name(str(step.detail.get("endpoint", "")), pods),
+        "pod": _name_endpoint(str(step.detail.get("endpoint", "")), pods),
     }
-    return Words(english.format(**words), chinese.format(**words))
+    return Words(english.format(**fields), chinese.format(**fields))
 
 
-def _name(endpoint: str, pods: Mapping[str, str]) -> str:
+def _name_endpoint(endpoint: str, pods: Mapping[str, str]) -> str:
     return pods.get(socket_of(endpoint)[0], endpoint) if endpoint else "–"
 
 
-def _asked(detail: Frozen, pods: Mapping[str, str]) -> Words:
-    pod = _name(str(detail.endpoint), pods)
+def _describe_request(detail: Frozen, pods: Mapping[str, str]) -> Words:
+    pod = _name_endpoint(str(detail.endpoint), pods)
     tries = detail.tries
     if detail.outcome == "answered":
         attempt = Words("", "")
@@ -288,7 +288,7 @@ def table(trace: Trace) -> pd.DataFrame:
     rows = []
     for step in trace:
         endpoint = str(step.detail.get("endpoint", ""))
-        pod = _name(endpoint, pods) if endpoint else ""
+        pod = _name_endpoint(endpoint, pods) if endpoint else ""
         outcome = step.detail.get("outcome", "")
         plain_caption = caption(step, pods).in_().replace("**", "")
         rows.append((step.time_us / 1_000, step.kind, step.actor, pod, outcome, plain_caption))

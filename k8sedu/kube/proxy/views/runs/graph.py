@@ -25,18 +25,20 @@ def service_graph(trace: Trace, step: Step) -> nx.DiGraph[str]:
     counts = Counter(row.pod for row in connections_of(trace, step))
     frame = frame_of(step)
     service = f"service/{topology_of(trace.parameters).name}"
-    past = (frame_of(each) for each in trace if each.index <= step.index)
-    names = {pod.ip: name for earlier in past for name, pod in earlier.pods.items()}
+    past_frames = (frame_of(past_step) for past_step in trace if past_step.index <= step.index)
+    pod_by_ip = {pod.ip: name for earlier in past_frames for name, pod in earlier.pods.items()}
     graph: nx.DiGraph[str] = nx.DiGraph()
     graph.add_node(service, kind="service")
     for name, pod in frame.pods.items():
         graph.add_node(name, kind="pod", node=pod.node, ip=pod.ip, state=pod_state(pod))
         graph.nodes[name]["connections"] = counts[name]
     for ip, is_ready, *_ in frame.slice:
-        graph.add_edge(service, names[ip], kind="endpoint", is_ready=is_ready)
+        graph.add_edge(service, pod_by_ip[ip], kind="endpoint", is_ready=is_ready)
     for node, proxy in frame.nodes.items():
         graph.add_node(node, kind="node")
         dead = stale_endpoints(frame, node)
-        for each in proxy.known:
-            graph.add_edge(node, names[address_of(each)], kind="rule", is_stale=each in dead)
+        for endpoint in proxy.known:
+            graph.add_edge(
+                node, pod_by_ip[address_of(endpoint)], kind="rule", is_stale=endpoint in dead
+            )
     return graph

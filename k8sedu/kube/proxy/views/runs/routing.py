@@ -84,41 +84,41 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
         WalkError: the trace is not a run of `kube.proxy.simulate` with frames, or has no such node.
     """
     steps = pictured(trace)
-    reader = _Reader(trace, _viewpoint(trace, node))
-    found: list[Moment] = []
+    reader = _RunReader(trace, _choose_node(trace, node))
+    timeline: list[Moment] = []
     for step in steps:
         routing = reader.read(step)
-        if not step.time_us and step.kind in {"synced", "connection_opened"} and len(found) < 2:
+        if not step.time_us and step.kind in {"synced", "connection_opened"} and len(timeline) < 2:
             # The first syncs and connections set the stage, and are one step together.
-            found = [Moment(step._replace(kind="begin"), routing._replace(acting=""))]
-        elif step.kind == "end" or not found or _differ(routing, found[-1].routing):
-            found.append(Moment(step, routing))
-    _add_lines(found, trace)
-    labels = label_moments([routing for _, routing in found])
-    found = [Moment(step, routing._replace(labels=labels)) for step, routing in found]
-    return list(_with_flights(found, trace.parameters))
+            timeline = [Moment(step._replace(kind="begin"), routing._replace(acting=""))]
+        elif step.kind == "end" or not timeline or _looks_different(routing, timeline[-1].routing):
+            timeline.append(Moment(step, routing))
+    _insert_script_lines(timeline, trace)
+    labels = label_moments([routing for _, routing in timeline])
+    timeline = [Moment(step, routing._replace(labels=labels)) for step, routing in timeline]
+    return list(_add_flights(timeline, trace.parameters))
 
 
-def _add_lines(shown: list[Moment], trace: Trace) -> None:
+def _insert_script_lines(timeline: list[Moment], trace: Trace) -> None:
     """Give the step of each line of the script the detail `script_line`. A line without a step of
     its own, such as `scale`, gets a moment before its effects.
     """
-    place = 1
+    index = 1
     for line in read_faults(trace.parameters.plan, SYSTEM):
-        words = FAULTS[line.kind].words(line)
-        place = bisect_left(shown, line.at_us, place, key=lambda moment: moment.step.time_us)
-        own = line.at_us, line.kind, line.arguments.get("pod")
-        later = [(step.time_us, step.kind, step.actor) for step, _ in shown[place:]]
-        if own in later:
-            place += later.index(own)
-            step, routing = shown.pop(place)
+        text = FAULTS[line.kind].words(line)
+        index = bisect_left(timeline, line.at_us, index, key=lambda moment: moment.step.time_us)
+        line_key = line.at_us, line.kind, line.arguments.get("pod")
+        later_keys = [(step.time_us, step.kind, step.actor) for step, _ in timeline[index:]]
+        if line_key in later_keys:
+            index += later_keys.index(line_key)
+            step, routing = timeline.pop(index)
         else:
-            step, routing = shown[place - 1]
+            step, routing = timeline[index - 1]
             step = step._replace(time_us=line.at_us, kind="line", actor="", detail=Frozen())
             routing = routing._replace(acting="", ended=None)
-        step = step._replace(detail=Frozen(step.detail, script_line=words))
-        shown.insert(place, Moment(step, routing))
-        place += 1
+        step = step._replace(detail=Frozen(step.detail, script_line=text))
+        timeline.insert(index, Moment(step, routing))
+        index += 1
 
 
 def cut_moments(
@@ -128,22 +128,26 @@ def cut_moments(
     last_us = shown[-1].step.time_us
     end_us = last_us if end_ms is None else min(round(1_000 * end_ms), last_us)
     start_us = min(round(1_000 * (start_ms or 0)), end_us)
-    past = [shown[0], *(each for each in shown[1:] if each.step.time_us <= end_us)]
-    first = bisect_left(past, start_us, 1, key=lambda moment: moment.step.time_us)
+    past = [shown[0], *(moment for moment in shown[1:] if moment.step.time_us <= end_us)]
+    first_index = bisect_left(past, start_us, 1, key=lambda moment: moment.step.time_us)
 
-    def hold(moment: Moment, kind: str, time_us: int) -> Moment:
+    def make_boundary(moment: Moment, kind: str, time_us: int) -> Moment:
         step = moment.step._replace(time_us=time_us, kind=kind, detail=Frozen())
         return Moment(step, moment.routing._replace(acting="", ended=None))
 
-    middle = (each for each in past[first:] if each.step.kind != "end")
-    return [hold(past[first - 1], "begin", start_us), *middle, hold(past[-1], "end", end_us)]
+    middle = (moment for moment in past[first_index:] if moment.step.kind != "end")
+    return [
+        make_boundary(past[first_index - 1], "begin", start_us),
+        *middle,
+        make_boundary(past[-1], "end", end_us),
+    ]
 
 
-def _viewpoint(trace: Trace, node: str | None) -> str:
+def _choose_node(trace: Trace, node: str | None) -> str:
     nodes = list(frame_of(trace[-1]).nodes)
     if node is None:
-        given = trace.parameters
-        if given.get("outside_per_s") and not given.get("external_policy"):
+        parameters = trace.parameters
+        if parameters.get("outside_per_s") and not parameters.get("external_policy"):
             return str(nodes[0])  # without a policy, all outside traffic enters here
         losses = Counter(step.detail.node for step in lost(trace))
         return str(max(nodes, key=lambda name: losses[name]))
@@ -152,8 +156,8 @@ def _viewpoint(trace: Trace, node: str | None) -> str:
     return node
 
 
-def _differ(one: Routing, other: Routing) -> bool:
-    return one._replace(acting="", ended=None) != other._replace(acting="", ended=None)
+def _looks_different(current: Routing, previous: Routing) -> bool:
+    return current._replace(acting="", ended=None) != previous._replace(acting="", ended=None)
 
 
 def _read_service_facts(parameters: Frozen, topology: Topology) -> ServiceFacts:
@@ -177,19 +181,19 @@ def _read_service_facts(parameters: Frozen, topology: Topology) -> ServiceFacts:
     )
 
 
-class _Reader:
+class _RunReader:
     """Follows a run step by step, and adds what its frames lack: counts and replaced Pods."""
 
     def __init__(self, trace: Trace, node: str) -> None:
-        given = trace.parameters
+        parameters = trace.parameters
         self.node = node
-        self.mode = given.mode
-        self.scheduler = given.scheduler
-        self.topology = topology_of(given)
-        self.service = _read_service_facts(given, self.topology)
-        self.silent: tuple[Origin, ...] = () if given.requests_per_s else ("client", "others")
+        self.mode = parameters.mode
+        self.scheduler = parameters.scheduler
+        self.topology = topology_of(parameters)
+        self.service = _read_service_facts(parameters, self.topology)
+        self.silent: tuple[Origin, ...] = () if parameters.requests_per_s else ("client", "others")
         """The origins that open no connections in this run."""
-        if not given.get("outside_per_s"):
+        if not parameters.get("outside_per_s"):
             self.silent += ("outside",)
         self.first_ips = {pod.ip for pod in frame_of(trace[0]).pods.values()}
         self.pods: dict[str, PodFacts] = {}
@@ -207,9 +211,9 @@ class _Reader:
         connection = None
         if step.kind == "request" and self.state is not None:
             connection = connection_in(step, self.node, self.topology)
-            self._count(step, connection)
+            self._count_connection(step, connection)
         else:
-            self.state = self._state(step)
+            self.state = self._read_state(step)
         others = tuple(
             node._replace(
                 sent=None if "others" in self.silent else self.sent[node.name],
@@ -218,10 +222,10 @@ class _Reader:
             for node in self.state.others
         )
         return self.state._replace(
-            counts=self.counts, others=others, ended=connection, acting=self._acting(step)
+            counts=self.counts, others=others, ended=connection, acting=self._find_acting_part(step)
         )
 
-    def _count(self, step: Step, connection: Connection) -> None:
+    def _count_connection(self, step: Step, connection: Connection) -> None:
         self.counts = self.counts.copy()  # earlier moments still refer to the old counter
         node = step.detail.node
         origin: Origin = "outside" if step.detail.client == "outside" else connection.origin
@@ -231,7 +235,7 @@ class _Reader:
             if connection.outcome != "answered":
                 self.lost[node] += 1
 
-    def _acting(self, step: Step) -> str:
+    def _find_acting_part(self, step: Step) -> str:
         """Return the part of the picture that a step highlights; empty if there is none."""
         if step.kind == "endpoints_changed":
             return "slice"
@@ -241,7 +245,7 @@ class _Reader:
             return "" if step.detail.outcome == "answered" else str(step.detail.node)
         return f"{step.detail.ip}:{self.service.target_port}" if "ip" in step.detail else ""
 
-    def _state(self, step: Step) -> Routing:
+    def _read_state(self, step: Step) -> Routing:
         frame = frame_of(step)
         # A Pod counts as dead unless this frame still has its address.
         self.pods = {key: pod._replace(state="dead") for key, pod in self.pods.items()}
@@ -258,7 +262,7 @@ class _Reader:
         return self._build_routing(frame, listed)
 
     def _build_routing(self, frame: ServiceFrame, listed: dict[str, State]) -> Routing:
-        rules = {name: self._rules(frame, name, listed) for name in frame.nodes}
+        rules = {name: self._read_rules(frame, name, listed) for name in frame.nodes}
         other_nodes = tuple(
             OtherNode(name, self._is_stale(node_rules), sent=0, lost=0)
             for name, node_rules in rules.items()
@@ -289,43 +293,53 @@ class _Reader:
         pods = (self.pods[endpoint] for endpoint in rules.endpoints)
         return rules.is_stale or any(pod.state == "dead" for pod in pods)
 
-    def _rules(self, frame: ServiceFrame, node: str, listed: Mapping[str, State]) -> Rules:
-        known = tuple(frame.nodes[node].known)
+    def _read_rules(self, frame: ServiceFrame, node: str, listed: Mapping[str, State]) -> Rules:
+        in_rules = tuple(frame.nodes[node].known)
         is_local = self.service.is_internal_local
-        wanted = self._usable(frame, node if is_local else None)
-        inside = tuple(each for each in known if not is_local or self.pods[each].node == node)
+        desired_inside = self._find_usable_endpoints(frame, node if is_local else None)
+        inside = tuple(
+            endpoint for endpoint in in_rules if not is_local or self.pods[endpoint].node == node
+        )
         outside: tuple[str, ...] = ()
-        is_stale = set(inside) != wanted
+        is_stale = set(inside) != desired_inside
         if "outside" in self.synced.get(node, ()):
             # With an external policy, each sync records the endpoints of both addresses.
             inside = self.synced[node].inside
             outside = self.synced[node].outside
-            usable = self._usable(frame, node if self.service.is_external_local else None)
-            is_stale = set(inside) != wanted or set(outside) != usable
+            desired_outside = self._find_usable_endpoints(
+                frame, node if self.service.is_external_local else None
+            )
+            is_stale = set(inside) != desired_inside or set(outside) != desired_outside
         elif self.service.node_port:
             # The frame lists the endpoints of both addresses together. A terminating Pod is among
             # them only as the last resort of the node's own clients.
-            usable = self._usable(frame, None)
-            outside = tuple(each for each in known if each in usable or each not in wanted)
-            is_stale = set(known) != wanted | usable
+            desired_outside = self._find_usable_endpoints(frame, None)
+            outside = tuple(
+                endpoint
+                for endpoint in in_rules
+                if endpoint in desired_outside or endpoint not in desired_inside
+            )
+            is_stale = set(in_rules) != desired_inside | desired_outside
         if self.mode == "userspace":
             # The frame lists what the kernel modes would use. Userspace uses all ready endpoints.
             ready = {endpoint for endpoint, state in listed.items() if state == "ready"}
-            is_exact = not is_local and not any(listed.get(each) == "terminating" for each in known)
-            inside = known if is_exact else self.balanced.get(node, ())
+            is_exact = not is_local and not any(
+                listed.get(endpoint) == "terminating" for endpoint in in_rules
+            )
+            inside = in_rules if is_exact else self.balanced.get(node, ())
             outside = inside if self.service.node_port else ()
             is_stale = set(inside) != ready
         return Rules(self.mode, inside, outside, self.scheduler, is_stale)
 
-    def _usable(self, frame: ServiceFrame, node: str | None) -> set[str]:
+    def _find_usable_endpoints(self, frame: ServiceFrame, node: str | None) -> set[str]:
         """Return the endpoints that rules should have by now, on one node or on all nodes."""
         rows = {f"{row[0]}:{self.service.target_port}": row for row in frame.slice}
-        near = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
-        ready = {key for key, (_, is_ready, _, _) in near.items() if is_ready}
+        eligible = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
+        ready = {key for key, (_, is_ready, _, _) in eligible.items() if is_ready}
         if ready:
             return ready
         return {
-            key for key, (_, _, serving, terminating) in near.items() if serving and terminating
+            key for key, (_, _, serving, terminating) in eligible.items() if serving and terminating
         }
 
 
@@ -367,27 +381,33 @@ def connection_in(step: Step, node: str, topology: Topology = EXAMPLE) -> Connec
     )
 
 
-def _with_flights(found: Sequence[Moment], given: Frozen) -> Iterator[Moment]:
+def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Moment]:
     """Add to each moment the dots that move before the next one."""
-    flights: list[list[Flight]] = [[] for _ in found]
-    synced = 0
-    numbers: Counter[str] = Counter()
-    for place, (step, routing) in enumerate(found):
-        if place and routing.rules.endpoints != found[place - 1].routing.rules.endpoints:
-            synced = place
+    flights: list[list[Flight]] = [[] for _ in timeline]
+    last_sync_index = 0
+    connection_counts: Counter[str] = Counter()
+    for index, (step, routing) in enumerate(timeline):
+        if index and routing.rules.endpoints != timeline[index - 1].routing.rules.endpoints:
+            last_sync_index = index
         if step.kind != "request" or step.detail.node != routing.node:
             continue
-        numbers[routing.node] += 1
-        connection = connection_in(step, routing.node, topology_of(given))
-        connection = connection._replace(number=numbers[routing.node])
-        rate = given.outside_per_s if connection.origin == "outside" else given.requests_per_s
-        lasts_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
-        from_us = max(step.time_us - lasts_us, found[synced].step.time_us)
+        connection_counts[routing.node] += 1
+        connection = connection_in(step, routing.node, topology_of(parameters))
+        connection = connection._replace(number=connection_counts[routing.node])
+        rate = (
+            parameters.outside_per_s
+            if connection.origin == "outside"
+            else parameters.requests_per_s
+        )
+        flight_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
+        from_us = max(step.time_us - flight_us, timeline[last_sync_index].step.time_us)
         # Add the flight to each earlier moment that it overlaps.
-        earlier = place
-        while earlier > synced and found[earlier].step.time_us >= from_us:
+        earlier = index
+        while earlier > last_sync_index and timeline[earlier].step.time_us >= from_us:
             earlier -= 1
             flights[earlier].append(Flight(connection, from_us, step.time_us))
-    for (step, routing), own in zip(found, flights, strict=True):
-        departed = tuple(each.connection.origin for each in own if each.from_us < step.time_us)
-        yield Moment(step, routing._replace(flights=tuple(own), departed=departed))
+    for (step, routing), moment_flights in zip(timeline, flights, strict=True):
+        departed = tuple(
+            flight.connection.origin for flight in moment_flights if flight.from_us < step.time_us
+        )
+        yield Moment(step, routing._replace(flights=tuple(moment_flights), departed=departed))

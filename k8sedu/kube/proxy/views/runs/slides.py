@@ -39,24 +39,24 @@ def slides(
 ) -> Document:
     """Return the chosen steps of a run, in the form for a slide."""
     story = story or choose_story(moments)
-    return lecture(title, [_frame(moments[point.place], point) for point in story])
+    return lecture(title, [_draw_slide(moments[point.place], point) for point in story])
 
 
 def choose_story(moments: Sequence[Moment]) -> list[Point]:
     """Return the steps that slides show, and at which the page pauses."""
-    middle = list(_points(moments))
+    middle = list(_iter_story_points(moments))
     last = len(moments) - 1
     # The last quiet moment shows the Service at work, which the very first one does not.
     first = middle[0].place - 1 if middle else last // 2
     opening = say("{state}.", "{state}。", state=headline(moments[first].routing))
-    ending = Point(last, "ending", _ending(moments))
+    ending = Point(last, "ending", _write_ending(moments))
     return choose_steps([Point(first, "opening", opening), *middle, ending])
 
 
-def _points(moments: Sequence[Moment]) -> Iterator[Point]:
+def _iter_story_points(moments: Sequence[Moment]) -> Iterator[Point]:
     failures: set[tuple[str, str, str]] = set()
     ends_us = {step.detail.ip: step.time_us for step, _ in moments if step.kind == "gone"}
-    for place, (step, routing) in enumerate(moments[1:], 1):
+    for index, (step, routing) in enumerate(moments[1:], 1):
         role: Role = "detail"
         topic = step.kind
         outcome = step.detail.get("outcome", "answered")
@@ -76,7 +76,7 @@ def _points(moments: Sequence[Moment]) -> Iterator[Point]:
             role = "outcome"
         elif step.kind not in EVENTS and step.kind not in FAULTS.by_step():
             continue
-        caption = _caption(moments[place])
+        caption = _write_caption(moments[index])
         if step.kind == "delete" and step.detail.ip in ends_us:
             caption = say(
                 "{pod} is deleted, and stops answering {ms} ms later.",
@@ -84,10 +84,10 @@ def _points(moments: Sequence[Moment]) -> Iterator[Point]:
                 pod=step.actor,
                 ms=(ends_us[step.detail.ip] - step.time_us) // 1_000,
             )
-        yield Point(place, role, caption, topic)
+        yield Point(index, role, caption, topic)
 
 
-def _frame(moment: Moment, point: Point) -> Frame:
+def _draw_slide(moment: Moment, point: Point) -> Frame:
     step, routing = moment
     scene = routing_scene(routing, SLIDE, title="", caption=point.full_caption)
     time = f"{step.time_us // 1_000} ms"
@@ -99,14 +99,14 @@ def _frame(moment: Moment, point: Point) -> Frame:
     return Frame(step.time_us, step.kind, step.actor, scene, is_key=True)
 
 
-def _caption(moment: Moment) -> Words:
+def _write_caption(moment: Moment) -> Words:
     step, routing = moment
     kind = step.kind
     if kind == "line":
         return say(*LINE, **step.detail)
     if kind in FAULTS.by_step():
-        words = fill_caption(FAULTS.by_step()[kind].caption, step.actor, {})
-        return Words(f"{words.en}.", f"{words.zh}。")
+        sentence = fill_caption(FAULTS.by_step()[kind].caption, step.actor, {})
+        return Words(f"{sentence.en}.", f"{sentence.zh}。")
     if kind != "request":
         return Words(*(text.format(step.actor) for text in EVENTS[kind]))
     node = step.detail.node
@@ -123,7 +123,7 @@ def _caption(moment: Moment) -> Words:
     )
 
 
-def _ending(moments: Sequence[Moment]) -> Words:
+def _write_ending(moments: Sequence[Moment]) -> Words:
     """Return the closing caption. Unlike `result`, it also considers the earlier moments."""
     routing = moments[-1].routing
     kinds = {step.kind for step, _ in moments}
@@ -131,8 +131,8 @@ def _ending(moments: Sequence[Moment]) -> Words:
         return _describe_outage(moments) or result(routing)
     if "gone" in kinds and "kill" not in kinds and routing.total():
         # At a "gone" step, `acting` is the endpoint of the Pod that has just ended.
-        ends = (each for step, each in moments if step.kind == "gone")
-        if not any(each.acting in each.rules.endpoints for each in ends):
+        at_pod_exits = (state for step, state in moments if step.kind == "gone")
+        if not any(state.acting in state.rules.endpoints for state in at_pod_exits):
             return Words(
                 "No new connection was lost: deleted Pods kept answering until the rules changed.",
                 "没有新连接丢失：被删除的 Pod 一直响应到规则更新之后。",
@@ -152,29 +152,31 @@ def _describe_outage(moments: Sequence[Moment]) -> Words | None:
     failures = [step for step in requests if step.detail.outcome != "answered"]
     if all(step.detail.outcome == "lost" for step in failures):
         return None
-    serving = {pod.node for pod in routing.pods if pod.state == "ready"}
+    serving_nodes = {pod.node for pod in routing.pods if pod.state == "ready"}
     inside = [step.detail for step in requests if step.detail.client != "outside"]
     outside = [step.detail for step in requests if step.detail.client == "outside"]
     # Only the last round from outside counts: a load balancer stops using a node without Pods.
     node_count = len(routing.others) + 1
     recent = inside + outside[-node_count:]
-    latest = {(each.node, each.client): each.outcome for each in recent}
-    dropping = {node for (node, _), outcome in latest.items() if outcome == "dropped"} - serving
+    latest_outcomes = {(request.node, request.client): request.outcome for request in recent}
+    dropping_nodes = {
+        node for (node, _), outcome in latest_outcomes.items() if outcome == "dropped"
+    } - serving_nodes
     is_local = routing.service.is_internal_local or routing.service.is_external_local
-    if is_local and dropping:
-        count = len(dropping)
+    if is_local and dropping_nodes:
+        count = len(dropping_nodes)
         return say(
             "With Local and no ready Pod on {nodes}, connections there are still dropped.",
             "策略为 Local，而 {nodes} 上没有就绪的 Pod，那里的连接仍被丢弃。",
-            nodes=min(dropping) if count == 1 else Words(f"{count} nodes", f"{count} 个节点"),
+            nodes=min(dropping_nodes) if count == 1 else Words(f"{count} nodes", f"{count} 个节点"),
         )
-    if not serving:
+    if not serving_nodes:
         return Words(
             "Connections failed, and no Pod is ready now.", "连接失败，现在没有就绪的 Pod。"
         )
     is_stale_here = any(map(routing.is_stale, routing.rules.endpoints))
     is_stale = is_stale_here or any(node.is_stale for node in routing.others)
-    if is_stale or set(latest.values()) != {"answered"}:
+    if is_stale or set(latest_outcomes.values()) != {"answered"}:
         return None
     return say(
         "The Service recovered: the last connection without a working Pod was at {ms} ms.",
@@ -183,7 +185,7 @@ def _describe_outage(moments: Sequence[Moment]) -> Words | None:
     )
 
 
-def _distribution(routing: Routing) -> Words:
+def _explain_distribution(routing: Routing) -> Words:
     """Return why the Pods got the shares that they did, in a run without failures."""
     ready = [pod for pod in routing.pods if pod.state == "ready"]
     if has_local_node_port(routing.rules, routing.service) and routing.total(origin="outside"):
@@ -191,8 +193,8 @@ def _distribution(routing: Routing) -> Words:
             "With Local, each node splits its equal share of outside traffic among its own Pods.",
             "策略为 Local 时，各节点分到同样多的外部流量，再只分给自己的 Pod。",
         )
-    new = {pod.endpoint for pod in ready if pod.is_new}
-    if new and routing.long_lived and new.isdisjoint(routing.long_lived):
+    new_endpoints = {pod.endpoint for pod in ready if pod.is_new}
+    if new_endpoints and routing.long_lived and new_endpoints.isdisjoint(routing.long_lived):
         return Words(
             "Long-lived connections stay on the old Pods: rules apply only to new connections.",
             "长连接仍留在旧 Pod 上：规则只对新连接起作用。",
@@ -210,7 +212,7 @@ def _distribution(routing: Routing) -> Words:
 def result(routing: Routing) -> Words:
     """Return whether connections have failed, and why. The counts are in the picture."""
     if not routing.failed:
-        return _distribution(routing)
+        return _explain_distribution(routing)
     is_local = routing.service.is_internal_local or routing.service.is_external_local
     if is_local and routing.failed == routing.total(outcome="dropped"):
         return Words(

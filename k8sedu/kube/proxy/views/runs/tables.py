@@ -33,33 +33,37 @@ def connections_of(trace: Trace, last: Step | None = None) -> list[ConnectionRow
     if last is not None:
         steps = steps[: last.index + 1]
     rows: list[ConnectionRow] = []
-    places: dict[tuple[str, int], int] = {}
-    for step, pod in _with_pods(steps):
+    open_row_indices: dict[tuple[str, int], int] = {}
+    for step, pod in _pair_steps_with_pods(steps):
         detail = step.detail
-        start = (step.time_ms, step.actor, detail.node, pod, detail.endpoint or None)
+        common_fields = (step.time_ms, step.actor, detail.node, pod, detail.endpoint or None)
         if step.kind == "request":
-            rows.append(ConnectionRow(*start, detail.outcome, is_long_lived=False, duration_ms=0))
+            rows.append(
+                ConnectionRow(*common_fields, detail.outcome, is_long_lived=False, duration_ms=0)
+            )
             continue
-        place = places.pop((step.actor, detail.line), None)
-        if place is not None:
+        index = open_row_indices.pop((step.actor, detail.line), None)
+        if index is not None:
             outcome = "broken" if step.kind == "connection_broken" else "moved"
-            lasted_ms = step.time_ms - rows[place].time_ms
-            rows[place] = rows[place]._replace(outcome=outcome, duration_ms=lasted_ms)
+            lasted_ms = step.time_ms - rows[index].time_ms
+            rows[index] = rows[index]._replace(outcome=outcome, duration_ms=lasted_ms)
         if step.kind == "connection_opened":
-            places[step.actor, detail.line] = len(rows)
-            left_ms = steps[-1].time_ms - step.time_ms
-            rows.append(ConnectionRow(*start, "open", is_long_lived=True, duration_ms=left_ms))
+            open_row_indices[step.actor, detail.line] = len(rows)
+            remaining_ms = steps[-1].time_ms - step.time_ms
+            rows.append(
+                ConnectionRow(*common_fields, "open", is_long_lived=True, duration_ms=remaining_ms)
+            )
     return rows
 
 
-def _with_pods(steps: tuple[Step, ...]) -> Iterator[tuple[Step, str | None]]:
+def _pair_steps_with_pods(steps: tuple[Step, ...]) -> Iterator[tuple[Step, str | None]]:
     """Yield each step of a client with the Pod that has, or last had, the chosen address."""
-    names = {pod.ip: name for name, pod in frame_of(steps[0]).pods.items()}
+    pod_by_ip = {pod.ip: name for name, pod in frame_of(steps[0]).pods.items()}
     for step in steps:
         if step.kind == "start":
-            names[step.detail.ip] = step.actor
+            pod_by_ip[step.detail.ip] = step.actor
         elif "client" in step.detail:
-            yield step, names.get(address_of(step.detail.endpoint))
+            yield step, pod_by_ip.get(address_of(step.detail.endpoint))
 
 
 def connection_table(trace: Trace) -> pd.DataFrame:

@@ -91,10 +91,10 @@ def _list_fields(service: ServiceFacts) -> Iterator[Fact]:
         yield _make_fact("no selector", "没有选择算符")
     yield Fact(f"ClusterIP {service.cluster_ip or 'None'}")
     if service.port:
-        forms = "{p} port {a} to target port {b}", "{p} 端口 {a} 对应目标端口 {b}"
-        yield Fact(say(*forms, p=service.protocol, a=service.port, b=service.target_port))
-    if more := service.more_ports:
-        yield Fact(Words(plural(more, "more port"), f"另有 {more} 个端口"))
+        templates = "{p} port {a} to target port {b}", "{p} 端口 {a} 对应目标端口 {b}"
+        yield Fact(say(*templates, p=service.protocol, a=service.port, b=service.target_port))
+    if extra_ports := service.more_ports:
+        yield Fact(Words(plural(extra_ports, "more port"), f"另有 {extra_ports} 个端口"))
     if service.node_port:
         yield Fact(f"NodePort {service.node_port}")
     if service.is_internal_local:
@@ -108,13 +108,13 @@ def _list_fields(service: ServiceFacts) -> Iterator[Fact]:
 @lru_cache(maxsize=16)
 def _describe_dns(service: ServiceFacts, listed: tuple[tuple[str, State], ...]) -> StateRow:
     answers = [address_of(endpoint) for endpoint, state in listed if state == "ready"]
-    if fixed := service.cluster_ip or service.alias:
-        answers = [fixed]
-    forms = "{name} resolves to {x}", "{name} 解析为 {x}"
+    if fixed_answer := service.cluster_ip or service.alias:
+        answers = [fixed_answer]
+    templates = "{name} resolves to {x}", "{name} 解析为 {x}"
     if service.is_missing or not answers:
-        forms = "{name} has no address", "{name} 没有地址"
+        templates = "{name} has no address", "{name} 没有地址"
     name = f"{service.name}.{service.namespace}.svc.cluster.local"
-    return StateRow("DNS", (Fact(say(*forms, name=name, x=joined(answers))),), "dns")
+    return StateRow("DNS", (Fact(say(*templates, name=name, x=joined(answers))),), "dns")
 
 
 @lru_cache(maxsize=64)
@@ -124,11 +124,11 @@ def _describe_slice(listed: tuple[tuple[str, State], ...], pods: tuple[PodFacts,
     for pod in pods:
         if pod.endpoint in states:
             state = STATES[states.pop(pod.endpoint)]
-            forms = "{n} ({e}) listed as {s}", "{n}（{e}）标为{s}"
-            facts.append(Fact(say(*forms, n=pod.name, e=pod.endpoint, s=state)))
+            templates = "{n} ({e}) listed as {s}", "{n}（{e}）标为{s}"
+            facts.append(Fact(say(*templates, n=pod.name, e=pod.endpoint, s=state)))
     for folded_state, count in Counter(states.values()).items():
-        forms = "{k} more listed as {s}", "另有 {k} 个标为{s}"
-        facts.append(Fact(say(*forms, k=count, s=STATES[folded_state])))
+        templates = "{k} more listed as {s}", "另有 {k} 个标为{s}"
+        facts.append(Fact(say(*templates, k=count, s=STATES[folded_state])))
     return StateRow("EndpointSlice", tuple(facts), "endpoints")
 
 
@@ -166,8 +166,8 @@ def _describe_rule(rule: RuleRow, rules: Rules, service: ServiceFacts) -> StateR
     elif share := share_of(rule, rules, service):
         facts.append(_make_fact("{x} of the new connections", "分到新连接的 {x}", x=share))
     if has_local_node_port(rules, service) and rule.outside:
-        forms = "{k} of {n} for the NodePort", "占 NodePort 的 {n} 个端点中的 {k} 个"
-        facts.append(Fact(say(*forms, k=rule.outside, n=len(rules.outside))))
+        templates = "{k} of {n} for the NodePort", "占 NodePort 的 {n} 个端点中的 {k} 个"
+        facts.append(Fact(say(*templates, k=rule.outside, n=len(rules.outside))))
     if rule.is_stale:
         facts.append(_make_fact("stale or leading to a broken Pod", "已过期或通向有故障的 Pod"))
     return StateRow(subject, tuple(facts), "rules")
@@ -220,8 +220,12 @@ def _count_sent(sent: int | None, lost: int) -> tuple[Fact, ...]:
 
 
 @lru_cache(maxsize=16)
-def _describe_hosts(hosts: tuple[str, ...], own: str, own_ip: str) -> StateRow:
-    node = say("{n} ({ip})", "{n}（{ip}）", n=own, ip=own_ip) if own_ip else own
+def _describe_hosts(hosts: tuple[str, ...], client_node: str, client_node_ip: str) -> StateRow:
+    node = (
+        say("{n} ({ip})", "{n}（{ip}）", n=client_node, ip=client_node_ip)
+        if client_node_ip
+        else client_node
+    )
     facts = [_make_fact("the client is on {n}", "客户端位于 {n}", n=node)]
     if names := list(filter(None, hosts)):
         facts.append(_make_fact("Pods are shown on {n}", "图中的 Pod 位于 {n}", n=joined(names)))
@@ -237,10 +241,10 @@ def _describe_other_nodes(nodes: tuple[OtherNode, ...], acting: str) -> Iterator
         is_single = len(nodes) <= MOST_NODES or node.name == acting
         key = node.name if is_single else (node.is_stale, node.problem)
         groups.setdefault(key, []).append(node)
-    for first, *rest in groups.values():
+    for first, *similar_nodes in groups.values():
         yield _describe_nodes((first,), is_acting=first.name == acting)
-        if rest:
-            yield _describe_nodes(tuple(rest), is_acting=False)
+        if similar_nodes:
+            yield _describe_nodes(tuple(similar_nodes), is_acting=False)
 
 
 @lru_cache(maxsize=256)
@@ -322,6 +326,6 @@ def describe_direct_connection(name: str, rows: Rows) -> Iterator[StateRow]:
     """Describe the client's connection to one Pod's own address."""
     for pod in rows.shown:
         if pod.name == name:
-            forms = "Direct connection to {n} ({e})", "到 {n}（{e}）的直接连接"
+            templates = "Direct connection to {n} ({e})", "到 {n}（{e}）的直接连接"
             state = Words("fails", "失败") if pod.state == "dead" else Words("works", "正常")
-            yield StateRow(say(*forms, n=name, e=pod.endpoint), (Fact(state),), "direct")
+            yield StateRow(say(*templates, n=name, e=pod.endpoint), (Fact(state),), "direct")

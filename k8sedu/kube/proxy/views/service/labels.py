@@ -47,9 +47,9 @@ def label_moments(moments: Sequence[Routing]) -> Labels:
 
 def label_pods_and_nodes(pods: Iterable[str], nodes: Iterable[str]) -> Labels:
     """Return the labels that all pictures of a Service use."""
-    of_nodes = label_names(nodes, NODE_NAME_WIDTH, weight=600)
+    node_labels = label_names(nodes, NODE_NAME_WIDTH, weight=600)
     # Labels drop a prefix that all names share. Including the nodes preserves a StatefulSet's name.
-    return Labels(label_names((*pods, *of_nodes), POD_NAME_WIDTH, weight=600) | of_nodes)
+    return Labels(label_names((*pods, *node_labels), POD_NAME_WIDTH, weight=600) | node_labels)
 
 
 def name_text(shape_id: str, x: float, y: float, name: str, labels: Labels, **style: Any) -> Label:

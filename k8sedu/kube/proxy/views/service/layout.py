@@ -133,38 +133,38 @@ def choose_paper(staging: Staging) -> Form:
 @cache
 def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
     """Return the layout for a form, with room below the node for the further clients."""
-    below = 0.0
+    footer_height = 0.0
     if has_outside:
-        below += STRIP + OUTSIDE_GAP
+        footer_height += STRIP + OUTSIDE_GAP
     if has_others:
-        below += STRIP + OTHERS_GAP
+        footer_height += STRIP + OTHERS_GAP
     if form.name == "phone":
-        form = form._replace(height=PHONE_HEIGHT + below)
-    floor = form.height - 1 - below
-    builders = {"page": _page_layout, "slide": _slide_layout, "phone": _phone_layout}
-    layout = builders[form.name](form, floor)
+        form = form._replace(height=PHONE_HEIGHT + footer_height)
+    node_bottom = form.height - 1 - footer_height
+    builders = {"page": _lay_out_page, "slide": _lay_out_slide, "phone": _lay_out_phone}
+    layout = builders[form.name](form, node_bottom)
     if has_outside:
         x = form.width - 1 - OUTSIDE_WIDTH if form.name == "phone" else 1
-        layout = layout._replace(outside=Box(x, floor + OUTSIDE_GAP, OUTSIDE_WIDTH, STRIP))
+        layout = layout._replace(outside=Box(x, node_bottom + OUTSIDE_GAP, OUTSIDE_WIDTH, STRIP))
     if has_others:
-        wide = form.width - 2 if form.name == "phone" else layout.node.w
-        layout = layout._replace(others=Box(1, form.height - 1 - STRIP, wide, STRIP))
+        width = form.width - 2 if form.name == "phone" else layout.node.w
+        layout = layout._replace(others=Box(1, form.height - 1 - STRIP, width, STRIP))
     return layout
 
 
-def _page_layout(form: Form, floor: float) -> Layout:
+def _lay_out_page(form: Form, node_bottom: float) -> Layout:
     # The client is centered between the step "look up the name" and the node's name.
     client_area_top = 228
     node_name_height = 30
-    client_y = (client_area_top + floor - node_name_height) / 2 - CLIENT_HEIGHT / 2
+    client_y = (client_area_top + node_bottom - node_name_height) / 2 - CLIENT_HEIGHT / 2
     margin_below_rules = 22
     pods_top = 124
     service = Box(x=1, y=1, w=251, h=114)
     endpoint_slice = Box(x=386, y=1, w=365, h=114)
     dns = Box(x=1, y=134, w=251, h=42)
-    node = Box(x=1, y=PAGE_NODE_TOP, w=503, h=floor - PAGE_NODE_TOP)
+    node = Box(x=1, y=PAGE_NODE_TOP, w=503, h=node_bottom - PAGE_NODE_TOP)
     client = Box(x=12, y=client_y, w=106, h=CLIENT_HEIGHT)
-    rules = Box(x=272, y=PAGE_RULES_TOP, w=220, h=floor - PAGE_RULES_TOP - margin_below_rules)
+    rules = Box(x=272, y=PAGE_RULES_TOP, w=220, h=node_bottom - PAGE_RULES_TOP - margin_below_rules)
     pods = Box(x=560, y=pods_top, w=191, h=form.height - 1 - pods_top)
     return Layout(
         form,
@@ -181,19 +181,19 @@ def _page_layout(form: Form, floor: float) -> Layout:
     )
 
 
-def _slide_layout(form: Form, floor: float) -> Layout:
+def _lay_out_slide(form: Form, node_bottom: float) -> Layout:
     dns = SLIDE_DNS if form.has_all_parts else None
     node_top = SLIDE_NODE_TOP if dns is None else bottom(dns) + GROUP_GAP
     rules_top = node_top + SLIDE_RULES_TOP - SLIDE_NODE_TOP
     node_name_height = 20
-    client_y = (node_top + floor - node_name_height) / 2 - CLIENT_HEIGHT / 2
+    client_y = (node_top + node_bottom - node_name_height) / 2 - CLIENT_HEIGHT / 2
     margin_below_rules = 16
     pods_top = 60
     service = Box(x=1, y=1, w=186, h=52)
     endpoint_slice = Box(x=311, y=1, w=380, h=52)
-    node = Box(x=1, y=node_top, w=461, h=floor - node_top)
+    node = Box(x=1, y=node_top, w=461, h=node_bottom - node_top)
     client = Box(x=10, y=client_y, w=100, h=CLIENT_HEIGHT)
-    rules = Box(x=256, y=rules_top, w=196, h=floor - rules_top - margin_below_rules)
+    rules = Box(x=256, y=rules_top, w=196, h=node_bottom - rules_top - margin_below_rules)
     pods = Box(x=516, y=pods_top, w=175, h=form.height - 1 - pods_top)
     return Layout(
         form,
@@ -210,15 +210,15 @@ def _slide_layout(form: Form, floor: float) -> Layout:
     )
 
 
-def _phone_layout(form: Form, floor: float) -> Layout:
+def _lay_out_phone(form: Form, node_bottom: float) -> Layout:
     margin_below_rules = 26
     service = Box(x=1, y=1, w=364, h=78)
     endpoint_slice = Box(x=1, y=100, w=364, h=97)
     dns = Box(x=1, y=205, w=160, h=40)
-    node = Box(x=1, y=PHONE_NODE_TOP, w=193, h=floor - PHONE_NODE_TOP)
+    node = Box(x=1, y=PHONE_NODE_TOP, w=193, h=node_bottom - PHONE_NODE_TOP)
     client = Box(x=7, y=282, w=158, h=42)
-    rules = Box(x=7, y=PHONE_RULES_TOP, w=181, h=floor - PHONE_RULES_TOP - margin_below_rules)
-    pods = Box(x=226, y=PHONE_NODE_TOP, w=139, h=floor - PHONE_NODE_TOP)
+    rules = Box(x=7, y=PHONE_RULES_TOP, w=181, h=node_bottom - PHONE_RULES_TOP - margin_below_rules)
+    pods = Box(x=226, y=PHONE_NODE_TOP, w=139, h=node_bottom - PHONE_NODE_TOP)
     return Layout(
         form,
         service,
@@ -236,15 +236,15 @@ def _phone_layout(form: Form, floor: float) -> Layout:
 
 def rows_of(routing: Routing, layout: Layout) -> Rows:
     """Return the places of as many Pods as fit, and of their rules."""
-    shown = _choose_pods(routing, layout)
-    kept = set(shown)
-    folded = tuple(pod for pod in routing.pods if pod not in kept)
-    nodes, pods = _places(shown, layout.pods, has_folded=bool(folded))
-    ruled = set(routing.rules.endpoints)
-    keys = [pod.endpoint for pod in shown if pod.endpoint in ruled]
-    if len(keys) < len(ruled):
+    visible = _choose_pods(routing, layout)
+    visible_set = set(visible)
+    folded = tuple(pod for pod in routing.pods if pod not in visible_set)
+    nodes, pods = _place_pods(visible, layout.pods, has_folded=bool(folded))
+    in_rules = set(routing.rules.endpoints)
+    keys = [pod.endpoint for pod in visible if pod.endpoint in in_rules]
+    if len(keys) < len(in_rules):
         keys.append(REST)
-    return Rows(shown, folded, nodes, pods, rules=dict(_rule_places(keys, layout)))
+    return Rows(visible, folded, nodes, pods, rules=dict(_place_rules(keys, layout)))
 
 
 def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
@@ -253,18 +253,23 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
     count = len(ranked) if len(ranked) <= layout.most else layout.most - 1
     if count < len(ranked) and len(_endpoints_with_losses(routing)) != 1:
         # The Pods that a rollout has replaced share one row, which has the sum of their losses.
-        relevant_count = sum(not _is_history(pod, routing) for pod in ranked)
+        relevant_count = sum(not _is_long_gone(pod, routing) for pod in ranked)
         if relevant_count:
             count = min(count, relevant_count)
     # On a phone, each of three kinds of clients has its own line in a Pod.
     is_tall = layout.form.name == "phone" and layout.outside and layout.others
-    lowest = LOWEST_POD + (EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0)
-    while _pod_height(ranked[:count], layout.pods, has_folded=count < len(ranked)) < lowest:
+    min_height = LOWEST_POD + (EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0)
+    while (
+        _compute_pod_height(ranked[:count], layout.pods, has_folded=count < len(ranked))
+        < min_height
+    ):
         count -= 1
-    kept = set(ranked[:count])
-    shown = (pod for pod in routing.pods if pod in kept)
+    top_ranked = set(ranked[:count])
+    visible = (pod for pod in routing.pods if pod in top_ranked)
     # Shorter names come first, so that node-2 precedes node-10.
-    return tuple(sorted(shown, key=lambda pod: (pod.node != routing.node, len(pod.node), pod.node)))
+    return tuple(
+        sorted(visible, key=lambda pod: (pod.node != routing.node, len(pod.node), pod.node))
+    )
 
 
 def stacks_counts(routing: Routing, layout: Layout) -> bool:
@@ -280,78 +285,85 @@ def _endpoints_with_losses(routing: Routing) -> set[str]:
     return {key.endpoint for key in routing.counts or () if key.outcome == "lost"}
 
 
-def _is_history(pod: PodFacts, routing: Routing) -> bool:
-    is_known = pod.endpoint in routing.listed or pod.endpoint in routing.rules.endpoints
-    return pod.state == "dead" and not is_known and pod.endpoint != routing.acting
+def _is_long_gone(pod: PodFacts, routing: Routing) -> bool:
+    is_referenced = pod.endpoint in routing.listed or pod.endpoint in routing.rules.endpoints
+    return pod.state == "dead" and not is_referenced and pod.endpoint != routing.acting
 
 
 def _rank_pods(routing: Routing) -> list[PodFacts]:
     """Return the Pods, first those that the reader most needs to see."""
-    ruled = set(routing.rules.endpoints)
+    in_rules = set(routing.rules.endpoints)
     counts = routing.counts or {}
     lost_at = _endpoints_with_losses(routing)
     # One working Pod always has a row. With session affinity, it is the one that the client uses.
-    used = (key.endpoint for key in reversed(list(counts)) if key.origin == "client")
-    wanted = (*(used if routing.service.affinity_seconds else ()), *routing.rules.inside)
-    working = next((each for each in wanted if routing.listed.get(each) == "ready"), "")
+    client_endpoints = (key.endpoint for key in reversed(list(counts)) if key.origin == "client")
+    preferred = (
+        *(client_endpoints if routing.service.affinity_seconds else ()),
+        *routing.rules.inside,
+    )
+    working_endpoint = next(
+        (endpoint for endpoint in preferred if routing.listed.get(endpoint) == "ready"), ""
+    )
 
     # Uneven load shows only if a Pod of each kind has a row: old and new, local and remote.
     ready = (pod for pod in reversed(routing.pods) if pod.state == "ready")
-    contrasts = {(pod.is_new, pod.node == routing.node): pod.endpoint for pod in ready}.values()
+    representatives = {
+        (pod.is_new, pod.node == routing.node): pod.endpoint for pod in ready
+    }.values()
 
     subject = routing.find_subject()
 
-    def urgency(pod: PodFacts) -> int:
+    def rank(pod: PodFacts) -> int:
         if pod is subject or pod.endpoint == routing.acting:
             return 0
-        if (pod.state != "ready" or pod.problem) and pod.endpoint in ruled:
+        if (pod.state != "ready" or pod.problem) and pod.endpoint in in_rules:
             return 1
-        if pod.endpoint == working:
+        if pod.endpoint == working_endpoint:
             return 2
         if pod.state == "dead":
             return 4 if lost_at == {pod.endpoint} or pod.endpoint in routing.listed else 7
         if pod.state != "ready":
             return 3
-        if pod.endpoint in contrasts:
+        if pod.endpoint in representatives:
             return 4
-        return 5 if pod.endpoint in ruled else 6
+        return 5 if pod.endpoint in in_rules else 6
 
-    return sorted(routing.pods, key=urgency)
+    return sorted(routing.pods, key=rank)
 
 
-def _pod_height(shown: Sequence[PodFacts], area: Box, *, has_folded: bool) -> float:
-    groups = len({pod.node for pod in shown})
-    free = area.h + GROUP_GAP - groups * (GROUP_HEAD + GROUP_GAP + 1)
+def _compute_pod_height(visible: Sequence[PodFacts], area: Box, *, has_folded: bool) -> float:
+    node_count = len({pod.node for pod in visible})
+    free_height = area.h + GROUP_GAP - node_count * (GROUP_HEAD + GROUP_GAP + 1)
     if has_folded:
-        free -= REST_HEIGHT + GROUP_GAP
-    return min(HIGHEST_POD, free / len(shown) - POD_GAP) if shown else HIGHEST_POD
+        free_height -= REST_HEIGHT + GROUP_GAP
+    return min(HIGHEST_POD, free_height / len(visible) - POD_GAP) if visible else HIGHEST_POD
 
 
-def _places(
-    shown: Sequence[PodFacts], area: Box, *, has_folded: bool
+def _place_pods(
+    visible: Sequence[PodFacts], area: Box, *, has_folded: bool
 ) -> tuple[tuple[tuple[str, Box], ...], dict[str, Box]]:
-    high = _pod_height(shown, area, has_folded=has_folded)
-    groups = [(node, list(pods)) for node, pods in groupby(shown, key=lambda pod: pod.node)]
-    used = len(groups) * (GROUP_HEAD + GROUP_GAP + 1) + len(shown) * (high + POD_GAP)
-    used += REST_HEIGHT if has_folded else -GROUP_GAP
+    height = _compute_pod_height(visible, area, has_folded=has_folded)
+    groups = [(node, list(pods)) for node, pods in groupby(visible, key=lambda pod: pod.node)]
+    used_height = len(groups) * (GROUP_HEAD + GROUP_GAP + 1) + len(visible) * (height + POD_GAP)
+    used_height += REST_HEIGHT if has_folded else -GROUP_GAP
     # The rules are in the lower part of the stage, so a short column moves down beside them.
-    y = area.y + (area.h - used) * _FREE_SPACE_ABOVE_PODS
+    y = area.y + (area.h - used_height) * _FREE_SPACE_ABOVE_PODS
     nodes = []
-    places = {}
+    boxes = {}
     for node, pods in groups:
         top = y
         y += GROUP_HEAD
         for pod in pods:
-            places[pod.endpoint] = Box(area.x + INSET, y, area.w - 2 * INSET, high)
-            y += high + POD_GAP
+            boxes[pod.endpoint] = Box(area.x + INSET, y, area.w - 2 * INSET, height)
+            y += height + POD_GAP
         nodes.append((node, Box(area.x, top, area.w, y + 1 - top)))
         y += 1 + GROUP_GAP
     if has_folded:
-        places[REST] = Box(area.x + INSET, y, area.w - 2 * INSET, REST_HEIGHT)
-    return tuple(nodes), places
+        boxes[REST] = Box(area.x + INSET, y, area.w - 2 * INSET, REST_HEIGHT)
+    return tuple(nodes), boxes
 
 
-def _rule_places(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box]]:
+def _place_rules(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box]]:
     box = layout.rules
     head = RULES_HEAD - STEP_HEIGHT if layout.form.name == "slide" else RULES_HEAD
     room = box.h - head - _RULES_BOTTOM_PADDING
@@ -359,8 +371,8 @@ def _rule_places(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box
     gap = min(_MAX_RULE_GAP, pitch / 9)
     unused_height = room - pitch * len(keys)
     top = box.y + head + unused_height / 3
-    for place, key in enumerate(keys):
-        yield key, Box(box.x + INSET, top + pitch * place, box.w - 2 * INSET, pitch - gap)
+    for row, key in enumerate(keys):
+        yield key, Box(box.x + INSET, top + pitch * row, box.w - 2 * INSET, pitch - gap)
 
 
 def outbound(rule: Box, pod: Box, layout: Layout) -> tuple[Point, ...]:

@@ -171,7 +171,7 @@ class Routing(NamedTuple):
             "outside": self.service.node_port,
             "others": self.others,
         }
-        origins = tuple(each for each in exists if exists[each] and each not in self.silent)
+        origins = tuple(origin for origin in exists if exists[origin] and origin not in self.silent)
         return () if self.counts is None else origins
 
     def total(
@@ -210,11 +210,11 @@ class Routing(NamedTuple):
 
     def find_subject(self) -> PodFacts | None:
         """Return the Pod that the headline is about, if any. It always has its own row."""
-        if wrong := self.misreported():
-            return next((pod for pod in wrong if pod.endpoint == self.acting), wrong[0])
+        if misreported := self.misreported():
+            return next((pod for pod in misreported if pod.endpoint == self.acting), misreported[0])
         dead = (pod for pod in self.pods if pod.state == "dead")
-        ruled = [pod for pod in dead if pod.endpoint in self.rules.endpoints]
-        return next(iter(ruled or self.published_unready()), None)
+        dead_in_rules = [pod for pod in dead if pod.endpoint in self.rules.endpoints]
+        return next(iter(dead_in_rules or self.published_unready()), None)
 
     def pod_at(self, endpoint: str) -> PodFacts | None:
         """Return the Pod that has or had an endpoint."""
@@ -259,7 +259,10 @@ def address_of(endpoint: str) -> str:
 
 def counted(connections: Iterable[Connection]) -> Counter[Count]:
     """Count connections by origin, endpoint and outcome."""
-    return Counter(Count(each.origin, each.endpoint, each.outcome) for each in connections)
+    return Counter(
+        Count(connection.origin, connection.endpoint, connection.outcome)
+        for connection in connections
+    )
 
 
 def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = False) -> Connection:
@@ -286,8 +289,10 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
 
 def latest(connections: Iterable[Connection]) -> tuple[Connection, ...]:
     """Return the last connection from each origin to each endpoint, in their order."""
-    last = {(each.origin, each.endpoint): each for each in connections}
-    return tuple(sorted(last.values()))
+    latest_by_route = {
+        (connection.origin, connection.endpoint): connection for connection in connections
+    }
+    return tuple(sorted(latest_by_route.values()))
 
 
 def listed_state(backend: Backend) -> State:

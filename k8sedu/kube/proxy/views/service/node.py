@@ -135,14 +135,14 @@ def draw_client_box(name: str, command: str, sent: int | None, lost: int, box: B
         contents = _draw_low_client(title, sent, lost, box.w)
     else:
         contents = _draw_tall_client(title, command, sent, lost, box.w)
-    return Group("client", box.x, box.y, (_draw_edge("client", box), *contents), layer=3)
+    return Group("client", box.x, box.y, (_draw_outline("client", box), *contents), layer=3)
 
 
 def _draw_low_client(
     title: str | Words, sent: int | None, lost: int, width: float
 ) -> Iterator[Shape]:
     yield text("client/name", _NAME_X, _LOW_NAME_Y, title, width - 2 * _NAME_X, weight=600)
-    reserved = _lost_width(lost) + _COUNT_GAP if lost else 0
+    reserved = _measure_lost_count(lost) + _COUNT_GAP if lost else 0
     yield from _draw_sent_count("client", _LOW_MARK_X, LOW_CLIENT_COUNTS_Y, sent, width - reserved)
     if lost:
         lost_x = width - _LOW_RIGHT_PADDING
@@ -169,36 +169,40 @@ def _draw_tall_client(
 @lru_cache(maxsize=64)
 def draw_long_lived_note(pod: str, layout: Layout, count: int = 1) -> Label:
     """Say how many long-lived connections the client has open. Its first one ends at `pod`."""
-    words: str | Words = Words(f"↔ {plural(count, 'long-lived connection')}", f"↔ {count} 个长连接")
+    caption: str | Words = Words(
+        f"↔ {plural(count, 'long-lived connection')}", f"↔ {count} 个长连接"
+    )
     client = layout.client
-    at = LONG_LIVED_X, bottom(layout.node) - _LONG_LIVED_FROM_BOTTOM
+    position = LONG_LIVED_X, bottom(layout.node) - _LONG_LIVED_FROM_BOTTOM
     if layout.outside is not None or layout.form.name != "page":
-        words = Words(f"↔ {count} long-lived", f"↔ {count} 个长连接")
+        caption = Words(f"↔ {count} long-lived", f"↔ {count} 个长连接")
     if layout.form.name == "phone":
-        at = client.x + _PHONE_LONG_LIVED_X, client.y + _LOW_NAME_Y
-        words = f"↔ {count}"
+        position = client.x + _PHONE_LONG_LIVED_X, client.y + _LOW_NAME_Y
+        caption = f"↔ {count}"
     if layout.form.name == "slide":
-        at = client.x + client.w + _NOTE_INDENT, client.level + _SLIDE_LONG_LIVED_Y
+        position = client.x + client.w + _NOTE_INDENT, client.level + _SLIDE_LONG_LIVED_Y
     state = Words(f"leads to {pod}", f"连到 {pod}") if pod else Words("is broken", "已中断")
-    why = Words(
+    tooltip = Words(
         f"Rules choose a Pod only for new connections. This client’s first one {state.en}.",
         f"规则只为新连接选择 Pod。这个客户端的第一个长连接{state.zh}。",
     )
-    return text("client/open", *at, words, _LONG_LIVED_WIDTH, fill="muted", layer=4, label=why)
+    return text(
+        "client/open", *position, caption, _LONG_LIVED_WIDTH, fill="muted", layer=4, label=tooltip
+    )
 
 
 def _draw_lost_count(
     name: str, x: float, y: float, count: int, anchor: Literal["start", "end"]
 ) -> Label:
-    words = Words(f"{count} lost", f"丢失 {count}")
-    return Label(name, x, y, words, anchor=anchor, weight=600, fill="text:bad")
+    caption = Words(f"{count} lost", f"丢失 {count}")
+    return Label(name, x, y, caption, anchor=anchor, weight=600, fill="text:bad")
 
 
-def _lost_width(count: int) -> float:
+def _measure_lost_count(count: int) -> float:
     return widest(Words(f"{count} lost", f"丢失 {count}"), weight=600)
 
 
-def _draw_edge(name: str, box: Box) -> Rect:
+def _draw_outline(name: str, box: Box) -> Rect:
     return Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill="paper", stroke="ink", width=1.3)
 
 
@@ -208,23 +212,23 @@ def _draw_sent_count(
     if sent is not None:
         yield draw_mark(f"{origin}/mark", x, y, origin)
         room = end - x - (_MARK_TO_TEXT + 1)
-        yield body_text(f"{origin}/sent", x + _MARK_TO_TEXT, y, _sent_words(sent, room))
+        yield body_text(f"{origin}/sent", x + _MARK_TO_TEXT, y, _format_sent_count(sent, room))
 
 
-def _sent_words(sent: int, room: float) -> str | Words:
-    words = Words(f"{sent} sent", f"已发 {sent}")
-    return words if widest(words) <= room else str(sent)
+def _format_sent_count(sent: int, room: float) -> str | Words:
+    caption = Words(f"{sent} sent", f"已发 {sent}")
+    return caption if widest(caption) <= room else str(sent)
 
 
 @lru_cache(maxsize=64)
 def draw_outside_box(sent: int | None, lost: int, box: Box) -> Group:
     """Draw the client outside the cluster, and how many connections it has opened and lost."""
     title = Words("outside", "集群外") if lost else Words("outside client", "集群外的客户端")
-    reserved = _lost_width(lost) + _OUTSIDE_COUNT_GAP if lost else 0
+    reserved = _measure_lost_count(lost) + _OUTSIDE_COUNT_GAP if lost else 0
     mark_x = _OUTSIDE_MARK_WITH_LOSSES_X if lost else _OUTSIDE_MARK_X
     y = box.h / 2
     parts = [
-        _draw_edge("outside", box),
+        _draw_outline("outside", box),
         bold_text("outside/name", _NAME_X, y, title),
         *_draw_sent_count("outside", mark_x, y, sent, box.w - reserved),
     ]
@@ -247,32 +251,34 @@ def _draw_lookup(layout: Layout) -> Iterator[Shape]:
         return
     is_phone = layout.form.name == "phone"
     x = layout.client.x + (_PHONE_LOOKUP_ARROW_X if is_phone else _LOOKUP_ARROW_X)
-    low = (x, layout.client.y)
-    high = (x, bottom(layout.dns) + 1)
-    yield thread("step/1/arrow", (low, high), role="muted", width=1.4)
-    yield arrowhead("step/1/back", high, low, size=6.5, role="muted")
+    client_end = (x, layout.client.y)
+    dns_end = (x, bottom(layout.dns) + 1)
+    yield thread("step/1/arrow", (client_end, dns_end), role="muted", width=1.4)
+    yield arrowhead("step/1/back", dns_end, client_end, size=6.5, role="muted")
     y = (layout.node.y + layout.client.y) / 2
-    words = Words("look up the name", "查询域名")
+    caption = Words("look up the name", "查询域名")
     if layout.form.name == "slide":  # it does not number its steps
-        yield text("step/1/text", x + _NOTE_INDENT, y, words, layout.dns.w, fill="muted")
+        yield text("step/1/text", x + _NOTE_INDENT, y, caption, layout.dns.w, fill="muted")
     else:
-        yield numbered("step/1", (x + _STEP_NUMBER_X, y), 1, words)
+        yield numbered("step/1", (x + _STEP_NUMBER_X, y), 1, caption)
 
 
 def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]:
     (x, y), _ = layout.inbound
-    words = Words("to the ClusterIP", "连接集群 IP")
+    caption = Words("to the ClusterIP", "连接集群 IP")
     address = socket_text(service.cluster_ip, service.port)
     if not service.cluster_ip:
-        words = Words("connect directly", "直接连接")
+        caption = Words("connect directly", "直接连接")
         address = ""
     dx, dy = _PHONE_CONNECT_OFFSET if layout.form.name == "phone" else _CONNECT_OFFSET
     number_x = x + dx
     step_y = y + dy
     if layout.form.name == "slide":
-        yield text("step/2/text", x + _NOTE_INDENT, step_y, words, INBOUND_TEXT_WIDTH, fill="muted")
+        yield text(
+            "step/2/text", x + _NOTE_INDENT, step_y, caption, INBOUND_TEXT_WIDTH, fill="muted"
+        )
     else:
-        yield numbered("step/2", (number_x, step_y), 2, words)
+        yield numbered("step/2", (number_x, step_y), 2, caption)
     if address:
         size = 16 if layout.form.name == "slide" else 13
         left = number_x - _NOTE_INDENT
@@ -283,10 +289,10 @@ def _draw_node_port(service: ServiceFacts, node_ip: str, layout: Layout) -> Iter
     (start, y), (x, _), _ = layout.from_outside
     # On a phone, the box stays below the node's name.
     edge = bottom(layout.node) + (_PHONE_NODE_PORT_DROP if layout.form.name == "phone" else 0)
-    words = f"NodePort {service.node_port}"
+    caption = f"NodePort {service.node_port}"
     area = Box(x - NODE_PORT_WIDTH // 2, edge - _NODE_PORT_RISE, NODE_PORT_WIDTH, _NODE_PORT_HEIGHT)
     yield Rect("nodeport/box", *area, r=5, fill="tint:purple", stroke="purple")
-    yield Label("nodeport", x, area.level, words, weight=600)
+    yield Label("nodeport", x, area.level, caption, weight=600)
     if layout.form.name == "page":
         address = socket_text(node_ip, service.node_port)
         position = (start + _NAME_X, y - _NODE_ADDRESS_RISE)
@@ -314,13 +320,13 @@ def draw_rules_box(
 ) -> Group:
     """Draw the box of the rules. `refused` counts the connections that ended in it, by outcome."""
     box = layout.rules
-    parts: list[Shape] = [_draw_edge("rules", box)]
+    parts: list[Shape] = [_draw_outline("rules", box)]
     note: str | Words = STALE if rules.is_stale else ""
     if refused:
         total = sum(count for _, count in refused)
         first_outcome, _ = refused[0]
-        word = OUTCOMES[first_outcome] if len(refused) == 1 else Words("failed", "失败")
-        note = Words(f"{total} {word.en}", f"{total} 个{word.zh}")
+        outcome = OUTCOMES[first_outcome] if len(refused) == 1 else Words("failed", "失败")
+        note = Words(f"{total} {outcome.en}", f"{total} 个{outcome.zh}")
     title = MODE_WORDS[rules.mode].box
     note_x = box.w - _RULES_NOTE_FROM_RIGHT
     note_width = widest(note, weight=600) + _TEXT_GAP if note else 0
@@ -334,9 +340,9 @@ def draw_rules_box(
         step_text = choice_words(rules, service)
         parts.append(numbered("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), 3, step_text))
     if not rules.endpoints:
-        words = Words("no endpoint", "没有端点")
+        caption = Words("no endpoint", "没有端点")
         y = box.h / 2 + _NO_RULES_BELOW_CENTER
-        parts.append(Label("rules/none", box.w / 2, y, words, fill="text:bad"))
+        parts.append(Label("rules/none", box.w / 2, y, caption, fill="text:bad"))
     return Group("rules", box.x, box.y, tuple(parts), layer=3)
 
 
@@ -356,10 +362,10 @@ def draw_rule_row(
     is_outside_only = row.key != REST and row.key not in rules.inside
     role = "purple" if is_outside_only else "orange"
     fill = "tint:vermillion" if row.is_stale else f"tint:{role}"
-    wire = "vermillion" if row.is_stale else role
+    stroke = "vermillion" if row.is_stale else role
     parts: list[Shape] = [Rect(f"rule#{row.key}", 0, 0, box.w, box.h, r=5, fill=fill)]
     y = box.h / 2
-    parts.append(Line(f"{name}/out", box.w, y, box.w + _STUB_LENGTH, y, stroke=wire, width=3))
+    parts.append(Line(f"{name}/out", box.w, y, box.w + _STUB_LENGTH, y, stroke=stroke, width=3))
     size = 15 if form == "slide" and box.h >= _MIN_HEIGHT_FOR_LARGE_TEXT else 13
     share = row.note or share_of(row, rules, service)
     if row.is_stale:
@@ -378,12 +384,14 @@ def draw_rule_row(
         left += _MARK_TO_TEXT
         # The NodePort chooses among its own endpoints, so it has a share of its own.
         outside_rules = rules._replace(inside=rules.outside)
-        own = share_of(row._replace(size=row.outside), outside_rules, service)
-        if own and form != "phone":
+        outside_share = share_of(row._replace(size=row.outside), outside_rules, service)
+        if outside_share and form != "phone":
             x = left + _TEXT_GAP
-            parts.append(text(f"{name}/outside/share", x, y, own, SHARE_WIDTH, weight=600))
-            left += widest(own, weight=600) + RULE_PADDING
-    destination = _destination(row, form, labels, is_brief=is_split)
+            parts.append(
+                text(f"{name}/outside/share", x, y, outside_share, SHARE_WIDTH, weight=600)
+            )
+            left += widest(outside_share, weight=600) + RULE_PADDING
+    destination = _label_destination(row, form, labels, is_brief=is_split)
     room = box.w - RULE_PADDING - left
     if isinstance(destination, str) and widest(destination) > room:
         destination = label_names(rules.endpoints, room)[row.key]
@@ -406,7 +414,7 @@ def share_of(row: RuleRow, rules: Rules, service: ServiceFacts) -> str | Words:
     return Words("all", "全部") if row.size == total else f"{row.size}/{total}"
 
 
-def _destination(row: RuleRow, form: str, labels: Labels, *, is_brief: bool) -> str | Words:
+def _label_destination(row: RuleRow, form: str, labels: Labels, *, is_brief: bool) -> str | Words:
     if row.key == REST:
         return Words("the rest" if is_brief else "to other Pods", "到其余 Pod")
     destination = labels[row.pod if form == "slide" else row.key]
@@ -422,14 +430,14 @@ def choose_other_nodes(
     """Return the nodes that get a box of their own."""
     longest = max(widest(labels[node.name]) for node in nodes)
     pitch = CHIP + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)
-    room = int((box.w + CHIP_GAP) // pitch)
-    if len(nodes) <= room:
+    capacity = int((box.w + CHIP_GAP) // pitch)
+    if len(nodes) <= capacity:
         return nodes
     ranked = sorted(
         nodes, key=lambda node: (node.name != acting, not node.problem, not node.is_stale)
     )
     # One box is reserved for the summary of the remaining nodes.
-    return tuple(node for node in nodes if node in ranked[: room - 1])
+    return tuple(node for node in nodes if node in ranked[: capacity - 1])
 
 
 @lru_cache(maxsize=64)
@@ -437,25 +445,25 @@ def draw_other_nodes(
     nodes: tuple[OtherNode, ...], acting: str, box: Box, labels: Labels = NO_LABELS
 ) -> Group:
     """Draw whether the rules of the other nodes are stale, and what their clients have lost."""
-    shown = list(choose_other_nodes(nodes, acting, box, labels))
-    if rest := [node for node in nodes if node not in shown]:
-        is_stale = any(node.is_stale for node in rest)
-        sent = None if rest[0].sent is None else sum(node.sent or 0 for node in rest)
-        lost = sum(node.lost for node in rest)
-        shown.append(OtherNode(f"+{len(rest)}", is_stale, sent, lost))
-    wide = (box.w + CHIP_GAP) / len(shown) - CHIP_GAP
+    visible = list(choose_other_nodes(nodes, acting, box, labels))
+    if folded := [node for node in nodes if node not in visible]:
+        is_stale = any(node.is_stale for node in folded)
+        sent = None if folded[0].sent is None else sum(node.sent or 0 for node in folded)
+        lost = sum(node.lost for node in folded)
+        visible.append(OtherNode(f"+{len(folded)}", is_stale, sent, lost))
+    width = (box.w + CHIP_GAP) / len(visible) - CHIP_GAP
     chips = (
-        _draw_other_node(node, Box((wide + CHIP_GAP) * place, 0, wide, box.h), acting, labels)
-        for place, node in enumerate(shown)
+        _draw_other_node(node, Box((width + CHIP_GAP) * column, 0, width, box.h), acting, labels)
+        for column, node in enumerate(visible)
     )
     return Group("others", box.x, box.y, tuple(chips), layer=3)
 
 
 def _draw_other_node(node: OtherNode, box: Box, acting: str, labels: Labels) -> Group:
-    is_rest = node.name.startswith("+")  # the summary of several nodes has a name such as "+3"
-    name = "others/more" if is_rest else f"others/{node.name}"
+    is_summary = node.name.startswith("+")  # the summary of several nodes has a name such as "+3"
+    name = "others/more" if is_summary else f"others/{node.name}"
     title: str | Words = node.name
-    if is_rest and (box.w > 1.25 * CHIP or not node.lost):
+    if is_summary and (box.w > 1.25 * CHIP or not node.lost):
         title = Words(f"{node.name} nodes", f"另 {node.name[1:]} 个节点")
     is_failing = node.is_stale or node.problem
     icon, role = ("cross", "vermillion") if is_failing else ("check", "green")
@@ -464,7 +472,7 @@ def _draw_other_node(node: OtherNode, box: Box, acting: str, labels: Labels) -> 
     edge = {"stroke": "orange", "width": 3.0} if node.name == acting else {"stroke": "line"}
     fill = "wash:vermillion" if is_failing else "card"
     label = bold_text(f"{name}/name", CHIP_NAME_X, box.level, title)
-    if not is_rest:
+    if not is_summary:
         label = name_text(label.id, CHIP_NAME_X, box.level, node.name, labels, weight=600)
     assert isinstance(label.text, str | Words), "a name is not a countdown"
     x = CHIP_NAME_X + _TEXT_GAP + widest(label.text, weight=600)
@@ -489,15 +497,17 @@ def _draw_tally(name: str, node: OtherNode, state: Words, box: Box) -> Iterator[
     end = box.x + box.w
     if node.lost:
         yield _draw_lost_count(f"{name}/lost", end, box.level, node.lost, "end")
-        end -= _lost_width(node.lost) + _COUNT_GAP
+        end -= _measure_lost_count(node.lost) + _COUNT_GAP
     brief = STALE if node.is_stale and not node.problem else state
     stale_width = widest(STALE) if node.is_stale else 0
-    sent = _sent_words(node.sent or 0, end - box.x - stale_width - (_MARK_WIDTH + _COUNT_GAP))
+    sent = _format_sent_count(
+        node.sent or 0, end - box.x - stale_width - (_MARK_WIDTH + _COUNT_GAP)
+    )
     if node.sent is not None and widest(sent) + _MARK_WIDTH <= end - box.x:
         yield body_right(f"{name}/sent", end, box.level, sent)
         mark_slot = _MARK_WIDTH + _TEXT_GAP
         end -= widest(sent) + mark_slot
         yield draw_mark(f"{name}/mark", end + mark_slot / 2, box.level, "others")
-    words = next((each for each in (state, brief) if widest(each) <= end - box.x), None)
-    if words is not None:
-        yield muted_text(f"{name}/state", box.x + 2, box.level, words)
+    caption = next((option for option in (state, brief) if widest(option) <= end - box.x), None)
+    if caption is not None:
+        yield muted_text(f"{name}/state", box.x + 2, box.level, caption)

@@ -105,7 +105,7 @@ class Entry(NamedTuple):
 def draw_service_box(service: ServiceFacts, layout: Layout) -> Group:
     """Draw the Service with its fields."""
     box = layout.service
-    fields = tuple(_fields(service))
+    fields = tuple(_list_fields(service))
     parts = list(_draw_frame("service", box, f"Service {service.name}"))
     if service.is_missing:
         parts.append(
@@ -138,7 +138,7 @@ def _draw_frame(name: str, box: Box, title: str) -> Iterator[Shape]:
     )
 
 
-def _fields(service: ServiceFacts) -> Iterator[tuple[str, str | Words]]:
+def _list_fields(service: ServiceFacts) -> Iterator[tuple[str, str | Words]]:
     if service.alias:
         yield "type", "ExternalName"
         return
@@ -147,16 +147,16 @@ def _fields(service: ServiceFacts) -> Iterator[tuple[str, str | Words]]:
     internal_policy = ", Local" if service.is_internal_local else ""
     yield "ClusterIP", (service.cluster_ip or "None") + internal_policy
     if service.port:
-        more = f", +{service.more_ports}" if service.more_ports else ""
+        extra_ports = f", +{service.more_ports}" if service.more_ports else ""
         protocol = "" if service.protocol == "TCP" else f" {service.protocol}"
-        yield "port", f"{service.port} → {service.target_port}{protocol}{more}"
+        yield "port", f"{service.port} → {service.target_port}{protocol}{extra_ports}"
     if service.node_port:
         yield "nodePort", f"{service.node_port}" + (", Local" if service.is_external_local else "")
     if service.affinity_seconds:
         yield "affinity", f"ClientIP, {service.affinity_seconds} s"
 
 
-def _without_prefixes(selector: str) -> str:
+def _strip_label_prefixes(selector: str) -> str:
     """Drop prefixes such as `app.kubernetes.io/`, which would leave no room for the values."""
     return re.sub(r"[\w.-]+/", "…", selector)
 
@@ -178,16 +178,20 @@ def _draw_table(
     for (name, value), (left, x, end, y) in zip(fields, places, strict=True):
         weight = 600 if name in {"selector", "ClusterIP"} and not is_wide else 400
         yield muted_text(f"service/{name}/name", left, y + shift, name)
-        words: str | Words = _without_prefixes(value) if isinstance(value, str) else value
-        if name == "selector" and isinstance(words, str) and widest(words, weight=weight) > end - x:
+        value_text: str | Words = _strip_label_prefixes(value) if isinstance(value, str) else value
+        if (
+            name == "selector"
+            and isinstance(value_text, str)
+            and widest(value_text, weight=weight) > end - x
+        ):
             # Further lines have no name before them, so they may reach further left.
-            rooms = [end - x, *[end - left] * spare_rows]
-            for row, line in enumerate(_break_selector(words, rooms)):
+            line_widths = [end - x, *[end - left] * spare_rows]
+            for row, line in enumerate(_break_selector(value_text, line_widths)):
                 shift = ROW * row
                 start = min(x, end - text_width(line))
                 yield body_text(f"service/selector{row or ''}", start, y + shift, line, label=value)
         else:
-            yield text(f"service/{name}", x, y + shift, words, end - x, weight=weight)
+            yield text(f"service/{name}", x, y + shift, value_text, end - x, weight=weight)
 
 
 def _place_column(first: _FieldPlace, count: int) -> list[_FieldPlace]:
@@ -200,7 +204,7 @@ def _place_two_columns(left_count: int, port_count: int, width: float) -> list[_
     return _place_column(left, left_count) + _place_column(ports, port_count)
 
 
-def _break_selector(selector: str, rooms: list[float]) -> list[str]:
+def _break_selector(selector: str, line_widths: list[float]) -> list[str]:
     """Break a selector after its keys and values. A line that is still too wide loses its middle.
 
     >>> _break_selector("app=recommendation-engine,tier=web", [170, 170, 170])
@@ -209,11 +213,14 @@ def _break_selector(selector: str, rooms: list[float]) -> list[str]:
     first, *pieces = re.split(r"(?<=[=,])", selector)
     lines = [first]
     for piece in pieces:
-        if len(lines) < len(rooms) and text_width(lines[-1] + piece) > rooms[len(lines) - 1]:
+        if (
+            len(lines) < len(line_widths)
+            and text_width(lines[-1] + piece) > line_widths[len(lines) - 1]
+        ):
             lines.append(piece.lstrip())
         else:
             lines[-1] += piece
-    return [label_name(line, room) for line, room in zip(lines, rooms, strict=False)]
+    return [label_name(line, room) for line, room in zip(lines, line_widths, strict=False)]
 
 
 @lru_cache(maxsize=64)
@@ -225,16 +232,16 @@ def draw_slice_box(
     parts = list(_draw_frame("slice", box, "EndpointSlice"))
     is_slide = layout.form.name == "slide"
     cells = [
-        (PADDING + CHIP_PITCH * place, float(SINGLE_ROW_Y)) for place in range(len(entries) + 1)
+        (PADDING + CHIP_PITCH * index, float(SINGLE_ROW_Y)) for index in range(len(entries) + 1)
     ]
     if any(text_width(labels[entry.pod or entry.endpoint]) > SHORT_NAME for entry in entries):
         # Only three long labels fit below the title, so a fourth goes beside it.
         left, middle, last = (PADDING + LONG_CHIP_PITCH * column for column in range(3))
         cells = [(x, SINGLE_ROW_Y) for x in (left, middle, last)]
         cells += [(last, TITLE_Y), (middle, TITLE_Y)]
-    for place, entry in enumerate(entries):
+    for index, entry in enumerate(entries):
         parts.append(
-            _draw_chip(entry, cells[place], labels) if is_slide else _draw_row(entry, place, labels)
+            _draw_chip(entry, cells[index], labels) if is_slide else _draw_row(entry, index, labels)
         )
     x, y = cells[len(entries)] if is_slide else (TABLE_X, FIRST_ROW_Y + ROW * len(entries))
     count, ready = rest
@@ -259,7 +266,7 @@ def _place_pod_column(labels: Labels) -> tuple[float, Labels]:
     return left, label_names(names, POD_END - left)
 
 
-def _draw_row(entry: Entry, place: int, labels: Labels) -> Group:
+def _draw_row(entry: Entry, index: int, labels: Labels) -> Group:
     icon, role = SIGNS[entry.state]
     name = f"slice/{entry.endpoint}"
     ink = "muted" if role == "grey" else f"text:{role}"
@@ -273,10 +280,10 @@ def _draw_row(entry: Entry, place: int, labels: Labels) -> Group:
         f"{name}/state", _ROW_STATE_X, 0, state_name, _ROW_STATE_WIDTH, fill=ink, weight=weight
     )
     parts = (address, pod, sign, state)
-    return Group(f"slice#{entry.endpoint}", 0, FIRST_ROW_Y + ROW * place, parts)
+    return Group(f"slice#{entry.endpoint}", 0, FIRST_ROW_Y + ROW * index, parts)
 
 
-def _draw_chip(entry: Entry, at: Point, labels: Labels) -> Group:
+def _draw_chip(entry: Entry, position: Point, labels: Labels) -> Group:
     icon, role = SIGNS[entry.state]
     name = f"slice/{entry.endpoint}"
     title = entry.pod or address_of(entry.endpoint)
@@ -284,7 +291,7 @@ def _draw_chip(entry: Entry, at: Point, labels: Labels) -> Group:
         Icon(f"{name}/sign", _CHIP_SIGN_X, 0, icon, size=17, fill=role),
         name_text(f"{name}/pod", _CHIP_NAME_X, 0, title, labels, size=16),
     )
-    return Group(f"slice#{entry.endpoint}", *at, parts)
+    return Group(f"slice#{entry.endpoint}", *position, parts)
 
 
 @lru_cache(maxsize=64)
@@ -331,11 +338,13 @@ def _draw_arrow(name: str, start: Point, end: Point) -> Group:
 
 
 def _draw_selector_arrow(service: ServiceFacts, selected: int, layout: Layout) -> Iterator[Shape]:
-    first = Words(f"selects {plural(selected, 'Pod')}", f"选中 {selected} 个 Pod")
-    most = 3 if layout.form.name == "page" else 0
-    terms: list[str | Words] = [*_without_prefixes(service.selector or "").split(",", most)]
+    count_text = Words(f"selects {plural(selected, 'Pod')}", f"选中 {selected} 个 Pod")
+    max_splits = 3 if layout.form.name == "page" else 0
+    terms: list[str | Words] = [
+        *_strip_label_prefixes(service.selector or "").split(",", max_splits)
+    ]
     if not service.selector:
-        first = Words(plural(selected, "endpoint"), f"{selected} 个端点")
+        count_text = Words(plural(selected, "endpoint"), f"{selected} 个端点")
     if service.selector == "":
         terms = [Words("no selector", "没有选择算符")]
     source = layout.service
@@ -343,14 +352,14 @@ def _draw_selector_arrow(service: ServiceFacts, selected: int, layout: Layout) -
     if layout.form.name == "phone":
         yield _draw_arrow("arrow/slice", (PHONE_ARROW_X, bottom(source)), (PHONE_ARROW_X, target.y))
         position = (PHONE_ARROW_X + PADDING, bottom(source) + _PHONE_COUNT_Y)
-        yield text("selects", *position, first, _LONG_NOTE_WIDTH, fill="text:blue")
+        yield text("selects", *position, count_text, _LONG_NOTE_WIDTH, fill="text:blue")
         return
     y = source.y + min(_MAX_SELECTOR_ARROW_Y, source.h / 2)
     middle = (right(source) + target.x) / 2
     room = target.x - right(source) - _SELECTOR_MARGINS
     style = {"anchor": "middle", "fill": "text:blue"}
     yield _draw_arrow("arrow/slice", (right(source), y), (target.x - 1, y))
-    yield text("selects", middle, y - _COUNT_ABOVE_ARROW, first, room, **style)
+    yield text("selects", middle, y - _COUNT_ABOVE_ARROW, count_text, room, **style)
     for row, term in enumerate(term for term in terms if term):
         term_y = y + _TERMS_BELOW_ARROW + ROW * row
         short_term = label_name(term, room) if isinstance(term, str) else term
@@ -362,12 +371,12 @@ def _draw_selector_arrow(service: ServiceFacts, selected: int, layout: Layout) -
 
 def _draw_proxy_note(service: ServiceFacts, mode: str, layout: Layout) -> Iterator[Shape]:
     top = bottom(layout.slice)
-    follows = Words("kube-proxy watches it", "kube-proxy 监视它，")
+    watches = Words("kube-proxy watches it", "kube-proxy 监视它，")
     writes = MODE_WORDS[mode].writes
     if not service.cluster_ip:
-        follows = Words("kube-proxy ignores it", "kube-proxy 不理会它，")
+        watches = Words("kube-proxy ignores it", "kube-proxy 不理会它，")
         writes = Words("writes no rules", "不写规则")
-    lines = [follows, Words(f"and {writes.en}", writes.zh)]
+    lines = [watches, Words(f"and {writes.en}", writes.zh)]
     is_phone = layout.form.name == "phone"
     inset = _PHONE_PROXY_ARROW_FROM_RIGHT if is_phone else _PROXY_ARROW_FROM_RIGHT
     x = right(layout.rules) - inset

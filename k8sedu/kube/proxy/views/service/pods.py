@@ -79,8 +79,8 @@ def draw_grounds(
 ) -> Group:
     """Draw each node as an area with its name."""
     node = layout.node
-    local = next((box for name, box in nodes if name == own), None)
-    outline = thread("node", _outline(layout, local), is_arrow=False).shapes[0]
+    local_pods = next((box for name, box in nodes if name == own), None)
+    outline = thread("node", _trace_node_outline(layout, local_pods), is_arrow=False).shapes[0]
     parts: list[Shape] = [replace(outline, fill="card", stroke="line", width=1)]
     y = bottom(node) - _NODE_NAME_FROM_BOTTOM
     name = name_text("node/name", node.x + NODE_NAME_X, y, own, labels)
@@ -88,30 +88,30 @@ def draw_grounds(
     x = node.x + _NODE_IP_OFFSET + widest(str(name.text), weight=600)
     if layout.form.name == "page" and x + widest(own_ip) <= LONG_LIVED_X:
         parts.append(text("node/ip", x, y, own_ip, _NODE_IP_WIDTH, fill="muted"))
-    for other, box in nodes:
-        if other != own:
-            parts.append(Rect(f"node/{other}", *box, r=10, fill="card", stroke="line", width=1))
+    for host, box in nodes:
+        if host != own:
+            parts.append(Rect(f"node/{host}", *box, r=10, fill="card", stroke="line", width=1))
         position = (box.x + NODE_NAME_X, box.y + _NODE_NAME_Y)
-        title = name_text(f"node/{other}/name", *position, other, labels)
-        words = title.text or Words("no node", "没有节点")
-        parts.append(replace(title, text=words, weight=600, fill="muted"))
+        title = name_text(f"node/{host}/name", *position, host, labels)
+        caption = title.text or Words("no node", "没有节点")
+        parts.append(replace(title, text=caption, weight=600, fill="muted"))
     return Group("nodes", 0, 0, tuple(parts))
 
 
-def _outline(layout: Layout, local: Box | None) -> list[Point]:
+def _trace_node_outline(layout: Layout, local_pods: Box | None) -> list[Point]:
     """Return the corners of the client's node. It reaches over to its own Pods, if it has any."""
     node = layout.node
     start = node.x, node.level
     corners = [(right(node), node.y), (right(node), bottom(node))]
-    if local is not None:
-        if local.y < node.y:
+    if local_pods is not None:
+        if local_pods.y < node.y:
             upper_x = right(layout.rules) + _UPPER_STEP_AFTER_RULES
         else:
-            upper_x = local.x - _UPPER_STEP_BEFORE_PODS
-        lower_x = local.x - _LOWER_STEP_BEFORE_PODS
-        upper_step = [(upper_x, node.y), (upper_x, local.y)]
-        right_side = [(right(local), local.y), (right(local), bottom(local))]
-        lower_step = [(lower_x, bottom(local)), (lower_x, bottom(node))]
+            upper_x = local_pods.x - _UPPER_STEP_BEFORE_PODS
+        lower_x = local_pods.x - _LOWER_STEP_BEFORE_PODS
+        upper_step = [(upper_x, node.y), (upper_x, local_pods.y)]
+        right_side = [(right(local_pods), local_pods.y), (right(local_pods), bottom(local_pods))]
+        lower_step = [(lower_x, bottom(local_pods)), (lower_x, bottom(node))]
         corners = upper_step + right_side + lower_step
     return [start, (node.x, node.y), *corners, (node.x, bottom(node)), start]
 
@@ -129,37 +129,39 @@ def draw_pod_box(
 ) -> Group:
     """Draw a Pod with its state and counts. `size` is the size of its name."""
     name = f"pod/{pod.endpoint}"
-    lines = max(len(served.answered), 2) if box.w < WIDE else 2
-    levels = _levels(box, 3 if is_stacked else lines)
+    line_count = max(len(served.answered), 2) if box.w < WIDE else 2
+    line_ys = _place_lines(box, 3 if is_stacked else line_count)
     # Where the free space of each line ends. Each count moves this to the left.
-    ends = [float(box.w - _RIGHT_PADDING)] * len(levels)
-    title = name_text(f"{name}/name", TEXT_X, levels[0], pod.name, labels, size=size, weight=600)
+    line_ends = [float(box.w - _RIGHT_PADDING)] * len(line_ys)
+    title = name_text(f"{name}/name", TEXT_X, line_ys[0], pod.name, labels, size=size, weight=600)
     is_small = is_stacked or text_width(labels[pod.name]) > SHORT_NAME
     # Zeros would only take the room of the problem that explains them.
     is_idle = pod.problem and not any(count for _, count in served.answered)
     counts: list[Shape] = []
-    for place, (origin, count) in enumerate(() if is_idle else served.answered):
-        line = 2 if is_stacked else place % len(levels)
+    for index, (origin, count) in enumerate(() if is_idle else served.answered):
+        line = 2 if is_stacked else index % len(line_ys)
         # The first count is emphasized.
-        letters = 13.0 if place or is_small else size + 2
-        weight = 400 if place else 600
-        at = ends[line], levels[line]
-        counts.append(body_right(f"{name}/{origin}", *at, str(count), size=letters, weight=weight))
-        ends[line] -= widest(str(count), letters, weight=weight) + _MARK_SLOT
-        mark_x = ends[line] + _MARK_IN_SLOT_X
-        counts.append(draw_mark(f"{name}/{origin}/mark", mark_x, levels[line], origin))
+        font_size = 13.0 if index or is_small else size + 2
+        weight = 400 if index else 600
+        position = line_ends[line], line_ys[line]
+        counts.append(
+            body_right(f"{name}/{origin}", *position, str(count), size=font_size, weight=weight)
+        )
+        line_ends[line] -= widest(str(count), font_size, weight=weight) + _MARK_SLOT
+        mark_x = line_ends[line] + _MARK_IN_SLOT_X
+        counts.append(draw_mark(f"{name}/{origin}/mark", mark_x, line_ys[line], origin))
     # The second line has the state, and the number of long-lived connections.
-    state_y = levels[1]
-    state_end = ends[1]
+    state_y = line_ys[1]
+    state_end = line_ends[1]
     if _shows_open_count(pod, served, state_end):
-        words = _open_words(served)
+        caption = _format_open_count(served)
         weight = 400 if served.answered else 600
-        counts.append(body_right(f"{name}/open", state_end, state_y, words, weight=weight))
-        state_end -= widest(words, weight=600) + _OPEN_COUNT_GAP
+        counts.append(body_right(f"{name}/open", state_end, state_y, caption, weight=weight))
+        state_end -= widest(caption, weight=600) + _OPEN_COUNT_GAP
     state = _draw_state(name, pod, served.lost, state_y, state_end - _STATE_MARGINS)
     parts = (_draw_pod_outline(pod, box), title, state, *counts)
     label = Words(f"pod {pod.name}", f"Pod {pod.name}")
-    details = _details(pod, served)
+    details = _list_details(pod, served)
     return Group(name, box.x, box.y, parts, layer=3, label=label, details=details, menu=menu)
 
 
@@ -182,16 +184,16 @@ def _shows_open_count(pod: PodFacts, served: Served, room: float) -> bool:
     return served.long_lived > 0 and room >= _OPEN_COUNT_WIDTH + widest(STATES[pod.state])
 
 
-def _open_words(served: Served) -> str | Words:
+def _format_open_count(served: Served) -> str | Words:
     count = served.long_lived
     return f"↔{count}" if served.answered else Words(f"{count} open", f"{count} 个连接")
 
 
-def _levels(box: Box, lines: int) -> list[float]:
+def _place_lines(box: Box, line_count: int) -> list[float]:
     """Return the y of each line of a Pod. Together, the lines are centered in the box."""
-    pitch = min(_MAX_LINE_PITCH, box.h / (lines + 0.2))  # a fifth of a line is padding
-    middle_line = (lines - 1) / 2
-    return [box.h / 2 + pitch * (line - middle_line) for line in range(lines)]
+    pitch = min(_MAX_LINE_PITCH, box.h / (line_count + 0.2))  # a fifth of a line is padding
+    middle_line = (line_count - 1) / 2
+    return [box.h / 2 + pitch * (line - middle_line) for line in range(line_count)]
 
 
 def _draw_state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> Label:
@@ -203,18 +205,18 @@ def _draw_state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> L
         return name_text(
             f"{name}/state", TEXT_X, y, address, label_names([address], room), fill="muted"
         )
-    words = STATES[pod.state]
+    caption = STATES[pod.state]
     if lost:
-        short = Words(f"{lost} lost", f"丢失 {lost}")
-        words = Words(f"{words.en}, {short.en}", f"{words.zh}，{short.zh}")
-        words = words if widest(words, weight=600) <= room else short
+        losses = Words(f"{lost} lost", f"丢失 {lost}")
+        caption = Words(f"{caption.en}, {losses.en}", f"{caption.zh}，{losses.zh}")
+        caption = caption if widest(caption, weight=600) <= room else losses
     _, role = SIGNS[pod.state]
     ink = "text:vermillion" if role == "vermillion" else "ink"
-    weight = 600 if widest(words, weight=600) <= room else 400
-    return text(f"{name}/state", TEXT_X, y, words, room, fill=ink, weight=weight)
+    weight = 600 if widest(caption, weight=600) <= room else 400
+    return text(f"{name}/state", TEXT_X, y, caption, room, fill=ink, weight=weight)
 
 
-def _details(pod: PodFacts, served: Served) -> tuple[Detail, ...]:
+def _list_details(pod: PodFacts, served: Served) -> tuple[Detail, ...]:
     state = pod.problem or STATES[pod.state]
     details: list[Detail] = [
         (Words("endpoint", "端点"), pod.endpoint),
@@ -244,17 +246,17 @@ def draw_rest_box(count: int, served: Served, box: Box, *, are_gone: bool = Fals
         end -= widest(lost) + _TEXT_GAP
         sums = ()
     elif served.long_lived is not None and not sums:
-        parts.append(body_right("pod/more/open", end, y, _open_words(served)))
-        end -= widest(_open_words(served)) + _TEXT_GAP
+        parts.append(body_right("pod/more/open", end, y, _format_open_count(served)))
+        end -= widest(_format_open_count(served)) + _TEXT_GAP
     for origin, number in reversed(sums):
         parts.append(body_right(f"pod/more/{origin}", end, y, str(number)))
         end -= widest(str(number)) + _NARROW_MARK_SLOT
         parts.append(draw_mark(f"pod/more/{origin}/mark", end + _MARK_IN_SLOT_X, y, origin))
-    words: str | Words = Words(f"+{count} more", f"另 {count} 个")
+    caption: str | Words = Words(f"+{count} more", f"另 {count} 个")
     if are_gone:
-        words = Words(f"+{count} gone", f"{count} 个已消失")
-    words = words if widest(words) <= end - TEXT_X else f"+{count}"
-    parts.append(text("pod/more/name", TEXT_X, y, words, end - TEXT_X))
+        caption = Words(f"+{count} gone", f"{count} 个已消失")
+    caption = caption if widest(caption) <= end - TEXT_X else f"+{count}"
+    parts.append(text("pod/more/name", TEXT_X, y, caption, end - TEXT_X))
     answered = [(FROM[origin], str(number)) for origin, number in served.answered]
     details = (*answered, (Words("lost", "丢失"), str(served.lost)))
     label = Words(plural(count, "more Pod"), f"另外 {count} 个 Pod")
@@ -264,18 +266,18 @@ def draw_rest_box(count: int, served: Served, box: Box, *, are_gone: bool = Fals
 @lru_cache(maxsize=8)
 def draw_no_pods(layout: Layout) -> Group:
     """Draw the empty place of the Pods."""
-    wide = layout.pods.w - 2 * INSET
+    width = layout.pods.w - 2 * INSET
     parts = (
         Rect(
             "pods/none/box",
             0,
             -EMPTY_HEIGHT // 2,
-            wide,
+            width,
             EMPTY_HEIGHT,
             r=8,
             stroke="grey",
             dashed=True,
         ),
-        Label("pods/none/text", wide / 2, 0, Words("no Pods", "没有 Pod"), fill="muted"),
+        Label("pods/none/text", width / 2, 0, Words("no Pods", "没有 Pod"), fill="muted"),
     )
     return Group("pods/none", layout.pods.x + INSET, layout.rules.level, parts)

@@ -97,10 +97,10 @@ def routing_scene(
 def _choose_headline(routing: Routing, layout: Layout) -> Words:
     if layout.others is None:
         return headline(routing)
-    shown = routing_node.choose_other_nodes(
+    visible_nodes = routing_node.choose_other_nodes(
         routing.others, routing.acting, layout.others, routing.labels
     )
-    return headline(routing, names_others=any(node.is_stale for node in shown))
+    return headline(routing, names_others=any(node.is_stale for node in visible_nodes))
 
 
 def _draw_objects(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
@@ -111,10 +111,10 @@ def _draw_objects(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shap
         for pod in rows.shown
         if pod.endpoint in listed
     )
-    rest = [listed[pod.endpoint] for pod in rows.folded if pod.endpoint in listed]
+    folded_states = [listed[pod.endpoint] for pod in rows.folded if pod.endpoint in listed]
     yield routing_objects.draw_service_box(service, layout)
     yield routing_objects.draw_slice_box(
-        entries, (len(rest), rest.count("ready")), layout, routing.labels
+        entries, (len(folded_states), folded_states.count("ready")), layout, routing.labels
     )
     selected = len(listed) if routing.selected is None else routing.selected
     yield routing_objects.draw_arrows(service, selected, routing.rules.mode, layout)

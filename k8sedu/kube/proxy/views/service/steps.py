@@ -44,26 +44,28 @@ class Beat(NamedTuple):
 
 def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
     """Return the steps of a change. The last one shows `after`, with the given caption."""
-    now = {pod.endpoint for pod in after.pods}
-    removed = tuple(pod._replace(state="dead") for pod in before.pods if pod.endpoint not in now)
+    current_endpoints = {pod.endpoint for pod in after.pods}
+    removed = tuple(
+        pod._replace(state="dead") for pod in before.pods if pod.endpoint not in current_endpoints
+    )
     changed = [pod for pod in (*after.pods, *removed) if pod not in before.pods]
     acting = changed[0].endpoint if changed else ""
     if before.listed == after.listed:
         acting = acting or ("service" if before.service != after.service else "rules")
         return [Beat(after._replace(acting=acting), said, POD if changed else RULES)]
-    early = before._replace(pods=(*after.pods, *removed), counts=after.counts, resting=())
+    pods_updated = before._replace(pods=(*after.pods, *removed), counts=after.counts, resting=())
     beats = []
     if changed:
-        beats.append(Beat(early._replace(acting=acting), _pods_changed(changed), POD))
+        beats.append(Beat(pods_updated._replace(acting=acting), _describe_pod_change(changed), POD))
     is_stale = before.rules.endpoints != after.rules.endpoints
-    listing = early._replace(
+    slice_updated = pods_updated._replace(
         listed=after.listed, rules=before.rules._replace(is_stale=is_stale), acting="slice"
     )
-    beats.append(Beat(listing, _slice_changed(before, after), SLICE))
+    beats.append(Beat(slice_updated, _describe_slice_change(before, after), SLICE))
     return [*beats, Beat(after._replace(acting="rules"), said, RULES)]
 
 
-def _pods_changed(changed: Sequence[PodFacts]) -> Words:
+def _describe_pod_change(changed: Sequence[PodFacts]) -> Words:
     pod = changed[0]
     if len(changed) > 1:
         return Words(
@@ -81,7 +83,7 @@ def _pods_changed(changed: Sequence[PodFacts]) -> Words:
     )
 
 
-def _slice_changed(before: Routing, after: Routing) -> Words:
+def _describe_slice_change(before: Routing, after: Routing) -> Words:
     changed = [pod for pod in after.pods if pod.endpoint in after.listed]
     changed = [pod for pod in changed if before.listed.get(pod.endpoint) != pod.state]
     if len(changed) == 1:
@@ -104,75 +106,89 @@ def traffic(
 ) -> list[Beat]:
     """Return the steps in which new connections travel. The last one is at `end_us`."""
     start = before._replace(resting=())
-    steps = _one if len(connections) == 1 else _many
-    return [*steps(start, connections, end_us), Beat(after, said, ARRIVAL)]
+    animate = _animate_one_connection if len(connections) == 1 else _animate_many_connections
+    return [*animate(start, connections, end_us), Beat(after, said, ARRIVAL)]
 
 
-def _one(start: Routing, connections: Sequence[Connection], end_us: int) -> Iterator[Beat]:
+def _animate_one_connection(
+    start: Routing, connections: Sequence[Connection], end_us: int
+) -> Iterator[Beat]:
     (connection,) = connections
     service = start.service
     start = start._replace(flights=(Flight(connection, end_us - 3 * STEP_US, end_us),))
-    looked_up = Words(
+    dns_caption = Words(
         f"**DNS resolves {service.name} to {service.cluster_ip},** whichever Pods exist.",
         f"**DNS 把 {service.name} 解析为 {service.cluster_ip}，** 与有哪些 Pod 无关。",
     )
-    yield Beat(start._replace(acting="dns"), looked_up, Words("DNS", "DNS"))
+    yield Beat(start._replace(acting="dns"), dns_caption, Words("DNS", "DNS"))
     address = socket_text(service.cluster_ip, service.port)
-    sent = Words(
+    connect_caption = Words(
         f"**The client connects to {address},** and its own node handles the first packet.",
         f"**客户端连接 {address}，** 第一个数据包由它所在的节点处理。",
     )
     start = start._replace(departed=(connection.origin,))
-    yield Beat(start, sent, Words("ClusterIP", "ClusterIP"))
+    yield Beat(start, connect_caption, Words("ClusterIP", "ClusterIP"))
     if connection.endpoint:
-        how = choice_words(start.rules, service)
-        chosen = Words(
-            f"**The destination becomes {connection.endpoint}** ({how.en}).",
-            f"**目的地址变为 {connection.endpoint}**（{how.zh}）。",
+        method = choice_words(start.rules, service)
+        rules_caption = Words(
+            f"**The destination becomes {connection.endpoint}** ({method.en}).",
+            f"**目的地址变为 {connection.endpoint}**（{method.zh}）。",
         )
     else:
-        chosen = Words("**The node finds no working endpoint.**", "**节点找不到可用的端点。**")
-    yield Beat(start._replace(acting="rules"), chosen, RULES)
+        rules_caption = Words(
+            "**The node finds no working endpoint.**", "**节点找不到可用的端点。**"
+        )
+    yield Beat(start._replace(acting="rules"), rules_caption, RULES)
 
 
-def _many(start: Routing, connections: Sequence[Connection], end_us: int) -> Iterator[Beat]:
+def _animate_many_connections(
+    start: Routing, connections: Sequence[Connection], end_us: int
+) -> Iterator[Beat]:
     """Start one dot per step. It stands for all connections since that of the previous dot."""
-    ends = _drawn(len(connections))
-    steps = len(ends) + FLIGHT - 1
-    first_us = end_us - steps * STEP_US
+    dot_numbers = _sample_connections(len(connections))
+    step_count = len(dot_numbers) + FLIGHT - 1
+    first_us = end_us - step_count * STEP_US
     flights = [
-        Flight(connections[end - 1], first_us + n * STEP_US, first_us + (n + FLIGHT) * STEP_US)
-        for n, end in enumerate(ends)
+        Flight(
+            connections[number - 1],
+            first_us + index * STEP_US,
+            first_us + (index + FLIGHT) * STEP_US,
+        )
+        for index, number in enumerate(dot_numbers)
     ]
     counts = Counter(start.counts)
-    arrived = 0
-    for step in range(steps):
+    arrived_count = 0
+    for step in range(step_count):
         landed = None
         if step >= FLIGHT:
-            counts = counts + counted(connections[arrived : ends[step - FLIGHT]])
-            arrived = ends[step - FLIGHT]
-            landed = connections[arrived - 1]
-        left = ends[min(step, len(ends)) - 1] if step else 0
+            counts = counts + counted(connections[arrived_count : dot_numbers[step - FLIGHT]])
+            arrived_count = dot_numbers[step - FLIGHT]
+            landed = connections[arrived_count - 1]
+        departed_count = dot_numbers[min(step, len(dot_numbers)) - 1] if step else 0
         oldest_flight = max(step - FLIGHT + 1, 0)
         in_flight = tuple(flights[oldest_flight : step + 1])
-        departed = tuple(each.origin for each in connections[arrived:left])
+        departed = tuple(
+            connection.origin for connection in connections[arrived_count:departed_count]
+        )
         routing = start._replace(counts=counts, flights=in_flight, departed=departed, ended=landed)
-        is_skipping = left > step
+        is_skipping = departed_count > step
         if is_skipping:
             yield Beat(routing, SKIPPING, FAST)
         else:
             yield Beat(routing, explanation(start), Words("connect", "发起连接"))
 
 
-def _drawn(count: int) -> list[int]:
+def _sample_connections(count: int) -> list[int]:
     """Return the numbers of the connections that get a dot, counted from 1.
 
-    >>> _drawn(4), _drawn(79)
+    >>> _sample_connections(4), _sample_connections(79)
     ([1, 2, 3, 4], [1, 2, 3, 4, 5, 6, 7, 8, 9, 19, 29, 39, 49, 59, 69, 79])
     """
-    first = min(count, ONE_BY_ONE)
-    later = (first + (count - first) * part // SAMPLES for part in range(1, SAMPLES + 1))
-    return sorted({*range(1, first + 1), *later})
+    leading_count = min(count, ONE_BY_ONE)
+    samples = (
+        leading_count + (count - leading_count) * part // SAMPLES for part in range(1, SAMPLES + 1)
+    )
+    return sorted({*range(1, leading_count + 1), *samples})
 
 
 def outcome_words(after: Routing, connections: Sequence[Connection]) -> Words:
@@ -180,69 +196,78 @@ def outcome_words(after: Routing, connections: Sequence[Connection]) -> Words:
     picture counts all connections of the session.
     """
     total = len(connections)
-    failed = [each for each in connections if each.outcome != "answered"]
+    failed = [connection for connection in connections if connection.outcome != "answered"]
     if not failed:
-        return _answered(after, connections)
-    kinds = {each.outcome for each in failed}
-    word = OUTCOMES[failed[0].outcome] if len(kinds) == 1 else Words("not answered", "没有得到响应")
-    if kinds == {"lost"}:
-        why = Words("a stale rule still leads to a dead Pod", "过期的规则仍通向已死亡的 Pod")
+        return _describe_success(after, connections)
+    outcomes = {connection.outcome for connection in failed}
+    outcome = (
+        OUTCOMES[failed[0].outcome] if len(outcomes) == 1 else Words("not answered", "没有得到响应")
+    )
+    if outcomes == {"lost"}:
+        reason = Words("a stale rule still leads to a dead Pod", "过期的规则仍通向已死亡的 Pod")
     elif total == 1:
-        why = Words("the node has no working endpoint", "节点没有可用的端点")
+        reason = Words("the node has no working endpoint", "节点没有可用的端点")
     else:
-        why = Words("the node has no working endpoint for them", "节点没有可用的端点")
+        reason = Words("the node has no working endpoint for them", "节点没有可用的端点")
     if total == 1:
         return Words(
-            f"**The connection is {word.en}:** {why.en}.", f"**连接{word.zh}：** {why.zh}。"
+            f"**The connection is {outcome.en}:** {reason.en}.",
+            f"**连接{outcome.zh}：** {reason.zh}。",
         )
-    if len(kinds) > 1:
-        why = Words("some rules are stale, and some are missing", "有的规则已过时，有的规则不存在")
+    if len(outcomes) > 1:
+        reason = Words(
+            "some rules are stale, and some are missing", "有的规则已过时，有的规则不存在"
+        )
     share = Words("All", "全部") if len(failed) == total else Words("Some", "部分")
     return Words(
-        f"**{share.en} new connections are {word.en}:** {why.en}.",
-        f"**{share.zh}新连接{word.zh}：** {why.zh}。",
+        f"**{share.en} new connections are {outcome.en}:** {reason.en}.",
+        f"**{share.zh}新连接{outcome.zh}：** {reason.zh}。",
     )
 
 
-def _local_policy(after: Routing, connections: Sequence[Connection]) -> Words | None:
+def _describe_local_policy(after: Routing, connections: Sequence[Connection]) -> Words | None:
     """Say which of the addresses in use lead only to Pods on the node, if any does."""
     service = after.service
     is_local = {"ClusterIP": service.is_internal_local, "NodePort": service.is_external_local}
-    used = {"NodePort" if each.origin == "outside" else "ClusterIP" for each in connections}
-    local = [name for name in is_local if name in used and is_local[name]]
+    used_addresses = {
+        "NodePort" if connection.origin == "outside" else "ClusterIP" for connection in connections
+    }
+    local = [name for name in is_local if name in used_addresses and is_local[name]]
     if not local:
         return None
-    if len(local) == len(used):
+    if len(local) == len(used_addresses):
         return Words("the policy Local uses only Pods on the node", "Local 策略只用本节点的 Pod")
-    (other,) = used - {*local}
+    (cluster_wide,) = used_addresses - {*local}
     return Words(
-        f"the {local[0]} is Local, but the {other} uses all nodes",
-        f"{local[0]} 的策略是 Local，{other} 则使用所有节点",
+        f"the {local[0]} is Local, but the {cluster_wide} uses all nodes",
+        f"{local[0]} 的策略是 Local，{cluster_wide} 则使用所有节点",
     )
 
 
-def _answered(after: Routing, connections: Sequence[Connection]) -> Words:
+def _describe_success(after: Routing, connections: Sequence[Connection]) -> Words:
     total = len(connections)
-    used = {each.endpoint for each in connections}
+    endpoints = {connection.endpoint for connection in connections}
     if total == 1:
-        name = next(pod.name for pod in after.pods if pod.endpoint in used)
+        name = next(pod.name for pod in after.pods if pod.endpoint in endpoints)
         return Words(
             f"**{name} answers.** Click the dot for its addresses, or a rule for its text.",
             f"**{name} 响应了。** 点击圆点查看地址，点击规则查看原文。",
         )
-    idle = [pod.name for pod in after.pods if pod.state == "not ready"]
-    why = Words(
+    unready = [pod.name for pod in after.pods if pod.state == "not ready"]
+    reason = Words(
         "the client’s node chooses among the ready Pods", "客户端所在节点在就绪的 Pod 中选择"
     )
     if after.service.affinity_seconds:
-        why = Words(
+        reason = Words(
             "session affinity keeps a client on one Pod", "会话亲和性让客户端固定到一个 Pod"
         )
-    elif local := _local_policy(after, connections):
-        why = local
-    elif len(idle) == 1:
-        why = Words(f"{idle[0]} is not ready, so it gets none", f"{idle[0]} 未就绪，所以一个也没有")
+    elif local := _describe_local_policy(after, connections):
+        reason = local
+    elif len(unready) == 1:
+        reason = Words(
+            f"{unready[0]} is not ready, so it gets none", f"{unready[0]} 未就绪，所以一个也没有"
+        )
     return Words(
-        f"**The new connections reach {plural(len(used), 'Pod')}:** {why.en}.",
-        f"**新连接到达 {len(used)} 个 Pod：** {why.zh}。",
+        f"**The new connections reach {plural(len(endpoints), 'Pod')}:** {reason.en}.",
+        f"**新连接到达 {len(endpoints)} 个 Pod：** {reason.zh}。",
     )

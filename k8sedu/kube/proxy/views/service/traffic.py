@@ -54,11 +54,11 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
         role = "orange" if key == REST or key in routing.rules.inside else "purple"
         if routing.is_stale(key):
             role = "vermillion"
-        way = outbound(rule, rows.pods[key], layout)
-        yield _draw_line(f"line#{key}", way, role, LINE_WIDTH)
+        path = outbound(rule, rows.pods[key], layout)
+        yield _draw_line(f"line#{key}", path, role, LINE_WIDTH)
         if is_split and role == "orange" and key in map(rows.key, routing.rules.outside):
-            beside = tuple((x, y + _PARALLEL_OFFSET) for x, y in way)
-            yield _draw_line(f"line/outside#{key}", beside, "purple", LINE_WIDTH)
+            parallel_path = tuple((x, y + _PARALLEL_OFFSET) for x, y in path)
+            yield _draw_line(f"line/outside#{key}", parallel_path, "purple", LINE_WIDTH)
     if is_split and not routing.rules.outside:
         x, y = layout.from_outside[-1]
         y += _DEAD_END_OFFSET
@@ -69,22 +69,24 @@ def _draw_direct_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator
     """Draw the lines of a headless Service, which lead from the client straight to the Pods."""
     ready = (endpoint for endpoint, state in routing.listed.items() if state == "ready")
     for key in dict.fromkeys(map(rows.key, ready)):
-        yield _draw_line(f"line#{key}", _direct_way(rows.pods[key], layout), "orange", LINE_WIDTH)
+        yield _draw_line(
+            f"line#{key}", _trace_direct_path(rows.pods[key], layout), "orange", LINE_WIDTH
+        )
 
 
 def draw_direct_connection(name: str, rows: Rows, layout: Layout) -> Iterator[Shape]:
     """Draw a connection to the address of one Pod, which fails once that Pod is dead."""
     for pod in (pod for pod in rows.shown if pod.name == name):
-        way = _direct_way(rows.pods[pod.endpoint], layout)
-        _, (left, y), (fork_x, _), bend, _ = way
+        path = _trace_direct_path(rows.pods[pod.endpoint], layout)
+        _, (left, y), (fork_x, _), bend, _ = path
         is_dead = pod.state == "dead"
-        yield _draw_line("direct", way, "vermillion" if is_dead else "orange", LINE_WIDTH)
+        yield _draw_line("direct", path, "vermillion" if is_dead else "orange", LINE_WIDTH)
         yield Label("direct/text", (left + fork_x) / 2, y - _DIRECT_LABEL_RISE, pod.endpoint)
         if is_dead:
             yield Icon("direct/cross", *bend, "cross", size=22, fill="text:vermillion", layer=6)
 
 
-def _direct_way(pod: Box, layout: Layout) -> Way:
+def _trace_direct_path(pod: Box, layout: Layout) -> Way:
     start, end = layout.inbound
     _, y = end
     fork = (right(layout.rules) - _DIRECT_FORK_FROM_RIGHT, y)
@@ -93,15 +95,15 @@ def _direct_way(pod: Box, layout: Layout) -> Way:
 
 
 @lru_cache(maxsize=256)
-def _draw_line(name: str, way: Way, role: str, width: float) -> Group:
-    return thread(name, way, role=role, width=width, dashed=role == "vermillion", layer=1)
+def _draw_line(name: str, path: Way, role: str, width: float) -> Group:
+    return thread(name, path, role=role, width=width, dashed=role == "vermillion", layer=1)
 
 
 def draw_dots(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     """Draw the connections that are on their way, or else the latest ones."""
     for flight in routing.flights:
-        before, after = _ways(flight.connection, rows, layout)
-        yield _draw_moving_dot(flight, before, after, *_pod_and_mode(flight.connection, routing))
+        to_rules, to_pod = _trace_paths(flight.connection, rows, layout)
+        yield _draw_moving_dot(flight, to_rules, to_pod, *_pod_and_mode(flight.connection, routing))
     yield from _draw_resting_dots(routing, rows, layout)
     if routing.ended is not None and routing.ended.origin != "others":
         yield from _draw_cross(routing.ended, routing, rows, layout)
@@ -112,45 +114,47 @@ def _pod_and_mode(connection: Connection, routing: Routing) -> tuple[str, str]:
     return pod.name if pod is not None else "–", routing.rules.mode
 
 
-def _ways(connection: Connection, rows: Rows, layout: Layout) -> tuple[Way, Way]:
+def _trace_paths(connection: Connection, rows: Rows, layout: Layout) -> tuple[Way, Way]:
     """Return the way of a connection to the rules, and from there to its Pod if it has one."""
-    before = layout.from_outside if connection.origin == "outside" else layout.inbound
+    to_rules = layout.from_outside if connection.origin == "outside" else layout.inbound
     key = rows.key(connection.endpoint)
     if not connection.endpoint or key not in rows.rules:
-        return before, ()
-    return before, outbound(rows.rules[key], rows.pods[key], layout)
+        return to_rules, ()
+    return to_rules, outbound(rows.rules[key], rows.pods[key], layout)
 
 
-def _draw_dot(name: str, at: Point, connection: Connection, pod: str, mode: str) -> Shape:
+def _draw_dot(name: str, position: Point, connection: Connection, pod: str, mode: str) -> Shape:
     number = connection.number
     label = Words(f"connection {number}", f"第 {number} 个连接")
     details = connection_details(connection, pod, mode)
-    return draw_mark(name, *at, connection.origin, r=DOT, layer=2, label=label, details=details)
+    return draw_mark(
+        name, *position, connection.origin, r=DOT, layer=2, label=label, details=details
+    )
 
 
 @lru_cache(maxsize=256)
-def _draw_moving_dot(flight: Flight, before: Way, after: Way, pod: str, mode: str) -> Group:
+def _draw_moving_dot(flight: Flight, to_rules: Way, to_pod: Way, pod: str, mode: str) -> Group:
     """Draw a dot that follows a line with corners. A ramp is straight, so each stretch is the ramp
     of one group, and the groups are nested.
     """
     name = f"dot/{flight.connection.number}"
-    inside_client = _beyond(before[1], before[0])
-    inside_rules = _beyond(before[-2], before[-1])
-    way = (inside_client, *before[1:-1], inside_rules)
-    hidden = len(way) - 1  # the next stretch passes below the rules
-    if after:
-        inside_pod = _beyond(after[-2], after[-1])
-        way += (*after[:-1], inside_pod)
-    lengths = [math.dist(*stretch) for stretch in pairwise(way)]
-    if after:
-        lengths[hidden] *= HIDDEN
+    inside_client = _extend_into_box(to_rules[1], to_rules[0])
+    inside_rules = _extend_into_box(to_rules[-2], to_rules[-1])
+    path = (inside_client, *to_rules[1:-1], inside_rules)
+    hidden_index = len(path) - 1  # the next stretch passes below the rules
+    if to_pod:
+        inside_pod = _extend_into_box(to_pod[-2], to_pod[-1])
+        path += (*to_pod[:-1], inside_pod)
+    lengths = [math.dist(*stretch) for stretch in pairwise(path)]
+    if to_pod:
+        lengths[hidden_index] *= HIDDEN
     span_us = flight.until_us - flight.from_us
-    shares = (done / sum(lengths) for done in accumulate(lengths, initial=0))
-    times = [flight.from_us + round(span_us * share) for share in shares]
-    shape = _draw_dot(name, way[0], flight.connection, pod, mode)
-    for number, ((x1, y1), (x2, y2)) in enumerate(pairwise(way)):
-        x = _move_by(x2 - x1, times[number], times[number + 1])
-        y = _move_by(y2 - y1, times[number], times[number + 1])
+    shares = (distance / sum(lengths) for distance in accumulate(lengths, initial=0))
+    times_us = [flight.from_us + round(span_us * share) for share in shares]
+    shape = _draw_dot(name, path[0], flight.connection, pod, mode)
+    for number, ((x1, y1), (x2, y2)) in enumerate(pairwise(path)):
+        x = _move_by(x2 - x1, times_us[number], times_us[number + 1])
+        y = _move_by(y2 - y1, times_us[number], times_us[number + 1])
         shape = Group(f"{name}/way/{number}", x, y, (shape,), layer=2)
     assert isinstance(shape, Group)
     return shape
@@ -160,44 +164,53 @@ def _move_by(distance: float, from_us: int, until_us: int) -> Ramp | float:
     return Ramp(from_us, until_us, 0.0, distance) if distance else 0.0
 
 
-def _beyond(origin: Point, edge: Point) -> Point:
+def _extend_into_box(origin: Point, edge: Point) -> Point:
     """Return the point just behind the edge of a box, where a dot is out of sight."""
-    return _along((origin, edge), 1 + _HIDING_DEPTH / math.dist(origin, edge))
+    return _interpolate((origin, edge), 1 + _HIDING_DEPTH / math.dist(origin, edge))
 
 
-def _along(way: Sequence[Point], share: float) -> Point:
-    (x1, y1), (x2, y2) = way
+def _interpolate(stretch: Sequence[Point], share: float) -> Point:
+    (x1, y1), (x2, y2) = stretch
     return x1 + (x2 - x1) * share, y1 + (y2 - y1) * share
 
 
 def _draw_resting_dots(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     """Draw the latest connections on both sides of the rules, so that the reader can click one."""
-    places: dict[tuple[str, str], Connection] = {}
+    latest_by_row: dict[tuple[str, str], Connection] = {}
     for connection in routing.resting:
-        places[connection.origin, rows.key(connection.endpoint)] = connection
+        latest_by_row[connection.origin, rows.key(connection.endpoint)] = connection
     for origin in ("client", "outside"):
-        own = [connection for (source, _), connection in places.items() if source == origin]
-        most = 1 if layout.form.name == "phone" else len(RESTING_SHARES)
-        for place, connection in enumerate(own[-most:]):
-            before, _ = _ways(connection, rows, layout)
-            at = _along(before[:2], RESTING_SHARES[place])
+        connections = [
+            connection for (source, _), connection in latest_by_row.items() if source == origin
+        ]
+        max_dots = 1 if layout.form.name == "phone" else len(RESTING_SHARES)
+        for index, connection in enumerate(connections[-max_dots:]):
+            to_rules, _ = _trace_paths(connection, rows, layout)
+            position = _interpolate(to_rules[:2], RESTING_SHARES[index])
             yield _draw_dot(
-                f"dot/{connection.number}/sent", at, connection, *_pod_and_mode(connection, routing)
+                f"dot/{connection.number}/sent",
+                position,
+                connection,
+                *_pod_and_mode(connection, routing),
             )
-        for connection in own:
+        for connection in connections:
             yield from _draw_arrival(connection, routing, rows, layout)
 
 
 def _draw_arrival(
     connection: Connection, routing: Routing, rows: Rows, layout: Layout
 ) -> Iterator[Shape]:
-    _, after = _ways(connection, rows, layout)
+    _, to_pod = _trace_paths(connection, rows, layout)
     name = f"dot/{connection.number}"
     is_outside = connection.origin == "outside"
-    if after and not (is_outside and layout.form.name == "phone"):
-        slanted_stretch = after[1:3]
-        at = _along(slanted_stretch, _OUTSIDE_ARRIVAL_SHARE if is_outside else _ARRIVAL_SHARE)
-        yield _draw_dot(f"{name}/arrived", at, connection, *_pod_and_mode(connection, routing))
+    if to_pod and not (is_outside and layout.form.name == "phone"):
+        slanted_stretch = to_pod[1:3]
+        position = _interpolate(
+            slanted_stretch, _OUTSIDE_ARRIVAL_SHARE if is_outside else _ARRIVAL_SHARE
+        )
+        yield _draw_dot(
+            f"{name}/arrived", position, connection, *_pod_and_mode(connection, routing)
+        )
     yield from _draw_cross(connection, routing, rows, layout)
 
 
@@ -207,8 +220,8 @@ def _draw_cross(
     """Draw a cross where a connection has failed: at a dead Pod, or at the rules."""
     if connection.outcome == "answered":
         return
-    before, after = _ways(connection, rows, layout)
-    end = after[-1] if after else before[-1]
+    to_rules, to_pod = _trace_paths(connection, rows, layout)
+    end = to_pod[-1] if to_pod else to_rules[-1]
     yield Icon(
         f"failed/{connection.number}",
         *end,

@@ -113,7 +113,7 @@ def headline(routing: Routing, *, names_others: bool = True) -> Words:
     """
     pod = routing.find_subject()
     if pod is not None and routing.misreported():
-        return _slice_lags(pod)
+        return _describe_lagging_slice(pod)
     if pod is not None and pod.state == "dead":
         return Words(
             f"{pod.name} is gone, but a stale rule on {routing.node} still leads to it",
@@ -125,19 +125,23 @@ def headline(routing: Routing, *, names_others: bool = True) -> Words:
             f"EndpointSlice 已更新，但 {routing.node} 的规则已过时",
         )
     if stale := [node.name for node in routing.others if node.is_stale]:
-        who = Words(f"{len(stale)} nodes still have", f"另外 {len(stale)} 个节点")
+        subject = Words(f"{len(stale)} nodes still have", f"另外 {len(stale)} 个节点")
         if len(stale) == 1 and not names_others:
-            who = Words("one node still has", "另一个节点")
+            subject = Words("one node still has", "另一个节点")
         elif len(stale) == 1:
-            who = Words(f"{stale[0]} still has", f" {stale[0]} ")
+            subject = Words(f"{stale[0]} still has", f" {stale[0]} ")
         return Words(
-            f"{routing.node} is up to date, but {who.en} stale rules",
-            f"{routing.node} 已同步，但{who.zh}的规则仍然过期",
+            f"{routing.node} is up to date, but {subject.en} stale rules",
+            f"{routing.node} 已同步，但{subject.zh}的规则仍然过期",
         )
-    return _settled(routing) if routing.service.cluster_ip else _without_address(routing)
+    return (
+        _describe_steady_state(routing)
+        if routing.service.cluster_ip
+        else _describe_dns_only_service(routing)
+    )
 
 
-def _slice_lags(pod: PodFacts) -> Words:
+def _describe_lagging_slice(pod: PodFacts) -> Words:
     state = STATES[pod.state]
     return Words(
         f"{pod.name} is {state.en}, but the EndpointSlice lags behind",
@@ -145,7 +149,7 @@ def _slice_lags(pod: PodFacts) -> Words:
     )
 
 
-def _settled(routing: Routing) -> Words:
+def _describe_steady_state(routing: Routing) -> Words:
     if published := routing.published_unready():
         name = published[0].name
         return Words(
@@ -163,7 +167,7 @@ def _settled(routing: Routing) -> Words:
     if not count:
         return Words("The Service has no ready endpoint", "Service 没有就绪的端点")
     if has_local_node_port(routing.rules, routing.service) and not is_local:
-        return _local_node_port(routing)
+        return _describe_local_node_port(routing)
     state = STATES[routing.listed.get(inside[0], "ready")]
     is_pod = any(pod.node for pod in routing.pods)
     noun = Words("Pod", " Pod") if is_pod else Words("endpoint", "端点")
@@ -177,7 +181,7 @@ def _settled(routing: Routing) -> Words:
     return Words(f"One stable address leads to {pods}", f"一个固定地址通向 {pods_zh}")
 
 
-def _local_node_port(routing: Routing) -> Words:
+def _describe_local_node_port(routing: Routing) -> Words:
     count = len(routing.rules.outside)
     if not count:
         return Words(
@@ -190,7 +194,7 @@ def _local_node_port(routing: Routing) -> Words:
     )
 
 
-def _without_address(routing: Routing) -> Words:
+def _describe_dns_only_service(routing: Routing) -> Words:
     if routing.service.alias:
         return Words("The Service is only a DNS alias", "这个 Service 只是一个 DNS 别名")
     count = sum(state == "ready" for state in routing.listed.values())
@@ -244,27 +248,31 @@ def connection_details(connection: Connection, pod: str, mode: str) -> tuple[Det
 def rule_details(endpoint: str, rules: Rules, service: ServiceFacts) -> tuple[Detail, ...]:
     """Return what a rule does, and its text as the tool of its mode prints it."""
     lines = (("", line) for line in rule_lines(endpoint, rules, service))
-    return (("", _rule_sentence(endpoint, rules, service)), *lines)
+    return (("", _explain_rule(endpoint, rules, service)), *lines)
 
 
-def _rule_sentence(endpoint: str, rules: Rules, service: ServiceFacts) -> Words:
+def _explain_rule(endpoint: str, rules: Rules, service: ServiceFacts) -> Words:
     if rules.mode == "userspace":
         return Words(
             f"No rule names {endpoint}: kube-proxy takes it from a list in memory.",
             f"没有规则提到 {endpoint}：kube-proxy 从内存中的列表里选出它。",
         )
     peers = rules.inside if endpoint in rules.inside else rules.outside
-    place = peers.index(endpoint) + 1
-    left = len(peers) - place + 1
+    position = peers.index(endpoint) + 1
+    remaining = len(peers) - position + 1
     if rules.mode != "iptables" or service.affinity_seconds:
         return Words(
-            f"Endpoint {place} of {len(peers)}, in {rules.mode} mode:",
-            f"{rules.mode} 模式下 {len(peers)} 个端点中的第 {place} 个：",
+            f"Endpoint {position} of {len(peers)}, in {rules.mode} mode:",
+            f"{rules.mode} 模式下 {len(peers)} 个端点中的第 {position} 个：",
         )
-    share = Words(f"1/{left} of the", f"其中的 1/{left}") if left > 1 else Words("all", "全部")
+    share = (
+        Words(f"1/{remaining} of the", f"其中的 1/{remaining}")
+        if remaining > 1
+        else Words("all", "全部")
+    )
     return Words(
-        f"Rule {place} of {len(peers)} takes {share.en} connections that reach it:",
-        f"连接到达第 {place} 条规则（共 {len(peers)} 条）时，它接走{share.zh}：",
+        f"Rule {position} of {len(peers)} takes {share.en} connections that reach it:",
+        f"连接到达第 {position} 条规则（共 {len(peers)} 条）时，它接走{share.zh}：",
     )
 
 
@@ -281,33 +289,35 @@ def rule_lines(endpoint: str, rules: Rules, service: ServiceFacts) -> Iterator[s
     is_local = service.is_internal_local if is_inside else service.is_external_local
     if rules.mode == "iptables":
         chain = chains_of(port).local if is_local else chains_of(port).cluster
-        yield from _iptables(endpoint, peers, chain, port, service.affinity_seconds)
+        yield from _format_iptables_rules(endpoint, peers, chain, port, service.affinity_seconds)
     elif rules.mode == "nftables":
-        yield from _nftables(endpoint, peers, port, is_local=is_local)
+        yield from _format_nftables_rules(endpoint, peers, port, is_local=is_local)
     elif rules.mode == "ipvs":
         address = socket_text(service.cluster_ip, service.port)
         server = address if is_inside else f"NODE_IP:{service.node_port}"
         yield f"-a -{service.protocol[0].lower()} {server} -r {endpoint} -m -w 1"
 
 
-def _iptables(
-    endpoint: str, peers: tuple[str, ...], chain: str, port: ServicePortName, seconds: int
+def _format_iptables_rules(
+    endpoint: str, peers: tuple[str, ...], chain: str, port: ServicePortName, affinity_s: int
 ) -> Iterator[str]:
     protocol = port.protocol.lower()
     target = endpoint_chain(str(port), protocol, endpoint)
-    left = len(peers) - peers.index(endpoint)
-    chance = (
-        f" -m statistic --mode random --probability {rule_probability(left)}" if left > 1 else ""
+    remaining = len(peers) - peers.index(endpoint)
+    random_match = (
+        f" -m statistic --mode random --probability {rule_probability(remaining)}"
+        if remaining > 1
+        else ""
     )
     recent = f" -m recent --name {target}"
-    if seconds:
-        yield f"-A {chain}{recent} --rcheck --seconds {seconds} --reap -j {target}"
-    yield f"-A {chain}{chance} -j {target}"
-    remember = f"{recent} --set" if seconds else ""
+    if affinity_s:
+        yield f"-A {chain}{recent} --rcheck --seconds {affinity_s} --reap -j {target}"
+    yield f"-A {chain}{random_match} -j {target}"
+    remember = f"{recent} --set" if affinity_s else ""
     yield f"-A {target}{remember} -m {protocol} -p {protocol} -j DNAT --to-destination {endpoint}"
 
 
-def _nftables(
+def _format_nftables_rules(
     endpoint: str, peers: tuple[str, ...], port: ServicePortName, *, is_local: bool
 ) -> Iterator[str]:
     target = f"endpoint-{endpoint_base_of(port, Backend(*socket_of(endpoint)))}"
