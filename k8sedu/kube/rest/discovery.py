@@ -84,12 +84,12 @@ def _lines(found: Resource) -> Iterable[dict[str, Any]]:
         "singularName": found.singular,
         "namespaced": found.namespaced,
         "kind": found.kind,
+        "verbs": list(found.verbs),
+        **_describe_aliases(found),
     }
-    line |= {"verbs": list(found.verbs)} | (
-        {"shortNames": list(found.short)} if found.short else {}
-    )
-    line |= {"categories": list(found.categories)} if found.categories else {}
-    yield line | ({"storageVersionHash": storage_hash(found)} if "watch" in found.verbs else {})
+    if "watch" in found.verbs:
+        line["storageVersionHash"] = storage_hash(found)
+    yield line
     for name in found.subresources:
         subresource = SUBRESOURCES[name]
         group, _, version = subresource.version.rpartition("/")
@@ -105,6 +105,11 @@ def _lines(found: Resource) -> Iterable[dict[str, Any]]:
         }
 
 
+def _describe_aliases(resource: Resource) -> dict[str, list[str]]:
+    aliases = {"shortNames": list(resource.short), "categories": list(resource.categories)}
+    return {key: names for key, names in aliases.items() if names}
+
+
 def storage_hash(found: Resource) -> str:
     """Return a hash of the storage version of a resource: eight bytes.
 
@@ -112,11 +117,8 @@ def storage_hash(found: Resource) -> str:
     >>> storage_hash(Resource("apps/v1", "deployments", "Deployment", cls=Deployment))
     '8aSe+NMegvE='
     """
-    version = found.cls.API_VERSION
-    cls = found.cls
-    digest = sha256(
-        f"{version.rpartition('/')[0]}/{version.rpartition('/')[2]}/{cls.KIND}".encode()
-    ).digest()
+    group, _, version = found.cls.API_VERSION.rpartition("/")
+    digest = sha256(f"{group}/{version}/{found.cls.KIND}".encode()).digest()
     return base64.b64encode(digest[:8]).decode()
 
 
@@ -124,7 +126,8 @@ def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
     """Return the aggregated response: either the core API, or all other groups."""
     items = []
     for name, served in _by_group(catalog).items():
-        if core == bool(name):
+        is_core_group = name == ""
+        if is_core_group != core:
             continue
         entries = [
             {
@@ -144,28 +147,31 @@ def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
 
 
 def _described(found: Resource) -> dict[str, Any]:
-    def kind(name: str, version: str = "") -> dict[str, str]:
-        group, _, last = version.rpartition("/")
-        return {"group": group, "version": last, "kind": name}
-
     document: dict[str, Any] = {
         "resource": found.name,
-        "responseKind": kind(found.kind),
+        "responseKind": _describe_kind(found.kind),
         "scope": "Namespaced" if found.namespaced else "Cluster",
         "singularResource": found.singular,
         "verbs": list(found.verbs),
     }
-    document |= {"shortNames": list(found.short)} if found.short else {}
-    document |= {"categories": list(found.categories)} if found.categories else {}
-    subresources = [
-        {
-            "subresource": name,
-            "responseKind": kind(
-                subresource.kind.format(found.kind) or found.kind, subresource.version
-            ),
-            "verbs": list(subresource.verbs),
-        }
-        for name in found.subresources
-        for subresource in [SUBRESOURCES[name]]
-    ]
-    return document | ({"subresources": subresources} if subresources else {})
+    document |= _describe_aliases(found)
+    if found.subresources:
+        document["subresources"] = [
+            _describe_subresource(found, name) for name in found.subresources
+        ]
+    return document
+
+
+def _describe_subresource(resource: Resource, name: str) -> dict[str, Any]:
+    subresource = SUBRESOURCES[name]
+    kind = subresource.kind.format(resource.kind) or resource.kind
+    return {
+        "subresource": name,
+        "responseKind": _describe_kind(kind, subresource.version),
+        "verbs": list(subresource.verbs),
+    }
+
+
+def _describe_kind(kind: str, api_version: str = "") -> dict[str, str]:
+    group, _, version = api_version.rpartition("/")
+    return {"group": group, "version": version, "kind": kind}

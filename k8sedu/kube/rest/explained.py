@@ -483,8 +483,8 @@ def explained(type_name: str, field: str = "") -> str:
     if not field:
         return _sentences().get(type_name.removeprefix("V2"), "")
     is_kind = {"apiVersion", "kind", "metadata"} <= fields(type_name).keys()
-    sentence = _sentences().get(f"{type_name} {field}") or (
-        _sentences().get(f"* {field}", "") if is_kind else ""
-    )
+    sentence = _sentences().get(f"{type_name} {field}", "")
+    if not sentence and is_kind:
+        sentence = _sentences().get(f"* {field}", "")
     default = _defaults().get(type_name.removeprefix("V2"), {}).get(field)
     return f"{sentence[:-1]}; {default} by default." if sentence and default else sentence

@@ -29,8 +29,9 @@ def form_of(request: Request) -> str:
     for whole objects.
     """
     for part in request.header("accept").split(","):
-        words = dict(word.strip().partition("=")[::2] for word in part.split(";")[1:])
-        kind = part.split(";")[0].strip()
+        kind, *assignments = (text.strip() for text in part.split(";"))
+        split_assignments = (assignment.partition("=") for assignment in assignments)
+        words = {name: value for name, _, value in split_assignments}
         if words.get("as") in FORMS and "protobuf" not in kind:
             return words["as"]
         if kind in {"application/json", "*/*"}:
@@ -100,14 +101,13 @@ def whole_list(resource: Resource, found: Iterable[ApiObject], metadata: Documen
     resources.
     """
     items = [whole(resource, item) for item in found]
+    kind = f"{resource.kind}List"
     if resource.cls.IS_CUSTOM:
         metadata = {"continue": "", **metadata}
-        kind = {"apiVersion": resource.version, "items": items, "kind": f"{resource.kind}List"}
-        return {**kind, "metadata": metadata}
+        return {"apiVersion": resource.version, "items": items, "kind": kind, "metadata": metadata}
     for item in items:
         del item["kind"], item["apiVersion"]
-    kind = {"kind": f"{resource.kind}List", "apiVersion": resource.version}
-    return {**kind, "metadata": metadata, "items": items}
+    return {"kind": kind, "apiVersion": resource.version, "metadata": metadata, "items": items}
 
 
 def _table(
@@ -137,7 +137,9 @@ class EventWriter:
     """
 
     def __init__(self, request: Request, resource: Resource) -> None:
-        self.request, self.resource, self.form = request, resource, form_of(request)
+        self.request = request
+        self.resource = resource
+        self.form = form_of(request)
         self._is_first = True
 
     def __call__(self, event: WatchEvent, now_ms: int) -> bytes:

@@ -48,8 +48,6 @@ def health(path: str, *, is_verbose: bool) -> str:
     >>> health("livez", is_verbose=False), health("livez", is_verbose=True).splitlines()[2]
     ('ok', '[+]etcd ok')
     """
-    return (
-        "".join(f"[+]{name} ok\n" for name in CHECKS) + f"{path} check passed\n"
-        if is_verbose
-        else "ok"
-    )
+    if not is_verbose:
+        return "ok"
+    return "".join(f"[+]{name} ok\n" for name in CHECKS) + f"{path} check passed\n"

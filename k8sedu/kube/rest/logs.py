@@ -48,11 +48,13 @@ def lines_of(
         is_timed=is_timed or bool(since),
     )
     if since:
+        # Each line begins with its timestamp, so comparing the texts compares the times.
         written = [line for line in written if line >= since]
     if since and not is_timed:
         written = [line.partition(" ")[2] for line in written]
     tail = query.get("tailLines", "")
-    yield from written[max(0, len(written) - int(tail)) :] if tail.isdecimal() else written
+    first_line = max(0, len(written) - int(tail)) if tail.isdecimal() else 0
+    yield from written[first_line:]
 
 
 def guesses_of(pod: Pod, name: str, nodes: Nodes) -> list[str]:
@@ -64,7 +66,7 @@ def _since(query: Mapping[str, str], now_ms: int) -> str:
     """Return the time of the first line to include; "" to include all lines."""
     seconds = query.get("sinceSeconds", "")
     if seconds.isdecimal():
-        return to_text(now_ms - 1000 * int(seconds))[:-1]
+        return to_text(now_ms - 1000 * int(seconds)).removesuffix("Z")
     return query.get("sinceTime", "").removesuffix("Z")
 
 
@@ -120,7 +122,7 @@ class FollowedLog:
 
     def __init__(self, read: Callable[[], tuple[list[str], bool]], *, skipped: int = 0) -> None:
         self._read = read
-        self._seen = skipped
+        self._sent_count = skipped
 
     def receive(self) -> list[LogEvent]:
         """Return the new lines.
@@ -130,8 +132,8 @@ class FollowedLog:
         [('LINE', 'two'), ('END', '')]
         """
         lines, is_running = self._read()
-        fresh = lines[self._seen :]
-        self._seen = max(self._seen, len(lines))
+        fresh = lines[self._sent_count :]
+        self._sent_count = max(self._sent_count, len(lines))
         events = [LogEvent("LINE", line) for line in fresh]
         return events if is_running else [*events, LogEvent("END", "")]
 

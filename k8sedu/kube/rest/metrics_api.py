@@ -124,5 +124,6 @@ def usage_warnings(result: object) -> tuple[str, ...]:
     """Return the warning for a result in which an autoscaler reports the usage of its Pods."""
     items = result.items if isinstance(result, Listing) else (result,)
     autoscalers = (item for item in items if isinstance(item, HorizontalPodAutoscaler))
-    has_usage = any(metric.type for each in autoscalers for metric in each.status.current_metrics)
-    return (MADE_UP,) * has_usage
+    statuses = (autoscaler.status for autoscaler in autoscalers)
+    has_usage = any(metric.type for status in statuses for metric in status.current_metrics)
+    return (MADE_UP,) if has_usage else ()

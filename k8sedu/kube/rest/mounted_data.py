@@ -56,9 +56,11 @@ def _follows(pod: Pod, found: ApiObject) -> bool:
         if not (mount.sub_path or mount.sub_path_expr)
     }
     volumes = (volume.document() for volume in pod.spec.volumes if volume.name in mounted)
-    sources = (
-        source.get(SOURCES[found.KIND]) or {}
-        for volume in volumes
-        for source in (volume.get("projected") or {}).get("sources") or [volume]
-    )
-    return any(found.name in {source.get("name"), source.get("secretName")} for source in sources)
+    for volume in volumes:
+        # A projected volume lists its sources; any other volume is its own source.
+        projection = volume.get("projected") or {}
+        for source in projection.get("sources") or [volume]:
+            reference = source.get(SOURCES[found.KIND]) or {}
+            if found.name in {reference.get("name"), reference.get("secretName")}:
+                return True
+    return False

@@ -77,7 +77,9 @@ SIMPLE: Mapping[str, Document] = {
     "?": {"type": "boolean"},
     "*": {},
 }
-V2, V3 = "#/definitions/", "#/components/schemas/"
+"""Symbol of a scalar type in `api.txt` → its schema. There, `[T]` is a list and `{T}` a mapping."""
+V2 = "#/definitions/"
+V3 = "#/components/schemas/"
 """The prefix of references in OpenAPI 2 and 3."""
 ONLY_IN_VERSION_3 = ("nullable", "oneOf", "anyOf", "allOf", "not", "default")
 INT_OR_STRING = "io.k8s.apimachinery.pkg.util.intstr.IntOrString"
@@ -108,18 +110,18 @@ def schema_name(type_name: str) -> str:
     >>> schema_name("DeploymentSpec"), schema_name("ObjectMeta")
     ('io.k8s.api.apps.v1.DeploymentSpec', 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
     """
-    plain = type_name.removeprefix("V2") if type_name.startswith("V2") else type_name
+    plain = type_name.removeprefix("V2")
     version = "autoscaling/v2" if plain != type_name else _homes().get(type_name, "core/v1")
     home = "io.k8s.apimachinery.pkg.apis" if version == "meta/v1" else "io.k8s.api"
     return f"{home}.{version.replace('/', '.')}.{plain}"
 
 
 def schema(type_name: str, place: str) -> Document:
-    """Return the schema of a type; `place` is the prefix of references."""
+    """Return the schema of a type, whose references begin with the given prefix."""
     listed = {name: field for name, field in fields(type_name).items() if field.is_in(MODELLED)}
-    type_schema: Document = {"type": "object"} | (
-        {"description": text} if (text := explained(type_name)) else {}
-    )
+    type_schema: Document = {"type": "object"}
+    if text := explained(type_name):
+        type_schema["description"] = text
     if needed := [name for name in REQUIRED.get(type_name, "").split() if name in listed]:
         type_schema["required"] = needed
     if listed:
@@ -138,10 +140,9 @@ def _described(field: Document, text: str, place: str) -> Document:
     """Return a field with its description. In OpenAPI 3 a reference may have no siblings."""
     if not text:
         return field
-    return {
-        "description": text,
-        **({"allOf": [field]} if "$ref" in field and place == V3 else field),
-    }
+    if "$ref" in field and place == V3:
+        return {"description": text, "allOf": [field]}
+    return {"description": text, **field}
 
 
 def _field(name: str, holds: str, owner: str, place: str) -> Document:
@@ -153,11 +154,8 @@ def _field(name: str, holds: str, owner: str, place: str) -> Document:
     if holds == "*" and place == V3:  # older clients read OpenAPI 2, and accept only a mapping here
         return {"type": "object"}
     field_schema = _held(holds, place)
-    key = (
-        merge_key(name, "spec" if owner == "ServiceSpec" else "containers")
-        if holds[:1] == "["
-        else None
-    )
+    parent_field = "spec" if owner == "ServiceSpec" else "containers"
+    key = merge_key(name, parent_field) if holds.startswith("[") else None
     if key:
         field_schema |= {"x-kubernetes-patch-merge-key": key}
     if key or name in UNIONS:
@@ -213,10 +211,8 @@ def index(catalog: Catalog, prefix: str = "") -> Document:
     for version in dict.fromkeys(resource.version for resource in catalog):
         names = [resource.name for resource in catalog if resource.version == version]
         path = f"{'apis' if '/' in version else 'api'}/{version}"
-        digits = (
-            f"{sum((place + 1) * sum(map(ord, name)) for place, name in enumerate(names)):032X}"
-        )
-        paths[path] = {"serverRelativeURL": f"{prefix}/openapi/v3/{path}?hash={digits}"}
+        checksum = sum(position * sum(map(ord, name)) for position, name in enumerate(names, 1))
+        paths[path] = {"serverRelativeURL": f"{prefix}/openapi/v3/{path}?hash={checksum:032X}"}
     return {"paths": paths}
 
 
@@ -302,23 +298,22 @@ def _paths(found: Resource) -> Iterator[tuple[str, Document]]:
         for name in ("dryRun", "fieldManager", "fieldValidation")
     ]
     base = found.path("{namespace}")
-    for path, verbs in (
-        (base, {"get": "list", "post": "create"}),
-        (f"{base}/{{name}}", {"get": "get", "patch": "patch", "put": "update"}),
-    ):
-        yield (
-            path,
-            {
-                method: {
-                    "parameters": words,
-                    "responses": {},
-                    "x-kubernetes-action": verb,
-                    GROUP_KIND: _group_kind(found),
-                }
-                for method, verb in verbs.items()
-                if verb in found.verbs
-            },
-        )
+    verbs_by_path = {
+        base: {"get": "list", "post": "create"},
+        f"{base}/{{name}}": {"get": "get", "patch": "patch", "put": "update"},
+    }
+    for path, verbs in verbs_by_path.items():
+        operations = {
+            method: {
+                "parameters": words,
+                "responses": {},
+                "x-kubernetes-action": verb,
+                GROUP_KIND: _group_kind(found),
+            }
+            for method, verb in verbs.items()
+            if verb in found.verbs
+        }
+        yield path, operations
 
 
 # -- OpenAPI 2, for clients before 1.27 ------------------------------------------------------------
@@ -352,16 +347,14 @@ def everything(catalog: Catalog) -> Document:
 
 
 def as_protobuf(document: Document) -> bytes:
-    """Return an OpenAPI 2 document as protobuf, which an older kubectl requires."""
+    """Return an OpenAPI 2 document as protobuf, which an older kubectl requires. The numbers here
+    and below are field numbers in OpenAPIv2.proto.
+    """
     info = _text(1, document["info"]["title"]) + _text(2, document["info"]["version"])
     paths = b"".join(
-        encode_bytes(2, _text(1, path) + encode_bytes(2, _path_item(item)))
-        for path, item in document["paths"].items()
+        _encode_named_value(2, path, _path_item(item)) for path, item in document["paths"].items()
     )
-    named = b"".join(
-        encode_bytes(1, _text(1, name) + encode_bytes(2, _schema(definition)))
-        for name, definition in document["definitions"].items()
-    )
+    named = _encode_named_schemas(document["definitions"])
     return (
         _text(1, document["swagger"])
         + encode_bytes(2, info)
@@ -374,63 +367,56 @@ METHODS = {"get": 2, "put": 3, "post": 4, "patch": 8}
 
 
 def _path_item(item: Document) -> bytes:
-    return b"".join(
-        encode_bytes(METHODS[method], _operation(operation))
-        for method, operation in sorted(item.items(), key=lambda each: METHODS[each[0]])
-    )
+    methods = sorted(item, key=lambda method: METHODS[method])
+    return b"".join(encode_bytes(METHODS[method], _operation(item[method])) for method in methods)
 
 
 def _operation(found: Document) -> bytes:
     """Return an operation with its query parameters and its kind."""
-    words = b"".join(
-        encode_bytes(
-            8,
-            encode_bytes(
-                1,
-                encode_bytes(
-                    2,
-                    encode_bytes(
-                        3, _text(2, "query") + _text(4, parameter["name"]) + _text(6, "string")
-                    ),
-                ),
-            ),
-        )
+    parameters = b"".join(
+        encode_bytes(8, _encode_query_parameter(parameter["name"]))
         for parameter in found["parameters"]
     )
-    return words + encode_bytes(9, b"") + _extension(13, found[GROUP_KIND])
+    responses = encode_bytes(9, b"")
+    return parameters + responses + _extension(13, found[GROUP_KIND])
+
+
+def _encode_query_parameter(name: str) -> bytes:
+    query_parameter = _text(2, "query") + _text(4, name) + _text(6, "string")
+    non_body_parameter = encode_bytes(3, query_parameter)
+    parameter = encode_bytes(2, non_body_parameter)
+    return encode_bytes(1, parameter)
 
 
 def _schema(found: Document) -> bytes:
     """Return a schema as protobuf; the fields are in the order of their numbers."""
-    parts = [_text(1, found["$ref"])] if "$ref" in found else []
-    parts += [_text(2, found["format"])] if "format" in found else []
-    parts += [_text(4, found["description"])] if "description" in found else []
+    text_fields = {"$ref": 1, "format": 2, "description": 4}
+    parts = [_text(number, found[name]) for name, number in text_fields.items() if name in found]
     parts += [_text(19, name) for name in found.get("required", ())]
-    parts += (
-        [encode_bytes(21, encode_bytes(1, _schema(found["additionalProperties"])))]
-        if isinstance(found.get("additionalProperties"), dict)
-        else []
-    )
-    parts += [encode_bytes(22, _text(1, found["type"]))] if "type" in found else []
-    parts += (
-        [encode_bytes(23, encode_bytes(1, _schema(found["items"])))] if "items" in found else []
-    )
+    if isinstance(found.get("additionalProperties"), dict):
+        value_schema = _schema(found["additionalProperties"])
+        parts.append(encode_bytes(21, encode_bytes(1, value_schema)))
+    if "type" in found:
+        parts.append(encode_bytes(22, _text(1, found["type"])))
+    if "items" in found:
+        parts.append(encode_bytes(23, encode_bytes(1, _schema(found["items"]))))
     if "properties" in found:
-        parts += [
-            encode_bytes(
-                25,
-                b"".join(
-                    encode_bytes(1, _text(1, name) + encode_bytes(2, _schema(property_schema)))
-                    for name, property_schema in found["properties"].items()
-                ),
-            )
-        ]
+        parts.append(encode_bytes(25, _encode_named_schemas(found["properties"])))
     parts += [_extension(31, found[name], name) for name in sorted(found) if name.startswith("x-")]
     return b"".join(parts)
 
 
 def _extension(number: int, value: Any, name: str = GROUP_KIND) -> bytes:
-    return encode_bytes(number, _text(1, name) + encode_bytes(2, _text(2, json.dumps(value))))
+    return _encode_named_value(number, name, _text(2, json.dumps(value)))
+
+
+def _encode_named_schemas(schemas: Mapping[str, Document]) -> bytes:
+    return b"".join(_encode_named_value(1, name, _schema(schemas[name])) for name in schemas)
+
+
+def _encode_named_value(number: int, name: str, value: bytes) -> bytes:
+    """Return one entry of a mapping, which protobuf stores as repeated pairs."""
+    return encode_bytes(number, _text(1, name) + encode_bytes(2, value))
 
 
 def _text(number: int, text: str) -> bytes:

@@ -52,11 +52,8 @@ def document_of(request: Request, kind: str = "") -> Any:
             return next((each.value for each in documents(request.body.decode(), twice=[])), {})
         document = json_of(request.body, merges=bool(kind))
         if kind and not isinstance(document, Mapping | None):
-            raise BadRequestError(
-                NO_OBJECT.format(
-                    {list: "array", str: "string", bool: "bool"}.get(type(document), "number")
-                )
-            )
+            json_type = {list: "array", str: "string", bool: "bool"}.get(type(document), "number")
+            raise BadRequestError(NO_OBJECT.format(json_type))
     except UnsupportedMediaTypeError:
         raise
     except (ValueError, ApiError) as error:
@@ -90,11 +87,8 @@ def _unrecognized(error: Exception, body: bytes, kind: str) -> BadRequestError:
         )
     start = body[:MOST_SHOWN]
     more = " ..." if len(body) > MOST_SHOWN else ""
-    shown = (
-        (start.decode(errors="replace") if body[:1] == b"{" else start.hex()) + more
-        if body
-        else "<empty>"
-    )
+    start_text = start.decode(errors="replace") if body.startswith(b"{") else start.hex()
+    shown = start_text + more if body else "<empty>"
     return BadRequestError(
         f"the object provided is unrecognized (must be of type {kind}): {why} ({shown})"
     )
@@ -111,8 +105,10 @@ def json_of(body: bytes, *, merges: bool = False) -> Any:
     try:
         return loads(text, object_pairs_hook=_merged if merges else None)
     except json.JSONDecodeError as error:
-        if error.pos == 0 and not error.msg.startswith(("Expecting", "Unterminated", "Unexpected")):
-            raise BadRequestError(error.msg) from None  # a limit of ours, for which Go has no words
+        is_python_message = error.msg.startswith(("Expecting", "Unterminated", "Unexpected"))
+        if error.pos == 0 and not is_python_message:
+            # One of our own limits was exceeded, for which Go has no message.
+            raise BadRequestError(error.msg) from None
         raise BadRequestError(invalid_json(text, error)) from None
 
 

@@ -38,8 +38,11 @@ class Field(NamedTuple):
 
     name: str
     collection: str
+    """`[` for a list, `{` for a mapping, or empty."""
     kind: str
+    """`:` message, `^` inlined message, `#` integer, `?` boolean, `*` bytes; empty for a string."""
     type: str
+    """The name of the message, if the field contains one."""
 
 
 def read(body: bytes) -> dict[str, Any]:
@@ -59,9 +62,11 @@ def read(body: bytes) -> dict[str, Any]:
             " Kubernetes client"
         )
     try:
-        parts = {number: item for number, _, item, _ in fields(body[len(MAGIC) :])}
+        # Field 1 of the envelope has the version and kind, and field 2 the object.
+        parts = _numbered(body[len(MAGIC) :])
         named = {number: item.decode() for number, _, item, _ in fields(parts.get(1, b""))}
-        version, kind = named.get(1, ""), named.get(2, "")
+        version = named.get(1, "")
+        kind = named.get(2, "")
         return {
             "apiVersion": version,
             "kind": kind,
@@ -101,9 +106,11 @@ def _read(message: str, data: bytes) -> dict[str, Any]:
         if field.collection == "[":
             message_values.setdefault(field.name, []).append(_value(field, item, package, wire))
         elif field.collection == "{":
-            pair = {key: value for key, _, value, _ in fields(item)}
-            value = _value(field, pair.get(2, b"" if field.kind != "#" else 0), package, wire)
-            message_values.setdefault(field.name, {})[pair.get(1, b"").decode()] = value
+            entry = _numbered(item)  # the key is field 1, and the value field 2
+            zero_value = 0 if field.kind == "#" else b""
+            value = _value(field, entry.get(2, zero_value), package, wire)
+            key = entry.get(1, b"").decode()
+            message_values.setdefault(field.name, {})[key] = value
         elif field.kind == "^":
             message_values |= _read(_named(field.type, package), item)
         else:
@@ -126,7 +133,7 @@ def _value(field: Field, item: Any, package: str, wire: int) -> Any:
     if field.kind == "?":
         return bool(item)
     if field.kind == "#":
-        return item - UINT64 if item >= UINT64 // 2 else item
+        return item - UINT64 if item >= UINT64 // 2 else item  # two's complement
     return item.decode()
 
 
@@ -149,7 +156,8 @@ UNIX_S = 1_767_225_600
 
 def _int_or_string(data: bytes) -> int | str:
     parts = _numbered(data)
-    return parts.get(3, b"").decode() if parts.get(1) else int(parts.get(2, 0))
+    is_string = parts.get(1)
+    return parts.get(3, b"").decode() if is_string else int(parts.get(2, 0))
 
 
 def _raw(data: bytes) -> Any:
@@ -189,9 +197,9 @@ def messages() -> list[tuple[str, str]]:
 @cache
 def _fields(message: str) -> Mapping[int, Field]:
     """Return the fields of a message, by number."""
-    matches = (_FIELD.fullmatch(word) for word in _lines().get(message, "").split())
-    return {
-        int(match[2]): Field(match[1], match[3], match[4], match[5])
-        for match in matches
-        if match is not None
-    }
+    by_number = {}
+    for declaration in _lines().get(message, "").split():
+        if match := _FIELD.fullmatch(declaration):
+            name, number, collection, kind, type_name = match.groups()
+            by_number[int(number)] = Field(name, collection, kind, type_name)
+    return by_number

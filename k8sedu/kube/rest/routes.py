@@ -29,8 +29,8 @@ class NoPageError(ApiError, LookupError):
 def place_of(path: str, catalog: Catalog) -> Place:
     """Resolve a path.
 
-    >>> found = place_of("/apis/apps/v1/namespaces/shop/deployments/web/scale", Catalog())
-    >>> found.resource.kind, found.namespace, found.name, found.subresource
+    >>> place = place_of("/apis/apps/v1/namespaces/shop/deployments/web/scale", Catalog())
+    >>> place.resource.kind, place.namespace, place.name, place.subresource
     ('Deployment', 'shop', 'web', 'scale')
 
     Raises:
@@ -38,27 +38,31 @@ def place_of(path: str, catalog: Catalog) -> Place:
         UnknownResourceError: the version, resource or subresource does not exist.
     """
     words = path.strip("/").split("/")
-    group, version, rest = (
-        ("", words[1], words[2:]) if words[0] == "api" else (words[1], words[2], words[3:])
-    )
+    if words[0] == "api":
+        group = ""
+        version = words[1]
+        rest = words[2:]
+    else:
+        group = words[1]
+        version = words[2]
+        rest = words[3:]
     namespace = ""
+    # "status" and "finalize" are subresources of the Namespace itself.
     if rest[0] == "namespaces" and len(rest) > 2 and rest[2] not in {"status", "finalize"}:
         namespace = rest[1]
         rest = rest[2:]
     resource = catalog.find(group, version, rest[0])
     if resource is None:
-        raise (
-            UnknownResourceError
-            if any(resource.group == group for resource in catalog)
-            else NoPageError
-        )
+        if any(served.group == group for served in catalog):
+            raise UnknownResourceError
+        raise NoPageError
     if namespace and not resource.namespaced:
         # Otherwise a role in that namespace would grant access to objects of the whole cluster.
         raise UnknownResourceError
-    name, subresource = (*rest[1:], "", "")[:2]
-    if (len(rest) > 3 and subresource != "proxy") or (
-        subresource and subresource not in resource.subresources
-    ):
+    name = rest[1] if len(rest) > 1 else ""
+    subresource = rest[2] if len(rest) > 2 else ""
+    is_too_long = len(rest) > 3 and subresource != "proxy"
+    if is_too_long or (subresource and subresource not in resource.subresources):
         raise UnknownResourceError
     return Place(resource, namespace, name, subresource)
 

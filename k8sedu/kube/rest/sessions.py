@@ -73,7 +73,8 @@ def request_of(line: Fault) -> Request:
         "user-agent": program,
         "content-type": LONG.get(arguments.type, arguments.type or JSON),
     }
-    headers |= {"impersonate-user": speaks} if speaks else {}
+    if speaks:
+        headers["impersonate-user"] = speaks
     return Request.of(arguments.method, arguments.target, headers, arguments.body.encode())
 
 

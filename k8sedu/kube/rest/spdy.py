@@ -88,9 +88,9 @@ class Spdy:
 
     def __init__(self, *, is_server: bool = True) -> None:
         self.is_server = is_server
-        self._waiting = b""
-        self._packer = zlib.compressobj(zdict=DICTIONARY)
-        self._unpacker = zlib.decompressobj(zdict=DICTIONARY)
+        self._buffer = b""
+        self._compressor = zlib.compressobj(zdict=DICTIONARY)
+        self._decompressor = zlib.decompressobj(zdict=DICTIONARY)
         self.reply = b""
         """Bytes to send back immediately: answers to pings."""
 
@@ -106,7 +106,7 @@ class Spdy:
 
     def send(self, stream: int, data: bytes, *, is_last: bool = False) -> bytes:
         """Return a frame with data for a stream."""
-        return _HEAD.pack(stream, FIN * is_last, len(data) >> 16, len(data) & 0xFFFF) + data
+        return _pack_frame(stream, FIN if is_last else 0, data)
 
     def _packed(self, headers: dict[str, str]) -> bytes:
         block = struct.pack(">I", len(headers))
@@ -114,7 +114,7 @@ class Spdy:
             block += b"".join(
                 struct.pack(">I", len(part.encode())) + part.encode() for part in pair
             )
-        return self._packer.compress(block) + self._packer.flush(zlib.Z_SYNC_FLUSH)
+        return self._compressor.compress(block) + self._compressor.flush(zlib.Z_SYNC_FLUSH)
 
     # -- receiving ---------------------------------------------------------------------------------
 
@@ -124,42 +124,42 @@ class Spdy:
         Raises:
             SpdyError: the bytes are not valid SPDY.
         """
-        self._waiting += data
+        self._buffer += data
         events: list[Event] = []
-        while len(self._waiting) >= _HEAD.size:
-            first, flags, high, low = _HEAD.unpack_from(self._waiting)
+        while len(self._buffer) >= _HEAD.size:
+            first, flags, high, low = _HEAD.unpack_from(self._buffer)
             end = _HEAD.size + (high << 16 | low)
-            if len(self._waiting) < end:
+            if len(self._buffer) < end:
                 break
-            body = self._waiting[_HEAD.size : end]
-            self._waiting = self._waiting[end:]
-            if first >> 16 & CONTROL:
-                events += self._control(first & 0xFFFF, flags, body)
+            body = self._buffer[_HEAD.size : end]
+            self._buffer = self._buffer[end:]
+            is_control_frame = (first >> 16) & CONTROL
+            if is_control_frame:
+                events += self._handle_control_frame(first & 0xFFFF, flags, body)
             else:
                 events.append(Received(first, body, bool(flags & FIN)))
         return events
 
-    def _control(self, kind: int, flags: int, body: bytes) -> list[Event]:
+    def _handle_control_frame(self, kind: int, flags: int, body: bytes) -> list[Event]:
         if kind == PING:
             self.reply += _control(PING, body)
         elif kind == RST_STREAM:
             return [Received(struct.unpack_from(">I", body)[0], b"", is_last=True)]
         elif kind in {SYN_STREAM, SYN_REPLY, HEADERS}:
             skipped = 10 if kind == SYN_STREAM else 4
-            headers = self._headers(
-                body[skipped:]
-            )  # always decompressed, since each block depends on the earlier ones
+            # Always decompress the headers, since each block depends on the earlier ones.
+            headers = self._headers(body[skipped:])
             if kind == SYN_STREAM:
                 stream = struct.unpack_from(">I", body)[0]
-                return [
-                    Opened(stream, headers),
-                    *([Received(stream, b"", is_last=True)] if flags & FIN else []),
-                ]
+                events: list[Event] = [Opened(stream, headers)]
+                if flags & FIN:
+                    events.append(Received(stream, b"", is_last=True))
+                return events
         return []
 
     def _headers(self, packed: bytes) -> dict[str, str]:
         try:
-            block = self._unpacker.decompress(packed)
+            block = self._decompressor.decompress(packed)
             count = struct.unpack_from(">I", block)[0]
             offset = 4
             words = []
@@ -173,6 +173,8 @@ class Spdy:
 
 
 def _control(kind: int, body: bytes) -> bytes:
-    return (
-        _HEAD.pack((CONTROL | VERSION) << 16 | kind, 0, len(body) >> 16, len(body) & 0xFFFF) + body
-    )
+    return _pack_frame((CONTROL | VERSION) << 16 | kind, 0, body)
+
+
+def _pack_frame(first_word: int, flags: int, body: bytes) -> bytes:
+    return _HEAD.pack(first_word, flags, len(body) >> 16, len(body) & 0xFFFF) + body

@@ -25,7 +25,9 @@ from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.limits import EXEC_INPUT, MIB
 from k8sedu.text.shell_words import split_leniently
 
-OUT, ERR, STATUS = 1, 2, 3
+OUT = 1
+ERR = 2
+STATUS = 3
 """The channels of `exec`: output, errors and exit status."""
 MORE = "> "
 """The prompt after a line that is not complete."""
@@ -53,16 +55,16 @@ READERS = re.compile(
 class Terminal:
     r"""One `exec` session.
 
-    >>> said = []
+    >>> chunks = []
     >>> shell = Terminal(
     ...     ["sh"],
     ...     lambda words, _: Output(text=words[-1].upper()),
-    ...     lambda channel, data: said.append(data),
+    ...     lambda channel, data: chunks.append(data),
     ...     is_keyboard=True,
     ... )
     >>> shell.begin(), shell.type(b"ls\r"), shell.type(b"exit\r")
     (False, False, True)
-    >>> b"".join(said)[:20]
+    >>> b"".join(chunks)[:20]
     b'/ # ls\r\nLS\r\n/ # exit'
 
     Args:
@@ -102,23 +104,26 @@ class Terminal:
         self.has_code = has_code
         self.container = container
         self._is_killed = False
-        self._folder, self._code = folder, 0
-        """The current folder, and the exit code of the last command."""
+        self._folder = folder
+        self._exit_code = 0
+        """The exit code of the last command."""
         self.is_shell = is_interactive(words)
         self.has_input = has_input
         self.collects = has_input and not is_keyboard and reads_input(words)
         """Whether the command starts only after its whole input has arrived."""
-        self._line = self._settled = ""
-        """The current input line, and the earlier lines that still affect the shell."""
+        self._line = ""
+        """The current input line."""
+        self._setup_script = ""
+        """The earlier lines that still affect the shell."""
         self._input = bytearray()
         """The input of a command."""
         self._is_refused = False
         """Whether the input is too large, so that the rest of it is discarded."""
-        self._told: set[str] = set()
+        self._shown_notices: set[str] = set()
         """The notices that the user has seen."""
-        self._begun = ""
+        self._incomplete_lines = ""
         """The lines of a command that is not complete yet."""
-        self._outer: list[tuple[list[str], str, str]] = []
+        self._outer_programs: list[tuple[list[str], str, str]] = []
         """The outer programs, from which the current one was started, with their earlier lines and
         folders.
         """
@@ -126,7 +131,7 @@ class Terminal:
     @property
     def exit_code(self) -> int:
         """The code with which the shell exits: that of `exit`, or of the last command."""
-        return self._code
+        return self._exit_code
 
     def begin(self) -> bool:
         """Run the command, or start the shell. Return whether the session has ended."""
@@ -142,7 +147,7 @@ class Terminal:
 
     def type(self, data: bytes) -> bool:
         """Process typed characters. Return whether the session has ended."""
-        waiting = len(self._input) + len(self._begun) + len(self._line)
+        waiting = len(self._input) + len(self._incomplete_lines) + len(self._line)
         if not self._is_refused and waiting + len(data) > EXEC_INPUT.most * MIB:
             self._is_refused = True
             self._say(f"k8sedu: {EXEC_INPUT.error('the input is too large')}\n", ERR)
@@ -160,7 +165,7 @@ class Terminal:
                 if not self._line and not self._return():
                     return self._end()
             elif typed == INTERRUPT:
-                self._line = self._begun = ""
+                self._line = self._incomplete_lines = ""
                 self._say("^C\n")
                 self._prompt()
             elif typed in BACKSPACE:
@@ -182,33 +187,39 @@ class Terminal:
         if not self.is_shell:
             self.write(STATUS, status_of(self._carry_out(self.words, bytes(self._input))))
             return True
-        if self._begun or self._line.strip():
-            self._code = self._run_line(self._begun + self._line)
+        if self._incomplete_lines or self._line.strip():
+            self._exit_code = self._run_line(self._incomplete_lines + self._line)
         return self._end()
 
     def _enter(self) -> bool:
+        """Run the typed line. Return whether the session ends."""
         line = self._line.strip()
         self._line = ""
         self._say("\n" if self.is_keyboard else "")
-        if line.split()[:1] in (["exit"], ["quit"]) and not self._begun:
+        if line.split()[:1] in (["exit"], ["quit"]) and not self._incomplete_lines:
             code = line.partition(" ")[2].strip()
-            self._code = int(code) % 256 if code.isdecimal() and len(code) < 10 else self._code
+            if code.isdecimal() and len(code) < 10:
+                self._exit_code = int(code) % 256
             return not self._return()
-        if not self._begun and self.is_keyboard and is_interactive(split_leniently(line)):
-            self._outer.append((self.words, self._settled, self._folder))
+        if (
+            not self._incomplete_lines
+            and self.is_keyboard
+            and is_interactive(split_leniently(line))
+        ):
+            self._outer_programs.append((self.words, self._setup_script, self._folder))
             self.words = split_leniently(line)
         elif prompt_of_client(self.words):
             if line and self._carry_out([*self.words, *split_leniently(line)]) == INTERRUPTED:
                 return False
-        elif line or self._begun:
-            self._begun += f"{line}\n"
-            if is_complete(self._begun):
-                text = self._begun.removesuffix("\n")
-                self._begun = ""
-                self._code = self._run_line(text)
+        elif line or self._incomplete_lines:
+            self._incomplete_lines += f"{line}\n"
+            if is_complete(self._incomplete_lines):
+                text = self._incomplete_lines.removesuffix("\n")
+                self._incomplete_lines = ""
+                self._exit_code = self._run_line(text)
                 if self._is_killed:
                     return True
-                if self._code == INTERRUPTED:
+                if self._exit_code == INTERRUPTED:
                     return False  # the terminal shows ^C and the prompt when it reads the key
                 self._remember(text)
         self._prompt()
@@ -217,50 +228,51 @@ class Terminal:
     def _run_line(self, text: str) -> int:
         """Run a line in a new shell, which first repeats what the earlier lines have set up."""
         shell = "bash" if program_of(self.words) == "bash" else "sh"
-        last_code = f"(exit {self._code})\n" if self._code and "$?" in text else ""
-        return self._carry_out([shell, "-c", f"{self._settled}{last_code}{text}"])
+        last_code = f"(exit {self._exit_code})\n" if self._exit_code and "$?" in text else ""
+        return self._carry_out([shell, "-c", f"{self._setup_script}{last_code}{text}"])
 
     def _remember(self, text: str) -> None:
         """Keep what a line has changed in the shell, or say that it is lost."""
-        kept = lasting(text, fails=bool(self._code))
+        kept = lasting(text, fails=bool(self._exit_code))
         for command in kept:
-            self._settled += f"{command}\n"
+            self._setup_script += f"{command}\n"
             self._move(command)
         changes = _changes(text)
         # If a line with one command fails, as `cd /nowhere` does, nothing has changed.
-        is_unchanged = bool(self._code) and changes == [text]
+        is_unchanged = bool(self._exit_code) and changes == [text]
         if lost := [change for change in changes if change not in kept and not is_unchanged]:
             self._notify(f'in this simulation, "{lost[0]}" has no effect on the following lines')
 
     def _notify(self, notice: str) -> None:
-        if notice not in self._told:
-            self._told.add(notice)
+        if notice not in self._shown_notices:
+            self._shown_notices.add(notice)
             self._say(f"{as_notice(notice)}\n", OUT if self.is_keyboard else ERR)
 
     def _return(self) -> bool:
         """Return to the program from which the current one was started. Return False if there is
         none.
         """
-        if not self._outer:
+        if not self._outer_programs:
             return False
-        self.words, self._settled, self._folder = self._outer.pop()
+        self.words, self._setup_script, self._folder = self._outer_programs.pop()
         self._prompt()
         return True
 
     def _move(self, line: str) -> None:
         """Follow `cd`, so that the prompt shows the new folder."""
         if match := MOVES.fullmatch(line):
+            target = match[1]
             self._folder = normpath(
-                f"{self._folder}/{match[1]}" if match[1][0] != "/" else match[1]
+                target if target.startswith("/") else f"{self._folder}/{target}"
             )
 
     def _prompt(self) -> None:
         if self.is_keyboard:
             usual = prompt_of_client(self.words) or self.prompt(self._folder)
-            self._say(MORE if self._begun else usual)
+            self._say(MORE if self._incomplete_lines else usual)
 
     def _end(self) -> bool:
-        self.write(STATUS, status_of(self._code if self.has_code else 0))
+        self.write(STATUS, status_of(self._exit_code if self.has_code else 0))
         return True
 
     def _carry_out(self, words: list[str], given: bytes = b"") -> int:
@@ -334,10 +346,13 @@ def lasting(line: str, *, fails: bool = False) -> list[str]:
     if all(isinstance(instruction, Define) for instruction in script):
         return [line]
     runs = [run for run in script if isinstance(run, Do) and len(run.commands) == 1]
+    # `a && b` becomes a jump over b if a fails.
     ands = [jump for jump in script if isinstance(jump, Jump) and jump.when == "failure"]
-    if len(runs) + len(ands) < len(script) or (fails and ands):
+    has_other_constructs = len(runs) + len(ands) < len(script)
+    if has_other_constructs or (fails and ands):
         return []
-    commands = [run.commands[0] for run in (runs[:-1] if fails else runs) if not run.is_behind]
+    completed = runs[:-1] if fails else runs
+    commands = [run.commands[0] for run in completed if not run.is_behind]
     return [" ".join(command.words) for command in commands if _lasts(command)]
 
 
