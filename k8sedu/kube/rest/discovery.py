@@ -38,68 +38,80 @@ VERSION = {
 
 def versions(address: str) -> dict[str, Any]:
     """Return the versions of the core API."""
-    reached = [{"clientCIDR": "0.0.0.0/0", "serverAddress": address}]
-    return {"kind": "APIVersions", "versions": ["v1"], "serverAddressByClientCIDRs": reached}
+    addresses = [{"clientCIDR": "0.0.0.0/0", "serverAddress": address}]
+    return {"kind": "APIVersions", "versions": ["v1"], "serverAddressByClientCIDRs": addresses}
 
 
 def groups(catalog: Catalog) -> dict[str, Any]:
     """Return all groups with their versions; the preferred version comes first."""
-    group_list = [_group(name, found) for name, found in _by_group(catalog).items() if name]
+    group_list = [
+        _describe_group(name, served) for name, served in _index_by_group(catalog).items() if name
+    ]
     return {"kind": "APIGroupList", "apiVersion": "v1", "groups": group_list}
 
 
-def _by_group(catalog: Catalog) -> dict[str, dict[str, list[Resource]]]:
+def _index_by_group(catalog: Catalog) -> dict[str, dict[str, list[Resource]]]:
     """Return group → apiVersion → resources. A client fails if either is listed twice."""
-    found: dict[str, dict[str, list[Resource]]] = {}
+    by_group: dict[str, dict[str, list[Resource]]] = {}
     for resource in catalog:
-        found.setdefault(resource.group, {}).setdefault(resource.version, []).append(resource)
-    return found
+        by_group.setdefault(resource.group, {}).setdefault(resource.version, []).append(resource)
+    return by_group
 
 
-def _group(name: str, served: Iterable[str]) -> dict[str, Any]:
-    entries = [{"groupVersion": each, "version": each.rpartition("/")[2]} for each in served]
+def _describe_group(name: str, api_versions: Iterable[str]) -> dict[str, Any]:
+    entries = [
+        {"groupVersion": api_version, "version": api_version.rpartition("/")[2]}
+        for api_version in api_versions
+    ]
     return {"name": name, "versions": entries, "preferredVersion": entries[0]}
 
 
 def group(catalog: Catalog, name: str) -> dict[str, Any] | None:
     """Return one group."""
-    served = _by_group(catalog).get(name)
-    return {"kind": "APIGroup", "apiVersion": "v1", **_group(name, served)} if served else None
+    served = _index_by_group(catalog).get(name)
+    return (
+        {"kind": "APIGroup", "apiVersion": "v1", **_describe_group(name, served)}
+        if served
+        else None
+    )
 
 
 def resources(catalog: Catalog, version: str) -> dict[str, Any] | None:
     """Return the resources of a version and their subresources, in the form that an older kubectl
     expects.
     """
-    listed = [
-        line for resource in catalog if resource.version == version for line in _lines(resource)
+    entries = [
+        entry
+        for resource in catalog
+        if resource.version == version
+        for entry in _iter_resource_entries(resource)
     ]
     type_meta = {"kind": "APIResourceList"} | ({"apiVersion": "v1"} if "/" in version else {})
-    return {**type_meta, "groupVersion": version, "resources": listed} if listed else None
+    return {**type_meta, "groupVersion": version, "resources": entries} if entries else None
 
 
-def _lines(found: Resource) -> Iterable[dict[str, Any]]:
-    line: dict[str, Any] = {
-        "name": found.name,
-        "singularName": found.singular,
-        "namespaced": found.namespaced,
-        "kind": found.kind,
-        "verbs": list(found.verbs),
-        **_describe_aliases(found),
+def _iter_resource_entries(resource: Resource) -> Iterable[dict[str, Any]]:
+    entry: dict[str, Any] = {
+        "name": resource.name,
+        "singularName": resource.singular,
+        "namespaced": resource.namespaced,
+        "kind": resource.kind,
+        "verbs": list(resource.verbs),
+        **_describe_aliases(resource),
     }
-    if "watch" in found.verbs:
-        line["storageVersionHash"] = storage_hash(found)
-    yield line
-    for name in found.subresources:
+    if "watch" in resource.verbs:
+        entry["storageVersionHash"] = storage_hash(resource)
+    yield entry
+    for name in resource.subresources:
         subresource = SUBRESOURCES[name]
         group, _, version = subresource.version.rpartition("/")
-        place = {"group": group, "version": version} if subresource.version else {}
-        kind = subresource.kind.format(found.kind) or found.kind
+        group_version = {"group": group, "version": version} if subresource.version else {}
+        kind = subresource.kind.format(resource.kind) or resource.kind
         yield {
-            "name": f"{found.name}/{name}",
+            "name": f"{resource.name}/{name}",
             "singularName": "",
-            "namespaced": found.namespaced,
-            **place,
+            "namespaced": resource.namespaced,
+            **group_version,
             "kind": kind,
             "verbs": list(subresource.verbs),
         }
@@ -125,17 +137,17 @@ def storage_hash(found: Resource) -> str:
 def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
     """Return the aggregated response: either the core API, or all other groups."""
     items = []
-    for name, served in _by_group(catalog).items():
+    for name, served in _index_by_group(catalog).items():
         is_core_group = name == ""
         if is_core_group != core:
             continue
         entries = [
             {
                 "version": version.rpartition("/")[2],
-                "resources": [_described(resource) for resource in some],
+                "resources": [_describe_resource(resource) for resource in version_resources],
                 "freshness": "Current",
             }
-            for version, some in served.items()
+            for version, version_resources in served.items()
         ]
         items.append({"metadata": {"name": name} if name else {}, "versions": entries})
     return {
@@ -146,18 +158,18 @@ def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
     }
 
 
-def _described(found: Resource) -> dict[str, Any]:
+def _describe_resource(resource: Resource) -> dict[str, Any]:
     document: dict[str, Any] = {
-        "resource": found.name,
-        "responseKind": _describe_kind(found.kind),
-        "scope": "Namespaced" if found.namespaced else "Cluster",
-        "singularResource": found.singular,
-        "verbs": list(found.verbs),
+        "resource": resource.name,
+        "responseKind": _describe_kind(resource.kind),
+        "scope": "Namespaced" if resource.namespaced else "Cluster",
+        "singularResource": resource.singular,
+        "verbs": list(resource.verbs),
     }
-    document |= _describe_aliases(found)
-    if found.subresources:
+    document |= _describe_aliases(resource)
+    if resource.subresources:
         document["subresources"] = [
-            _describe_subresource(found, name) for name in found.subresources
+            _describe_subresource(resource, name) for name in resource.subresources
         ]
     return document
 

@@ -455,12 +455,12 @@ PodDisruptionBudgetSpec maxUnavailable: Number or percentage of Pods that may be
 
 
 @cache
-def _sentences() -> Mapping[str, str]:
+def _load_descriptions() -> Mapping[str, str]:
     return dict(line.split(": ", 1) for line in TABLE.strip().splitlines())
 
 
 @cache
-def _defaults() -> Mapping[str, Mapping[str, Any]]:
+def _load_defaults() -> Mapping[str, Mapping[str, Any]]:
     """Return the fields with a default, by type."""
     return {
         name: dict(defaults_of(attribute))
@@ -481,10 +481,10 @@ def explained(type_name: str, field: str = "") -> str:
     ('Desired number of Pods; 1 by default.', 'The kind of the object, such as Pod.', '')
     """
     if not field:
-        return _sentences().get(type_name.removeprefix("V2"), "")
+        return _load_descriptions().get(type_name.removeprefix("V2"), "")
     is_kind = {"apiVersion", "kind", "metadata"} <= fields(type_name).keys()
-    sentence = _sentences().get(f"{type_name} {field}", "")
+    sentence = _load_descriptions().get(f"{type_name} {field}", "")
     if not sentence and is_kind:
-        sentence = _sentences().get(f"* {field}", "")
-    default = _defaults().get(type_name.removeprefix("V2"), {}).get(field)
+        sentence = _load_descriptions().get(f"* {field}", "")
+    default = _load_defaults().get(type_name.removeprefix("V2"), {}).get(field)
     return f"{sentence[:-1]}; {default} by default." if sentence and default else sentence

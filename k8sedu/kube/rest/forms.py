@@ -28,13 +28,13 @@ def form_of(request: Request) -> str:
     """Return the first known form in the Accept header: `Table`, `PartialObjectMetadata…`, or ""
     for whole objects.
     """
-    for part in request.header("accept").split(","):
-        kind, *assignments = (text.strip() for text in part.split(";"))
+    for media_range in request.header("accept").split(","):
+        media_type, *assignments = (text.strip() for text in media_range.split(";"))
         split_assignments = (assignment.partition("=") for assignment in assignments)
-        words = {name: value for name, _, value in split_assignments}
-        if words.get("as") in FORMS and "protobuf" not in kind:
-            return words["as"]
-        if kind in {"application/json", "*/*"}:
+        parameters = {name: value for name, _, value in split_assignments}
+        if parameters.get("as") in FORMS and "protobuf" not in media_type:
+            return parameters["as"]
+        if media_type in {"application/json", "*/*"}:
             return ""
     return ""
 
@@ -45,8 +45,8 @@ def in_form(request: Request, resource: Resource, found: ApiObject, now_ms: int)
     if form == "Table":
         version = found.metadata.resource_version
         metadata = {"resourceVersion": version} if version else {}
-        return _table(request, resource, [found], metadata, now_ms)
-    return _only_metadata(found) if form else whole(resource, found)
+        return _build_table(request, resource, [found], metadata, now_ms)
+    return _to_partial_metadata(found) if form else whole(resource, found)
 
 
 def list_in_form(
@@ -59,9 +59,9 @@ def list_in_form(
     """Return a list with this metadata in the form that the client requests."""
     form = form_of(request)
     if form == "Table":
-        return _table(request, resource, found, metadata, now_ms)
+        return _build_table(request, resource, found, metadata, now_ms)
     if form:
-        items = [_only_metadata(item) for item in found]
+        items = [_to_partial_metadata(item) for item in found]
         kind = "PartialObjectMetadataList"
         return {**PARTIAL, "kind": kind, "metadata": metadata, "items": items}
     return whole_list(resource, found, metadata)
@@ -82,18 +82,18 @@ def whole(resource: Resource, found: ApiObject) -> Document:
     document = with_components(found, resource.version, resource.kind)
     document = completed(document, resource.schema) if resource.schema else document
     if resource.cls.IS_CUSTOM:
-        ordered: Document = _in_order(document)
+        ordered: Document = _sort_keys(document)
         return ordered
     return {"kind": document.pop("kind"), "apiVersion": document.pop("apiVersion"), **document}
 
 
-def _in_order(value: Any) -> Any:
+def _sort_keys(value: Any) -> Any:
     """Return a value with the fields of all its objects in alphabetical order. The server writes
     custom resources in this way, since it has no Go type for them.
     """
     if isinstance(value, dict):
-        return {name: _in_order(value[name]) for name in sorted(value)}
-    return [_in_order(item) for item in value] if isinstance(value, list) else value
+        return {name: _sort_keys(value[name]) for name in sorted(value)}
+    return [_sort_keys(item) for item in value] if isinstance(value, list) else value
 
 
 def whole_list(resource: Resource, found: Iterable[ApiObject], metadata: Document) -> Document:
@@ -110,22 +110,26 @@ def whole_list(resource: Resource, found: Iterable[ApiObject], metadata: Documen
     return {"kind": kind, "apiVersion": resource.version, "metadata": metadata, "items": items}
 
 
-def _table(
+def _build_table(
     request: Request,
     resource: Resource,
-    found: Iterable[ApiObject],
+    objects: Iterable[ApiObject],
     metadata: Document,
     now_ms: int,
 ) -> Document:
     include = request.query.get("includeObject", "Metadata")
     if resource.cls.IS_CUSTOM and resource.columns:  # a column may show a default, even of `status`
-        found = [type(item).of(completed(item.document(), resource.schema or {})) for item in found]
-    rows = table(found, resource.cls.BUILT_IN, now_ms=now_ms, include=include, own=resource.columns)
+        objects = [
+            type(item).of(completed(item.document(), resource.schema or {})) for item in objects
+        ]
+    rows = table(
+        objects, resource.cls.BUILT_IN, now_ms=now_ms, include=include, own=resource.columns
+    )
     return {"kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": metadata, **rows}
 
 
-def _only_metadata(found: ApiObject) -> Document:
-    return {**PARTIAL, "metadata": found.document().get("metadata", {})}
+def _to_partial_metadata(api_object: ApiObject) -> Document:
+    return {**PARTIAL, "metadata": api_object.document().get("metadata", {})}
 
 
 # -- events ----------------------------------------------------------------------------------------
@@ -147,32 +151,32 @@ class EventWriter:
         item = event.object
         resource = self.resource
         if event.type == "ERROR":
-            return _line(event.type, written(item))
+            return _encode_event(event.type, written(item))
         if event.type == "BOOKMARK" and self.form != "Table":
             bookmark = {
                 "kind": resource.kind,
                 "apiVersion": resource.version,
                 "metadata": item.document()["metadata"],
             }
-            return _line(event.type, written(bookmark))
+            return _encode_event(event.type, written(bookmark))
         if not self.form and not resource.schema:
-            return _shared_line(item, event.type, resource.version, resource.kind)
+            return _encode_cached_event(item, event.type, resource.version, resource.kind)
         document = in_form(self.request, resource, item, now_ms)
         if not self._is_first and document["kind"] == "Table":
             document["columnDefinitions"] = None
         self._is_first = False
-        return _line(event.type, written(document))
+        return _encode_event(event.type, written(document))
 
 
 @memoized
-def _shared_line(found: ApiObject, event: str, version: str, kind: str) -> bytes:
+def _encode_cached_event(found: ApiObject, event: str, version: str, kind: str) -> bytes:
     """Return the line for an event with a whole object. It is cached, since all watch clients
     receive the same line.
     """
     document = with_components(found, version, kind)
-    first = {name: document.pop(name) for name in ("kind", "apiVersion")}
-    return _line(event, written(first | document))
+    type_meta = {name: document.pop(name) for name in ("kind", "apiVersion")}
+    return _encode_event(event, written(type_meta | document))
 
 
-def _line(event: str, text: bytes) -> bytes:
+def _encode_event(event: str, text: bytes) -> bytes:
     return b'{"type":"%b","object":%b}\n' % (event.encode(), text)

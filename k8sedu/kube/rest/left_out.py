@@ -33,8 +33,8 @@ class LeftOut(NamedTuple):
     """A pattern for the label selectors that find them; by default, the empty selector."""
 
 
-def _left_out(what: str) -> str:
-    return f"this simulation leaves out {what}; a kubeadm cluster has them"
+def _describe_omission(description: str) -> str:
+    return f"this simulation leaves out {description}; a kubeadm cluster has them"
 
 
 CONTROL_PLANE = "etcd|kube-(apiserver|controller-manager|scheduler)"
@@ -44,7 +44,7 @@ SYSTEM_ROLES = (
     "|kubelet-api-admin|monitoring|node(-bootstrapper|-problem-detector|-proxier)?"
     "|persistent-volume-provisioner|volume-scheduler)"
 )
-NO_ROLES = _left_out("the roles of the control plane and the kubelets")
+NO_ROLES = _describe_omission("the roles of the control plane and the kubelets")
 NO_PODS = "this simulation has no Pods or logs for the control plane; a kubeadm cluster has them"
 LEFT_OUT = (
     LeftOut(
@@ -79,19 +79,19 @@ LEFT_OUT = (
         "leases",
         "kube-system",
         f"{CONTROL_PLANE}|apiserver-.*",
-        _left_out("the Leases of the control plane"),
+        _describe_omission("the Leases of the control plane"),
     ),
     LeftOut(
         "apiservices",
         "",
         r"v\d\.(apps|autoscaling|batch|policy|.*\.k8s\.io)?",
-        _left_out("the APIServices of the built-in APIs"),
+        _describe_omission("the APIServices of the built-in APIs"),
     ),
     LeftOut(
         "csinodes|flowschemas|ipaddresses|prioritylevelconfigurations|servicecidrs",
         "",
         ".*",
-        _left_out("the objects of this kind"),
+        _describe_omission("the objects of this kind"),
     ),
 )
 BUILT_IN = {
@@ -114,21 +114,25 @@ def path_warnings(path: str) -> list[str]:
     >>> path_warnings("/api/v1/nodes/node-1/proxy/configz"), path_warnings("/typo")
     (['this simulation leaves out the endpoints of the kubelets; a kubeadm cluster has them'], [])
     """
-    return [_left_out(what) for pattern, what in PATHS if re.fullmatch(pattern, path)]
+    return [
+        _describe_omission(description)
+        for pattern, description in PATHS
+        if re.fullmatch(pattern, path)
+    ]
 
 
 def absence_warnings(place: Place) -> list[str]:
     """Return the warnings for a request whose object was not found."""
     if place.name in BUILT_IN.get(place.resource.name, ()):
         return [NOT_STORED.format(place.resource.name, place.name)]
-    return _about_name(place.resource.name, place.namespace, place.name)
+    return _find_warnings_by_name(place.resource.name, place.namespace, place.name)
 
 
 def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[str]:
     """Yield the warnings for an incomplete list, and for a new binding whose role is left out."""
     place = asked.place
     if isinstance(result, Listing):
-        yield from _unlisted(asked, result)
+        yield from _warn_about_unlisted(asked, result)
     if isinstance(result, Listing) and not result.items and not asked.options.get("fieldSelector"):
         selector = str(selectors.parse(asked.options.get("labelSelector", "")))
         yield from (
@@ -142,7 +146,7 @@ def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[
         role = result.document().get("roleRef")
         if role and access.role(role, place.namespace) is None:
             namespace = place.namespace if role["kind"] == "Role" else ""
-            warnings = _about_name(f"{role['kind'].lower()}s", namespace, role["name"])
+            warnings = _find_warnings_by_name(f"{role['kind'].lower()}s", namespace, role["name"])
             yield from (f'"{role["name"]}" grants nothing here: {text}' for text in warnings)
 
 
@@ -156,17 +160,17 @@ def dump_warnings(command: str) -> list[str]:
     return [NO_PODS] if command.endswith("cluster-info dump") else []
 
 
-def _unlisted(asked: ApiRequest, listing: Listing[Any]) -> Iterator[str]:
+def _warn_about_unlisted(request: ApiRequest, listing: Listing[Any]) -> Iterator[str]:
     """Yield a warning if a list of all objects lacks default ones."""
-    resource = asked.place.resource.name
-    is_part = any(map(asked.options.get, ("labelSelector", "fieldSelector", "continue")))
-    if resource in BUILT_IN and not is_part and not listing.continue_:
+    resource = request.place.resource.name
+    is_partial = any(map(request.options.get, ("labelSelector", "fieldSelector", "continue")))
+    if resource in BUILT_IN and not is_partial and not listing.continue_:
         listed = {item.name for item in listing.items}
         if missing := [name for name in BUILT_IN[resource] if name not in listed]:
             yield NOT_STORED.format(resource, ", ".join(missing))
 
 
-def _about_name(resource: str, namespace: str, name: str) -> list[str]:
+def _find_warnings_by_name(resource: str, namespace: str, name: str) -> list[str]:
     return [
         group.warning
         for group in LEFT_OUT

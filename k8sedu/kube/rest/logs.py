@@ -38,31 +38,31 @@ def lines_of(
     Raises:
         BadRequestError: the container does not exist or has not started.
     """
-    since = _since(query, now_ms)
+    since = _parse_start_time(query, now_ms)
     is_timed = query.get("timestamps", "false") == "true"
-    written = log_of(
+    lines = log_of(
         nodes,
         pod,
-        _meant(pod, name).name,
+        _select_container(pod, name).name,
         is_previous=query.get("previous", "false") == "true",
         is_timed=is_timed or bool(since),
     )
     if since:
         # Each line begins with its timestamp, so comparing the texts compares the times.
-        written = [line for line in written if line >= since]
+        lines = [line for line in lines if line >= since]
     if since and not is_timed:
-        written = [line.partition(" ")[2] for line in written]
+        lines = [line.partition(" ")[2] for line in lines]
     tail = query.get("tailLines", "")
-    first_line = max(0, len(written) - int(tail)) if tail.isdecimal() else 0
-    yield from written[first_line:]
+    first_line = max(0, len(lines) - int(tail)) if tail.isdecimal() else 0
+    yield from lines[first_line:]
 
 
 def guesses_of(pod: Pod, name: str, nodes: Nodes) -> list[str]:
     """Return the warnings that accompany a log, so that the log itself stays as it was written."""
-    return nodes.guesses(pod, _meant(pod, name).name)
+    return nodes.guesses(pod, _select_container(pod, name).name)
 
 
-def _since(query: Mapping[str, str], now_ms: int) -> str:
+def _parse_start_time(query: Mapping[str, str], now_ms: int) -> str:
     """Return the time of the first line to include; "" to include all lines."""
     seconds = query.get("sinceSeconds", "")
     if seconds.isdecimal():
@@ -70,21 +70,26 @@ def _since(query: Mapping[str, str], now_ms: int) -> str:
     return query.get("sinceTime", "").removesuffix("Z")
 
 
-def _meant(pod: Pod, name: str) -> Container:
-    first = pod.spec.containers
-    before = pod.spec.init_containers
-    if not name and len(first) > 1:
-        also = (
-            f" or one of the init containers: [{' '.join(container.name for container in before)}]"
-            if before
+def _select_container(pod: Pod, name: str) -> Container:
+    containers = pod.spec.containers
+    init_containers = pod.spec.init_containers
+    if not name and len(containers) > 1:
+        init_hint = (
+            f" or one of the init containers: [{' '.join(container.name for container in init_containers)}]"
+            if init_containers
             else ""
         )
         raise BadRequestError(
             f"a container name must be specified for pod {pod.name}, choose one of:"
-            f" [{' '.join(container.name for container in first)}]{also}"
+            f" [{' '.join(container.name for container in containers)}]{init_hint}"
         )
     container = next(
-        (each for each in (*first, *before, *debuggers(pod)) if name in {each.name, ""}), None
+        (
+            candidate
+            for candidate in (*containers, *init_containers, *debuggers(pod))
+            if name in {candidate.name, ""}
+        ),
+        None,
     )
     if container is None:
         raise BadRequestError(f"container {name} is not valid for pod {pod.name}")
@@ -93,14 +98,14 @@ def _meant(pod: Pod, name: str) -> Container:
 
 def runs(pod: Pod, name: str) -> bool:
     """Return whether a container is running and may write more lines."""
-    meant = _meant(pod, name).name
+    container_name = _select_container(pod, name).name
     statuses = (
         *pod.status.init_container_statuses,
         *pod.status.container_statuses,
         *pod.status.ephemeral_container_statuses,
     )
     return any(
-        container_status.name == meant and container_status.state.running is not None
+        container_status.name == container_name and container_status.state.running is not None
         for container_status in statuses
     )
 
@@ -132,9 +137,9 @@ class FollowedLog:
         [('LINE', 'two'), ('END', '')]
         """
         lines, is_running = self._read()
-        fresh = lines[self._sent_count :]
+        new_lines = lines[self._sent_count :]
         self._sent_count = max(self._sent_count, len(lines))
-        events = [LogEvent("LINE", line) for line in fresh]
+        events = [LogEvent("LINE", line) for line in new_lines]
         return events if is_running else [*events, LogEvent("END", "")]
 
     def close(self) -> None:

@@ -43,9 +43,13 @@ class Request(NamedTuple):
     ) -> Request:
         """Return a request from its method, target, headers and body."""
         parts = urlsplit(target)
-        named = {name.lower(): value for name, value in headers.items()}
+        lower_headers = {name.lower(): value for name, value in headers.items()}
         return cls(
-            method, parts.path, dict(parse_qsl(parts.query, keep_blank_values=True)), named, body
+            method,
+            parts.path,
+            dict(parse_qsl(parts.query, keep_blank_values=True)),
+            lower_headers,
+            body,
         )
 
     def header(self, name: str) -> str:
@@ -124,8 +128,8 @@ def escaped(text: str) -> str:
     >>> print(escaped('{"a":"<b>"}'))
     {"a":"\u003cb\u003e"}
     """
-    for letter, code in ESCAPES.items():
-        text = text.replace(letter, code)
+    for character, code in ESCAPES.items():
+        text = text.replace(character, code)
     return text
 
 
@@ -135,9 +139,9 @@ def refusal(error: ApiError, *, pretty: bool = False) -> Answer:
     if error.always_has_details:
         status.setdefault("details", {})
     code = status.pop("code", 500)
-    wait = (
+    retry_headers = (
         (("Retry-After", str(error.details["retryAfterSeconds"])),)
         if "retryAfterSeconds" in error.details
         else ()
     )
-    return Answer(code, written({**status, "code": code}, pretty=pretty), headers=wait)
+    return Answer(code, written({**status, "code": code}, pretty=pretty), headers=retry_headers)

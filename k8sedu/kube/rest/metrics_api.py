@@ -66,13 +66,17 @@ def answer(request: Request, place: Place, server: Any, metrics: MetricsServer) 
         NotFoundError: there are no metrics for this object.
     """
     cls = Pod if place.resource.name == "pods" else Node
-    wanted = selectors.parse(request.query.get("labelSelector", ""))
+    selector = selectors.parse(request.query.get("labelSelector", ""))
     matching = [
         item
         for item in server.list(cls, namespace=place.namespace).items
-        if wanted.matches(item.labels)
+        if selector.matches(item.labels)
     ]
-    items = list(_of_pods(matching, metrics) if cls is Pod else _of_nodes(matching, metrics))
+    items = list(
+        _iter_pod_metrics(matching, metrics)
+        if cls is Pod
+        else _iter_node_metrics(matching, metrics)
+    )
     if not place.name:
         return {
             "kind": f"{place.resource.kind}List",
@@ -87,37 +91,38 @@ def answer(request: Request, place: Place, server: Any, metrics: MetricsServer) 
     return {"kind": place.resource.kind, "apiVersion": VERSION, **item}
 
 
-def _of_pods(pods: Iterable[Pod], metrics: MetricsServer) -> Iterator[dict[str, Any]]:
+def _iter_pod_metrics(pods: Iterable[Pod], metrics: MetricsServer) -> Iterator[dict[str, Any]]:
     for pod in pods:
-        if used := metrics.pod(pod.key):
+        if usage_by_container := metrics.pod(pod.key):
             containers = [
-                {"name": name, "usage": _amounts(usage)} for name, usage in sorted(used.items())
+                {"name": name, "usage": _format_usage(usage)}
+                for name, usage in sorted(usage_by_container.items())
             ]
             metadata = {"name": pod.name, "namespace": pod.namespace, "labels": dict(pod.labels)}
             yield {
                 "metadata": metadata,
-                **_when(next(iter(used.values()))),
+                **_format_window(next(iter(usage_by_container.values()))),
                 "containers": containers,
             }
 
 
-def _of_nodes(nodes: Iterable[Node], metrics: MetricsServer) -> Iterator[dict[str, Any]]:
+def _iter_node_metrics(nodes: Iterable[Node], metrics: MetricsServer) -> Iterator[dict[str, Any]]:
     for node in nodes:
-        used = metrics.node(node.name)
-        if used is not None:
+        usage = metrics.node(node.name)
+        if usage is not None:
             yield {
                 "metadata": {"name": node.name, "labels": dict(node.labels)},
-                **_when(used),
-                "usage": _amounts(used),
+                **_format_window(usage),
+                "usage": _format_usage(usage),
             }
 
 
-def _when(used: Usage) -> dict[str, str]:
-    return {"timestamp": to_text(used.at_ms), "window": duration_text(used.window_ms)}
+def _format_window(usage: Usage) -> dict[str, str]:
+    return {"timestamp": to_text(usage.at_ms), "window": duration_text(usage.window_ms)}
 
 
-def _amounts(used: Usage) -> dict[str, str]:
-    return {"cpu": f"{used.cpu_milli * 1_000_000}n", "memory": f"{used.memory_bytes // 1024}Ki"}
+def _format_usage(usage: Usage) -> dict[str, str]:
+    return {"cpu": f"{usage.cpu_milli * 1_000_000}n", "memory": f"{usage.memory_bytes // 1024}Ki"}
 
 
 def usage_warnings(result: object) -> tuple[str, ...]:

@@ -35,19 +35,19 @@ def before_change(asked: ApiRequest, server: ApiServer) -> ApiObject | None:
 
 def update_warnings(old: ApiObject | None, new: Any, server: ApiServer) -> Iterator[str]:
     """Yield a warning if a change has reached the files of a running Pod."""
-    if old is None or _data(old) == _data(new):
+    if old is None or _read_data(old) == _read_data(new):
         return
     pods = server.storage.all(Pod, old.namespace)
-    if any(pod.status.phase == "Running" and _follows(pod, old) for pod in pods):
+    if any(pod.status.phase == "Running" and _has_live_mount(pod, old) for pod in pods):
         yield AT_ONCE.format(old.KIND)
 
 
-def _data(found: ApiObject) -> tuple[Any, Any]:
-    document = found.document()
+def _read_data(api_object: ApiObject) -> tuple[Any, Any]:
+    document = api_object.document()
     return document.get("data"), document.get("binaryData")
 
 
-def _follows(pod: Pod, found: ApiObject) -> bool:
+def _has_live_mount(pod: Pod, api_object: ApiObject) -> bool:
     """Return whether a Pod mounts an object without a `subPath`, which is never updated."""
     mounted = {
         mount.name
@@ -60,7 +60,7 @@ def _follows(pod: Pod, found: ApiObject) -> bool:
         # A projected volume lists its sources; any other volume is its own source.
         projection = volume.get("projected") or {}
         for source in projection.get("sources") or [volume]:
-            reference = source.get(SOURCES[found.KIND]) or {}
-            if found.name in {reference.get("name"), reference.get("secretName")}:
+            reference = source.get(SOURCES[api_object.KIND]) or {}
+            if api_object.name in {reference.get("name"), reference.get("secretName")}:
                 return True
     return False

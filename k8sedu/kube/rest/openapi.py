@@ -90,18 +90,18 @@ GROUP_KIND = "x-kubernetes-group-version-kind"
 
 
 @cache
-def _homes() -> Mapping[str, str]:
+def _index_packages() -> Mapping[str, str]:
     """Return type → the API version of the package that contains it."""
-    homes = {name: version for version, name in messages()}
-    for (version, _), listed in kinds().items():
-        if listed.is_in(MODELLED):
-            homes.setdefault(listed.holds, _package(version))
-    return homes
+    packages = {name: version for version, name in messages()}
+    for (version, _), kind_entry in kinds().items():
+        if kind_entry.is_in(MODELLED):
+            packages.setdefault(kind_entry.holds, _to_package_name(version))
+    return packages
 
 
-def _package(version: str) -> str:
-    group, _, last = version.rpartition("/")
-    return f"{(group or 'core').partition('.')[0]}/{last}"
+def _to_package_name(version: str) -> str:
+    group, _, short_version = version.rpartition("/")
+    return f"{(group or 'core').partition('.')[0]}/{short_version}"
 
 
 def schema_name(type_name: str) -> str:
@@ -110,52 +110,58 @@ def schema_name(type_name: str) -> str:
     >>> schema_name("DeploymentSpec"), schema_name("ObjectMeta")
     ('io.k8s.api.apps.v1.DeploymentSpec', 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
     """
-    plain = type_name.removeprefix("V2")
-    version = "autoscaling/v2" if plain != type_name else _homes().get(type_name, "core/v1")
-    home = "io.k8s.apimachinery.pkg.apis" if version == "meta/v1" else "io.k8s.api"
-    return f"{home}.{version.replace('/', '.')}.{plain}"
+    bare_name = type_name.removeprefix("V2")
+    version = (
+        "autoscaling/v2" if bare_name != type_name else _index_packages().get(type_name, "core/v1")
+    )
+    root_package = "io.k8s.apimachinery.pkg.apis" if version == "meta/v1" else "io.k8s.api"
+    return f"{root_package}.{version.replace('/', '.')}.{bare_name}"
 
 
 def schema(type_name: str, place: str) -> Document:
     """Return the schema of a type, whose references begin with the given prefix."""
-    listed = {name: field for name, field in fields(type_name).items() if field.is_in(MODELLED)}
+    modeled_fields = {
+        name: field for name, field in fields(type_name).items() if field.is_in(MODELLED)
+    }
     type_schema: Document = {"type": "object"}
     if text := explained(type_name):
         type_schema["description"] = text
-    if needed := [name for name in REQUIRED.get(type_name, "").split() if name in listed]:
-        type_schema["required"] = needed
-    if listed:
-        fields_of = {
-            name: _field(name, field.holds, type_name, place)
-            for name, field in sorted(listed.items())
+    if required := [name for name in REQUIRED.get(type_name, "").split() if name in modeled_fields]:
+        type_schema["required"] = required
+    if modeled_fields:
+        field_schemas = {
+            name: _build_field_schema(name, field.holds, type_name, place)
+            for name, field in sorted(modeled_fields.items())
         }
         type_schema["properties"] = {
-            name: _described(field, explained(type_name, name), place)
-            for name, field in fields_of.items()
+            name: _add_description(field, explained(type_name, name), place)
+            for name, field in field_schemas.items()
         }
     return type_schema
 
 
-def _described(field: Document, text: str, place: str) -> Document:
+def _add_description(field: Document, text: str, ref_prefix: str) -> Document:
     """Return a field with its description. In OpenAPI 3 a reference may have no siblings."""
     if not text:
         return field
-    if "$ref" in field and place == V3:
+    if "$ref" in field and ref_prefix == V3:
         return {"description": text, "allOf": [field]}
     return {"description": text, **field}
 
 
-def _field(name: str, holds: str, owner: str, place: str) -> Document:
+def _build_field_schema(name: str, type_spec: str, owner: str, ref_prefix: str) -> Document:
     """Return the schema of a field, including how patches merge the field, which kubectl needs to
     compute a patch.
     """
-    if holds == "*" and (name in NUMBERS_OR_TEXTS or name == "fieldsV1"):
-        return {"$ref": place + (FIELDS if name == "fieldsV1" else INT_OR_STRING)}
-    if holds == "*" and place == V3:  # older clients read OpenAPI 2, and accept only a mapping here
+    if type_spec == "*" and (name in NUMBERS_OR_TEXTS or name == "fieldsV1"):
+        return {"$ref": ref_prefix + (FIELDS if name == "fieldsV1" else INT_OR_STRING)}
+    if (
+        type_spec == "*" and ref_prefix == V3
+    ):  # older clients read OpenAPI 2, and accept only a mapping here
         return {"type": "object"}
-    field_schema = _held(holds, place)
+    field_schema = _build_value_schema(type_spec, ref_prefix)
     parent_field = "spec" if owner == "ServiceSpec" else "containers"
-    key = merge_key(name, parent_field) if holds.startswith("[") else None
+    key = merge_key(name, parent_field) if type_spec.startswith("[") else None
     if key:
         field_schema |= {"x-kubernetes-patch-merge-key": key}
     if key or name in UNIONS:
@@ -165,23 +171,30 @@ def _field(name: str, holds: str, owner: str, place: str) -> Document:
     return field_schema
 
 
-def _held(holds: str, place: str) -> Document:
-    if holds[:1] == "[":
-        return {"type": "array", "items": _held(holds[1:-1], place)}
-    if holds[:1] == "{":
-        return {"type": "object", "additionalProperties": _held(holds[1:-1], place)}
-    return dict(SIMPLE[holds]) if holds in SIMPLE else {"$ref": f"{place}{schema_name(holds)}"}
+def _build_value_schema(type_spec: str, ref_prefix: str) -> Document:
+    if type_spec[:1] == "[":
+        return {"type": "array", "items": _build_value_schema(type_spec[1:-1], ref_prefix)}
+    if type_spec[:1] == "{":
+        return {
+            "type": "object",
+            "additionalProperties": _build_value_schema(type_spec[1:-1], ref_prefix),
+        }
+    return (
+        dict(SIMPLE[type_spec])
+        if type_spec in SIMPLE
+        else {"$ref": f"{ref_prefix}{schema_name(type_spec)}"}
+    )
 
 
-def _reached(types: Iterable[str]) -> Iterator[str]:
+def _iter_reachable_types(types: Iterable[str]) -> Iterator[str]:
     """Return these types and all types that they refer to."""
     seen: dict[str, None] = {}
-    waiting = list(types)
-    while waiting:
-        type_name = waiting.pop()
+    pending = list(types)
+    while pending:
+        type_name = pending.pop()
         if type_name and type_name not in seen and type_name not in SIMPLE:
             seen[type_name] = None
-            waiting += [
+            pending += [
                 field.holds.strip("[]{}")
                 for field in fields(type_name).values()
                 if field.is_in(MODELLED)
@@ -189,13 +202,15 @@ def _reached(types: Iterable[str]) -> Iterator[str]:
     yield from sorted(seen)
 
 
-def _schemas(types: Iterable[str], place: str) -> dict[str, Document]:
-    schemas = {schema_name(name): schema(name, place) for name in _reached(types)}
-    either: Document = (
-        {"type": "string"} if place == V2 else {"oneOf": [{"type": "integer"}, {"type": "string"}]}
+def _build_schemas(types: Iterable[str], ref_prefix: str) -> dict[str, Document]:
+    schemas = {schema_name(name): schema(name, ref_prefix) for name in _iter_reachable_types(types)}
+    int_or_string: Document = (
+        {"type": "string"}
+        if ref_prefix == V2
+        else {"oneOf": [{"type": "integer"}, {"type": "string"}]}
     )
     return schemas | {
-        INT_OR_STRING: {**either, "format": "int-or-string"},
+        INT_OR_STRING: {**int_or_string, "format": "int-or-string"},
         FIELDS: {"type": "object"},
     }
 
@@ -222,14 +237,18 @@ def described(catalog: Catalog, version: str) -> Document | None:
     if not resources_of_version:
         return None
     types = {resource.kind: _type_of(resource) for resource in resources_of_version}
-    schemas = _schemas((*types.values(), "ObjectMeta"), V3)
+    schemas = _build_schemas((*types.values(), "ObjectMeta"), V3)
     for resource in resources_of_version:
-        name = schema_name(types[resource.kind]) if types[resource.kind] else _custom_name(resource)
+        name = (
+            schema_name(types[resource.kind])
+            if types[resource.kind]
+            else _name_custom_schema(resource)
+        )
         schemas[name] = {
-            **(schemas.get(name) or _published(resource, V3)),
+            **(schemas.get(name) or _build_custom_schema(resource, V3)),
             GROUP_KIND: [_group_kind(resource)],
         }
-    paths = dict(pair for resource in resources_of_version for pair in _paths(resource))
+    paths = dict(pair for resource in resources_of_version for pair in _iter_paths(resource))
     return {
         "openapi": "3.0.0",
         "info": {"title": "Kubernetes", "version": "v1.35.6"},
@@ -238,66 +257,86 @@ def described(catalog: Catalog, version: str) -> Document | None:
     }
 
 
-def _custom_name(found: Resource) -> str:
+def _name_custom_schema(resource: Resource) -> str:
     """Return the name of a custom resource's schema: its group reversed, its version and kind."""
-    group = reversed(found.group.split("."))
-    return ".".join((*group, found.version.rpartition("/")[2], found.kind))
+    group = reversed(resource.group.split("."))
+    return ".".join((*group, resource.version.rpartition("/")[2], resource.kind))
 
 
-def _published(found: Resource, place: str) -> Document:
+def _build_custom_schema(resource: Resource, ref_prefix: str) -> Document:
     """Return the schema of a custom resource as the server publishes it, with the fields that every
     object has.
     """
-    own = _in_version_2(plain(found.schema)) if place == V2 else plain(found.schema)
-    if place == V2 and not own.get("properties") and not found.schema.get("properties"):
-        return {"type": "object", **own}
-    common = {
-        name: _described(_field(name, holds, "", place), explained("TypeMeta", name), place)
-        for name, holds in (("apiVersion", ""), ("kind", ""), ("metadata", "ObjectMeta"))
+    declared = (
+        _downgrade_to_v2(plain(resource.schema)) if ref_prefix == V2 else plain(resource.schema)
+    )
+    if (
+        ref_prefix == V2
+        and not declared.get("properties")
+        and not resource.schema.get("properties")
+    ):
+        return {"type": "object", **declared}
+    common_fields = {
+        name: _add_description(
+            _build_field_schema(name, type_spec, "", ref_prefix),
+            explained("TypeMeta", name),
+            ref_prefix,
+        )
+        for name, type_spec in (("apiVersion", ""), ("kind", ""), ("metadata", "ObjectMeta"))
     }
-    return {"type": "object", **own, "properties": {**(own.get("properties") or {}), **common}}
+    return {
+        "type": "object",
+        **declared,
+        "properties": {**(declared.get("properties") or {}), **common_fields},
+    }
 
 
-def _in_version_2(schema: Any) -> Any:
+def _downgrade_to_v2(schema: Any) -> Any:
     """Return a schema without the parts that OpenAPI 2 lacks.
 
-    >>> _in_version_2({"type": "object", "nullable": True, "properties": {"a": {}}, "minimum": 1})
+    >>> _downgrade_to_v2(
+    ...     {"type": "object", "nullable": True, "properties": {"a": {}}, "minimum": 1}
+    ... )
     {'minimum': 1}
     """
-    hidden = set(ONLY_IN_VERSION_3)
+    unsupported = set(ONLY_IN_VERSION_3)
     if schema.get("nullable") or schema.get("x-kubernetes-int-or-string"):
-        hidden |= {"type", "items", "properties", "additionalProperties"}
+        unsupported |= {"type", "items", "properties", "additionalProperties"}
     if schema.get("x-kubernetes-preserve-unknown-fields"):
-        hidden |= {"items", "properties", "additionalProperties"}
-    kept = {name: value for name, value in schema.items() if name not in hidden}
+        unsupported |= {"items", "properties", "additionalProperties"}
+    supported = {name: value for name, value in schema.items() if name not in unsupported}
     for name in ("items", "additionalProperties"):
-        if isinstance(kept.get(name), dict):
-            kept[name] = _in_version_2(kept[name])
-    if "properties" in kept:
-        kept["properties"] = {
-            name: _in_version_2(inner) for name, inner in kept["properties"].items()
+        if isinstance(supported.get(name), dict):
+            supported[name] = _downgrade_to_v2(supported[name])
+    if "properties" in supported:
+        supported["properties"] = {
+            name: _downgrade_to_v2(inner) for name, inner in supported["properties"].items()
         }
-    return kept
+    return supported
 
 
-def _type_of(found: Resource) -> str:
-    listed = kinds().get((found.version, found.kind))
-    return listed.holds if listed is not None else ""
+def _type_of(resource: Resource) -> str:
+    kind_entry = kinds().get((resource.version, resource.kind))
+    return kind_entry.holds if kind_entry is not None else ""
 
 
-def _group_kind(found: Resource) -> dict[str, str]:
-    return {"group": found.group, "version": found.version.rpartition("/")[2], "kind": found.kind}
+def _group_kind(resource: Resource) -> dict[str, str]:
+    return {
+        "group": resource.group,
+        "version": resource.version.rpartition("/")[2],
+        "kind": resource.kind,
+    }
 
 
-def _paths(found: Resource) -> Iterator[tuple[str, Document]]:
+def _iter_paths(resource: Resource) -> Iterator[tuple[str, Document]]:
     """Yield the two paths of a resource with their operations. Clients look here for the parameters
     `dryRun` and `fieldValidation`.
     """
-    words = [
+    parameters = [
         {"name": name, "in": "query", "schema": {"type": "string"}}
         for name in ("dryRun", "fieldManager", "fieldValidation")
     ]
-    base = found.path("{namespace}")
+    base = resource.path("{namespace}")
     verbs_by_path = {
         base: {"get": "list", "post": "create"},
         f"{base}/{{name}}": {"get": "get", "patch": "patch", "put": "update"},
@@ -305,13 +344,13 @@ def _paths(found: Resource) -> Iterator[tuple[str, Document]]:
     for path, verbs in verbs_by_path.items():
         operations = {
             method: {
-                "parameters": words,
+                "parameters": parameters,
                 "responses": {},
                 "x-kubernetes-action": verb,
-                GROUP_KIND: _group_kind(found),
+                GROUP_KIND: _group_kind(resource),
             }
             for method, verb in verbs.items()
-            if verb in found.verbs
+            if verb in resource.verbs
         }
         yield path, operations
 
@@ -323,20 +362,20 @@ def everything(catalog: Catalog) -> Document:
     """Return the OpenAPI 2 document with all kinds."""
     resource_list = list(catalog)
     types = [(resource, _type_of(resource)) for resource in resource_list]
-    definitions = _schemas((name for _, name in types), V2)
+    definitions = _build_schemas((name for _, name in types), V2)
     for resource, name in types:
         if name:
             definitions[schema_name(name)].setdefault(GROUP_KIND, []).append(_group_kind(resource))
         elif resource.schema:
-            definitions[_custom_name(resource)] = {
-                **_published(resource, V2),
+            definitions[_name_custom_schema(resource)] = {
+                **_build_custom_schema(resource, V2),
                 GROUP_KIND: [_group_kind(resource)],
             }
     paths = dict(
         pair
         for resource in resource_list
         if resource.verbs != ("create",)
-        for pair in _paths(resource)
+        for pair in _iter_paths(resource)
     )
     return {
         "swagger": "2.0",
@@ -350,74 +389,89 @@ def as_protobuf(document: Document) -> bytes:
     """Return an OpenAPI 2 document as protobuf, which an older kubectl requires. The numbers here
     and below are field numbers in OpenAPIv2.proto.
     """
-    info = _text(1, document["info"]["title"]) + _text(2, document["info"]["version"])
-    paths = b"".join(
-        _encode_named_value(2, path, _path_item(item)) for path, item in document["paths"].items()
+    info = _encode_string(1, document["info"]["title"]) + _encode_string(
+        2, document["info"]["version"]
     )
-    named = _encode_named_schemas(document["definitions"])
+    paths = b"".join(
+        _encode_named_value(2, path, _encode_path_item(item))
+        for path, item in document["paths"].items()
+    )
+    definitions = _encode_named_schemas(document["definitions"])
     return (
-        _text(1, document["swagger"])
+        _encode_string(1, document["swagger"])
         + encode_bytes(2, info)
         + encode_bytes(8, paths)
-        + encode_bytes(9, named)
+        + encode_bytes(9, definitions)
     )
 
 
 METHODS = {"get": 2, "put": 3, "post": 4, "patch": 8}
 
 
-def _path_item(item: Document) -> bytes:
+def _encode_path_item(item: Document) -> bytes:
     methods = sorted(item, key=lambda method: METHODS[method])
-    return b"".join(encode_bytes(METHODS[method], _operation(item[method])) for method in methods)
+    return b"".join(
+        encode_bytes(METHODS[method], _encode_operation(item[method])) for method in methods
+    )
 
 
-def _operation(found: Document) -> bytes:
+def _encode_operation(operation: Document) -> bytes:
     """Return an operation with its query parameters and its kind."""
     parameters = b"".join(
         encode_bytes(8, _encode_query_parameter(parameter["name"]))
-        for parameter in found["parameters"]
+        for parameter in operation["parameters"]
     )
     responses = encode_bytes(9, b"")
-    return parameters + responses + _extension(13, found[GROUP_KIND])
+    return parameters + responses + _encode_extension(13, operation[GROUP_KIND])
 
 
 def _encode_query_parameter(name: str) -> bytes:
-    query_parameter = _text(2, "query") + _text(4, name) + _text(6, "string")
+    query_parameter = (
+        _encode_string(2, "query") + _encode_string(4, name) + _encode_string(6, "string")
+    )
     non_body_parameter = encode_bytes(3, query_parameter)
     parameter = encode_bytes(2, non_body_parameter)
     return encode_bytes(1, parameter)
 
 
-def _schema(found: Document) -> bytes:
+def _encode_schema(definition: Document) -> bytes:
     """Return a schema as protobuf; the fields are in the order of their numbers."""
     text_fields = {"$ref": 1, "format": 2, "description": 4}
-    parts = [_text(number, found[name]) for name, number in text_fields.items() if name in found]
-    parts += [_text(19, name) for name in found.get("required", ())]
-    if isinstance(found.get("additionalProperties"), dict):
-        value_schema = _schema(found["additionalProperties"])
+    parts = [
+        _encode_string(number, definition[name])
+        for name, number in text_fields.items()
+        if name in definition
+    ]
+    parts += [_encode_string(19, name) for name in definition.get("required", ())]
+    if isinstance(definition.get("additionalProperties"), dict):
+        value_schema = _encode_schema(definition["additionalProperties"])
         parts.append(encode_bytes(21, encode_bytes(1, value_schema)))
-    if "type" in found:
-        parts.append(encode_bytes(22, _text(1, found["type"])))
-    if "items" in found:
-        parts.append(encode_bytes(23, encode_bytes(1, _schema(found["items"]))))
-    if "properties" in found:
-        parts.append(encode_bytes(25, _encode_named_schemas(found["properties"])))
-    parts += [_extension(31, found[name], name) for name in sorted(found) if name.startswith("x-")]
+    if "type" in definition:
+        parts.append(encode_bytes(22, _encode_string(1, definition["type"])))
+    if "items" in definition:
+        parts.append(encode_bytes(23, encode_bytes(1, _encode_schema(definition["items"]))))
+    if "properties" in definition:
+        parts.append(encode_bytes(25, _encode_named_schemas(definition["properties"])))
+    parts += [
+        _encode_extension(31, definition[name], name)
+        for name in sorted(definition)
+        if name.startswith("x-")
+    ]
     return b"".join(parts)
 
 
-def _extension(number: int, value: Any, name: str = GROUP_KIND) -> bytes:
-    return _encode_named_value(number, name, _text(2, json.dumps(value)))
+def _encode_extension(number: int, value: Any, name: str = GROUP_KIND) -> bytes:
+    return _encode_named_value(number, name, _encode_string(2, json.dumps(value)))
 
 
 def _encode_named_schemas(schemas: Mapping[str, Document]) -> bytes:
-    return b"".join(_encode_named_value(1, name, _schema(schemas[name])) for name in schemas)
+    return b"".join(_encode_named_value(1, name, _encode_schema(schemas[name])) for name in schemas)
 
 
 def _encode_named_value(number: int, name: str, value: bytes) -> bytes:
     """Return one entry of a mapping, which protobuf stores as repeated pairs."""
-    return encode_bytes(number, _text(1, name) + encode_bytes(2, value))
+    return encode_bytes(number, _encode_string(1, name) + encode_bytes(2, value))
 
 
-def _text(number: int, text: str) -> bytes:
+def _encode_string(number: int, text: str) -> bytes:
     return encode_bytes(number, text.encode())

@@ -40,16 +40,18 @@ def document_of(request: Request, kind: str = "") -> Any:
     Raises:
         BadRequestError: the body cannot be decoded.
     """
-    form = request.header("content-type").partition(";")[0].strip()
+    media_type = request.header("content-type").partition(";")[0].strip()
     if not request.body and not kind:
         return {}
-    if form and not any(word in form for word in ("json", "yaml", "protobuf")):
+    if media_type and not any(word in media_type for word in ("json", "yaml", "protobuf")):
         raise UnsupportedMediaTypeError(*READ)
-    if form == "application/vnd.kubernetes.protobuf" or request.body.startswith(protobuf.MAGIC):
-        return _from_protobuf(request.body)
+    if media_type == "application/vnd.kubernetes.protobuf" or request.body.startswith(
+        protobuf.MAGIC
+    ):
+        return _decode_protobuf(request.body)
     try:
-        if "yaml" in form:
-            return next((each.value for each in documents(request.body.decode(), twice=[])), {})
+        if "yaml" in media_type:
+            return next((parsed.value for parsed in documents(request.body.decode(), twice=[])), {})
         document = json_of(request.body, merges=bool(kind))
         if kind and not isinstance(document, Mapping | None):
             json_type = {list: "array", str: "string", bool: "bool"}.get(type(document), "number")
@@ -57,11 +59,11 @@ def document_of(request: Request, kind: str = "") -> Any:
     except UnsupportedMediaTypeError:
         raise
     except (ValueError, ApiError) as error:
-        raise _unrecognized(error, request.body, kind) from None
+        raise _build_decoding_error(error, request.body, kind) from None
     return document or {}
 
 
-def _from_protobuf(body: bytes) -> Document:
+def _decode_protobuf(body: bytes) -> Document:
     """Decode a protobuf body, with the same limit on nesting as for JSON and YAML."""
     try:
         document = protobuf.read(body)
@@ -70,15 +72,15 @@ def _from_protobuf(body: bytes) -> Document:
     return within_depth(document)
 
 
-def _unrecognized(error: Exception, body: bytes, kind: str) -> BadRequestError:
+def _build_decoding_error(error: Exception, body: bytes, kind: str) -> BadRequestError:
     """Return why a body cannot be decoded, with its first bytes: as a string if it looks like an
     object, otherwise as numbers.
     """
     if isinstance(error, YamlError):
         problem = error.problem.removeprefix("not valid YAML: ")
-        why = f"yaml: line {error.line}: {problem}" if error.line > 1 else f"yaml: {problem}"
+        reason = f"yaml: line {error.line}: {problem}" if error.line > 1 else f"yaml: {problem}"
     else:
-        why = f"couldn't get version/kind; json parse error: {error}"
+        reason = f"couldn't get version/kind; json parse error: {error}"
     if not kind:
         return BadRequestError(
             str(error)
@@ -86,11 +88,11 @@ def _unrecognized(error: Exception, body: bytes, kind: str) -> BadRequestError:
             else f"the object provided is unrecognized: {error}"
         )
     start = body[:MOST_SHOWN]
-    more = " ..." if len(body) > MOST_SHOWN else ""
+    ellipsis = " ..." if len(body) > MOST_SHOWN else ""
     start_text = start.decode(errors="replace") if body.startswith(b"{") else start.hex()
-    shown = start_text + more if body else "<empty>"
+    excerpt = start_text + ellipsis if body else "<empty>"
     return BadRequestError(
-        f"the object provided is unrecognized (must be of type {kind}): {why} ({shown})"
+        f"the object provided is unrecognized (must be of type {kind}): {reason} ({excerpt})"
     )
 
 
@@ -103,7 +105,7 @@ def json_of(body: bytes, *, merges: bool = False) -> Any:
     """
     text = body.decode(errors="replace")
     try:
-        return loads(text, object_pairs_hook=_merged if merges else None)
+        return loads(text, object_pairs_hook=_merge_duplicates if merges else None)
     except json.JSONDecodeError as error:
         is_python_message = error.msg.startswith(("Expecting", "Unterminated", "Unexpected"))
         if error.pos == 0 and not is_python_message:
@@ -112,12 +114,14 @@ def json_of(body: bytes, *, merges: bool = False) -> Any:
         raise BadRequestError(invalid_json(text, error)) from None
 
 
-def _merged(pairs: list[tuple[str, Any]]) -> Document:
+def _merge_duplicates(pairs: list[tuple[str, Any]]) -> Document:
     merged: Document = {}
     for name, value in pairs:
         earlier = merged.get(name)
         are_mappings = isinstance(earlier, dict) and isinstance(value, dict)
-        merged[name] = _merged([*merged[name].items(), *value.items()]) if are_mappings else value
+        merged[name] = (
+            _merge_duplicates([*merged[name].items(), *value.items()]) if are_mappings else value
+        )
     return merged
 
 
@@ -131,30 +135,30 @@ def duplicates_in(request: Request) -> tuple[str, ...]:
         return ()
     text = request.body.decode(errors="replace")
     if "yaml" not in request.header("content-type"):
-        paths = _repeated(json.loads(text, object_pairs_hook=tuple), "")
+        paths = _find_duplicate_paths(json.loads(text, object_pairs_hook=tuple), "")
         return tuple(f'duplicate field "{path}"' for path in dict.fromkeys(paths))
-    twice: list[YamlError] = []
-    next(documents(text, twice), None)
+    duplicate_errors: list[YamlError] = []
+    next(documents(text, duplicate_errors), None)
     return tuple(
         f"line {error.line}: "
         + re.sub('.*the key (".*").*', r"key \1 already set in map", error.problem)
-        for error in twice
+        for error in duplicate_errors
     )
 
 
-def _repeated(part: Any, path: str) -> Iterator[str]:
+def _find_duplicate_paths(node: Any, path: str) -> Iterator[str]:
     """Yield the path of each repeated name in JSON whose objects are tuples of pairs."""
-    if isinstance(part, list):
-        for place, item in enumerate(part):
-            yield from _repeated(item, f"{path}[{place}]")
-    elif isinstance(part, tuple):
+    if isinstance(node, list):
+        for index, item in enumerate(node):
+            yield from _find_duplicate_paths(item, f"{path}[{index}]")
+    elif isinstance(node, tuple):
         seen = set()
-        for name, value in part:
-            inner = f"{path}.{name}" if path else name
+        for name, value in node:
+            field_path = f"{path}.{name}" if path else name
             if name in seen:
-                yield inner
+                yield field_path
             seen.add(name)
-            yield from _repeated(value, inner)
+            yield from _find_duplicate_paths(value, field_path)
 
 
 def program_of(user_agent: str) -> str:

@@ -63,71 +63,84 @@ def read(body: bytes) -> dict[str, Any]:
         )
     try:
         # Field 1 of the envelope has the version and kind, and field 2 the object.
-        parts = _numbered(body[len(MAGIC) :])
-        named = {number: item.decode() for number, _, item, _ in fields(parts.get(1, b""))}
-        version = named.get(1, "")
-        kind = named.get(2, "")
+        envelope = _split_by_field_number(body[len(MAGIC) :])
+        type_meta = {number: item.decode() for number, _, item, _ in fields(envelope.get(1, b""))}
+        version = type_meta.get(1, "")
+        kind = type_meta.get(2, "")
         return {
             "apiVersion": version,
             "kind": kind,
-            **_read(_home(version, kind), parts.get(2, b"")),
+            **_decode_message(_find_message_name(version, kind), envelope.get(2, b"")),
         }
     except (ProtobufError, JSONDecodeError, UnicodeDecodeError) as error:
         raise BadRequestError(f"the body is not a protobuf message: {error}") from None
 
 
-def _home(version: str, kind: str) -> str:
+def _find_message_name(version: str, kind: str) -> str:
     """Return the name of the protobuf message for a kind."""
-    short = re.sub(
+    short_version = re.sub(
         r"\.(?:authorization\.|authentication\.|networking\.|storage\.|apiserver\.)?k8s\.io/",
         "/",
         version,
     )
-    places = [f"core/{version}", short, "meta/v1"] if "/" not in version else [short, "meta/v1"]
-    home = next((place for place in places if f"{place}.{kind}" in _lines()), None)
-    if home is None:
+    candidates = (
+        [f"core/{version}", short_version, "meta/v1"]
+        if "/" not in version
+        else [short_version, "meta/v1"]
+    )
+    package = next(
+        (candidate for candidate in candidates if f"{candidate}.{kind}" in _load_declarations()),
+        None,
+    )
+    if package is None:
         raise BadRequestError(
             f'no matches for kind "{kind}" in version "{version}" as protobuf, expected the object'
             " as JSON"
         )
-    return f"{home}.{kind}"
+    return f"{package}.{kind}"
 
 
-def _read(message: str, data: bytes) -> dict[str, Any]:
+def _decode_message(message: str, data: bytes) -> dict[str, Any]:
     """Return a message as a document."""
-    known = _fields(message)
+    declared = _parse_fields(message)
     message_values: dict[str, Any] = {}
     package, _, name = message.rpartition(".")
-    in_go = by_word(type_of(package, name))
+    go_fields = by_word(type_of(package, name))
     for number, wire, item, _ in fields(data):
-        field = known.get(number)
+        field = declared.get(number)
         if field is None:
             continue
         if field.collection == "[":
-            message_values.setdefault(field.name, []).append(_value(field, item, package, wire))
+            message_values.setdefault(field.name, []).append(
+                _decode_value(field, item, package, wire)
+            )
         elif field.collection == "{":
-            entry = _numbered(item)  # the key is field 1, and the value field 2
+            entry = _split_by_field_number(item)  # the key is field 1, and the value field 2
             zero_value = 0 if field.kind == "#" else b""
-            value = _value(field, entry.get(2, zero_value), package, wire)
+            value = _decode_value(field, entry.get(2, zero_value), package, wire)
             key = entry.get(1, b"").decode()
             message_values.setdefault(field.name, {})[key] = value
         elif field.kind == "^":
-            message_values |= _read(_named(field.type, package), item)
+            message_values |= _decode_message(_qualify_name(field.type, package), item)
         else:
-            value = _value(field, item, package, wire)
-            if value or not (field.name in in_go and in_go[field.name].omits_zero):
+            value = _decode_value(field, item, package, wire)
+            if value or not (field.name in go_fields and go_fields[field.name].omits_zero):
                 message_values[field.name] = value
     return {name: value for name, value in message_values.items() if value is not None}
 
 
-def _named(name: str, package: str) -> str:
+def _qualify_name(name: str, package: str) -> str:
     return name if "/" in name else f"{package}.{name}"
 
 
-def _value(field: Field, item: Any, package: str, wire: int) -> Any:
+def _decode_value(field: Field, item: Any, package: str, wire: int) -> Any:
     if field.kind == ":":
         name = field.type.rpartition(".")[2]
-        return SPECIAL[name](item) if name in SPECIAL else _read(_named(field.type, package), item)
+        return (
+            SPECIAL[name](item)
+            if name in SPECIAL
+            else _decode_message(_qualify_name(field.type, package), item)
+        )
     if wire == BYTES and field.kind == "*":
         return base64.b64encode(item).decode()
     if field.kind == "?":
@@ -140,13 +153,13 @@ def _value(field: Field, item: Any, package: str, wire: int) -> Any:
 # -- messages that are one value in JSON -----------------------------------------------------------
 
 
-def _numbered(data: bytes) -> Mapping[int, Any]:
+def _split_by_field_number(data: bytes) -> Mapping[int, Any]:
     return {number: item for number, _, item, _ in fields(data)}
 
 
-def _time(data: bytes) -> str | None:
+def _decode_time(data: bytes) -> str | None:
     """Return a timestamp; None if it is not set."""
-    seconds = _numbered(data).get(1)
+    seconds = _split_by_field_number(data).get(1)
     return to_text(1000 * (seconds - UNIX_S)) if seconds else None
 
 
@@ -154,23 +167,23 @@ UNIX_S = 1_767_225_600
 """Seconds from 1970 to the start of simulated time."""
 
 
-def _int_or_string(data: bytes) -> int | str:
-    parts = _numbered(data)
+def _decode_int_or_string(data: bytes) -> int | str:
+    parts = _split_by_field_number(data)
     is_string = parts.get(1)
     return parts.get(3, b"").decode() if is_string else int(parts.get(2, 0))
 
 
-def _raw(data: bytes) -> Any:
-    return loads((_numbered(data).get(1) or b"null").decode())
+def _decode_raw_json(data: bytes) -> Any:
+    return loads((_split_by_field_number(data).get(1) or b"null").decode())
 
 
 SPECIAL: dict[str, Any] = {
-    "Time": _time,
-    "MicroTime": _time,
-    "IntOrString": _int_or_string,
-    "RawExtension": _raw,
-    "FieldsV1": _raw,
-    "Quantity": lambda data: _numbered(data).get(1, b"").decode(),
+    "Time": _decode_time,
+    "MicroTime": _decode_time,
+    "IntOrString": _decode_int_or_string,
+    "RawExtension": _decode_raw_json,
+    "FieldsV1": _decode_raw_json,
+    "Quantity": lambda data: _split_by_field_number(data).get(1, b"").decode(),
     "ExtraValue": lambda data: [item.decode() for _, _, item, _ in fields(data)],
 }
 
@@ -179,7 +192,7 @@ SPECIAL: dict[str, Any] = {
 
 
 @cache
-def _lines() -> Mapping[str, str]:
+def _load_declarations() -> Mapping[str, str]:
     """Return the lines of the list, by message."""
     text = (Path(__file__).parent / "protobuf.txt").read_text(encoding="utf-8")
     return {
@@ -191,14 +204,17 @@ def _lines() -> Mapping[str, str]:
 
 def messages() -> list[tuple[str, str]]:
     """Return the name of each message with its version."""
-    return [(version, name) for version, _, name in (line.rpartition(".") for line in _lines())]
+    return [
+        (version, name)
+        for version, _, name in (line.rpartition(".") for line in _load_declarations())
+    ]
 
 
 @cache
-def _fields(message: str) -> Mapping[int, Field]:
+def _parse_fields(message: str) -> Mapping[int, Field]:
     """Return the fields of a message, by number."""
     by_number = {}
-    for declaration in _lines().get(message, "").split():
+    for declaration in _load_declarations().get(message, "").split():
         if match := _FIELD.fullmatch(declaration):
             name, number, collection, kind, type_name = match.groups()
             by_number[int(number)] = Field(name, collection, kind, type_name)

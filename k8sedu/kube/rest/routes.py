@@ -37,21 +37,25 @@ def place_of(path: str, catalog: Catalog) -> Place:
         NoPageError: the group does not exist.
         UnknownResourceError: the version, resource or subresource does not exist.
     """
-    words = path.strip("/").split("/")
-    if words[0] == "api":
+    segments = path.strip("/").split("/")
+    if segments[0] == "api":
         group = ""
-        version = words[1]
-        rest = words[2:]
+        version = segments[1]
+        resource_path = segments[2:]
     else:
-        group = words[1]
-        version = words[2]
-        rest = words[3:]
+        group = segments[1]
+        version = segments[2]
+        resource_path = segments[3:]
     namespace = ""
     # "status" and "finalize" are subresources of the Namespace itself.
-    if rest[0] == "namespaces" and len(rest) > 2 and rest[2] not in {"status", "finalize"}:
-        namespace = rest[1]
-        rest = rest[2:]
-    resource = catalog.find(group, version, rest[0])
+    if (
+        resource_path[0] == "namespaces"
+        and len(resource_path) > 2
+        and resource_path[2] not in {"status", "finalize"}
+    ):
+        namespace = resource_path[1]
+        resource_path = resource_path[2:]
+    resource = catalog.find(group, version, resource_path[0])
     if resource is None:
         if any(served.group == group for served in catalog):
             raise UnknownResourceError
@@ -59,9 +63,9 @@ def place_of(path: str, catalog: Catalog) -> Place:
     if namespace and not resource.namespaced:
         # Otherwise a role in that namespace would grant access to objects of the whole cluster.
         raise UnknownResourceError
-    name = rest[1] if len(rest) > 1 else ""
-    subresource = rest[2] if len(rest) > 2 else ""
-    is_too_long = len(rest) > 3 and subresource != "proxy"
+    name = resource_path[1] if len(resource_path) > 1 else ""
+    subresource = resource_path[2] if len(resource_path) > 2 else ""
+    is_too_long = len(resource_path) > 3 and subresource != "proxy"
     if is_too_long or (subresource and subresource not in resource.subresources):
         raise UnknownResourceError
     return Place(resource, namespace, name, subresource)

@@ -46,8 +46,8 @@ def line_of(request: Request, *, at_us: int) -> Fault:
         body = re.sub(r"[\r\n]", " ", request.body.decode(errors="replace")).strip()
     kind = SHORT.get(request.header("content-type").partition(";")[0].strip(), "")
     program = program_of(request)
-    if speaks := request.header("impersonate-user"):
-        program += f"@{speaks}"
+    if impersonated_user := request.header("impersonate-user"):
+        program += f"@{impersonated_user}"
     target = f"{quote(request.path)}?{query}" if query else quote(request.path)
     return Fault(
         "request",
@@ -68,13 +68,13 @@ def program_of(request: Request) -> str:
 def request_of(line: Fault) -> Request:
     """Return the request in a line."""
     arguments = line.arguments
-    program, _, speaks = arguments.program.partition("@")
+    program, _, impersonated_user = arguments.program.partition("@")
     headers = {
         "user-agent": program,
         "content-type": LONG.get(arguments.type, arguments.type or JSON),
     }
-    if speaks:
-        headers["impersonate-user"] = speaks
+    if impersonated_user:
+        headers["impersonate-user"] = impersonated_user
     return Request.of(arguments.method, arguments.target, headers, arguments.body.encode())
 
 
@@ -85,9 +85,9 @@ def summary(request: Request) -> str:
     >>> summary(Request.of("DELETE", "/api/v1/namespaces/default/pods/web-1"))
     'DELETE pods/web-1'
     """
-    words = request.path.strip("/").split("/")
-    rest = words[2:] if words[0] == "api" else words[3:]
-    if rest[:1] == ["namespaces"] and len(rest) > 2:
-        rest = rest[2:]
+    segments = request.path.strip("/").split("/")
+    resource_path = segments[2:] if segments[0] == "api" else segments[3:]
+    if resource_path[:1] == ["namespaces"] and len(resource_path) > 2:
+        resource_path = resource_path[2:]
     command = request.header("kubectl-command").removeprefix("kubectl ") or request.method
-    return f"{command} {'/'.join(rest[:2])}"
+    return f"{command} {'/'.join(resource_path[:2])}"

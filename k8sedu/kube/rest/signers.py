@@ -31,7 +31,7 @@ def check_request(signer: str, wanted: SigningRequest, usages: Sequence[str]) ->
     """
     allowed = {*SIGNERS[signer], *KEY_USAGES}
     if signer != CLIENT:
-        _check_node(wanted)
+        _check_node_subject(wanted)
         if {*usages, "key encipherment"} != allowed:
             raise CertificateError(f"usages did not match [{' '.join(sorted(allowed))}]")
         return
@@ -42,8 +42,8 @@ def check_request(signer: str, wanted: SigningRequest, usages: Sequence[str]) ->
         raise CertificateError("missing required usage for client certificate: client auth")
 
 
-def _check_node(wanted: SigningRequest) -> None:
-    parts = [part.rfc4514_string() for part in wanted.subject]
+def _check_node_subject(request: SigningRequest) -> None:
+    parts = [part.rfc4514_string() for part in request.subject]
     if [part for part in parts if part.startswith("O=")] != ["O=system:nodes"]:
         raise CertificateError("subject organization is not system:nodes")
     if not any(part.startswith("CN=system:node:") for part in parts):

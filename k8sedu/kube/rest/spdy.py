@@ -50,9 +50,10 @@ TEXT = (
     " GMTchunked,text/html,image/png,image/jpg,image/gif,application/xml,application/xhtml+xml,"
     "text/plain,text/javascript,publicprivatemax-age=gzip,deflate,sdchcharset=utf-8charset=iso-8859-1,utf-,*,enq=0."
 )
-_LISTED = "".join(line.strip() for line in WORDS.splitlines()).split(",")
+_DICTIONARY_WORDS = "".join(line.strip() for line in WORDS.splitlines()).split(",")
 DICTIONARY = (
-    b"".join(struct.pack(">I", len(word)) + word.encode() for word in _LISTED) + TEXT.encode()
+    b"".join(struct.pack(">I", len(word)) + word.encode() for word in _DICTIONARY_WORDS)
+    + TEXT.encode()
 )
 """The compression dictionary of SPDY version 3."""
 
@@ -98,17 +99,21 @@ class Spdy:
 
     def open(self, stream: int, headers: dict[str, str]) -> bytes:
         """Open a stream."""
-        return _control(SYN_STREAM, struct.pack(">IIBB", stream, 0, 0, 0) + self._packed(headers))
+        return _pack_control_frame(
+            SYN_STREAM, struct.pack(">IIBB", stream, 0, 0, 0) + self._compress_headers(headers)
+        )
 
     def accept(self, stream: int) -> bytes:
         """Accept a stream that the other side has opened."""
-        return _control(SYN_REPLY, struct.pack(">I", stream) + self._packed({}))
+        return _pack_control_frame(
+            SYN_REPLY, struct.pack(">I", stream) + self._compress_headers({})
+        )
 
     def send(self, stream: int, data: bytes, *, is_last: bool = False) -> bytes:
         """Return a frame with data for a stream."""
         return _pack_frame(stream, FIN if is_last else 0, data)
 
-    def _packed(self, headers: dict[str, str]) -> bytes:
+    def _compress_headers(self, headers: dict[str, str]) -> bytes:
         block = struct.pack(">I", len(headers))
         for pair in headers.items():
             block += b"".join(
@@ -127,28 +132,28 @@ class Spdy:
         self._buffer += data
         events: list[Event] = []
         while len(self._buffer) >= _HEAD.size:
-            first, flags, high, low = _HEAD.unpack_from(self._buffer)
-            end = _HEAD.size + (high << 16 | low)
+            first_word, flags, length_high, length_low = _HEAD.unpack_from(self._buffer)
+            end = _HEAD.size + (length_high << 16 | length_low)
             if len(self._buffer) < end:
                 break
             body = self._buffer[_HEAD.size : end]
             self._buffer = self._buffer[end:]
-            is_control_frame = (first >> 16) & CONTROL
+            is_control_frame = (first_word >> 16) & CONTROL
             if is_control_frame:
-                events += self._handle_control_frame(first & 0xFFFF, flags, body)
+                events += self._handle_control_frame(first_word & 0xFFFF, flags, body)
             else:
-                events.append(Received(first, body, bool(flags & FIN)))
+                events.append(Received(first_word, body, bool(flags & FIN)))
         return events
 
     def _handle_control_frame(self, kind: int, flags: int, body: bytes) -> list[Event]:
         if kind == PING:
-            self.reply += _control(PING, body)
+            self.reply += _pack_control_frame(PING, body)
         elif kind == RST_STREAM:
             return [Received(struct.unpack_from(">I", body)[0], b"", is_last=True)]
         elif kind in {SYN_STREAM, SYN_REPLY, HEADERS}:
-            skipped = 10 if kind == SYN_STREAM else 4
+            headers_offset = 10 if kind == SYN_STREAM else 4
             # Always decompress the headers, since each block depends on the earlier ones.
-            headers = self._headers(body[skipped:])
+            headers = self._decompress_headers(body[headers_offset:])
             if kind == SYN_STREAM:
                 stream = struct.unpack_from(">I", body)[0]
                 events: list[Event] = [Opened(stream, headers)]
@@ -157,22 +162,24 @@ class Spdy:
                 return events
         return []
 
-    def _headers(self, packed: bytes) -> dict[str, str]:
+    def _decompress_headers(self, compressed: bytes) -> dict[str, str]:
         try:
-            block = self._decompressor.decompress(packed)
+            block = self._decompressor.decompress(compressed)
             count = struct.unpack_from(">I", block)[0]
             offset = 4
-            words = []
+            strings = []
             for _ in range(2 * count):
                 size = struct.unpack_from(">I", block, offset)[0]
-                words.append(block[offset + 4 : offset + 4 + size].decode())
+                strings.append(block[offset + 4 : offset + 4 + size].decode())
                 offset += 4 + size
         except (zlib.error, struct.error, UnicodeDecodeError) as error:
             raise SpdyError(f"the headers cannot be decompressed: {error}") from None
-        return {name.lower(): value for name, value in zip(words[::2], words[1::2], strict=True)}
+        return {
+            name.lower(): value for name, value in zip(strings[::2], strings[1::2], strict=True)
+        }
 
 
-def _control(kind: int, body: bytes) -> bytes:
+def _pack_control_frame(kind: int, body: bytes) -> bytes:
     return _pack_frame((CONTROL | VERSION) << 16 | kind, 0, body)
 
 

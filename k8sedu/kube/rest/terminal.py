@@ -136,47 +136,47 @@ class Terminal:
     def begin(self) -> bool:
         """Run the command, or start the shell. Return whether the session has ended."""
         if self.is_shell and not (self.has_input or self.is_keyboard):
-            return self._end()  # without -i, the shell reads the end of its input at once
+            return self._end_session()  # without -i, the shell reads the end of its input at once
         if self.is_shell:
-            self._prompt()
+            self._show_prompt()
             return False
         if self.collects:
             return False
-        self.write(STATUS, status_of(self._carry_out(self.words)))
+        self.write(STATUS, status_of(self._run_command(self.words)))
         return True
 
     def type(self, data: bytes) -> bool:
         """Process typed characters. Return whether the session has ended."""
-        waiting = len(self._input) + len(self._incomplete_lines) + len(self._line)
-        if not self._is_refused and waiting + len(data) > EXEC_INPUT.most * MIB:
+        buffered_size = len(self._input) + len(self._incomplete_lines) + len(self._line)
+        if not self._is_refused and buffered_size + len(data) > EXEC_INPUT.most * MIB:
             self._is_refused = True
-            self._say(f"k8sedu: {EXEC_INPUT.error('the input is too large')}\n", ERR)
+            self._write_text(f"k8sedu: {EXEC_INPUT.error('the input is too large')}\n", ERR)
         if self._is_refused:
             return False  # kubectl loses the error if the connection closes while it is sending
         if not self.is_shell:
             self._input += data
             return False
-        return self._keys(data.decode(errors="ignore"))
+        return self._handle_keys(data.decode(errors="ignore"))
 
-    def _keys(self, text: str) -> bool:
+    def _handle_keys(self, text: str) -> bool:
         """Pass typed text to the shell. Return whether the session has ended."""
         for typed in KEYS.findall(text):
             if typed == END:
-                if not self._line and not self._return():
-                    return self._end()
+                if not self._line and not self._return_to_outer_program():
+                    return self._end_session()
             elif typed == INTERRUPT:
                 self._line = self._incomplete_lines = ""
-                self._say("^C\n")
-                self._prompt()
+                self._write_text("^C\n")
+                self._show_prompt()
             elif typed in BACKSPACE:
-                self._say("\b \b" if self._line else "")
+                self._write_text("\b \b" if self._line else "")
                 self._line = self._line[:-1]
             elif typed in ENTER:
-                if self._enter():
-                    return self._end()
+                if self._handle_enter():
+                    return self._end_session()
             else:
                 self._line += typed
-                self._say(typed if self.is_keyboard else "")
+                self._write_text(typed if self.is_keyboard else "")
         return False
 
     def end_of_input(self) -> bool:
@@ -185,22 +185,22 @@ class Terminal:
             self.write(STATUS, status_of(1))
             return True
         if not self.is_shell:
-            self.write(STATUS, status_of(self._carry_out(self.words, bytes(self._input))))
+            self.write(STATUS, status_of(self._run_command(self.words, bytes(self._input))))
             return True
         if self._incomplete_lines or self._line.strip():
             self._exit_code = self._run_line(self._incomplete_lines + self._line)
-        return self._end()
+        return self._end_session()
 
-    def _enter(self) -> bool:
+    def _handle_enter(self) -> bool:
         """Run the typed line. Return whether the session ends."""
         line = self._line.strip()
         self._line = ""
-        self._say("\n" if self.is_keyboard else "")
+        self._write_text("\n" if self.is_keyboard else "")
         if line.split()[:1] in (["exit"], ["quit"]) and not self._incomplete_lines:
             code = line.partition(" ")[2].strip()
             if code.isdecimal() and len(code) < 10:
                 self._exit_code = int(code) % 256
-            return not self._return()
+            return not self._return_to_outer_program()
         if (
             not self._incomplete_lines
             and self.is_keyboard
@@ -209,7 +209,7 @@ class Terminal:
             self._outer_programs.append((self.words, self._setup_script, self._folder))
             self.words = split_leniently(line)
         elif prompt_of_client(self.words):
-            if line and self._carry_out([*self.words, *split_leniently(line)]) == INTERRUPTED:
+            if line and self._run_command([*self.words, *split_leniently(line)]) == INTERRUPTED:
                 return False
         elif line or self._incomplete_lines:
             self._incomplete_lines += f"{line}\n"
@@ -221,44 +221,46 @@ class Terminal:
                     return True
                 if self._exit_code == INTERRUPTED:
                     return False  # the terminal shows ^C and the prompt when it reads the key
-                self._remember(text)
-        self._prompt()
+                self._keep_shell_state(text)
+        self._show_prompt()
         return False
 
     def _run_line(self, text: str) -> int:
         """Run a line in a new shell, which first repeats what the earlier lines have set up."""
         shell = "bash" if program_of(self.words) == "bash" else "sh"
         last_code = f"(exit {self._exit_code})\n" if self._exit_code and "$?" in text else ""
-        return self._carry_out([shell, "-c", f"{self._setup_script}{last_code}{text}"])
+        return self._run_command([shell, "-c", f"{self._setup_script}{last_code}{text}"])
 
-    def _remember(self, text: str) -> None:
+    def _keep_shell_state(self, text: str) -> None:
         """Keep what a line has changed in the shell, or say that it is lost."""
-        kept = lasting(text, fails=bool(self._exit_code))
-        for command in kept:
+        persistent = lasting(text, fails=bool(self._exit_code))
+        for command in persistent:
             self._setup_script += f"{command}\n"
-            self._move(command)
-        changes = _changes(text)
+            self._follow_cd(command)
+        changes = _list_state_changes(text)
         # If a line with one command fails, as `cd /nowhere` does, nothing has changed.
         is_unchanged = bool(self._exit_code) and changes == [text]
-        if lost := [change for change in changes if change not in kept and not is_unchanged]:
-            self._notify(f'in this simulation, "{lost[0]}" has no effect on the following lines')
+        if lost := [change for change in changes if change not in persistent and not is_unchanged]:
+            self._show_notice_once(
+                f'in this simulation, "{lost[0]}" has no effect on the following lines'
+            )
 
-    def _notify(self, notice: str) -> None:
+    def _show_notice_once(self, notice: str) -> None:
         if notice not in self._shown_notices:
             self._shown_notices.add(notice)
-            self._say(f"{as_notice(notice)}\n", OUT if self.is_keyboard else ERR)
+            self._write_text(f"{as_notice(notice)}\n", OUT if self.is_keyboard else ERR)
 
-    def _return(self) -> bool:
+    def _return_to_outer_program(self) -> bool:
         """Return to the program from which the current one was started. Return False if there is
         none.
         """
         if not self._outer_programs:
             return False
         self.words, self._setup_script, self._folder = self._outer_programs.pop()
-        self._prompt()
+        self._show_prompt()
         return True
 
-    def _move(self, line: str) -> None:
+    def _follow_cd(self, line: str) -> None:
         """Follow `cd`, so that the prompt shows the new folder."""
         if match := MOVES.fullmatch(line):
             target = match[1]
@@ -266,48 +268,50 @@ class Terminal:
                 target if target.startswith("/") else f"{self._folder}/{target}"
             )
 
-    def _prompt(self) -> None:
+    def _show_prompt(self) -> None:
         if self.is_keyboard:
-            usual = prompt_of_client(self.words) or self.prompt(self._folder)
-            self._say(MORE if self._incomplete_lines else usual)
+            main_prompt = prompt_of_client(self.words) or self.prompt(self._folder)
+            self._write_text(MORE if self._incomplete_lines else main_prompt)
 
-    def _end(self) -> bool:
+    def _end_session(self) -> bool:
         self.write(STATUS, status_of(self._exit_code if self.has_code else 0))
         return True
 
-    def _carry_out(self, words: list[str], given: bytes = b"") -> int:
+    def _run_command(self, argv: list[str], stdin: bytes = b"") -> int:
         """Run a command, and show its output at the times at which it was printed."""
-        if self.is_keyboard and program_of(words) == "redis-cli":
-            words = ["redis-cli", "--no-raw", *words[1:]]
-        output = self.run(words, given) or Output(error="the container does not run", code=1)
+        if self.is_keyboard and program_of(argv) == "redis-cli":
+            argv = ["redis-cli", "--no-raw", *argv[1:]]
+        output = self.run(argv, stdin) or Output(error="the container does not run", code=1)
         for notice in output.notices:
-            self._notify(notice)
+            self._show_notice_once(notice)
         # A command that ends at once, such as `kill 1`, exits before its container does.
         is_running = self.is_shell or output.takes_ms != 0
         if is_running and output.killed and output.killed == self.container:
             self._is_killed = True
             return KILLED
         if not output.pieces:
-            self._say(f"{output.text}\n" if output.text else "")
-            self._say(f"{output.error}\n" if output.error else "", OUT if self.is_keyboard else ERR)
+            self._write_text(f"{output.text}\n" if output.text else "")
+            self._write_text(
+                f"{output.error}\n" if output.error else "", OUT if self.is_keyboard else ERR
+            )
             return output.code
         begin_ms = now_ms = output.began_ms
         for piece in output.pieces:
             if piece.at_ms > now_ms and self.pause(piece.at_ms - now_ms):
                 return INTERRUPTED
             now_ms = max(now_ms, piece.at_ms)
-            self._say(piece.text, ERR if piece.is_error and not self.is_keyboard else OUT)
+            self._write_text(piece.text, ERR if piece.is_error and not self.is_keyboard else OUT)
         if output.takes_ms is None:
             while not self.pause(ENDLESS_MS):
                 pass
             return INTERRUPTED
-        left_ms = begin_ms + output.takes_ms - now_ms
-        return INTERRUPTED if left_ms > 0 and self.pause(left_ms) else output.code
+        remaining_ms = begin_ms + output.takes_ms - now_ms
+        return INTERRUPTED if remaining_ms > 0 and self.pause(remaining_ms) else output.code
 
-    def _say(self, text: str, channel: int = OUT) -> None:
+    def _write_text(self, text: str, channel: int = OUT) -> None:
         if text:
-            shown = text.replace("\n", "\r\n") if self.is_keyboard else text
-            data = shown.encode(errors="surrogateescape")
+            terminal_text = text.replace("\n", "\r\n") if self.is_keyboard else text
+            data = terminal_text.encode(errors="surrogateescape")
             for begin in range(0, len(data), MESSAGE_BYTES):
                 self.write(channel, data[begin : begin + MESSAGE_BYTES])
 
@@ -347,19 +351,19 @@ def lasting(line: str, *, fails: bool = False) -> list[str]:
         return [line]
     runs = [run for run in script if isinstance(run, Do) and len(run.commands) == 1]
     # `a && b` becomes a jump over b if a fails.
-    ands = [jump for jump in script if isinstance(jump, Jump) and jump.when == "failure"]
-    has_other_constructs = len(runs) + len(ands) < len(script)
-    if has_other_constructs or (fails and ands):
+    and_jumps = [jump for jump in script if isinstance(jump, Jump) and jump.when == "failure"]
+    has_other_constructs = len(runs) + len(and_jumps) < len(script)
+    if has_other_constructs or (fails and and_jumps):
         return []
     completed = runs[:-1] if fails else runs
     commands = [run.commands[0] for run in completed if not run.is_behind]
-    return [" ".join(command.words) for command in commands if _lasts(command)]
+    return [" ".join(command.words) for command in commands if _only_changes_shell_state(command)]
 
 
-def _changes(line: str) -> list[str]:
+def _list_state_changes(line: str) -> list[str]:
     """Return all commands in a line that may change the state of a real shell.
 
-    >>> _changes("if true; then cd /data; fi; . ./settings; ls")
+    >>> _list_state_changes("if true; then cd /data; fi; . ./settings; ls")
     ['cd /data', '. ./settings']
     """
     try:
@@ -370,11 +374,12 @@ def _changes(line: str) -> list[str]:
     return [
         " ".join(command.words)
         for command in commands
-        if _lasts(command) or (len(command.words) > 1 and command.words[0] in SETTINGS)
+        if _only_changes_shell_state(command)
+        or (len(command.words) > 1 and command.words[0] in SETTINGS)
     ]
 
 
-def _lasts(command: Command) -> bool:
+def _only_changes_shell_state(command: Command) -> bool:
     """Return whether a command changes the folder or a variable of the shell, and nothing else."""
     if command.files or not command.words:
         return False
