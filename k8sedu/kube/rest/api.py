@@ -128,9 +128,7 @@ class RestApi(Handler):
         self.nodes = nodes
         self._definition_versions = ""
         self._openapi_cache: tuple[str | None, bytes] = None, b""
-        """The OpenAPI 2 description as protobuf, preceded by the value of `_definition_versions` for which it
-        was generated.
-        """
+        """A value of `_definition_versions`, and the OpenAPI 2 description for it as protobuf."""
 
     def answer(self, request: Request, *, now_ms: int) -> Answer | Stream | Upgrade:
         """Return the response to a request."""

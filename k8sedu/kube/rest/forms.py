@@ -169,11 +169,11 @@ class EventWriter:
 
 
 @memoized
-def _encode_cached_event(found: ApiObject, event: str, version: str, kind: str) -> bytes:
+def _encode_cached_event(api_object: ApiObject, event: str, version: str, kind: str) -> bytes:
     """Return the line for an event with a whole object. It is cached, since all watch clients
     receive the same line.
     """
-    document = with_components(found, version, kind)
+    document = with_components(api_object, version, kind)
     type_meta = {name: document.pop(name) for name in ("kind", "apiVersion")}
     return _encode_event(event, written(type_meta | document))
 

@@ -123,16 +123,22 @@ class UserspacePath(NetfilterPath):
         )
         return walk if name is None else self._forward_to_endpoint(walk, arrived, name)
 
-    def _forward_to_endpoint(self, walk: Walk, arrived: Packet, name: ServicePortName) -> Walk:
+    def _forward_to_endpoint(self, walk: Walk, incoming: Packet, name: ServicePortName) -> Walk:
         """Forward the packet to an endpoint, as the program does."""
         self._record_proxy_step(
-            arrived, str(name), 0, LISTENS.format(port=arrived.destination_port), Verdict("accepts")
+            incoming,
+            str(name),
+            0,
+            LISTENS.format(port=incoming.destination_port),
+            Verdict("accepts"),
         )
         session = self._find_session(walk.packet)
-        outgoing = session.sent if session is not None else self._connect_to_endpoint(arrived, name)
+        outgoing = (
+            session.sent if session is not None else self._connect_to_endpoint(incoming, name)
+        )
         is_broken = (
             session is not None
-            and arrived.protocol == "TCP"
+            and incoming.protocol == "TCP"
             and not self.program.is_up(_format_destination(session.sent))
         )
         if outgoing is None or is_broken:
@@ -175,13 +181,13 @@ class UserspacePath(NetfilterPath):
             outcome="refused", arrived=None, answer=None, steps=tuple(self.steps), reason=reason
         )
 
-    def _connect_to_endpoint(self, arrived: Packet, name: ServicePortName) -> Packet | None:
+    def _connect_to_endpoint(self, incoming: Packet, name: ServicePortName) -> Packet | None:
         """Try one endpoint after another. Return the packet to the first that accepts, if any."""
         balancer = self.program.balancers[name]
         is_retry = False
-        timeouts_ms = DIAL_TIMEOUTS_MS if arrived.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
+        timeouts_ms = DIAL_TIMEOUTS_MS if incoming.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
         for attempt, timeout_ms in enumerate(timeouts_ms, 1):
-            endpoint = balancer.next_for(arrived.source, now_ms=self.now_ms, starts_anew=is_retry)
+            endpoint = balancer.next_for(incoming.source, now_ms=self.now_ms, starts_anew=is_retry)
             if endpoint is None:
                 return None
             ip, port = socket_of(endpoint)
@@ -191,16 +197,16 @@ class UserspacePath(NetfilterPath):
                 source_port=self.rng.randrange(32_768, 61_000),
                 destination=ip,
                 destination_port=port,
-                protocol=arrived.protocol,
+                protocol=incoming.protocol,
             )
             rule = NEXT_ENDPOINT.format(number=attempt, endpoint=endpoint)
-            if self.program.is_up(endpoint) or arrived.protocol == "UDP":
+            if self.program.is_up(endpoint) or incoming.protocol == "UDP":
                 success = Verdict("connects", endpoint, link="to")
                 self._record_proxy_step(outgoing, str(name), attempt, rule, success)
                 self._record_routing_step(outgoing)
                 return outgoing
             failure = Verdict("gives up", f"{timeout_ms} ms", link="after")
-            self._record_proxy_step(arrived, str(name), attempt, rule, failure)
+            self._record_proxy_step(incoming, str(name), attempt, rule, failure)
             is_retry = True
         return None
 

@@ -261,8 +261,8 @@ class _RunReader:
             self.synced[step.actor] = step.detail
         return self._build_routing(frame, listed)
 
-    def _build_routing(self, frame: ServiceFrame, listed: dict[str, State]) -> Routing:
-        rules = {name: self._read_rules(frame, name, listed) for name in frame.nodes}
+    def _build_routing(self, frame: ServiceFrame, slice_states: dict[str, State]) -> Routing:
+        rules = {name: self._read_rules(frame, name, slice_states) for name in frame.nodes}
         other_nodes = tuple(
             OtherNode(name, self._is_stale(node_rules), sent=0, lost=0)
             for name, node_rules in rules.items()
@@ -277,7 +277,7 @@ class _RunReader:
         return Routing(
             self.service,
             pods=tuple(self.pods.values()),
-            listed=listed,
+            listed=slice_states,
             rules=rules[self.node],
             node=self.node,
             node_ip=node_ip,
@@ -293,7 +293,9 @@ class _RunReader:
         pods = (self.pods[endpoint] for endpoint in rules.endpoints)
         return rules.is_stale or any(pod.state == "dead" for pod in pods)
 
-    def _read_rules(self, frame: ServiceFrame, node: str, listed: Mapping[str, State]) -> Rules:
+    def _read_rules(
+        self, frame: ServiceFrame, node: str, slice_states: Mapping[str, State]
+    ) -> Rules:
         in_rules = tuple(frame.nodes[node].known)
         is_local = self.service.is_internal_local
         desired_inside = self._find_usable_endpoints(frame, node if is_local else None)
@@ -322,9 +324,9 @@ class _RunReader:
             is_stale = set(in_rules) != desired_inside | desired_outside
         if self.mode == "userspace":
             # The frame lists what the kernel modes would use. Userspace uses all ready endpoints.
-            ready = {endpoint for endpoint, state in listed.items() if state == "ready"}
+            ready = {endpoint for endpoint, state in slice_states.items() if state == "ready"}
             is_exact = not is_local and not any(
-                listed.get(endpoint) == "terminating" for endpoint in in_rules
+                slice_states.get(endpoint) == "terminating" for endpoint in in_rules
             )
             inside = in_rules if is_exact else self.balanced.get(node, ())
             outside = inside if self.service.node_port else ()
