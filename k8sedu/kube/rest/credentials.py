@@ -222,8 +222,8 @@ class Credentials:
         spec = request["spec"]
         status = request.get("status") or {}
         conditions = status.get("conditions") or []
-        approved = any(condition["type"] == "Approved" for condition in conditions)
-        if not approved or status.get("certificate") or spec.get("signerName") not in SIGNERS:
+        is_approved = any(condition["type"] == "Approved" for condition in conditions)
+        if not is_approved or status.get("certificate") or spec.get("signerName") not in SIGNERS:
             return status
         since_ms = now_ms + self.shift_ms()
         try:

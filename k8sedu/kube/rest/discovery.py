@@ -45,7 +45,9 @@ def versions(address: str) -> dict[str, Any]:
 def groups(catalog: Catalog) -> dict[str, Any]:
     """Return all groups with their versions; the preferred version comes first."""
     group_list = [
-        _describe_group(name, served) for name, served in _index_by_group(catalog).items() if name
+        _describe_group(name, by_version)
+        for name, by_version in _index_by_group(catalog).items()
+        if name
     ]
     return {"kind": "APIGroupList", "apiVersion": "v1", "groups": group_list}
 
@@ -68,10 +70,10 @@ def _describe_group(name: str, api_versions: Iterable[str]) -> dict[str, Any]:
 
 def group(catalog: Catalog, name: str) -> dict[str, Any] | None:
     """Return one group."""
-    served = _index_by_group(catalog).get(name)
+    by_version = _index_by_group(catalog).get(name)
     return (
-        {"kind": "APIGroup", "apiVersion": "v1", **_describe_group(name, served)}
-        if served
+        {"kind": "APIGroup", "apiVersion": "v1", **_describe_group(name, by_version)}
+        if by_version
         else None
     )
 
@@ -137,7 +139,7 @@ def storage_hash(found: Resource) -> str:
 def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
     """Return the aggregated response: either the core API, or all other groups."""
     items = []
-    for name, served in _index_by_group(catalog).items():
+    for name, by_version in _index_by_group(catalog).items():
         is_core_group = name == ""
         if is_core_group != core:
             continue
@@ -147,7 +149,7 @@ def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
                 "resources": [_describe_resource(resource) for resource in version_resources],
                 "freshness": "Current",
             }
-            for version, version_resources in served.items()
+            for version, version_resources in by_version.items()
         ]
         items.append({"metadata": {"name": name} if name else {}, "versions": entries})
     return {

@@ -165,8 +165,8 @@ def _warn_about_unlisted(request: ApiRequest, listing: Listing[Any]) -> Iterator
     resource = request.place.resource.name
     is_partial = any(map(request.options.get, ("labelSelector", "fieldSelector", "continue")))
     if resource in BUILT_IN and not is_partial and not listing.continue_:
-        listed = {item.name for item in listing.items}
-        if missing := [name for name in BUILT_IN[resource] if name not in listed]:
+        stored_names = {item.name for item in listing.items}
+        if missing := [name for name in BUILT_IN[resource] if name not in stored_names]:
             yield NOT_STORED.format(resource, ", ".join(missing))
 
 

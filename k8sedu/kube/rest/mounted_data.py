@@ -49,13 +49,13 @@ def _read_data(api_object: ApiObject) -> tuple[Any, Any]:
 
 def _has_live_mount(pod: Pod, api_object: ApiObject) -> bool:
     """Return whether a Pod mounts an object without a `subPath`, which is never updated."""
-    mounted = {
+    volume_names = {
         mount.name
         for container in (*pod.spec.init_containers, *pod.spec.containers)
         for mount in container.volume_mounts
         if not (mount.sub_path or mount.sub_path_expr)
     }
-    volumes = (volume.document() for volume in pod.spec.volumes if volume.name in mounted)
+    volumes = (volume.document() for volume in pod.spec.volumes if volume.name in volume_names)
     for volume in volumes:
         # A projected volume lists its sources; any other volume is its own source.
         projection = volume.get("projected") or {}

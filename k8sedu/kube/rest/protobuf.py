@@ -102,12 +102,12 @@ def _find_message_name(version: str, kind: str) -> str:
 
 def _decode_message(message: str, data: bytes) -> dict[str, Any]:
     """Return a message as a document."""
-    declared = _parse_fields(message)
+    fields_by_number = _parse_fields(message)
     message_values: dict[str, Any] = {}
     package, _, name = message.rpartition(".")
     go_fields = by_word(type_of(package, name))
     for number, wire, item, _ in fields(data):
-        field = declared.get(number)
+        field = fields_by_number.get(number)
         if field is None:
             continue
         if field.collection == "[":

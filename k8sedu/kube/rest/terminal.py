@@ -160,23 +160,23 @@ class Terminal:
 
     def _handle_keys(self, text: str) -> bool:
         """Pass typed text to the shell. Return whether the session has ended."""
-        for typed in KEYS.findall(text):
-            if typed == END:
+        for keys in KEYS.findall(text):
+            if keys == END:
                 if not self._line and not self._return_to_outer_program():
                     return self._end_session()
-            elif typed == INTERRUPT:
+            elif keys == INTERRUPT:
                 self._line = self._incomplete_lines = ""
                 self._write_text("^C\n")
                 self._show_prompt()
-            elif typed in BACKSPACE:
+            elif keys in BACKSPACE:
                 self._write_text("\b \b" if self._line else "")
                 self._line = self._line[:-1]
-            elif typed in ENTER:
+            elif keys in ENTER:
                 if self._handle_enter():
                     return self._end_session()
             else:
-                self._line += typed
-                self._write_text(typed if self.is_keyboard else "")
+                self._line += keys
+                self._write_text(keys if self.is_keyboard else "")
         return False
 
     def end_of_input(self) -> bool:
@@ -240,9 +240,11 @@ class Terminal:
         changes = _list_state_changes(text)
         # If a line with one command fails, as `cd /nowhere` does, nothing has changed.
         is_unchanged = bool(self._exit_code) and changes == [text]
-        if lost := [change for change in changes if change not in persistent and not is_unchanged]:
+        if lost_changes := [
+            change for change in changes if change not in persistent and not is_unchanged
+        ]:
             self._show_notice_once(
-                f'in this simulation, "{lost[0]}" has no effect on the following lines'
+                f'in this simulation, "{lost_changes[0]}" has no effect on the following lines'
             )
 
     def _show_notice_once(self, notice: str) -> None:

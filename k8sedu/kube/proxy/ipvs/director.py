@@ -160,9 +160,9 @@ class Director:
     def check(self) -> None:
         """Assert that the counters of servers and templates match their connections."""
         self.connections.check()
-        counted = Counter(self.connections.server_of(connection) for connection in self.connections)
+        counts = Counter(self.connections.server_of(connection) for connection in self.connections)
         for server in self.servers:
-            assert all(real.connections == counted[real] for real in server.reals), (
+            assert all(real.connections == counts[real] for real in server.reals), (
                 f"{server.key}: the connection counts of a real server are wrong"
             )
             assert all(real.active >= 0 and real.inactive >= 0 for real in server.reals), (
@@ -196,9 +196,9 @@ def _is_valid(template: Template, now_ms: int) -> bool:
 
 def _explain_choice(server: VirtualServer, real: RealServer | None) -> Reason:
     count = sum(1 for real in server.reals if real.weight > 0)
-    chosen = real.text if real is not None else ""
-    outcome_zh = f"选了 {chosen}" if chosen else "没有选出任何一台"
+    address = real.text if real is not None else ""
+    outcome_zh = f"选了 {address}" if address else "没有选出任何一台"
     return Reason(
-        f"{server.scheduler} chose {chosen or 'none'} out of {count} {inflected(count, 'server')}",
+        f"{server.scheduler} chose {address or 'none'} out of {count} {inflected(count, 'server')}",
         f"{server.scheduler} 在 {count} 台服务器中{outcome_zh}",
     )

@@ -49,18 +49,18 @@ class Leaving:
     ) -> None:
         """Update the real servers of a virtual server, and count the commands to the kernel."""
         existing = {real.text: real for real in server.reals}
-        desired = {socket_text(ip, port): (ip, port) for ip, port in wanted}
-        for address in sorted(desired):
+        desired_endpoints = {socket_text(ip, port): (ip, port) for ip, port in wanted}
+        for address in sorted(desired_endpoints):
             real = existing.get(address)
             if real is not None and real not in self._terminating:
                 continue
             if real is not None:
                 # The endpoint has returned while its server was terminating.
                 self.cut(server, real, told)
-            server.add(RealServer(*desired[address]))
+            server.add(RealServer(*desired_endpoints[address]))
             told["real added"] += 1
         for address, real in existing.items():
-            if address not in desired and real not in self._terminating:
+            if address not in desired_endpoints and real not in self._terminating:
                 self._remove_gracefully(server, real, told)
 
     def _remove_gracefully(

@@ -126,9 +126,9 @@ class Maglev(_Table):
         ]
         owners: dict[int, RealServer] = {}
         while claims and len(owners) < MAGLEV_PLACES:
-            for real, slots_per_turn, preferred in claims:
+            for real, slots_per_turn, preferences in claims:
                 for _ in range(min(slots_per_turn, MAGLEV_PLACES - len(owners))):
-                    free_slot = next(slot for slot in preferred if slot not in owners)
+                    free_slot = next(slot for slot in preferences if slot not in owners)
                     owners[free_slot] = real
         return (owners[slot] for slot in range(MAGLEV_PLACES if owners else 0))
 

@@ -121,21 +121,21 @@ class ReplicatedLocality:
         """Return the least loaded of the destination's servers, or an additional one if that server
         is overloaded.
         """
-        remembered = self._remembered.get(packet.destination)
-        if remembered is None or remembered.used_ms + EXPIRY_MS <= now_ms:
-            remembered = _Replicas()
+        replicas = self._remembered.get(packet.destination)
+        if replicas is None or replicas.used_ms + EXPIRY_MS <= now_ms:
+            replicas = _Replicas()
         real = least_loaded(
-            (real for real in remembered.reals if real.is_available and real.weight > 0),
+            (real for real in replicas.reals if real.is_available and real.weight > 0),
             _overhead_of,
         )
-        remembered.shrink(now_ms)
-        remembered.used_ms = now_ms
+        replicas.shrink(now_ms)
+        replicas.used_ms = now_ms
         if real is None or _is_overloaded(real, self._server):
             real = least_loaded(
                 (real for real in self._server.reals if real.weight > 0), _overhead_of
             )
             if real is not None:
-                remembered.add(real, now_ms)
+                replicas.add(real, now_ms)
         if real is not None:
-            self._remembered[packet.destination] = remembered
+            self._remembered[packet.destination] = replicas
         return real

@@ -185,26 +185,26 @@ class Ipvs:
         for server in old_plan.servers:
             self._release_server(name, server, is_kept=server.key in planned_keys)
 
-    def _claim_server(self, name: ServicePortName, desired: WantedServer) -> None:
-        claims = self._claims.setdefault(desired.key, {})
-        claims[name] = desired
-        if desired.is_bound:
-            self._bind_address(desired.key.ip)
+    def _claim_server(self, name: ServicePortName, claim: WantedServer) -> None:
+        claims = self._claims.setdefault(claim.key, {})
+        claims[name] = claim
+        if claim.is_bound:
+            self._bind_address(claim.key.ip)
         # If several Service ports claim this address, the first by name gets it.
         self._configure_server(*min(claims.items()))
 
-    def _configure_server(self, name: ServicePortName, desired: WantedServer) -> None:
-        server = self.servers.find(desired.key)
+    def _configure_server(self, name: ServicePortName, claim: WantedServer) -> None:
+        server = self.servers.find(claim.key)
         if server is None:
-            server = VirtualServer(desired.key, self.settings.ipvs_scheduler)
+            server = VirtualServer(claim.key, self.settings.ipvs_scheduler)
             self.servers.add(server)
             self._operations["virtual added"] += 1
-        elif (server.flags, server.timeout_s) != (desired.flags, desired.timeout_s):
+        elif (server.flags, server.timeout_s) != (claim.flags, claim.timeout_s):
             self._operations["virtual changed"] += 1
-        server.flags = desired.flags
-        server.timeout_s = desired.timeout_s
+        server.flags = claim.flags
+        server.timeout_s = claim.timeout_s
         server.service_port = str(name)
-        self.leaving.follow(server, desired.reals, self._operations)
+        self.leaving.follow(server, claim.reals, self._operations)
 
     def _release_server(
         self, name: ServicePortName, server: WantedServer, *, is_kept: bool

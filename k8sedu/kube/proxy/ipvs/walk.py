@@ -111,12 +111,12 @@ class IpvsPath(NetfilterPath):
         return is_bridge != module.options[0].is_negated
 
     def _matches_virtual_server(self, module: Module, packet: Packet) -> bool:  # noqa: ARG002 - the packet has lost the address by now
-        expected = (
+        rule_destination = (
             module.value("--vaddr"),
             int(module.value("--vport")),
             module.value("--vproto").upper(),
         )
-        return self._virtual_destination == expected
+        return self._virtual_destination == rule_destination
 
     # -- the path ----------------------------------------------------------------------------------
 
@@ -191,16 +191,16 @@ class IpvsPath(NetfilterPath):
             )
             why = Reason("a known connection", "已知连接")
             return self._send_from_node(self._redirect_to_real_server(packet, ip, port, hook, why))
-        self._scheduled = scheduled = self.director.schedule(packet, now_ms=self.now_ms)
-        if scheduled is None:
+        self._scheduled = decision = self.director.schedule(packet, now_ms=self.now_ms)
+        if decision is None:
             return None
-        if scheduled.real is None:
-            self._record_director_step(hook, packet, Verdict("REJECT"), scheduled.why)
+        if decision.real is None:
+            self._record_director_step(hook, packet, Verdict("REJECT"), decision.why)
             return Ended(packet, "REJECT")
         self._virtual_destination = (packet.destination, packet.destination_port, packet.protocol)
         return self._send_from_node(
             self._redirect_to_real_server(
-                packet, scheduled.real.ip, scheduled.real.port, hook, scheduled.why
+                packet, decision.real.ip, decision.real.port, hook, decision.why
             )
         )
 

@@ -207,10 +207,10 @@ class PieceMaker:
         this node, the load balancer's own address is allowed as well.
         """
         node = ip_address(self.settings.node_ip)
-        allowed = list(port.load_balancer_source_ranges)
-        if any(node in ip_network(cidr) for cidr in allowed):
-            allowed += port.load_balancer_vips
-        return f"{self.family} saddr != {{ {' , '.join(allowed)} }} drop"
+        allowed_sources = list(port.load_balancer_source_ranges)
+        if any(node in ip_network(cidr) for cidr in allowed_sources):
+            allowed_sources += port.load_balancer_vips
+        return f"{self.family} saddr != {{ {' , '.join(allowed_sources)} }} drop"
 
     def _build_endpoint_rules(
         self, port: ServicePort, backend: Backend, endpoint_base: str
@@ -222,8 +222,8 @@ class PieceMaker:
 
 
 def _choose_targets(port: ServicePort, choice: Choice, base: str) -> _Targets:
-    inside = f"local-{base}" if port.is_internal_local else f"service-{base}"
-    outside = f"local-{base}" if port.is_external_local else f"service-{base}"
+    internal_chain = f"local-{base}" if port.is_internal_local else f"service-{base}"
+    external_chain = f"local-{base}" if port.is_external_local else f"service-{base}"
     refusal = "drop" if choice.has_any else REJECT
     has_inside = choice.has_any and bool(choice.local or not port.is_internal_local)
     has_outside = choice.has_any and bool(choice.local or not port.is_external_local)
@@ -231,8 +231,8 @@ def _choose_targets(port: ServicePort, choice: Choice, base: str) -> _Targets:
     return _Targets(
         external,
         firewall=f"firewall-{base}",
-        inside=inside if has_inside else "",
-        outside=outside if has_outside else "",
+        inside=internal_chain if has_inside else "",
+        outside=external_chain if has_outside else "",
         refusal=refusal,
     )
 

@@ -73,10 +73,10 @@ class Nftables:
         names = dict.fromkeys((*self._pieces, *tracker.ports)) if update.is_full else update.ports
         for name in names:
             port = tracker.ports.get(name)
-            desired = (
+            new_piece = (
                 maker.piece(port, tracker.backends.get(name, ())) if port is not None else NOTHING
             )
-            self._apply_piece(name, desired, operations, now_ms=now_ms)
+            self._apply_piece(name, new_piece, operations, now_ms=now_ms)
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
         return NftSync(update.is_full, dict(operations), self._rule_count, stale)
@@ -97,41 +97,41 @@ class Nftables:
         ).walk(packet)
 
     def _delete_stale_chains(self, operations: Counter[str], *, now_ms: int) -> None:
-        expired = [
+        expired_chains = [
             name for name, since_ms in self._emptied_at_ms.items() if now_ms - since_ms > STALE_MS
         ]
-        for name in expired:
+        for name in expired_chains:
             del self._emptied_at_ms[name], self.table.chains[name]
             operations["chain deleted"] += 1
 
     def _apply_piece(
-        self, name: ServicePortName, desired: Piece, operations: Counter[str], *, now_ms: int
+        self, name: ServicePortName, new_piece: Piece, operations: Counter[str], *, now_ms: int
     ) -> None:
-        previous = self._pieces.pop(name, NOTHING)
-        if desired.chains or desired.elements:
-            self._pieces[name] = desired
-        self._update_chains(previous, desired, operations, now_ms=now_ms)
-        self._update_affinity_sets(previous, desired, operations)
-        for element in desired.elements:
+        old_piece = self._pieces.pop(name, NOTHING)
+        if new_piece.chains or new_piece.elements:
+            self._pieces[name] = new_piece
+        self._update_chains(old_piece, new_piece, operations, now_ms=now_ms)
+        self._update_affinity_sets(old_piece, new_piece, operations)
+        for element in new_piece.elements:
             is_added = self.table.add(element, name)
             operations["element added"] += 1 if is_added else 0
-        desired_keys = {(element.holder, element.key) for element in desired.elements}
-        for element in previous.elements:
+        desired_keys = {(element.holder, element.key) for element in new_piece.elements}
+        for element in old_piece.elements:
             if (element.holder, element.key) not in desired_keys:
                 is_deleted = self.table.discard(element, name)
                 operations["element deleted"] += 1 if is_deleted else 0
 
     def _update_chains(
-        self, previous: Piece, desired: Piece, operations: Counter[str], *, now_ms: int
+        self, old_piece: Piece, new_piece: Piece, operations: Counter[str], *, now_ms: int
     ) -> None:
-        for name, rules in desired.chains.items():
-            if previous.chains.get(name) != rules:
+        for name, rules in new_piece.chains.items():
+            if old_piece.chains.get(name) != rules:
                 operations["chain written"] += 1
                 operations["rule written"] += len(rules)
                 self._write_chain(name, rules)
             self._emptied_at_ms.pop(name, None)
-        for name in previous.chains:
-            if name not in desired.chains:
+        for name in old_piece.chains:
+            if name not in new_piece.chains:
                 self._write_chain(name, ())
                 self._emptied_at_ms[name] = now_ms
                 operations["chain emptied"] += 1
@@ -142,9 +142,9 @@ class Nftables:
         self.table.chains[name] = Chain(rules=rules)
 
     def _update_affinity_sets(
-        self, previous: Piece, desired: Piece, operations: Counter[str]
+        self, old_piece: Piece, new_piece: Piece, operations: Counter[str]
     ) -> None:
-        for name, seconds in desired.affinity_sets:
+        for name, seconds in new_piece.affinity_sets:
             declaration = (
                 f"type {address_type(self.settings)} ; flags dynamic,timeout ; timeout"
                 f" {seconds}s ; "
@@ -155,8 +155,8 @@ class Nftables:
                 operations["set added"] += 1
             else:
                 existing.declaration = declaration
-        desired_names = {name for name, _ in desired.affinity_sets}
-        for name, _ in previous.affinity_sets:
+        desired_names = {name for name, _ in new_piece.affinity_sets}
+        for name, _ in old_piece.affinity_sets:
             if name not in desired_names:
                 del self.table.holders[name]
                 self.affinity.pop(name, None)

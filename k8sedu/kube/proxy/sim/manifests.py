@@ -68,13 +68,15 @@ def _list_node_names(objects: list[ApiObject], count: int | None) -> tuple[str, 
     specs = [manifest.spec for manifest in objects if isinstance(manifest, Pod)]
     templates = [manifest.spec.template for manifest in objects if isinstance(manifest, WORKLOADS)]
     specs += [template.spec for template in templates if template is not None]
-    declared = [manifest.name for manifest in objects if isinstance(manifest, Node)]
-    declared = declared or sorted({spec.node_name for spec in specs if spec.node_name})
-    count = count or len(declared) or RunSettings().nodes
-    if count < len(declared):
-        raise ProxyRunError(f"nodes is {count}, expected at least the {len(declared)} in objects")
-    numbered = (f"node-{number}" for number in range(1, count + 1))
-    return tuple(dict.fromkeys([*declared, *numbered]))[:count]
+    manifest_names = [manifest.name for manifest in objects if isinstance(manifest, Node)]
+    manifest_names = manifest_names or sorted({spec.node_name for spec in specs if spec.node_name})
+    count = count or len(manifest_names) or RunSettings().nodes
+    if count < len(manifest_names):
+        raise ProxyRunError(
+            f"nodes is {count}, expected at least the {len(manifest_names)} in objects"
+        )
+    default_names = (f"node-{number}" for number in range(1, count + 1))
+    return tuple(dict.fromkeys([*manifest_names, *default_names]))[:count]
 
 
 def _choose_service(services: list[Service], name: str | None) -> Service:

@@ -130,7 +130,7 @@ class ModeProxy(Proxy):
             self._apply_pending_changes()
         record = self.node.sync(now_ms=self.cluster.now_ms)[self.mode]
         self.syncs += 1
-        self.rules, written = counted(self.node, self.mode, record)
+        self.rules, write_count = counted(self.node, self.mode, record)
         routes: dict[str, Any] = (
             self.endpoints_by_side() if self.cluster.given.external_policy else {}
         )
@@ -139,7 +139,7 @@ class ModeProxy(Proxy):
             self.name,
             node=self.name,
             rules=self.rules,
-            written=written,
+            written=write_count,
             took_ms=self.cluster.given.sync_us // 1_000,
             is_full=self.syncs == 1,
             known=self.known(),

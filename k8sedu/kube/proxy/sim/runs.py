@@ -66,10 +66,13 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
     from k8sedu.kube.proxy.sim.people import People
 
     settings, topology, faults, duration_us = parameters
-    stored = {**settings.recorded(), "plan": tuple(fault.format(SYSTEM) for fault in faults)}
+    trace_parameters = {
+        **settings.recorded(),
+        "plan": tuple(fault.format(SYSTEM) for fault in faults),
+    }
     if topology != EXAMPLE:
-        stored["objects"] = topology.to_parameters()
-    recorder = Recorder(SYSTEM, seed=seed, parameters=stored, frames=frames)
+        trace_parameters["objects"] = topology.to_parameters()
+    recorder = Recorder(SYSTEM, seed=seed, parameters=trace_parameters, frames=frames)
     settings.check_work(recorder.step_limit)
     cluster = ServiceCluster(settings, recorder, seed=seed, topology=topology)
     People(cluster).plan(faults)

@@ -163,17 +163,19 @@ class Userspace:
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> UserspaceSync:  # noqa: ARG002 - nothing here is timed
         """Open and close listening ports, and write the rules that redirect packets to them."""
         self.settings = tracker.settings
-        opened = []
-        closed = []
-        written = 0
+        opened_ports = []
+        closed_ports = []
+        rules_written = 0
         names = dict.fromkeys((*self.listeners, *tracker.ports)) if update.is_full else update.ports
         for name in names:
             port = tracker.ports.get(name)
             if port is None:
-                closed += self._close_listener(name)
+                closed_ports += self._close_listener(name)
                 continue
-            opened += self._open_listener(name)
-            written += self.tables.put(name, self._build_portal_rules(port, self.listeners[name]))
+            opened_ports += self._open_listener(name)
+            rules_written += self.tables.put(
+                name, self._build_portal_rules(port, self.listeners[name])
+            )
             ready = tuple(
                 backend.text for backend in tracker.backends.get(name, ()) if backend.is_ready
             )
@@ -183,9 +185,9 @@ class Userspace:
         self.conntrack.clean(stale)
         return UserspaceSync(
             update.is_full,
-            opened=tuple(opened),
-            closed=tuple(closed),
-            rules_written=written,
+            opened=tuple(opened_ports),
+            closed=tuple(closed_ports),
+            rules_written=rules_written,
             stale=stale,
         )
 
@@ -193,10 +195,10 @@ class Userspace:
         """Listen for a Service port. Return the newly opened port, if any, as a list."""
         if name in self.listeners:
             return []
-        released = self._released_ports.setdefault(name.protocol, [])
+        free_ports = self._released_ports.setdefault(name.protocol, [])
         listen_port = (
-            heappop(released)
-            if released
+            heappop(free_ports)
+            if free_ports
             else FIRST_PORT + self._used_port_counts.get(name.protocol, 0)
         )
         if listen_port > LAST_PORT:

@@ -101,12 +101,12 @@ class UserspacePath(NetfilterPath):
     def walk(self, packet: Packet) -> Walk:
         """Send the packet into the program and on to an endpoint, and the reply back."""
         connection = self.conntrack.find(packet, now_ms=self.now_ms)
-        arrived = _keep_five_tuple(self.go(packet, connection).packet)
-        name = self.program.listening(arrived) if self.is_local(arrived.destination) else None
+        incoming = _keep_five_tuple(self.go(packet, connection).packet)
+        name = self.program.listening(incoming) if self.is_local(incoming.destination) else None
         service_port = str(name) if name else ""
         if connection is None:
             self.conntrack.add(
-                _keep_five_tuple(packet), arrived, now_ms=self.now_ms, chosen_by=service_port
+                _keep_five_tuple(packet), incoming, now_ms=self.now_ms, chosen_by=service_port
             )
         has_session = self._find_session(packet) is not None
         walk = Walk(
@@ -114,14 +114,14 @@ class UserspacePath(NetfilterPath):
             packet=packet,
             outcome="unserved",
             steps=tuple(self.steps),
-            arrived=arrived,
+            arrived=incoming,
             service_port=service_port,
             is_known=has_session,
             rules_asked=self.asked,
             answer=packet.answer(),
             reason=unserved(packet),
         )
-        return walk if name is None else self._forward_to_endpoint(walk, arrived, name)
+        return walk if name is None else self._forward_to_endpoint(walk, incoming, name)
 
     def _forward_to_endpoint(self, walk: Walk, incoming: Packet, name: ServicePortName) -> Walk:
         """Forward the packet to an endpoint, as the program does."""

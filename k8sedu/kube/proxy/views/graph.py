@@ -62,12 +62,12 @@ def balancing_scene(
     for number, walk in enumerate(outside, len(inside) + 1):
         connections.append(connection_of(walk, number, "outside"))
     pods = tuple(_describe_backends(backends, names or {}))
-    listed = {backend.text: listed_state(backend) for backend in backends}
+    slice_states = {backend.text: listed_state(backend) for backend in backends}
     rules = rules_of(node, inside[0].mode, port)
     routing = Routing(
         service=_port_facts(port, backends),
         pods=pods,
-        listed=listed,
+        listed=slice_states,
         rules=rules,
         node=node.settings.node_name,
         node_ip=node.settings.node_ip,
@@ -150,12 +150,12 @@ def service_scene(
         if facts.port
         else _describe_portless_endpoints(cluster, name, pod_names)
     )
-    listed = {pod.endpoint: pod.state for pod in pods}
+    slice_states = {pod.endpoint: pod.state for pod in pods}
     settings = node.settings
     routing = Routing(
         service=facts,
         pods=pods,
-        listed=listed,
+        listed=slice_states,
         rules=rules,
         node=settings.node_name,
         node_ip=settings.node_ip,
@@ -164,7 +164,7 @@ def service_scene(
     if not rules.inside or not facts.selector or facts.is_external_local:
         return routing_scene(routing, form)
     return routing_scene(
-        routing, form, caption=_write_selection_caption(len(rules.inside), len(listed))
+        routing, form, caption=_write_selection_caption(len(rules.inside), len(slice_states))
     )
 
 

@@ -93,11 +93,11 @@ def _join_mode_names(modes: set[str], walks: Sequence[Walk]) -> Words:
     return Words(" and ".join(names), "、".join(names))
 
 
-def _write_checks_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
-    names = _join_mode_names(highlighted, walks)
+def _write_checks_caption(walks: Sequence[Walk], notable_modes: set[str]) -> Words:
+    names = _join_mode_names(notable_modes, walks)
     min_checks = min(walk.rules_asked for walk in walks)
-    verb = inflected(len(highlighted), "checks", "check")
-    if len(highlighted) == 1:
+    verb = inflected(len(notable_modes), "checks", "check")
+    if len(notable_modes) == 1:
         return Words(
             f"**{names.en} {verb} only {plural(min_checks, 'rule')}.** So is it the fastest?",
             f"**{names.zh} 只检查 {min_checks} 条规则。**那么它最快吗？",
@@ -108,23 +108,23 @@ def _write_checks_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words
     )
 
 
-def _write_forwarder_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
-    if not highlighted:
+def _write_forwarder_caption(walks: Sequence[Walk], notable_modes: set[str]) -> Words:
+    if not notable_modes:
         return Words("**The kernel forwards it** in every mode.", "**每种模式下都由内核转发。**")
-    names = _join_mode_names(highlighted, walks)
+    names = _join_mode_names(notable_modes, walks)
     return Words(
         f"**In {names.en}, a program copies every byte.** That is slow.",
         f"**在 {names.zh} 模式下，每个字节都由程序复制。**这很慢。",
     )
 
 
-def _write_source_caption(walks: Sequence[Walk], highlighted: set[str]) -> Words:
-    if not highlighted:
+def _write_source_caption(walks: Sequence[Walk], notable_modes: set[str]) -> Words:
+    if not notable_modes:
         return Words(
             "**The Pod sees the client IP** in every mode.", "**每种模式下 Pod 都看到客户端 IP。**"
         )
-    names = _join_mode_names(highlighted, walks)
-    if all(_passes_through_kube_proxy(walk) for walk in walks if walk.mode in highlighted):
+    names = _join_mode_names(notable_modes, walks)
+    if all(_passes_through_kube_proxy(walk) for walk in walks if walk.mode in notable_modes):
         return Words(
             f"**In {names.en}, a program copies the bytes** and hides the client IP.",
             f"**在 {names.zh} 模式下，程序复制字节，**Pod 看不到客户端 IP。",
@@ -174,10 +174,10 @@ def _draw_comparison(walks: Sequence[Walk], answered_count: int) -> Iterator[Sha
     # Before the first answer, the first row is already there, with question marks.
     for row, question in enumerate(QUESTIONS[: max(answered_count, 1)]):
         yield bold_text(f"row/{row}", _QUESTION_X, ROWS[row], question.text, size=30)
-        highlighted = question.odd(walks) if answered_count else set()
+        notable_modes = question.odd(walks) if answered_count else set()
         for column, walk in enumerate(walks):
             x = LEFT + (column + 0.5) * width
-            is_highlighted = walk.mode in highlighted
+            is_highlighted = walk.mode in notable_modes
             text = question.answer(walk) if answered_count else Words("?", "？")
             answer_width = min(width - _ANSWER_MARGINS, _MAX_ANSWER_WIDTH)
             if is_highlighted and row == answered_count - 1:

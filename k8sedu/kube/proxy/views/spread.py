@@ -98,22 +98,22 @@ def _build_rows(
         raise WalkError(
             f"confidence is {confidence}, expected a number between 0 and 1, such as 0.99"
         )
-    failed = counts.pop("", 0)
+    failure_count = counts.pop("", 0)
     names = list(dict.fromkeys((*(endpoints or ()), *sorted(counts))))
     total = sum(counts.values())
     if not total:
-        raise WalkError(f"no walk reached an endpoint ({failed} given)")
-    expected = 1 / len(names)
+        raise WalkError(f"no walk reached an endpoint ({failure_count} given)")
+    even_share = 1 / len(names)
     z_score = NormalDist().inv_cdf((1 + confidence) / 2)
-    standard_error = (expected * (1 - expected) / total) ** 0.5
+    standard_error = (even_share * (1 - even_share) / total) ** 0.5
     margin = z_score * standard_error
-    low = max(0.0, expected - margin)
-    high = min(1.0, expected + margin)
+    low = max(0.0, even_share - margin)
+    high = min(1.0, even_share + margin)
     rows: list[tuple[object, ...]] = []
     for name in names:
-        observed = counts[name] / total
-        is_within = low <= observed <= high
-        rows.append((label, name, counts[name], observed, expected, low, high, is_within))
+        share = counts[name] / total
+        is_within = low <= share <= high
+        rows.append((label, name, counts[name], share, even_share, low, high, is_within))
     return rows
 
 

@@ -146,9 +146,9 @@ class _SnapshotReader:
         self.pods |= {address_of(pod.endpoint): pod for pod in routing.pods if pod.node}
         pods = []
         for pod in routing.pods:
-            remembered = self.pods.get(address_of(pod.endpoint), pod)
+            earlier_pod = self.pods.get(address_of(pod.endpoint), pod)
             pods.append(
-                pod._replace(name=remembered.name, node=remembered.node)
+                pod._replace(name=earlier_pod.name, node=earlier_pod.node)
                 if pod.state == "dead"
                 else pod
             )
@@ -166,8 +166,8 @@ class _SnapshotReader:
         # A Pod keeps its counts when the targetPort changes.
         endpoints = {address_of(pod.endpoint): pod.endpoint for pod in routing.pods}
         counts: Counter[Count] = Counter()
-        sent: Counter[str] = Counter()
-        lost: Counter[str] = Counter()
+        sent_by_node: Counter[str] = Counter()
+        lost_by_node: Counter[str] = Counter()
         for (node, ip, failure), number in self.counts.items():
             key = Count(
                 "client" if node == routing.node else "others",
@@ -175,11 +175,12 @@ class _SnapshotReader:
                 OUTCOMES.get(failure, "lost"),
             )
             counts[key] += number
-            sent[node] += number
+            sent_by_node[node] += number
             if failure:
-                lost[node] += number
+                lost_by_node[node] += number
         other_nodes = (
-            peer._replace(sent=sent[peer.name], lost=lost[peer.name]) for peer in routing.others
+            peer._replace(sent=sent_by_node[peer.name], lost=lost_by_node[peer.name])
+            for peer in routing.others
         )
         routing = routing._replace(counts=counts, others=tuple(other_nodes))
         if {call.node for call in self.calls} == {routing.node}:
@@ -324,12 +325,12 @@ def _describe_failure(failure: str) -> Words:
 
 def _iter_event_points(moments: Sequence[Moment], reader: _SnapshotReader) -> Iterator[Point]:
     """Yield the lines of the script, the first failure of each kind after them, and the changes."""
-    reported: set[str] = set()
+    reported_failures: set[str] = set()
     new_failures: Counter[str] = Counter()
     for index, (step, routing) in enumerate(moments[1:-1], 1):
         if step.kind in {"fault", "command"}:
             if not new_failures:  # failures that merely continue are not the result of this line
-                reported.clear()
+                reported_failures.clear()
             verb = step.detail.text.removeprefix("kubectl ").partition(" ")[0]
             is_fault = step.kind == "fault"
             line = fault_mark(step)[1] if is_fault else fit(step.detail.text, _MAX_COMMAND_WIDTH)
@@ -344,8 +345,8 @@ def _iter_event_points(moments: Sequence[Moment], reader: _SnapshotReader) -> It
             new_failures = (
                 reader.failures[step.index] - reader.failures[moments[index - 1].step.index]
             )
-            for failure in sorted(new_failures.keys() - reported):
-                reported.add(failure)
+            for failure in sorted(new_failures.keys() - reported_failures):
+                reported_failures.add(failure)
                 yield Point(index, "outcome", _describe_failure(failure))
 
 
@@ -365,12 +366,12 @@ def _iter_state_points(moments: Sequence[Moment], reader: _SnapshotReader) -> It
         start_us = moments[indices[0]].step.time_us
         end_us = moments[indices[-1] + 1].step.time_us
         # A line keeps its own caption, so its result takes the next moment.
-        uncaptioned = [
+        free_indices = [
             index for index in indices if moments[index].step.kind not in {"fault", "command"}
         ]
-        if uncaptioned and uncaptioned[0] > 0 and end_us - start_us >= LASTING_US:
-            cause = causes[uncaptioned[0]]
-            yield Point(uncaptioned[0], "outcome", text, cause.title.en if cause else "working")
+        if free_indices and free_indices[0] > 0 and end_us - start_us >= LASTING_US:
+            cause = causes[free_indices[0]]
+            yield Point(free_indices[0], "outcome", text, cause.title.en if cause else "working")
     failures = reader.failures[moments[last_index].step.index].most_common(1)
     routing = moments[last_index].routing
     ending = _explain_state(routing, causes[last_index])

@@ -81,7 +81,7 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
     rules = {
         name: _read_rules(state, facts, node_state) for name, node_state in state.nodes.items()
     }
-    listed = _read_slices(state, facts, state.nodes[node])
+    slice_states = _read_slices(state, facts, state.nodes[node])
     other_nodes = (
         OtherNode(
             name,
@@ -97,7 +97,7 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
     routing = Routing(
         service=facts,
         pods=(),
-        listed=listed,
+        listed=slice_states,
         rules=rules[node],
         node=node,
         node_ip=node_ip,
@@ -160,23 +160,23 @@ def _read_rules(state: ClusterState, facts: ServiceFacts, node: NodeState) -> Ru
     if route is None:
         return Rules(is_stale=bool(facts.cluster_ip and backends))
     external = node.routes.get((node.settings.node_ip, facts.node_port, facts.protocol))
-    _, desired = next(routes_of(route.port, backends, node.settings))
+    _, desired_route = next(routes_of(route.port, backends, node.settings))
     return Rules(
         inside=tuple(backend.text for backend in route.inside),
         outside=tuple(backend.text for backend in external.outside) if external else (),
-        is_stale=desired.inside != route.inside,
+        is_stale=desired_route.inside != route.inside,
     )
 
 
 def _add_pods(routing: Routing, state: ClusterState, service: Service, index: int) -> Diagnosis:
     """Add a row for each intended Pod, and for each other endpoint that is listed or has a rule."""
     port = service.spec.ports[index] if service.spec.ports else None
-    intended = find_intended_pods(service, state.pods, state.services.values())
+    intended_pods = find_intended_pods(service, state.pods, state.services.values())
     by_ip = {pod.status.pod_ip: pod for pod in state.pods}
     endpoints = (*routing.listed, *routing.rules.endpoints)
     pod_by_endpoint = {endpoint: by_ip.get(address_of(endpoint)) for endpoint in endpoints}
     covered_ips = set(map(address_of, pod_by_endpoint))
-    for intended_pod in intended:
+    for intended_pod in intended_pods:
         ip = intended_pod.status.pod_ip
         if ip not in covered_ips:
             # Without an endpoint, a row is identified by the Pod's address, or else by its name.
@@ -201,7 +201,7 @@ def _add_pods(routing: Routing, state: ClusterState, service: Service, index: in
             rank = cause.title == WRONG_SELECTOR, is_listed, bool(note), cause.title != STARTING
             causes.append((rank, cause))
     selected_count = (
-        sum(selects(service, pod) for pod in intended) if service.spec.selector else None
+        sum(selects(service, pod) for pod in intended_pods) if service.spec.selector else None
     )
     selected_count = 0 if routing.service.is_missing else selected_count
     _, main_cause = max(causes, key=lambda ranked: ranked[0], default=(None, None))

@@ -345,8 +345,8 @@ def _draw_choice(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
         for number, choice in enumerate(story.choices)
     ]
     yield from rules(rule_rows, has_halo=kind == "choose")
-    reached = story.walk.endpoint if kind in {"arrive", "answer"} else ""
-    yield from _draw_pods(story, reached, is_counted=kind == "answer")
+    reached_endpoint = story.walk.endpoint if kind in {"arrive", "answer"} else ""
+    yield from _draw_pods(story, reached_endpoint, is_counted=kind == "answer")
     if kind == "pass":
         rule_box = (
             RULES_X,
@@ -378,7 +378,7 @@ def _draw_arrows(rule_y: float, *, is_reply: bool) -> Iterator[Shape]:
             yield way(name, left, right, role="orange")
 
 
-def _draw_pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[Shape]:
+def _draw_pods(story: Story, reached_endpoint: str, *, is_counted: bool = False) -> Iterator[Shape]:
     """Draw each Pod beside the rule that leads to it."""
     for number, choice in enumerate(story.choices):
         pod = story.pod(choice.endpoint)
@@ -387,7 +387,7 @@ def _draw_pods(story: Story, reached: str, *, is_counted: bool = False) -> Itera
         if is_counted and story.requests:
             count = story.requests.get(choice.endpoint, 0)
             lines = (Words(plural(count, "request"), f"{count} 个请求"),)
-        card = Program(pod, lines, is_lit=choice.endpoint == reached)
+        card = Program(pod, lines, is_lit=choice.endpoint == reached_endpoint)
         yield from program(card, row_y(number, len(story.choices)), high=_compute_pod_height(story))
 
 

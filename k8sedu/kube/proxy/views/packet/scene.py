@@ -340,14 +340,18 @@ def _draw_trail(moment: Moment, context: Drawn) -> Iterator[Shape]:
     """Draw arrows between matching rows, up to the packet's position on this page."""
     role = "green" if moment.is_back else "orange"
     steps = context.walk.back if moment.is_back else context.walk.steps
-    matched = [number for number, step in enumerate(steps[: moment.number + 1]) if step.is_match]
+    matching_steps = [
+        number for number, step in enumerate(steps[: moment.number + 1]) if step.is_match
+    ]
     positions = [
         (number, position)
-        for number in matched
+        for number in matching_steps
         if (position := _locate_row(moment, number)) is not None
     ]
     if not moment.is_back:
-        yield from _draw_entry_arrows(_locate_row(moment, matched[0]) if matched else None, role)
+        yield from _draw_entry_arrows(
+            _locate_row(moment, matching_steps[0]) if matching_steps else None, role
+        )
     for (_, start), (target_number, end) in pairwise(positions):
         if _is_first_match(moment, target_number):
             yield from _draw_jump_arrow(f"trail/{moment.is_back}/{target_number}", start, end, role)
@@ -361,9 +365,9 @@ def _is_first_match(moment: Moment, number: int) -> bool:
     out of it.
     """
     for spot in moment.page:
-        matched = [row.number for row in spot.visit.rows if row.step.is_match]
-        if number in matched:
-            return number == matched[0]
+        matching_steps = [row.number for row in spot.visit.rows if row.step.is_match]
+        if number in matching_steps:
+            return number == matching_steps[0]
     return False
 
 

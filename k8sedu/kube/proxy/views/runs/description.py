@@ -21,10 +21,12 @@ def describe_band(state: Words, band: Period, period: Period) -> Iterator[Fact]:
 
 def describe_markers(outcome: Words, times_us: Sequence[int], period: Period) -> Iterator[Fact]:
     """Count the connections with one outcome inside the chart's period, if any."""
-    if inside := [time_us for time_us in times_us if period[0] <= time_us <= period[1]]:
-        count = Words(plural(len(inside), "connection"), f"有 {len(inside)} 个连接")
+    if visible_times_us := [time_us for time_us in times_us if period[0] <= time_us <= period[1]]:
+        count = Words(
+            plural(len(visible_times_us), "connection"), f"有 {len(visible_times_us)} 个连接"
+        )
         text = say("{count} {outcome}", "{count}{outcome}", count=count, outcome=outcome)
-        yield Fact(_add_times(text, min(inside), max(inside)))
+        yield Fact(_add_times(text, min(visible_times_us), max(visible_times_us)))
 
 
 def _add_times(text: Words, start_us: int, end_us: int) -> Words:

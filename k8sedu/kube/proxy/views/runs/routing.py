@@ -254,12 +254,14 @@ class _RunReader:
             self.pods[endpoint] = PodFacts(
                 name, endpoint, pod.node, state=pod_state(pod), is_new=pod.ip not in self.first_ips
             )
-        listed = {f"{row[0]}:{self.service.target_port}": _listed_state(row) for row in frame.slice}
+        slice_states = {
+            f"{row[0]}:{self.service.target_port}": _listed_state(row) for row in frame.slice
+        }
         if step.kind == "synced":
-            ready = (endpoint for endpoint, state in listed.items() if state == "ready")
+            ready = (endpoint for endpoint, state in slice_states.items() if state == "ready")
             self.balanced[step.actor] = tuple(sorted(ready))
             self.synced[step.actor] = step.detail
-        return self._build_routing(frame, listed)
+        return self._build_routing(frame, slice_states)
 
     def _build_routing(self, frame: ServiceFrame, slice_states: dict[str, State]) -> Routing:
         rules = {name: self._read_rules(frame, name, slice_states) for name in frame.nodes}

@@ -153,11 +153,11 @@ def _describe_outage(moments: Sequence[Moment]) -> Words | None:
     if all(step.detail.outcome == "lost" for step in failures):
         return None
     serving_nodes = {pod.node for pod in routing.pods if pod.state == "ready"}
-    inside = [step.detail for step in requests if step.detail.client != "outside"]
-    outside = [step.detail for step in requests if step.detail.client == "outside"]
+    internal_requests = [step.detail for step in requests if step.detail.client != "outside"]
+    external_requests = [step.detail for step in requests if step.detail.client == "outside"]
     # Only the last round from outside counts: a load balancer stops using a node without Pods.
     node_count = len(routing.others) + 1
-    recent = inside + outside[-node_count:]
+    recent = internal_requests + external_requests[-node_count:]
     latest_outcomes = {(request.node, request.client): request.outcome for request in recent}
     dropping_nodes = {
         node for (node, _), outcome in latest_outcomes.items() if outcome == "dropped"

@@ -44,11 +44,13 @@ def describe_routing(
 ) -> Iterator[StateRow]:
     """Yield the rows of one moment. `served` has the counts for each key of `rows.pods`."""
     service = routing.service
-    listed = tuple(routing.listed.items())
-    yield _describe_service(service, len(listed) if routing.selected is None else routing.selected)
+    slice_states = tuple(routing.listed.items())
+    yield _describe_service(
+        service, len(slice_states) if routing.selected is None else routing.selected
+    )
     if layout.dns is not None:
-        yield _describe_dns(service, listed)
-    yield _describe_slice(listed, rows.shown)
+        yield _describe_dns(service, slice_states)
+    yield _describe_slice(slice_states, rows.shown)
     if service.cluster_ip:
         yield _describe_rules(routing.rules, service, routing.node, routing.count_refusals())
         yield from (_describe_rule(rule, routing.rules, service) for rule in rule_rows)
@@ -71,12 +73,12 @@ def _make_fact(en: str, zh: str, /, parts: str = "", **values: object) -> Fact:
 
 
 @lru_cache(maxsize=16)
-def _describe_service(service: ServiceFacts, selected: int) -> StateRow:
+def _describe_service(service: ServiceFacts, selected_count: int) -> StateRow:
     facts = [_make_fact("does not exist", "不存在")]
     if not service.is_missing:
         facts = list(_list_fields(service))
     if service.selector:
-        selects = Words(f"selects {plural(selected, 'Pod')}", f"选中 {selected} 个 Pod")
+        selects = Words(f"selects {plural(selected_count, 'Pod')}", f"选中 {selected_count} 个 Pod")
         facts.append(Fact(selects, "endpoints"))
     return StateRow(f"Service {service.name}", tuple(facts), "service")
 
@@ -106,8 +108,8 @@ def _list_fields(service: ServiceFacts) -> Iterator[Fact]:
 
 
 @lru_cache(maxsize=16)
-def _describe_dns(service: ServiceFacts, listed: tuple[tuple[str, State], ...]) -> StateRow:
-    answers = [address_of(endpoint) for endpoint, state in listed if state == "ready"]
+def _describe_dns(service: ServiceFacts, slice_states: tuple[tuple[str, State], ...]) -> StateRow:
+    answers = [address_of(endpoint) for endpoint, state in slice_states if state == "ready"]
     if fixed_answer := service.cluster_ip or service.alias:
         answers = [fixed_answer]
     templates = "{name} resolves to {x}", "{name} 解析为 {x}"
@@ -118,8 +120,10 @@ def _describe_dns(service: ServiceFacts, listed: tuple[tuple[str, State], ...]) 
 
 
 @lru_cache(maxsize=64)
-def _describe_slice(listed: tuple[tuple[str, State], ...], pods: tuple[PodFacts, ...]) -> StateRow:
-    states = dict(listed)
+def _describe_slice(
+    slice_states: tuple[tuple[str, State], ...], pods: tuple[PodFacts, ...]
+) -> StateRow:
+    states = dict(slice_states)
     facts = [Fact(Words(plural(len(states), "endpoint"), f"{len(states)} 个端点"))]
     for pod in pods:
         if pod.endpoint in states:
@@ -146,8 +150,8 @@ def _describe_rules(
         facts.append(_make_fact("stale", "已过期"))
     if has_local_node_port(rules, service) and not rules.outside:
         facts.append(_make_fact("no endpoint for the NodePort", "NodePort 没有可用的端点"))
-    for outcome, refused in refusals:
-        connections = Words(plural(refused, "connection"), f"{refused} 个连接")
+    for outcome, refusal_count in refusals:
+        connections = Words(plural(refusal_count, "connection"), f"{refusal_count} 个连接")
         facts.append(_make_fact("{c} {o}", "{c}{o}", c=connections, o=OUTCOMES[outcome]))
     subject = say("kube-proxy’s rules on {n}", "kube-proxy 在 {n} 上写的规则", n=node)
     return StateRow(subject, tuple(facts), "rules")
@@ -177,7 +181,7 @@ def _describe_rule(rule: RuleRow, rules: Rules, service: ServiceFacts) -> StateR
 
 
 @lru_cache(maxsize=256)
-def _describe_pod(pod: PodFacts, served: Served) -> StateRow:
+def _describe_pod(pod: PodFacts, counts: Served) -> StateRow:
     facts = [Fact(STATES[pod.state])]
     if pod.problem:
         facts.append(Fact(pod.problem))
@@ -186,26 +190,26 @@ def _describe_pod(pod: PodFacts, served: Served) -> StateRow:
         address = address_of(pod.endpoint)
         facts.append(Fact(Words(f"address {address}", f"地址 {address}")))
     host = Words(f"on {pod.node}", f"位于 {pod.node}") if pod.node else Words("no node", "没有节点")
-    return StateRow(pod.name, (*facts, Fact(host, "nodes"), *_list_counts(served)), "pods")
+    return StateRow(pod.name, (*facts, Fact(host, "nodes"), *_list_counts(counts)), "pods")
 
 
 @lru_cache(maxsize=64)
-def _describe_folded_pods(pods: tuple[PodFacts, ...], served: Served) -> StateRow:
+def _describe_folded_pods(pods: tuple[PodFacts, ...], counts: Served) -> StateRow:
     states = Counter(pod.state for pod in pods)
     facts = [_make_fact("{k} {s}", "{k} 个{s}", k=states[name], s=STATES[name]) for name in states]
     subject = Words(plural(len(pods), "more Pod"), f"另外 {len(pods)} 个 Pod")
-    return StateRow(subject, (*facts, *_list_counts(served)), "pods")
+    return StateRow(subject, (*facts, *_list_counts(counts)), "pods")
 
 
-def _list_counts(served: Served) -> Iterator[Fact]:
-    for origin, count in served.answered:
+def _list_counts(counts: Served) -> Iterator[Fact]:
+    for origin, count in counts.answered:
         source = FROM[origin]
         english = f"answered {plural(count, 'connection')} {source.en}"
         yield Fact(Words(english, f"响应了 {count} 个连接（{source.zh}）"), "counters")
-    if served.lost:
-        yield Fact(Words(f"{served.lost} lost", f"丢失 {served.lost} 个连接"))
-    if served.long_lived is not None:
-        yield _count_long_lived(served.long_lived)
+    if counts.lost:
+        yield Fact(Words(f"{counts.lost} lost", f"丢失 {counts.lost} 个连接"))
+    if counts.long_lived is not None:
+        yield _count_long_lived(counts.long_lived)
 
 
 def _count_long_lived(count: int) -> Fact:
@@ -296,9 +300,13 @@ def _describe_connections(routing: Routing) -> Iterator[StateRow]:
     if routing.flights:
         yield _describe_flights(tuple(flight.connection.origin for flight in routing.flights))
     latest = list(routing.resting)
-    ended = routing.ended
-    if ended is not None and ended.origin != "others" and ended.outcome != "answered":
-        latest.append(ended)
+    last_connection = routing.ended
+    if (
+        last_connection is not None
+        and last_connection.origin != "others"
+        and last_connection.outcome != "answered"
+    ):
+        latest.append(last_connection)
     if latest:
         facts = tuple(_describe_result(connection, routing) for connection in latest)
         yield StateRow(Words("Latest connections", "最近的连接"), facts, "connections")

@@ -142,8 +142,10 @@ def _draw_low_client(
     title: str | Words, sent: int | None, lost: int, width: float
 ) -> Iterator[Shape]:
     yield text("client/name", _NAME_X, _LOW_NAME_Y, title, width - 2 * _NAME_X, weight=600)
-    reserved = _measure_lost_count(lost) + _COUNT_GAP if lost else 0
-    yield from _draw_sent_count("client", _LOW_MARK_X, LOW_CLIENT_COUNTS_Y, sent, width - reserved)
+    loss_width = _measure_lost_count(lost) + _COUNT_GAP if lost else 0
+    yield from _draw_sent_count(
+        "client", _LOW_MARK_X, LOW_CLIENT_COUNTS_Y, sent, width - loss_width
+    )
     if lost:
         lost_x = width - _LOW_RIGHT_PADDING
         yield _draw_lost_count("client/lost", lost_x, LOW_CLIENT_COUNTS_Y, lost, "end")
@@ -224,13 +226,13 @@ def _format_sent_count(sent: int, room: float) -> str | Words:
 def draw_outside_box(sent: int | None, lost: int, box: Box) -> Group:
     """Draw the client outside the cluster, and how many connections it has opened and lost."""
     title = Words("outside", "集群外") if lost else Words("outside client", "集群外的客户端")
-    reserved = _measure_lost_count(lost) + _OUTSIDE_COUNT_GAP if lost else 0
+    loss_width = _measure_lost_count(lost) + _OUTSIDE_COUNT_GAP if lost else 0
     mark_x = _OUTSIDE_MARK_WITH_LOSSES_X if lost else _OUTSIDE_MARK_X
     y = box.h / 2
     parts = [
         _draw_outline("outside", box),
         bold_text("outside/name", _NAME_X, y, title),
-        *_draw_sent_count("outside", mark_x, y, sent, box.w - reserved),
+        *_draw_sent_count("outside", mark_x, y, sent, box.w - loss_width),
     ]
     if lost:
         parts.append(_draw_lost_count("outside/lost", box.w - _RIGHT_PADDING, y, lost, "end"))
@@ -433,11 +435,11 @@ def choose_other_nodes(
     capacity = int((box.w + CHIP_GAP) // pitch)
     if len(nodes) <= capacity:
         return nodes
-    ranked = sorted(
+    by_priority = sorted(
         nodes, key=lambda node: (node.name != acting, not node.problem, not node.is_stale)
     )
     # One box is reserved for the summary of the remaining nodes.
-    return tuple(node for node in nodes if node in ranked[: capacity - 1])
+    return tuple(node for node in nodes if node in by_priority[: capacity - 1])
 
 
 @lru_cache(maxsize=64)
@@ -446,11 +448,13 @@ def draw_other_nodes(
 ) -> Group:
     """Draw whether the rules of the other nodes are stale, and what their clients have lost."""
     visible = list(choose_other_nodes(nodes, acting, box, labels))
-    if folded := [node for node in nodes if node not in visible]:
-        is_stale = any(node.is_stale for node in folded)
-        sent = None if folded[0].sent is None else sum(node.sent or 0 for node in folded)
-        lost = sum(node.lost for node in folded)
-        visible.append(OtherNode(f"+{len(folded)}", is_stale, sent, lost))
+    if folded_nodes := [node for node in nodes if node not in visible]:
+        is_stale = any(node.is_stale for node in folded_nodes)
+        sent = (
+            None if folded_nodes[0].sent is None else sum(node.sent or 0 for node in folded_nodes)
+        )
+        lost = sum(node.lost for node in folded_nodes)
+        visible.append(OtherNode(f"+{len(folded_nodes)}", is_stale, sent, lost))
     width = (box.w + CHIP_GAP) / len(visible) - CHIP_GAP
     chips = (
         _draw_other_node(node, Box((width + CHIP_GAP) * column, 0, width, box.h), acting, labels)

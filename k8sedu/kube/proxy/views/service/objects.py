@@ -337,14 +337,16 @@ def _draw_arrow(name: str, start: Point, end: Point) -> Group:
     return thread(name, (start, end), role="blue", width=1.4)
 
 
-def _draw_selector_arrow(service: ServiceFacts, selected: int, layout: Layout) -> Iterator[Shape]:
-    count_text = Words(f"selects {plural(selected, 'Pod')}", f"选中 {selected} 个 Pod")
+def _draw_selector_arrow(
+    service: ServiceFacts, selected_count: int, layout: Layout
+) -> Iterator[Shape]:
+    count_text = Words(f"selects {plural(selected_count, 'Pod')}", f"选中 {selected_count} 个 Pod")
     max_splits = 3 if layout.form.name == "page" else 0
     terms: list[str | Words] = [
         *_strip_label_prefixes(service.selector or "").split(",", max_splits)
     ]
     if not service.selector:
-        count_text = Words(plural(selected, "endpoint"), f"{selected} 个端点")
+        count_text = Words(plural(selected_count, "endpoint"), f"{selected_count} 个端点")
     if service.selector == "":
         terms = [Words("no selector", "没有选择算符")]
     source = layout.service

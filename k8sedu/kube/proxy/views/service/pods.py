@@ -174,19 +174,19 @@ def _draw_pod_outline(pod: PodFacts, box: Box) -> Rect:
     return Rect(name, 0, 0, box.w, box.h, r=8, fill=fill, stroke=stroke, dashed=not is_ready)
 
 
-def _shows_open_count(pod: PodFacts, served: Served, room: float) -> bool:
+def _shows_open_count(pod: PodFacts, counts: Served, room: float) -> bool:
     """Return whether the number of long-lived connections is informative, and fits."""
-    if served.long_lived is None:
+    if counts.long_lived is None:
         return False
     if pod.state == "ready":
-        is_informative = served.long_lived > 0 or pod.is_new or not served.answered
+        is_informative = counts.long_lived > 0 or pod.is_new or not counts.answered
         return is_informative and room >= _ADDRESS_AND_OPEN_COUNT_WIDTH
-    return served.long_lived > 0 and room >= _OPEN_COUNT_WIDTH + widest(STATES[pod.state])
+    return counts.long_lived > 0 and room >= _OPEN_COUNT_WIDTH + widest(STATES[pod.state])
 
 
-def _format_open_count(served: Served) -> str | Words:
-    count = served.long_lived
-    return f"↔{count}" if served.answered else Words(f"{count} open", f"{count} 个连接")
+def _format_open_count(counts: Served) -> str | Words:
+    count = counts.long_lived
+    return f"↔{count}" if counts.answered else Words(f"{count} open", f"{count} 个连接")
 
 
 def _place_lines(box: Box, line_count: int) -> list[float]:
@@ -216,18 +216,18 @@ def _draw_state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> L
     return text(f"{name}/state", TEXT_X, y, caption, room, fill=ink, weight=weight)
 
 
-def _list_details(pod: PodFacts, served: Served) -> tuple[Detail, ...]:
+def _list_details(pod: PodFacts, counts: Served) -> tuple[Detail, ...]:
     state = pod.problem or STATES[pod.state]
     details: list[Detail] = [
         (Words("endpoint", "端点"), pod.endpoint),
         (Words("node", "节点"), pod.node or "–"),
         (Words("state", "状态"), state),
     ]
-    details += [(FROM[origin], str(count)) for origin, count in served.answered]
-    if served.lost:
-        details.append((Words("lost", "丢失"), str(served.lost)))
-    if served.long_lived:
-        details.append((Words("long-lived", "长连接"), str(served.long_lived)))
+    details += [(FROM[origin], str(count)) for origin, count in counts.answered]
+    if counts.lost:
+        details.append((Words("lost", "丢失"), str(counts.lost)))
+    if counts.long_lived:
+        details.append((Words("long-lived", "长连接"), str(counts.long_lived)))
     return tuple(details)
 
 

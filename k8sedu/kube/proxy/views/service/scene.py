@@ -63,16 +63,16 @@ def routing_scene(
     routing = routing._replace(labels=routing.labels or label_moments([routing]))
     rows = rows_of(routing, layout)
     rule_rows = tuple(_list_rules(routing, rows))
-    served = {pod.endpoint: _count_connections(routing, (pod,)) for pod in rows.shown}
+    counts_by_row = {pod.endpoint: _count_connections(routing, (pod,)) for pod in rows.shown}
     if rows.folded:
-        served[REST] = _count_connections(routing, rows.folded)
+        counts_by_row[REST] = _count_connections(routing, rows.folded)
     shapes: list[Shape] = [
         routing_pods.draw_grounds(rows.nodes, routing.node, routing.node_ip, layout, routing.labels)
     ]
     shapes += _draw_objects(routing, rows, layout)
     shapes += _draw_clients(routing, layout)
     shapes += _draw_rules(routing, rule_rows, layout, rule_menu if pod_menu else None)
-    shapes += _draw_pods(routing, rows, served, layout, pod_menu)
+    shapes += _draw_pods(routing, rows, counts_by_row, layout, pod_menu)
     shapes += routing_traffic.draw_lines(routing, rows, layout)
     if direct:
         shapes += routing_traffic.draw_direct_connection(direct, rows, layout)
@@ -88,7 +88,7 @@ def routing_scene(
     if isinstance(fields["caption"], Words):
         fields["caption"] = fit_caption(fields["caption"], names, form)
     description = (
-        *describe_routing(routing, rows, layout, rule_rows, served),
+        *describe_routing(routing, rows, layout, rule_rows, counts_by_row),
         *(describe_direct_connection(direct, rows) if direct else ()),
     )
     return layout.form.scene(tuple(shapes), description=description, **fields)
@@ -105,21 +105,25 @@ def _choose_headline(routing: Routing, layout: Layout) -> Words:
 
 def _draw_objects(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     service = routing.service
-    listed = routing.listed
+    slice_states = routing.listed
     entries = tuple(
-        routing_objects.Entry(pod.endpoint, pod.name if pod.node else "", listed[pod.endpoint])
+        routing_objects.Entry(
+            pod.endpoint, pod.name if pod.node else "", slice_states[pod.endpoint]
+        )
         for pod in rows.shown
-        if pod.endpoint in listed
+        if pod.endpoint in slice_states
     )
-    folded_states = [listed[pod.endpoint] for pod in rows.folded if pod.endpoint in listed]
+    folded_states = [
+        slice_states[pod.endpoint] for pod in rows.folded if pod.endpoint in slice_states
+    ]
     yield routing_objects.draw_service_box(service, layout)
     yield routing_objects.draw_slice_box(
         entries, (len(folded_states), folded_states.count("ready")), layout, routing.labels
     )
-    selected = len(listed) if routing.selected is None else routing.selected
-    yield routing_objects.draw_arrows(service, selected, routing.rules.mode, layout)
+    selected_count = len(slice_states) if routing.selected is None else routing.selected
+    yield routing_objects.draw_arrows(service, selected_count, routing.rules.mode, layout)
     if layout.dns is not None:
-        ready = tuple(endpoint for endpoint, state in listed.items() if state == "ready")
+        ready = tuple(endpoint for endpoint, state in slice_states.items() if state == "ready")
         yield routing_objects.draw_dns_box(service, () if service.cluster_ip else ready, layout.dns)
 
 
@@ -176,7 +180,7 @@ def _draw_rules(
 def _draw_pods(
     routing: Routing,
     rows: Rows,
-    served: Mapping[str, routing_pods.Served],
+    counts_by_row: Mapping[str, routing_pods.Served],
     layout: Layout,
     menu: PodMenu | None,
 ) -> Iterator[Shape]:
@@ -186,7 +190,7 @@ def _draw_pods(
         box = rows.pods[pod.endpoint]
         yield routing_pods.draw_pod_box(
             pod,
-            served[pod.endpoint],
+            counts_by_row[pod.endpoint],
             box,
             size,
             menu(pod) if menu else None,
@@ -198,7 +202,7 @@ def _draw_pods(
     if rows.folded:
         are_gone = all(pod.state == "dead" for pod in rows.folded)
         yield routing_pods.draw_rest_box(
-            len(rows.folded), served[REST], rows.pods[REST], are_gone=are_gone
+            len(rows.folded), counts_by_row[REST], rows.pods[REST], are_gone=are_gone
         )
 
 

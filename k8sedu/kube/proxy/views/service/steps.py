@@ -45,18 +45,22 @@ class Beat(NamedTuple):
 def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
     """Return the steps of a change. The last one shows `after`, with the given caption."""
     current_endpoints = {pod.endpoint for pod in after.pods}
-    removed = tuple(
+    removed_pods = tuple(
         pod._replace(state="dead") for pod in before.pods if pod.endpoint not in current_endpoints
     )
-    changed = [pod for pod in (*after.pods, *removed) if pod not in before.pods]
-    acting = changed[0].endpoint if changed else ""
+    changed_pods = [pod for pod in (*after.pods, *removed_pods) if pod not in before.pods]
+    acting = changed_pods[0].endpoint if changed_pods else ""
     if before.listed == after.listed:
         acting = acting or ("service" if before.service != after.service else "rules")
-        return [Beat(after._replace(acting=acting), said, POD if changed else RULES)]
-    pods_updated = before._replace(pods=(*after.pods, *removed), counts=after.counts, resting=())
+        return [Beat(after._replace(acting=acting), said, POD if changed_pods else RULES)]
+    pods_updated = before._replace(
+        pods=(*after.pods, *removed_pods), counts=after.counts, resting=()
+    )
     beats = []
-    if changed:
-        beats.append(Beat(pods_updated._replace(acting=acting), _describe_pod_change(changed), POD))
+    if changed_pods:
+        beats.append(
+            Beat(pods_updated._replace(acting=acting), _describe_pod_change(changed_pods), POD)
+        )
     is_stale = before.rules.endpoints != after.rules.endpoints
     slice_updated = pods_updated._replace(
         listed=after.listed, rules=before.rules._replace(is_stale=is_stale), acting="slice"
@@ -65,12 +69,12 @@ def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
     return [*beats, Beat(after._replace(acting="rules"), said, RULES)]
 
 
-def _describe_pod_change(changed: Sequence[PodFacts]) -> Words:
-    pod = changed[0]
-    if len(changed) > 1:
+def _describe_pod_change(changed_pods: Sequence[PodFacts]) -> Words:
+    pod = changed_pods[0]
+    if len(changed_pods) > 1:
         return Words(
-            f"**{len(changed)} Pods change first;** the EndpointSlice and the rules are still old.",
-            f"**{len(changed)} 个 Pod 先发生变化，** EndpointSlice 和规则还是旧的。",
+            f"**{len(changed_pods)} Pods change first;** the EndpointSlice and the rules are still old.",
+            f"**{len(changed_pods)} 个 Pod 先发生变化，** EndpointSlice 和规则还是旧的。",
         )
     events = {
         "ready": Words("passes its readiness probe", "的就绪探针成功"),
@@ -84,11 +88,11 @@ def _describe_pod_change(changed: Sequence[PodFacts]) -> Words:
 
 
 def _describe_slice_change(before: Routing, after: Routing) -> Words:
-    changed = [pod for pod in after.pods if pod.endpoint in after.listed]
-    changed = [pod for pod in changed if before.listed.get(pod.endpoint) != pod.state]
-    if len(changed) == 1:
-        name = changed[0].name
-        state = STATES[changed[0].state]
+    changed_pods = [pod for pod in after.pods if pod.endpoint in after.listed]
+    changed_pods = [pod for pod in changed_pods if before.listed.get(pod.endpoint) != pod.state]
+    if len(changed_pods) == 1:
+        name = changed_pods[0].name
+        state = STATES[changed_pods[0].state]
         return Words(
             f"**The controller lists {name} as {state.en},** and kube-proxy is notified next.",
             f"**控制器把 {name} 记为{state.zh}，** 接着 kube-proxy 会收到通知。",
@@ -159,18 +163,20 @@ def _animate_many_connections(
     counts = Counter(start.counts)
     arrived_count = 0
     for step in range(step_count):
-        landed = None
+        last_arrival = None
         if step >= FLIGHT:
             counts = counts + counted(connections[arrived_count : dot_numbers[step - FLIGHT]])
             arrived_count = dot_numbers[step - FLIGHT]
-            landed = connections[arrived_count - 1]
+            last_arrival = connections[arrived_count - 1]
         departed_count = dot_numbers[min(step, len(dot_numbers)) - 1] if step else 0
         oldest_flight = max(step - FLIGHT + 1, 0)
         in_flight = tuple(flights[oldest_flight : step + 1])
         departed = tuple(
             connection.origin for connection in connections[arrived_count:departed_count]
         )
-        routing = start._replace(counts=counts, flights=in_flight, departed=departed, ended=landed)
+        routing = start._replace(
+            counts=counts, flights=in_flight, departed=departed, ended=last_arrival
+        )
         is_skipping = departed_count > step
         if is_skipping:
             yield Beat(routing, SKIPPING, FAST)
@@ -196,12 +202,14 @@ def outcome_words(after: Routing, connections: Sequence[Connection]) -> Words:
     picture counts all connections of the session.
     """
     total = len(connections)
-    failed = [connection for connection in connections if connection.outcome != "answered"]
-    if not failed:
+    failures = [connection for connection in connections if connection.outcome != "answered"]
+    if not failures:
         return _describe_success(after, connections)
-    outcomes = {connection.outcome for connection in failed}
+    outcomes = {connection.outcome for connection in failures}
     outcome = (
-        OUTCOMES[failed[0].outcome] if len(outcomes) == 1 else Words("not answered", "没有得到响应")
+        OUTCOMES[failures[0].outcome]
+        if len(outcomes) == 1
+        else Words("not answered", "没有得到响应")
     )
     if outcomes == {"lost"}:
         reason = Words("a stale rule still leads to a dead Pod", "过期的规则仍通向已死亡的 Pod")
@@ -218,7 +226,7 @@ def outcome_words(after: Routing, connections: Sequence[Connection]) -> Words:
         reason = Words(
             "some rules are stale, and some are missing", "有的规则已过时，有的规则不存在"
         )
-    share = Words("All", "全部") if len(failed) == total else Words("Some", "部分")
+    share = Words("All", "全部") if len(failures) == total else Words("Some", "部分")
     return Words(
         f"**{share.en} new connections are {outcome.en}:** {reason.en}.",
         f"**{share.zh}新连接{outcome.zh}：** {reason.zh}。",

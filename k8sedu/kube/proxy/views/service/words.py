@@ -150,14 +150,14 @@ def _describe_lagging_slice(pod: PodFacts) -> Words:
 
 
 def _describe_steady_state(routing: Routing) -> Words:
-    if published := routing.published_unready():
-        name = published[0].name
+    if unready_pods := routing.published_unready():
+        name = unready_pods[0].name
         return Words(
             f"publishNotReadyAddresses keeps {name} an endpoint",
             f"publishNotReadyAddresses 使 {name} 仍是端点",
         )
-    inside = routing.rules.inside
-    count = len(inside)
+    endpoints = routing.rules.inside
+    count = len(endpoints)
     is_local = routing.service.is_internal_local and routing.rules.mode != "userspace"
     if not count and is_local and "ready" in routing.listed.values():
         return Words(
@@ -168,7 +168,7 @@ def _describe_steady_state(routing: Routing) -> Words:
         return Words("The Service has no ready endpoint", "Service 没有就绪的端点")
     if has_local_node_port(routing.rules, routing.service) and not is_local:
         return _describe_local_node_port(routing)
-    state = STATES[routing.listed.get(inside[0], "ready")]
+    state = STATES[routing.listed.get(endpoints[0], "ready")]
     is_pod = any(pod.node for pod in routing.pods)
     noun = Words("Pod", " Pod") if is_pod else Words("endpoint", "端点")
     pods = plural(count, f"{state.en} {noun.en}")
