@@ -137,8 +137,8 @@ BUGS = {
     ),
     "a rule has the wrong probability": Bug(
         "k8sedu/kube/proxy/views/service/words.py",
-        "    left = len(peers) - peers.index(endpoint)\n",
-        "    left = len(peers)\n",
+        "    remaining = len(peers) - peers.index(endpoint)\n",
+        "    remaining = len(peers)\n",
         "tests/kube/proxy/views/service/test_words.py::test_the_text_of_a_rule_is_on_the_node[iptables-Cluster-0]",
     ),
 }

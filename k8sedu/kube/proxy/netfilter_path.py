@@ -191,7 +191,7 @@ class NetfilterPath:
             if result.verdict:
                 return result
             if self.is_local(result.packet.destination):
-                return self._from(self.hook("INPUT", result.packet), "INPUT")
+                return self._rewrite_known_source(self.hook("INPUT", result.packet), "INPUT")
             result = self._run_postrouting(
                 self.hook("FORWARD", self.routed(result.packet, tell="FORWARD"))
             )
@@ -205,7 +205,9 @@ class NetfilterPath:
         """
         if result.verdict:
             return result
-        return self._from(self.hook("POSTROUTING", self.routed(result.packet)), "POSTROUTING")
+        return self._rewrite_known_source(
+            self.hook("POSTROUTING", self.routed(result.packet)), "POSTROUTING"
+        )
 
     def hook(self, hook: Hook, packet: Packet) -> Ended:
         """Run one hook: conntrack if it applies here, then the mode's rules."""
@@ -252,23 +254,23 @@ class NetfilterPath:
             verdict = Verdict(
                 "rewritten to", socket_text(after.destination, after.destination_port)
             )
-        self._tell(hook, after, verdict)
+        self._record_conntrack_step(hook, after, verdict)
         return after
 
-    def _from(self, result: Ended, hook: Hook) -> Ended:
+    def _rewrite_known_source(self, result: Ended, hook: Hook) -> Ended:
         """If the connection is known, rewrite the source as was done for its first packet."""
         if self.sent is None or result.verdict:
             return result
         after = result.packet._replace(source=self.sent.source, source_port=self.sent.source_port)
         if after != result.packet:
-            self._tell(
+            self._record_conntrack_step(
                 hook,
                 after,
                 Verdict("rewritten from", socket_text(after.source, after.source_port)),
             )
         return result._replace(packet=after)
 
-    def _tell(self, hook: Hook, packet: Packet, verdict: Verdict) -> None:
+    def _record_conntrack_step(self, hook: Hook, packet: Packet, verdict: Verdict) -> None:
         self.steps.append(
             Step(
                 hook,

@@ -148,7 +148,7 @@ class IpvsPath(NetfilterPath):
         result = self._run_table("filter", "FORWARD", self.routed(after_nat, tell="FORWARD"))
         if result.verdict:
             return result
-        return Ended(self._run_postrouting(self._restore_virtual_address(result.packet, "FORWARD")))
+        return Ended(self._leave_node(self._restore_virtual_address(result.packet, "FORWARD")))
 
     def _follow_output(self, packet: Packet) -> Ended:
         """Follow a packet from one of the node's own programs. The director handles it right after
@@ -161,7 +161,7 @@ class IpvsPath(NetfilterPath):
         if director_result is not None:
             return director_result
         result = self._run_table("filter", "OUTPUT", after_nat)
-        return result if result.verdict else Ended(self._run_postrouting(result.packet))
+        return result if result.verdict else Ended(self._leave_node(result.packet))
 
     def _follow_input(self, packet: Packet) -> Ended:
         """Follow a packet for the node through the filter rules and the director."""
@@ -216,16 +216,16 @@ class IpvsPath(NetfilterPath):
     def _send_from_node(self, packet: Packet) -> Ended:
         """Send the packet out as if the node had sent it."""
         result = self._run_table("filter", "OUTPUT", self.routed(packet._replace(in_interface="")))
-        return result if result.verdict else Ended(self._run_postrouting(result.packet))
+        return result if result.verdict else Ended(self._leave_node(result.packet))
 
-    def _run_postrouting(self, packet: Packet) -> Packet:
+    def _leave_node(self, packet: Packet) -> Packet:
         """Run the last hook. The rules masquerade new connections, and conntrack rewrites known
         ones.
         """
         packet = self.routed(packet)
         if self.sent is None:
             return self._run_nat_table("POSTROUTING", packet)
-        return self._from(Ended(packet), "POSTROUTING").packet
+        return self._rewrite_known_source(Ended(packet), "POSTROUTING").packet
 
     # -- conntrack and the director's table --------------------------------------------------------
 
@@ -234,7 +234,7 @@ class IpvsPath(NetfilterPath):
         director rewrites the other addresses of a known connection.
         """
         if self.sent is not None and self._is_original_direction(packet):
-            self._tell(hook, packet, KNOWN)
+            self._record_conntrack_step(hook, packet, KNOWN)
             return packet
         return self.redirected(packet, hook)
 
