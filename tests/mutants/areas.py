@@ -14,6 +14,11 @@ class Area(NamedTuple):
     """Arguments for pytest."""
 
 
+def _skipping(*names: str) -> tuple[str, str]:
+    """Return the arguments that leave out long random tests, given by a part of their names."""
+    return "-k", " and ".join(f"not {name}" for name in names)
+
+
 MARKING = "homework/marking"
 AREAS = {
     "raft": Area(("raft/algorithm/*.py::*",), ("tests/raft/algorithm", "k8sedu/raft/algorithm")),
@@ -21,6 +26,60 @@ AREAS = {
         ("etcd/store/*.py::*",),
         ("tests/etcd/store", "k8sedu/etcd/store", "--ignore=tests/etcd/store/test_lease_lab.py"),
     ),
+    "raft-drivers": Area(
+        ("raft/sim/*.py::*", "raft/drivers/*.py::*"),
+        (
+            *("tests/raft/sim", "tests/raft/drivers", "k8sedu/raft/sim", "k8sedu/raft/drivers"),
+            *("tests/raft/test_sim_replicas.py", "tests/raft/test_frames.py"),
+            *_skipping(
+                *("experiments", "a_resumed_run", "needs_no_code", "fires_late"),
+                *("no_run_breaks", "same_seed", "no_returning_server"),
+            ),
+        ),
+    ),
+    "etcd-drivers": Area(
+        ("etcd/sim/*.py::*",),
+        (
+            *("tests/etcd/sim", "k8sedu/etcd/sim"),
+            *_skipping("test_simulate.py", "the_recorder_sees", "a_continued_frame"),
+        ),
+    ),
+    "etcdserver": Area(
+        ("etcd/etcdserver/*.py::*",),
+        (
+            *("tests/etcd/etcdserver", "k8sedu/etcd/etcdserver"),
+            "tests/raft/drivers/test_lockstep.py",
+            *_skipping("test_server_oracle.py", "acknowledged_is_lost", "on_real_disks"),
+        ),
+    ),
+    "plugins": Area(
+        ("kube/scheduler/plugins/*.py::*",),
+        (
+            *("tests/kube/scheduler/plugins", "k8sedu/kube/scheduler/plugins"),
+            *("tests/kube/scheduler/framework", "tests/kube/scheduler/preemption"),
+        ),
+    ),
+    "scheduler": Area(
+        ("kube/scheduler/queue/*.py::*", "kube/scheduler/framework/*.py::*"),
+        tuple(
+            f"{root}/kube/scheduler/{folder}"
+            for root in ("tests", "k8sedu")
+            for folder in ("queue", "framework", "plugins", "explain")
+        ),
+    ),
+    "proxy": Area(
+        tuple(
+            f"kube/proxy/{name}.py::*"
+            for name in (
+                *("backends", "changes", "cluster", "conntrack", "netfilter_path", "node", "ports"),
+                *("iptables/blocks", "iptables/probability", "iptables/proxier", "iptables/recent"),
+                *("iptables/chains", "iptables/walk", "ipvs/director", "ipvs/graceful"),
+                *("ipvs/proxier", "ipvs/schedulers", "ipvs/walk"),
+            )
+        ),
+        ("tests/kube/proxy", "k8sedu/kube/proxy", *_skipping("views", "laboratory", "test_verbs")),
+    ),
+    "borgmaster": Area(("borg/master/*.py::*",), ("tests/borg/master", "k8sedu/borg/master")),
     "borg": Area(("borg/scheduling/*.py::*",), ("tests/borg/scheduling", "k8sedu/borg/scheduling")),
     "preemption": Area(
         ("kube/scheduler/preemption/*.py::*",),

@@ -167,3 +167,17 @@ def test_a_run_can_begin_with_the_leader_that_one_wants() -> None:
     replicas.campaign("b")
     env.run(until=10_000)
     assert replicas.leader == "b"
+
+
+@pytest.mark.parametrize(("compact_every", "snapshot_index"), [(0, 0), (2, 2), (3, 0)])
+def test_an_entry_survives_a_crash_of_all_servers(compact_every: int, snapshot_index: int) -> None:
+    """It is in the log on each disk, or in the snapshot that its own application has caused."""
+    env, replicas = group(compact_every=compact_every)
+    assert replicas.propose("kept") == 2
+    env.run(until=env.now + SECOND // 10)
+    assert replicas.members["a"].storage.snapshot.index == snapshot_index
+    for name in NAMES:
+        replicas.crash(name)
+        replicas.restart(name)
+    env.run(until=env.now + SECOND)
+    assert list(lines(replicas).values()) == [["kept"]] * 3

@@ -134,3 +134,24 @@ def test_a_copy_of_a_cell_that_lends_is_made_although_the_limits_do_not_fit() ->
     assert copy.cell.reservation(copy.task(state, "web/0"))[0] == 1_000
     copy.reserve({"web/0": (500, 0, 0, 0, 0), "nobody/0": (1, 0, 0, 0, 0)})
     assert copy.cell.reservation(copy.task(state, "web/0"))[0] == 500
+
+
+def test_an_estimate_waits_for_its_task() -> None:
+    """It applies as soon as the copy learns that the task is placed."""
+    state = cell()
+    copy = CachedCopy(state, PendingQueue())
+    copy.reserve({"web/0": (500, 0, 0, 0, 0)})
+    state.apply(change("place", task="web/0", machine="m1"))
+    copy.refresh(state, ["web/0"])
+    assert copy.cell.reservation(copy.task(state, "web/0"))[0] == 500
+
+
+def test_a_task_that_has_crashed_everywhere_fits_nowhere() -> None:
+    """Each crash excludes one more machine."""
+    state = cell()
+    copy = CachedCopy(state, PendingQueue())
+    for machine in ("m1", "m2", "m3"):
+        state.apply(change("place", task="web/0", machine=machine))
+        state.apply(change("fail", task="web/0", machine=machine))
+        copy.refresh(state, ["web/0"], [machine])
+    assert Scheduler(copy.cell, rng=Random(0)).decide(copy.task(state, "web/0")) is None

@@ -73,3 +73,18 @@ def test_a_checkpoint_of_a_run_goes_on_at_the_desk() -> None:
         [*waiting, *answer.evicted]
     )
     asked.check()
+
+
+def test_a_question_ignores_other_pending_tasks() -> None:
+    """They take none of the eight cores, and are not counted."""
+    half = Job("half", "bob", Resources.of(cpu="2", memory="1Gi"))
+    assert faux(batch(3)).how_many_fit(half, most=9) == 4
+
+
+def test_the_victims_of_every_task_are_stopped() -> None:
+    """Two production tasks of one core each evict two batch tasks."""
+    master = faux(batch(4), machines=1)
+    master.schedule_all_pending()
+    master.submit(batch(2)._replace(name="web", priority=200))
+    assert sorted(master.schedule_all_pending().evicted) == ["batch/2", "batch/3"]
+    assert sorted(master.borglets["m1"].running) == ["batch/0", "batch/1", "web/0", "web/1"]

@@ -29,3 +29,10 @@ def test_nothing_is_found_where_nothing_runs() -> None:
     """The error contains the requested name."""
     with pytest.raises(BnsError, match="no running task is named /bns/cc/ubar/jfoo/7"):
         NameService("cc").find("ubar", "jfoo", 7)
+
+
+def test_a_job_does_not_list_the_tasks_of_a_longer_name() -> None:
+    """In the store's order, `web0` directly follows everything below `web/`."""
+    names = NameService("cc")
+    names.register("ann", "web0", 0, host="m1", port=1)
+    assert names.tasks("ann", "web") == {}

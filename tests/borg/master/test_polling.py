@@ -73,3 +73,16 @@ def test_an_experiment_without_sense_is_refused(name: str, value: float) -> None
     """The error contains the invalid value."""
     with pytest.raises(PollingError, match=f"{value}.*, expected"):
         load(**{**SMALL, name: value})
+
+
+def test_the_slowest_part_limits_the_reports_per_second() -> None:
+    """One machine and one round are enough, even if all tasks change. A tie is the master's."""
+    smallest = load(shards=1, machines=1, rounds=1, change_share=1)
+    balanced = smallest._replace(machines=10, shard_ms=50, master_ms=50)
+    assert (balanced.reports_per_s, balanced.busiest) == (200, "master")
+
+
+def test_the_master_reads_only_what_has_changed() -> None:
+    """With few changes, that is far less than the reports."""
+    measured = load(shards=1, machines=5, change_share=0.05)
+    assert 0 < measured.master_lines < measured.report_lines / 4

@@ -67,3 +67,14 @@ def test_numbers_without_sense_are_refused(missed_max: int, drain_every_ms: int)
     """At least one missed poll is required, and the pause must not be negative."""
     with pytest.raises(ReachabilityError, match="must be at least 1 and 0"):
         Reachability(missed_max=missed_max, drain_every_ms=drain_every_ms)
+
+
+def test_a_new_master_does_not_wait_for_the_old_ones_pause() -> None:
+    """It also assumes that a machine was reachable until it misses a poll."""
+    reachability = Reachability(missed_max=1)
+    reachability.missed("m1")
+    assert reachability.due(now_ms=0) == "m1"
+    reachability.reset()
+    assert not reachability.answered("m2")
+    reachability.missed("m2")
+    assert reachability.due(now_ms=1) == "m2"

@@ -373,3 +373,76 @@ def test_a_memory_disk_keeps_what_was_saved() -> None:
     disk.save(Ready(hard_state=HardState(term=3)))
     disk.compact(Snapshot(0, 0, ("n1",), data="x"))
     assert (disk.load().hard_state.term, disk.load().snapshot.data) == (3, "x")
+
+
+def test_expired_leases_are_revoked_every_fifth_tick() -> None:
+    """A lease that ends at 1.1 s is revoked at 1.5 s, and that answer is reported once."""
+    group = group_of()
+    pass_time(group, 1)
+    group.ask("n1", LeaseGrantRequest(ID=7, TTL=1))
+    pass_time(group, 13)
+    assert group.own_answers() == []
+    pass_time(group, 1)
+    assert [ticket.request.ID for ticket in group.own_answers()] == [7]
+    assert group.own_answers() == []
+
+
+def test_a_snapshot_waits_for_more_than_its_count_of_entries() -> None:
+    """With a count of 7, the eighth entry is the first that causes one."""
+    group = group_of(policy=SMALL)
+    indexes = []
+    for _ in range(8):  # the entries 2 to 9
+        group.ask("n1", PutRequest("a", "1"))
+        indexes.append(group.disks["n2"].load().snapshot.index)
+    assert indexes == [0, 0, 0, 0, 0, 0, 8, 8]
+
+
+def test_a_stop_ends_only_the_lease_requests_of_its_member() -> None:
+    """The others wait on, and the next leader answers them."""
+    group = group_of(5)
+    group.ask("n1", LeaseGrantRequest(ID=7, TTL=60))
+    group.stop("n1")
+    stopped = group.ask("n2", LeaseKeepAliveRequest(7))
+    waiting = group.ask("n3", LeaseKeepAliveRequest(7))
+    group.stop("n2")
+    pass_time(group)
+    assert isinstance(stopped.response, StoppedError)
+    assert (waiting.response.TTL, waiting.response.header.member_id) == (60, 3)
+
+
+def test_a_member_has_a_state_only_while_it_runs() -> None:
+    """A follower that waits catches up when its state is needed; stops and starts are reported."""
+    events = []
+    group = group_of(followers_wait=True, told=lambda name, kind, _: events.append((name, kind)))
+    group.ask("n1", PutRequest("a", "1"))
+    assert group.state_of("n2").store.revision == 2
+    events.clear()
+    group.stop("n2")
+    assert group.state_of("n2") is None
+    group.start("n2")
+    assert events[:2] == [("n2", "stop"), ("n2", "start")]
+    with pytest.raises(MemberNameError, match="unknown member 'n9'"):
+        group.start("n9")
+
+
+def test_lease_ids_grow_through_a_restart() -> None:
+    """As in etcd, an ID has the member in its highest bits, then the start time, then a counter."""
+    group = group_of(1, epoch_ms=1_000)
+    lease_ids = []
+    for _ in range(2):
+        lease_ids += [group.ask("n1", LeaseGrantRequest(TTL=9)).response.ID for _ in range(2)]
+        group.stop("n1")
+        group.start("n1")
+        group.campaign("n1")
+    assert lease_ids == sorted(set(lease_ids))
+    assert {lease_id >> 56 for lease_id in lease_ids} == {1}
+
+
+@pytest.mark.parametrize(("cut_off", "is_answered"), [("n1", False), ("n3", True)])
+def test_a_write_does_not_cross_a_partition(cut_off: str, is_answered: bool) -> None:
+    """This holds although all members have the same log."""
+    group = group_of()
+    group.cut_off = frozenset({cut_off})
+    ticket = group.ask("n1", PutRequest("a", "1"))
+    assert (ticket.response is not None) is is_answered
+    assert group.state_of(cut_off).store.revision == 1

@@ -15,6 +15,7 @@ from k8sedu.etcd.api import (
     TxnRequest,
 )
 from k8sedu.etcd.errors import EmptyKeyError, StoppedError
+from k8sedu.etcd.etcdserver.entry import write_entry
 from k8sedu.etcd.etcdserver.replica import (
     Replica,
     Ticket,
@@ -211,3 +212,29 @@ def test_what_entries_hold() -> None:
     )
     ticket = Ticket(RangeRequest("a"))
     assert due_reads([(3, ticket)], 2) == ([], [(3, ticket)])
+
+
+def test_a_response_has_the_current_term_not_the_applied_one() -> None:
+    """A member that has heard of term 5 reports it, although it has applied nothing from it."""
+    replica = replica_of("n2")
+    assert not replica.etcd.lessor.is_primary
+    told(replica, Message("heartbeat", "n3", "n2", term=5))
+    header = replica.take(SERIALIZABLE, now_ms=0).response.header
+    assert (header.revision, header.raft_term) == (1, 5)
+    status = replica.take(StatusRequest(), now_ms=0).response
+    assert (status.leader, status.raftTerm, status.errors) == (3, 5, ())
+
+
+def test_a_new_leader_extends_each_lease_by_an_election_timeout() -> None:
+    """The countdown starts again from the full TTL, so that clients can find the leader."""
+    replica = replica_of(voters=("n1",))
+    replica.etcd.lessor.grant(7, 5, now_ms=0)
+    replica.absorb(replica.node.campaign(), now_ms=20_000)
+    assert replica.etcd.lessor.get(7).expiry_ms == 26_000
+
+
+def test_an_entry_from_a_disk_is_read_as_its_request() -> None:
+    """Its text has one character for each byte of a key, without an escape."""
+    text = write_entry("9", PutRequest(b"\xe9", b"1"))
+    assert "é" in text
+    assert request_of(Entry(1, 1, data=text)).request.key == b"\xe9"

@@ -151,3 +151,31 @@ def test_a_watch_names_its_records_also_after_an_undo() -> None:
     answer = replay.run([*lines, "watch a from 1"])[-1]
     assert answer.frame.walk.revisions == ("2.0", "4.0")
     assert "returns 2 past events" in caption(answer).en
+
+
+def test_a_compaction_removes_records_and_writes_none() -> None:
+    """Of three versions, the one at the compacted revision and the later one stay."""
+    run = run_commands("put a 1; put a 2; put a 3; compact 3")
+    written = run.where("pages_append")[-1].detail
+    assert (written.revisions, written.removed) == (("4.0",), 0)
+    compacted = run.where("pages_compact")[0].detail
+    assert (compacted.revisions, compacted.removed) == ((), 1)
+
+
+def test_a_transaction_is_in_the_frames_from_its_question_to_its_answer() -> None:
+    """The comparison and the answer each add to it, and the next command removes it."""
+    run = run_commands("txn if version a = 0 then put a 1; get a")
+    asked, compared, answered = (
+        run.where(kind)[0].frame.txn for kind in ("ask", "compare", "answer")
+    )
+    assert asked is not None
+    assert asked != compared != answered
+    assert run[-1].frame.txn is None
+
+
+def test_a_replaced_command_leaves_no_steps_behind() -> None:
+    """The new command has fewer steps than the old one."""
+    replay = Replay()
+    replay.run("put a 1; put b 2")
+    replay.run("put a 1; get c; get a")
+    assert replay.run("put a 1; get c") == run_commands("put a 1; get c")

@@ -96,3 +96,10 @@ def test_a_line_that_cannot_happen_is_refused(lines: list[str], met: str) -> Non
         write_log(lines)
     assert met in str(caught.value)
     assert lines[-1] in str(caught.value)
+
+
+def test_only_a_repeated_index_replaces_entries() -> None:
+    """The step names the last one that is replaced. Entries and snapshot marks are synced."""
+    run = write_log("append 1 1; append 1 2; append 2 2; append 3 1; state 3 1 1; mark 3 1")
+    assert [step.detail.replaced for step in run.where("append")] == [0, 0, 2, 2]
+    assert all(step.detail.sync for step in run[1:])

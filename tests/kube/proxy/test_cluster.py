@@ -179,3 +179,12 @@ def test_a_pod_on_no_node() -> None:
         match="pod default/lost is on node c, which is not in the manifests, expected one of: a, b",
     ):
         cluster(NODES, pod)
+
+
+def test_a_node_uses_its_internal_ipv4_address() -> None:
+    """That address and the Pod network of any node are inside the cluster."""
+    others = "[{type: Hostname, address: a}, {type: InternalIP, address: 'fd00::3'}, "
+    model = cluster(NODES.replace("[", others))
+    assert model.machine("a").ip == "172.18.0.3"
+    addresses = ("172.18.0.3", "10.42.1.77", "10.42.2.1")
+    assert [model.is_inside(ip) for ip in addresses] == [True, True, False]

@@ -115,3 +115,13 @@ class ConntrackMachine(RuleBasedStateMachine):
 
 TestConntrackMachine = ConntrackMachine.TestCase
 TestConntrackMachine.settings = settings(max_examples=25, stateful_step_count=20)
+
+
+def test_a_lookup_removes_a_connection_at_its_timeout() -> None:
+    """Late packets do not prolong TIME_WAIT."""
+    table = Conntrack()
+    table.add(ASKED, SENT, now_ms=0)
+    table.close(ASKED, now_ms=1_000)
+    assert table.translated(ASKED, now_ms=120_999) == SENT
+    assert table.find(ASKED, now_ms=121_000) is None
+    assert len(table) == 0

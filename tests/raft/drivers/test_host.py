@@ -46,6 +46,7 @@ def test_read_waits_until_its_index_is_applied():
     host = single()
     assert host.carry_out(Ready(reads=(Read("c1:1 x?", 2),))) == []
     assert host.carry_out(host.node.propose("x=4")) == [Answer("c1", 1, "4")]
+    assert host.carry_out(host.node.propose("x=5")) == []
 
 
 def test_empty_entries_are_not_executed():

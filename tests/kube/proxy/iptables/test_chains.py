@@ -105,3 +105,30 @@ def test_a_circle() -> None:
     """Chains that jump in a circle raise an error instead of running forever."""
     with pytest.raises(ChainLoopError, match="jumps back to itself"):
         walker("-A PREROUTING -j A", "-A A -j B", "-A B -j A").enter("nat", "PREROUTING", PACKET)
+
+
+@pytest.mark.parametrize(
+    ("hook", "target", "state", "address"),
+    [
+        ("PREROUTING", "NETMAP --to 172.16.5.0/24", "DNAT", "→ 172.16.5.7:80"),
+        ("POSTROUTING", "NETMAP --to 172.16.5.0/24", "SNAT", "172.16.5.9:40001 →"),
+        ("PREROUTING", "DNAT --to-destination 10.0.0.1", "DNAT", "→ 10.0.0.1:80"),
+        ("OUTPUT", "REDIRECT --to-ports 81", "DNAT", "→ 127.0.0.1:81"),
+        ("POSTROUTING", "SNAT --to-source 10.0.0.1", "SNAT", "10.0.0.1:40001 →"),
+        ("POSTROUTING", "MASQUERADE", "SNAT", "192.168.10.11:40001 →"),
+    ],
+)
+def test_a_translation_adds_its_state(hook: str, target: str, state: str, address: str) -> None:
+    """Later rules can match it with `--ctstate`; the connection is still new."""
+    chains = walker(f"-A {hook} -j {target}")
+    assert address in str(chains.enter("nat", hook, PACKET).packet)
+    assert chains.state.ct_states == {"NEW", state}
+
+
+def test_an_empty_chain_matters_only_if_its_policy_drops() -> None:
+    """A packet that a rule hands to a program is assumed to be accepted."""
+    chains = walker("-A FORWARD -j NFQUEUE", table="filter")
+    chains.tables.policies["filter", "INPUT"] = "DROP"
+    hooks = ("FORWARD", "INPUT", "OUTPUT")
+    assert [chains.has_effect("filter", hook) for hook in hooks] == [True, True, False]
+    assert chains.enter("filter", "FORWARD", PACKET).verdict == "ACCEPT"

@@ -6,6 +6,8 @@ import pytest
 
 from k8sedu.kube.api.objects import Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass
 from k8sedu.kube.scheduler.framework.runtime import Framework, schedule
+from k8sedu.kube.scheduler.plugins.cycle import Cycle
+from k8sedu.kube.scheduler.plugins.volume_binding import VolumeBinding
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.scheduler.statuses import Status
 
@@ -207,3 +209,16 @@ def test_a_claim_whose_volume_is_to_be_made_asks_for_it_on_the_node() -> None:
     assert framework.schedule(pod(name="other")).feasible == ("b",)
     framework.unreserve(decision.cycle, "b")
     assert framework.schedule(pod(name="other")).feasible == ("a", "b")
+
+
+def test_every_claim_must_be_provisionable() -> None:
+    """A claim that any node could get does not make up for one that none can get."""
+    objects = (storage(), storage("fast", "csi.example.com"), claim(), claim("log", storage="fast"))
+    assert reasons(*objects, claims=("log",)) == {}
+    assert sorted(reasons(*objects, claims=("data", "log"))) == ["a", "b"]
+
+
+def test_a_missing_claim_is_not_found(tables: Any) -> None:
+    """Only the claim of an ephemeral volume is awaited."""
+    rejected = tables.verdicts(VolumeBinding(), Cycle(pod(), Cluster(nodes())))
+    assert rejected["a"].reasons == ('persistentvolumeclaim "data" not found',)

@@ -198,3 +198,52 @@ def test_selectors_are_those_of_the_api() -> None:
         False,
         True,
     ]
+
+
+@pytest.mark.parametrize(
+    ("plugin", "waiting", "added", "helps"),
+    [
+        ("NodeResourcesFit", pod(cpu="4"), node("4"), True),
+        ("NodeUnschedulable", pod(), node(), True),
+        ("NodeUnschedulable", pod(), node(unschedulable=True), False),
+        ("NodeAffinity", pod(nodeSelector={"disk": "ssd"}), node(), False),
+        ("NodePorts", pod(containers=PORT), node(), True),
+        ("InterPodAffinity", pod(), node(), True),
+        ("InterPodAffinity", pod(affinity=FAR_FROM_WEB), node(labels={"zone": "b"}), True),
+    ],
+)
+def test_a_new_node_helps_if_the_pod_could_pass(
+    plugin: str, waiting: Pod, added: Node, helps: bool
+) -> None:
+    """An exact fit is enough. A Pod without terms was rejected by those of another Pod."""
+    assert may_help(plugin, on.NODE_ADD, waiting, None, added) is helps
+
+
+@pytest.mark.parametrize(
+    ("plugin", "event"),
+    [
+        ("NodeResourcesFit", on.NODE_ALLOCATABLE),
+        ("NodeUnschedulable", on.NODE_TAINT),
+        ("TaintToleration", on.NODE_TAINT),
+        ("NodeAffinity", on.NODE_LABEL),
+    ],
+)
+def test_a_node_that_passed_before_is_no_news(plugin: str, event: on.ClusterEvent) -> None:
+    """Another plugin must have rejected that node."""
+    assert not may_help(plugin, event, pod(cpu="1"), node(), node())
+
+
+def test_a_node_in_another_zone_may_end_an_anti_affinity() -> None:
+    """The topology keys of both kinds of terms count."""
+    old, new = (node(labels={"zone": zone}) for zone in "ab")
+    assert may_help("InterPodAffinity", on.NODE_LABEL, pod(affinity=FAR_FROM_WEB), old, new)
+
+
+@pytest.mark.parametrize(
+    ("node_name", "event"), [("", on.POD_SCALE_DOWN), ("n1", on.ASSIGNED_POD_SCALE_DOWN)]
+)
+def test_smaller_requests_may_help(node_name: str, event: on.ClusterEvent) -> None:
+    """The event tells whether a pending Pod has shrunk, or one that holds resources."""
+    old, new = (pod(cpu=cpu, nodeName=node_name) for cpu in "21")
+    assert list(on.pod_changes(old, new)) == [event]
+    assert may_help("NodeResourcesFit", event, pod(cpu="1"), old, new)

@@ -315,3 +315,28 @@ class Machine(RuleBasedStateMachine):
 
 TestMachine = Machine.TestCase
 TestMachine.settings = settings(max_examples=25, stateful_step_count=40)
+
+
+def test_a_deleted_pod_leaves_any_queue() -> None:
+    """Before that, only the entries of the backoff queue have an end."""
+    queue = SchedulingQueue()
+    failed(queue, "retried")
+    queue.move(*FREED, now_ms=1)
+    failed(queue, "broken", plugins=())
+    failed(queue, "rejected")
+    queue.add(pod("new"), now_ms=0)
+    ends_ms = {entry.pod: entry.until_ms for entry in queue.entries()}
+    assert ends_ms == {"new": 0, "retried": 1_000, "broken": 1_000, "rejected": 0}
+    assert len(queue) == 4
+    for name in ends_ms:
+        queue.delete(pod(name))
+    assert where(queue) == {}
+
+
+def test_an_update_sorts_a_pod_again() -> None:
+    """It stays in its queue, so this is no move."""
+    queue = SchedulingQueue()
+    queue.add(pod("a"), now_ms=0)
+    queue.add(pod("b"), now_ms=1)
+    assert queue.update(pod("b"), pod("b", 5), now_ms=2) == []
+    assert queue.pod_keys() == ["b", "a"]
