@@ -16,7 +16,7 @@ from k8sedu.publishing.generate import notebook_path
 
 
 def keep_edition(name: str) -> None:
-    """Store a lesson's source and the code cells of each language. This raises its edition."""
+    """Store a lesson's source and each language's code cells. This increments its edition."""
     lesson = source.of(name)
     paths = (notebook_path(lesson, language) for language in lesson.languages)
     cells = [known_cells(json.loads(path.read_bytes())["cells"]) for path in paths]

@@ -126,6 +126,7 @@ def _posed(lesson: Source, language: str) -> dict[str, list[previews.Output]]:
         except StepError as error:
             raise SourceError(f"{lesson.path}:{section.line}: {error}") from error
     for task in instruction_places(lesson):
+        # This task's text is shown in a separate instruction cell.
         found[instruction_id(task)] = found[task]
         found[task] = []
     return found
@@ -158,9 +159,8 @@ def run(lesson: Source, language: str) -> Notebook:
             problem = problem.replace(
                 f"cell {REHEARSAL['id']!r}", "the solution or check of a task"
             )
-            raise SourceError(
-                f"{_place(lesson, failed[1] if failed else '')}: {problem}"
-            ) from error
+            cell_id = failed[1] if failed else ""
+            raise SourceError(f"{_place(lesson, cell_id)}: {problem}") from error
 
 
 @contextmanager
@@ -188,12 +188,13 @@ def _place(lesson: Source, name: str) -> str:
 
 def remarks(lesson: Source, ran: Notebook) -> tuple[str, ...]:
     """Return the warnings of a run, and the problems of its tasks."""
-    return tuple(
-        f"{_place(lesson, cell.id)}: {joined(output['text']).strip()}"
-        for cell in ran.cells
-        for output in cell.outputs
-        if output.get("name") == "stderr"
-    )
+    warnings = []
+    for cell in ran.cells:
+        for output in cell.outputs:
+            if output.get("name") == "stderr":
+                message = joined(output["text"]).strip()
+                warnings.append(f"{_place(lesson, cell.id)}: {message}")
+    return tuple(warnings)
 
 
 def update(names: Sequence[str], *, runs: bool = True) -> list[str]:

@@ -20,6 +20,7 @@ class OwnLessons(NamedTuple):
     """The copies of a lecturer's lessons in the student's folder."""
 
     known: Known
+    """The code cells of each notebook, by which the JupyterLab extension recognizes it."""
     kept: tuple[str, ...]
     """The copies that were not replaced because the student had changed them."""
 

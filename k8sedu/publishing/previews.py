@@ -25,7 +25,8 @@ from k8sedu.stage.rendering.alternatives import read_alternative
 
 Output: TypeAlias = dict[str, Any]
 MARK = {"k8sedu": {"preview": True}}
-QUESTION, TASK = Words("Question", "问题"), Words("Task", "任务")
+QUESTION = Words("Question", "问题")
+TASK = Words("Task", "任务")
 FOLD = 'class="k8sedu-fold"'
 """In a run for a page, this output comes before everything that `reveal` shows."""
 POSED = "k8sedu-posed"

@@ -1,6 +1,6 @@
 """Write the parts of the README and the docs that list lessons; `make notebooks` calls this.
 
-A generated part of a page stands between `<!-- generated: NAME -->` and `<!-- /generated -->`.
+A generated part of a page is between `<!-- generated: NAME -->` and `<!-- /generated -->`.
 Elsewhere on a page, a link to a lesson follows the lesson when its number changes.
 """
 
@@ -93,7 +93,7 @@ TABLES: dict[str, Callable[[], str]] = {
 
 
 def filled(text: str) -> str:
-    """Return a page with today's tables, and with today's file in each link to a lesson.
+    """Return a page with up-to-date tables, and the current file name in each link to a lesson.
 
     >>> filled("[Write Raft](../notebooks/zh/34_write_raft.ipynb)")
     '[Write Raft](../notebooks/zh/04_write_raft.ipynb)'
@@ -101,10 +101,12 @@ def filled(text: str) -> str:
     files = {lesson.name: lesson.file for lesson in LESSONS}
 
     def link(match: re.Match[str]) -> str:
-        return (match[1] or "") + files[match[2]] if match[2] in files else match[0]
+        folder, name = match.groups("")
+        return folder + files[name] if name in files else match[0]
 
     def table(match: re.Match[str]) -> str:
-        return f"{match[1]}{TABLES[match[2]]()}\n{match[3]}"
+        opening, name, closing = match.groups()
+        return f"{opening}{TABLES[name]()}\n{closing}"
 
     return GENERATED.sub(table, LINK.sub(link, text))
 

@@ -114,8 +114,12 @@ def one_leader(world: World) -> None:
 def system(size: int = 4, *, exclusive: bool = False) -> System:
     """Return the nodes n1, n2, …. With `exclusive`, also demand `one_leader`, which fails."""
     names = numbered("n", size)
+    nodes = {
+        name: Member(lower=names[:index], higher=names[index + 1 :])
+        for index, name in enumerate(names)
+    }
     return System(
-        {name: Member(names[:at], names[at + 1 :]) for at, name in enumerate(names)},
+        nodes,
         always=[one_leader] if exclusive else [],
         eventually=[highest_leads],
         may_crash=names,

@@ -65,7 +65,9 @@ class Process(Node):
     def deliver(self, origin: int, text: str) -> None:
         """Hand a message to the application, and count it."""
         self.delivered.append(text)
-        self.seen = tuple(count + (at == origin) for at, count in enumerate(self.seen))
+        seen = list(self.seen)
+        seen[origin] += 1
+        self.seen = tuple(seen)
 
     def is_ready(self, sender: int, stamp: Vector) -> bool:
         """Return whether this is the sender's next message, and its other causes are delivered."""

@@ -53,7 +53,7 @@ class Process(Node):
         """Count one event of this process."""
         self.lamport += 1
         counts = zip(NAMES, self.vector, strict=True)
-        self.vector = tuple(count + (name == self.name) for name, count in counts)
+        self.vector = tuple(count + 1 if name == self.name else count for name, count in counts)
 
     CAPTIONS = (
         Caption(

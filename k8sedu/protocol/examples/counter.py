@@ -40,7 +40,7 @@ class Replica(Node):
         """Count a like without waiting for any other replica."""
         self.likes += 1
         pairs = zip(NAMES, self.counts, strict=True)
-        self.counts = tuple(count + (name == self.name) for name, count in pairs)
+        self.counts = tuple(count + 1 if name == self.name else count for name, count in pairs)
         self.send([name for name in NAMES if name != self.name], "state", self.counts)
         self.start()
 

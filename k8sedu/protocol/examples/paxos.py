@@ -42,6 +42,7 @@ Accepted: TypeAlias = tuple[Any, ...]
 
 
 def _ignores_report(step: Frozen) -> bool:
+    """Return whether a proposer has not adopted the latest proposal that the promises report."""
     latest = max(step.new.promises.values())
     return bool(latest and latest[1] != step.new.proposal)
 
@@ -302,8 +303,9 @@ def system(
     names = [f"n{number}" for number in range(1, servers + 1)]
     nodes = {name: server([peer for peer in names if peer != name]) for name in names}
     for index in range(clients):
+        letter = chr(ord("A") + index % 26)
         nodes[f"c{index + 1}"] = Client(
-            chr(ord("A") + index % 26),
+            letter,
             writes_to=names[index % servers],
             reads_from=names[(index + 1) % servers],
         )

@@ -139,6 +139,7 @@ class Reader(Client):
 @in_chinese("读写的结果是线性一致的。")
 def linearizable(world: World) -> None:
     """The reads and writes are linearizable."""
+    # The initial value counts as a write that finished before the run began.
     operations = [Operation("", "x", "=", OLD[1], called=-2, answered=-1, answer=OLD[1])]
     for call in world.history:
         verb, value = ("=", NEW[1]) if call.request[0] == "write" else ("?", "")

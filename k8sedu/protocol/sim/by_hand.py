@@ -30,7 +30,8 @@ from k8sedu.trace import Frozen, Trace
 
 ROUND = 50
 """`deliver all` stops after this many messages, because some protocols never fall silent."""
-VERBS = ("deliver", "drop", "delay", "duplicate", "timeout", "crash", "restart")
+_MESSAGE_VERBS = ("deliver", "drop", "delay", "duplicate")
+VERBS = (*_MESSAGE_VERBS, "timeout", "crash", "restart")
 _MESSAGE = re.compile(
     r"(?: (?P<message>\d{1,9})| (?!from |to )(?P<message_kind>\S+))?"
     r"(?: from (?P<sender>\S+))?(?: to (?P<to>\S+))?"
@@ -58,8 +59,8 @@ class Hand:
     def __init__(self, system: System, moves: Iterable[Move] = (), title: str | Words = "") -> None:
         self.recording = Recording(system, title=title, is_lab=True)
         self.moves: list[Move] = []
-        self._flying: dict[int, Frozen] = {}
-        self.recording.extras = lambda: {"in_flight": tuple(self._flying.values())}
+        self._in_flight: dict[int, Frozen] = {}
+        self.recording.extras = lambda: {"in_flight": tuple(self._in_flight.values())}
         self.recording.happen(None, self._post)
         for move in moves:
             self._make(move)
@@ -82,7 +83,7 @@ class Hand:
             raise MoveError(f"{line!r} is not a move, expected one of {', '.join(VERBS)}.")
         if verb == "deliver" and rest == ["all"]:
             self._deliver_all()
-        elif verb in VERBS[:4]:
+        elif verb in _MESSAGE_VERBS:
             self._make(Move(verb, str(self._message(line, rest))))
         else:
             self._make(self._at_node(line, verb, rest))
@@ -94,19 +95,21 @@ class Hand:
                 self.do("deliver")
 
     def _ready(self) -> Iterator[Frozen]:
-        return (each for each in self._flying.values() if "is_delayed" not in each)
+        return (each for each in self._in_flight.values() if "is_delayed" not in each)
 
     def _message(self, line: str, words: list[str]) -> int:
+        """Return the number of the oldest message in flight that the words describe."""
         match = _MESSAGE.fullmatch("".join(f" {word}" for word in words))
         if match is None:
             raise MoveError(f"got {line!r}, expected a message such as 'prepare from p1 to a1'.")
         wanted = {name: value for name, value in match.groupdict().items() if value}
-        for letter in self._flying.values() if wanted else self._ready():
+        candidates = self._in_flight.values() if wanted else self._ready()
+        for letter in candidates:
             if all(str(letter[name]) == value for name, value in wanted.items()):
                 return int(letter.message)
         if not wanted:
             raise MoveError("no message is ready; fire a timer, or deliver a delayed message.")
-        flying = (f"{m.message_kind} from {m.sender} to {m.to}" for m in self._flying.values())
+        flying = (f"{m.message_kind} from {m.sender} to {m.to}" for m in self._in_flight.values())
         listed = "; ".join(list(dict.fromkeys(flying))[:8]) or "none"
         raise MoveError(f"no message matches {line!r} (in flight: {listed}).")
 
@@ -115,7 +118,9 @@ class Hand:
         name, *rest = words or [""]
         if name not in nodes or (rest and verb != "timeout"):
             raise MoveError(f"got {line!r}, expected {verb} and one of {', '.join(nodes)}.")
-        if (nodes[name].status == "down") != (verb == "restart"):
+        is_down = nodes[name].status == "down"
+        must_be_down = verb == "restart"
+        if is_down != must_be_down:
             raise MoveError(f"{line!r} is not possible, because {name} is {nodes[name].status}.")
         if verb != "timeout":
             return Move(verb, name)
@@ -138,9 +143,9 @@ class Hand:
 
     def _carry(self, verb: str, number: int) -> None:
         recording = self.recording
-        letter = self._flying[number] if verb == "duplicate" else self._flying.pop(number)
+        letter = self._in_flight[number] if verb == "duplicate" else self._in_flight.pop(number)
         if verb == "delay":
-            self._flying[number] = letter.evolve(is_delayed=True)
+            self._in_flight[number] = letter.evolve(is_delayed=True)
             recording.record("delay_message", letter.to, **letter)
         elif verb == "drop":
             recording.record("message_dropped", letter.to, **letter)
@@ -152,7 +157,7 @@ class Hand:
     def _post(self, step: Step) -> None:
         for message, _ in step.sent:
             letter = self.recording.letters[message]
-            self._flying[letter.message] = letter
+            self._in_flight[letter.message] = letter
 
 
 def moves_of(counterexample: Counterexample) -> list[str]:

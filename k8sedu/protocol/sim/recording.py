@@ -58,19 +58,20 @@ class Recording:
         self.messages: dict[int, Message] = {}
         self.violation: Violation | None = None
         self.is_unkind = False
-        self._seen: dict[tuple[str, str], tuple[Any, str, Any]] = {}
+        self._value_cache: dict[tuple[str, str], tuple[Any, str, Any]] = {}
+        """The latest value of each node's variables, with its text and its plain data."""
         self._delivered: set[int] = set()
         self._wording: dict[str, Any] = {}
-        """What the next frame has of the protocol's own words."""
-        self._names: dict[tuple[str, str], list[str]] = {}
+        """The protocol's own caption and formatted arguments, for the next frame."""
+        self._parameter_names: dict[tuple[str, str], list[str]] = {}
         for name, node in blanks.items():
             self._update(name, vars(node))
 
     # -- events ------------------------------------------------------------------------------------
 
     def happen(self, event: Event | None, heard: Callable[[Step], None]) -> None:
-        """Play an event, or start all nodes for None. `heard` gets the step of each handler before
-        it is recorded, so that it can pass the messages on.
+        """Play an event, or start all nodes for None. The callback gets the step of each handler
+        before it is recorded, so that it can pass the messages on.
         """
         broken = None
         try:
@@ -154,9 +155,11 @@ class Recording:
         new = self.nodes[step.node]
         message = step.message
         got = dict(zip(self._parameters(message), step.values, strict=False)) if message else {}
+        event = message.kind if message else step.timer or "crash"
+        sent_kinds = tuple(each.kind for each, _ in step.sent)
         facts = Frozen(
-            event=message.kind if message else step.timer or "crash",
-            sent=tuple(each.kind for each, _ in step.sent),
+            event=event,
+            sent=sent_kinds,
             old=old.variables,
             new=new.variables,
             got=plain(got),
@@ -182,7 +185,9 @@ class Recording:
             return "deliver", letter.evolve(is_repeated=is_repeated)
         if step.kind == "timer":
             return "timer", {"timer": step.timer}
-        return "restart" if self.nodes[step.node].status == "down" else "crash_restart", {}
+        was_down = self.nodes[step.node].status == "down"
+        kind = "restart" if was_down else "crash_restart"
+        return kind, {}
 
     def _effects(self, steps: list[Step], heard: Callable[[Step], None]) -> dict[str, Any]:
         """Bring the frame up to date, and return the details of what the handlers did."""
@@ -197,11 +202,13 @@ class Recording:
             sent += [self._post(message, values) for message, values in step.sent]
             calls += own
             heard(step)
+        timers = tuple((name, bool(span)) for name, span in steps[-1].timer_changes)
+        printed = "".join(step.printed for step in steps)
         return {
             "sent": tuple(sent),
             "calls": tuple(calls),
-            "timers": tuple((name, bool(span)) for name, span in steps[-1].timer_changes),
-            "printed": cut("".join(step.printed for step in steps), 2_000),
+            "timers": timers,
+            "printed": cut(printed, 2_000),
             "has_failed": any(_has_failed(step) for step in steps),
         }
 
@@ -214,12 +221,13 @@ class Recording:
             more |= {"texts": texts, "variables": values}
         if colors := getattr(self._classes[name], "COLORED_VALUES", ()):
             more["colored_values"] = tuple(colors)
-        if not more.items() <= old.items():  # otherwise the frames share the node
+        is_unchanged = more.items() <= old.items()
+        if not is_unchanged:  # otherwise the frames share the node
             self.nodes = Frozen(self.nodes | {name: old.evolve(**more)})
 
     def _forms(self, name: str, variable: str, value: Any) -> tuple[str, Any]:
         """Return a variable as text and as plain data. Most steps leave it as it was."""
-        old, text, data = self._seen.get((name, variable), (NotImplemented, "", None))
+        old, text, data = self._value_cache.get((name, variable), (NotImplemented, "", None))
         if type(old) is type(value) is list and value[: len(old)] == old:  # a log has grown
             if len(value) > len(old):
                 text = format_value(self._classes[name], variable, value)
@@ -227,10 +235,11 @@ class Recording:
         elif type(old) is not type(value) or old != value:
             text = format_value(self._classes[name], variable, value)
             data = plain(value)
-        self._seen[name, variable] = value, text, data
+        self._value_cache[name, variable] = value, text, data
         return text, data
 
     def _post(self, message: Message, values: tuple[Any, ...]) -> Frozen:
+        """Number a sent message, and return its description for the trace."""
         number = len(self.messages) + 1
         self.messages[number] = message
         letter = self.letters[message] = Frozen(
@@ -245,7 +254,7 @@ class Recording:
         cls = self._classes[message.to]
         pairs = zip(self._parameters(message), values, strict=False)
         texts = {(name, text_of(value)): format_value(cls, name, value) for name, value in pairs}
-        shown = tuple((pair[0], texts.get(pair, pair[1])) for pair in letter.arguments)
+        shown = tuple((name, texts.get((name, text), text)) for name, text in letter.arguments)
         if shown != letter.arguments:
             self._wording["arguments"] = (*self._wording.get("arguments", ()), (number, shown))
         return letter
@@ -260,7 +269,9 @@ class Recording:
         pairs = tuple(zip(names, map(text_of, values), strict=False))
         # A client's request reads as it does on its card, and not as "verb=?, value=0".
         requests = {call.request for call in self.nodes[message.sender].calls}
-        for at in range(len(values) - 2 if requests else 0):
+        if not requests:
+            return pairs
+        for at in range(len(values) - 2):
             if (request := _call_text("called", values[at:])) in requests:
                 return (*pairs[:at], ("", request))
         return pairs
@@ -268,11 +279,12 @@ class Recording:
     def _parameters(self, message: Message) -> list[str]:
         """Return the names that the receiver's handler gives to the values of a message."""
         key = message.to, message.kind
-        if key not in self._names:
+        if key not in self._parameter_names:
             handler = getattr(self._classes.get(message.to), f"on_{message.kind}", None)
             every = inspect.signature(handler).parameters.values() if callable(handler) else ()
-            self._names[key] = [one.name for one in every if one.kind < one.VAR_POSITIONAL][2:]
-        return self._names[key]
+            positional = [one.name for one in every if one.kind < one.VAR_POSITIONAL]
+            self._parameter_names[key] = positional[2:]  # without `self` and the sender
+        return self._parameter_names[key]
 
 
 def clock_of(step: Step) -> dict[str, int]:
@@ -301,8 +313,10 @@ def _call_text(what: str, value: Any) -> str:
     return " ".join(words)
 
 
-def _with_calls(calls: tuple[Frozen, ...], new: list[tuple[str, str, str]]) -> tuple[Frozen, ...]:
-    for _, what, text in new:
+def _with_calls(
+    calls: tuple[Frozen, ...], new_calls: list[tuple[str, str, str]]
+) -> tuple[Frozen, ...]:
+    for _, what, text in new_calls:
         if what == "called":
             calls = (*calls, Frozen(request=text))
         else:  # as in the history, an answer belongs to the newest open request
@@ -314,6 +328,7 @@ def _with_calls(calls: tuple[Frozen, ...], new: list[tuple[str, str, str]]) -> t
 def _attributes(rule: object) -> Iterator[str]:
     """Yield the attributes that a rule reads. The animation prefers variables with these names."""
     codes = [getattr(rule, "__code__", None)]
+    # The list grows during the loop, which therefore visits nested functions, too.
     for code in filter(None, codes):
         codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
         yield from (one.argval for one in dis.get_instructions(code) if one.opname == "LOAD_ATTR")

@@ -47,27 +47,27 @@ class _Enough(BaseException):
 class _Impatient(Guard):
     """The guard of a replay, which stops a long calm phase."""
 
-    def __init__(self, found: Counterexample) -> None:
+    def __init__(self, counterexample: Counterexample) -> None:
         # Counting lines is slow, and the search has already seen which handlers return.
-        super().__init__(count_from=0 if found.violation.kind == "endless" else math.inf)
-        self.found = found
-        self.run = Run(found.system, record=True, guard=self)
+        super().__init__(count_from=0 if counterexample.violation.kind == "endless" else math.inf)
+        self.counterexample = counterexample
+        self.run = Run(counterexample.system, record=True, guard=self)
         self.unmet: Violation | None = None
 
     def call_handler(self, handler: Callable[..., object], arguments: tuple[object, ...]) -> None:
         """Call a handler, unless the run has shown enough."""
-        if self.steps > len(self.run.nodes) + len(self.found.events) + CALM_STEPS:
+        if self.steps > len(self.run.nodes) + len(self.counterexample.events) + CALM_STEPS:
             self.unmet = self._same_violation()
             if self.unmet is not None:
                 raise _Enough
         super().call_handler(handler, arguments)
 
     def _same_violation(self) -> Violation | None:
-        wanted = self.found.violation
+        wanted = self.counterexample.violation
         if wanted.kind != "progress":
             return wanted if wanted.kind == "storm" else None
         try:
-            check(self.found.system.eventually, self.run, "progress")
+            check(self.counterexample.system.eventually, self.run, "progress")
         except BrokenError as error:
             return error.violation if error.violation.name == wanted.name else None
         return None

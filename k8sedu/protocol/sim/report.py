@@ -21,7 +21,7 @@ from k8sedu.protocol.transcript import Task, compressed, expanded, record
 from k8sedu.trace import Trace
 
 TRACE_LETTERS = 12_000
-"""The grader stores a value for the feedback only up to 20,000 letters."""
+"""The grader stores a value for the feedback only up to 20,000 characters."""
 STEPS_MAX = 200
 EVENTS_MAX = 30
 EVENT_LETTERS = 200
@@ -62,14 +62,14 @@ def _events(found: Counterexample) -> list[str]:
     return [shortened(line, EVENT_LETTERS) for line in lines]
 
 
-def _text_of(trace: Trace, steps: int = STEPS_MAX) -> str:
+def _text_of(trace: Trace, max_steps: int = STEPS_MAX) -> str:
     """Return a trace as a short text. A long run keeps its beginning and its violation."""
-    if len(trace) > steps + 1:
-        trace = replace(trace, steps=(*trace[:steps], trace[-1]._replace(index=steps)))
+    if len(trace) > max_steps + 1:
+        trace = replace(trace, steps=(*trace[:max_steps], trace[-1]._replace(index=max_steps)))
     with TemporaryDirectory() as folder:
         path = Path(folder, "run.jsonl")
         trace.save(path)
         text = compressed(path.read_bytes().decode())
     if len(text) <= TRACE_LETTERS:
         return text
-    return _text_of(trace, 2 * steps // 3) if steps > 1 else ""
+    return _text_of(trace, 2 * max_steps // 3) if max_steps > 1 else ""

@@ -43,8 +43,8 @@ class World:
         """What each paused node will do when it resumes."""
         self._due_us: dict[tuple[str, str], int] = {}
         self._speeds = dict.fromkeys(self.servers, MILLION)
-        self._timer_dice = {name: stream(seed, "timers", name) for name in self.servers}
-        self._wire_dice = {name: stream(seed, "network", name) for name in self.servers}
+        self._timer_rngs = {name: stream(seed, "timers", name) for name in self.servers}
+        self._network_rngs = {name: stream(seed, "network", name) for name in self.servers}
         recording.extras = lambda: {"blocked": self.wire.blocked}
 
     @property
@@ -80,9 +80,8 @@ class World:
         for name, span in step.timer_changes:
             self._due_us.pop((step.node, name), None)
             if span:
-                self.wind(
-                    step.node, name, self.draw(step.node, *self._range(step.node, name, span))
-                )
+                low_us, high_us = self._range(step.node, name, span)
+                self.wind(step.node, name, self.draw(step.node, low_us, high_us))
 
     # -- nodes -------------------------------------------------------------------------------------
 
@@ -106,7 +105,7 @@ class World:
             self.agenda.stop()
 
     def pause(self, node: str) -> list[Callable[[], None]]:
-        """Pause a node that is up, and return the list of what will wait for it."""
+        """Pause a node that is up, and return the queue of actions that wait until it resumes."""
         self.recording.set_status(node, "paused")
         self.record("pause", node)
         return self.waiting.setdefault(node, [])
@@ -135,7 +134,7 @@ class World:
 
     def _send(self, message: Message) -> None:
         number = self.recording.letters[message].message
-        dice = self._wire_dice[message.sender]
+        dice = self._network_rngs[message.sender]
         first, *copies = self.wire.plan(message.sender, message.to, self.now_us, dice)
         link = message.kind, message.sender, message.to
         if link in self.drop_next:
@@ -174,12 +173,12 @@ class World:
     # -- timers ------------------------------------------------------------------------------------
 
     def draw(self, node: str, low_us: int, high_us: int) -> int:
-        """Return a random time from a range, as long as it takes on the node's clock."""
-        own_us = low_us + int(self._timer_dice[node].random() * (high_us - low_us + 1))
+        """Draw a duration on the node's own clock, and return it in simulated time."""
+        own_us = low_us + int(self._timer_rngs[node].random() * (high_us - low_us + 1))
         return own_us * MILLION // self._speeds[node]
 
     def wind(self, node: str, timer: str, in_us: int) -> None:
-        """Let a timer fire after this time, and not at the time for which it was set before."""
+        """Schedule a timer to fire after this time, replacing its earlier deadline."""
         due_us = self._due_us[node, timer] = self.now_us + in_us
         self.after(in_us, lambda _: self._expire(node, timer, due_us))
 
@@ -199,7 +198,7 @@ class World:
             (node, name, *self._range(node, name, self.recording.run.timers[node][name]))
             for node, name in sorted(self._due_us, key=self._due_us.__getitem__)
         ]
-        return [timer for timer in timers if timer[2] < timer[3]]
+        return [(node, name, low, high) for node, name, low, high in timers if low < high]
 
     def drift(self, node: str, ppm: int) -> None:
         """Change the speed of a node's clock, which also changes the timers that are running."""
@@ -214,7 +213,7 @@ class World:
 
     def _expire(self, node: str, timer: str, due_us: int) -> None:
         if self._due_us.get((node, timer)) != due_us:
-            return
+            return  # the timer has been canceled or set again
         if self.status(node) == "paused":
             self.waiting[node].append(lambda: self._expire(node, timer, due_us))
         else:

@@ -36,16 +36,16 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Frozen, Step, Trace
 
 VALUE = 44
-"""The most letters of one value in a caption."""
+"""The maximum length of one value in a caption."""
 BRIEF = 18
-"""The most letters of one value in a label."""
+"""The maximum length of one value in a label."""
 BRACKETS = {"(": ")", "[": "]", "{": "}"}
 _QUOTED = re.compile(r"'[^']*'|\"[^\"]*\"")
 MOST = 4
-"""The most messages that a caption lists."""
+"""From this number on, a caption counts messages or nodes instead of listing them."""
 MOST_CHANGES = 3
 NAMED = 48
-"""A sent message that needs more letters than this appears without its values."""
+"""A sent message that is longer than this appears without its values."""
 OLD = 6
 """The caption mentions the age of a message that was sent at least this many steps earlier."""
 SEMICOLON = Words("; ", "；")
@@ -108,7 +108,7 @@ LOST = {
 
 
 def caption(trace: Trace, row: Row) -> Words:
-    """Return the caption of a row: its headline in bold, and then the particulars."""
+    """Return the caption of a row: its headline in bold, and then the details."""
     step = row.step
     head = bold(headline(row))
     if step.kind == "violation" and step.detail.kind in VIOLATED:
@@ -143,17 +143,21 @@ def headline(row: Row) -> Words:
     if row.skipped or row.step.kind not in ("deliver", "timer"):
         return event
     changes = [*_list_changes(row)]
+    # Prefer the clause that names the node's new state, such as "sets role to leader".
     states = [each for each in changes if each.en.endswith(f" {new_state(row)}")]
     results = [*_list_calls(row.step)] if answer_in(row) else [*states, *changes]
     return _join_clauses(row, event, results[:1])
 
 
 def summarize_nodes(step: Step) -> Words:
-    """Return how things stand: an unmet condition, and each node's state or latest request."""
+    """Return the situation: an unmet condition, and each node's state or latest request."""
     nodes = step.expect_frame().nodes
     groups: dict[str, list[str]] = {}
     for name, node in nodes.items():
-        if state := find_state(nodes, name) or "".join(map(call_text, node.calls[-1:])):
+        state = find_state(nodes, name)
+        if not state and node.calls:
+            state = call_text(node.calls[-1])
+        if state:
             groups.setdefault(state, []).append(name)
     parts = []
     for state, names in sorted(groups.items(), key=lambda group: len(group[1])):
@@ -223,9 +227,9 @@ def _describe_event(row: Row) -> Words:
 
 
 def findings(row: Row) -> list[Words]:
-    """Return the texts for the banner of a row, the most telling first.
+    """Return the candidate texts for the banner of a row, the most informative first.
 
-    The caption of a violation begins with the rule, so its banner rather says who broke it.
+    The caption of a violation begins with the rule, so its banner says who broke it instead.
     """
     detail = row.step.detail
     if row.step.kind != "violation":
@@ -260,7 +264,7 @@ def message_text(message: Frozen, *, is_named: bool = False) -> str:
 
 
 def message_label(message: Frozen, room: float) -> str:
-    """Return a message that fits the room. It loses its names first, and yes or no last.
+    """Return a message that fits a width. It loses its names first, and True or False last.
 
     >>> values = ("term", "2"), ("match", "1000"), ("success", "False"), ("hint", "None")
     >>> reply = Frozen(message_kind="reply", arguments=values)
@@ -278,6 +282,7 @@ def message_label(message: Frozen, room: float) -> str:
     for at in reversed(range(len(values))):
         if text_width(text) > room and values[at] not in answers:
             values[at] = "…"
+            # Merge adjacent ellipses into one.
             text = re.sub(r"(?<=[( ])…(, …)+", "…", f"{kind}({', '.join(values)})")
     if text_width(text) <= room:
         return text
@@ -313,13 +318,17 @@ def _brief(text: str) -> str:
     depth = 0
     count = 1
     for letter in _QUOTED.sub("", text):
-        depth += (letter in BRACKETS) - (letter in BRACKETS.values())
-        count += letter == "," and depth == 1
+        if letter in BRACKETS:
+            depth += 1
+        elif letter in BRACKETS.values():
+            depth -= 1
+        elif letter == "," and depth == 1:
+            count += 1
     return f"[≥{count}×…]" if text.endswith("…") else f"[{count}×…]"
 
 
 def _literal(words: Words) -> Words:
-    """Keep the stars in a user's text from starting bold letters."""
+    """Keep the asterisks in a user's text from being read as bold markup."""
     return Words(*(text.replace("*", "\u2060*\u2060").replace("{}", "{ }") for text in words))
 
 
@@ -353,14 +362,16 @@ def _particulars(trace: Trace, row: Row) -> Iterator[Words]:
 def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
     """Yield the last mistake, the nodes that stay down, and the lost messages."""
     past = trace.steps[: step.index]
-    mistakes = [row.wording for row in map(Row, past, past) if row.mark == "mistake"]
+    rows = (Row(each, before=each) for each in past)
+    mistakes = [row.wording for row in rows if row.mark == "mistake"]
     if mistakes and step.kind == "violation":
         yield say("The deciding step: {x}.", "关键的一步：{x}。", x=mistakes[-1])
     if down := step.detail.get("down"):
         verb = "stays" if len(down) == 1 else "stay"
         yield say("{all} {verb} down.", "{all} 保持宕机。", all=joined(down), verb=verb)
     _, losses = find_flight_ends(trace)
-    if lost := [m for each in past for m in each.detail.get("sent", ()) if m.message in losses]:
+    sent = (message for each in past for message in each.detail.get("sent", ()))
+    if lost := [message for message in sent if message.message in losses]:
         yield say("Lost: {all}.", "丢失的消息：{all}。", all=_list_messages(lost))
 
 
@@ -420,17 +431,20 @@ def _changes(row: Row, variable: str) -> Iterator[Words]:
         yield _describe_value(variable, was, now)
 
 
-def _describe_value(name: str, was: str, now: str) -> Words:
+def _describe_value(name: str, was: str, new_text: str) -> Words:
     # The card shows a long or nested value better than a sentence does.
-    if was == now or len(now) > VALUE or sum(map(now.count, BRACKETS)) > 1:
+    is_nested = sum(map(new_text.count, BRACKETS)) > 1
+    if was == new_text or len(new_text) > VALUE or is_nested:
         return say("updates {name}", "更新 {name}", name=name)
-    return say("sets {name} to {now}", "把 {name} 设为 {now}", name=name, now=now)
+    return say("sets {name} to {now}", "把 {name} 设为 {now}", name=name, now=new_text)
 
 
 def _list_change(name: str, old: tuple[object, ...], new: tuple[object, ...]) -> Words:
     pairs = enumerate(zip(old, new, strict=False))
-    kept = next((at for at, (one, other) in pairs if one != other), min(len(old), len(new)))
-    lost, added = (cut(", ".join(item_texts(each[kept:])), 2 * VALUE) for each in (old, new))
+    differences = (at for at, (one, other) in pairs if one != other)
+    kept = next(differences, min(len(old), len(new)))
+    lost = cut(", ".join(item_texts(old[kept:])), 2 * VALUE)
+    added = cut(", ".join(item_texts(new[kept:])), 2 * VALUE)
     if not lost:
         return say("appends {added} to {name}", "向 {name} 追加 {added}", name=name, added=added)
     if not added:
@@ -494,7 +508,7 @@ def _timers(row: Row) -> Iterator[Words]:
 
 
 def _circumstances(step: Step) -> Iterator[Words]:
-    """Yield the particulars of a step in which no handler runs."""
+    """Yield the details of a step in which no handler runs."""
     detail = step.detail
     if step.kind == "violation" and any(detail.detail):
         yield _sentence(*detail.detail)

@@ -1,7 +1,7 @@
 """Draw the card of a node: its name, its status, and its variables.
 
-A variable that the step has changed has an orange ground and a frame, and one that a violation
-mentions has a red one. A log is a row of entries, each with the number and the color of its term.
+A variable that the step has changed is highlighted in orange, and one that a violation mentions in
+red. A log is a row of entries, each with the number and the color of its term.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from k8sedu.trace import Frozen
 
 ICONS = {"down": "cross", "paused": "pause"}
 LISTED = 12
-"""The most entries of a log in the details of a card."""
+"""The maximum number of log entries in the details of a card."""
 
 
 class Accents(NamedTuple):
@@ -51,13 +51,19 @@ def card_shape(name: str, node: Frozen, card: Card, accents: Accents) -> Group:
     own = f"node/{name}"
     box = card.box
     is_up = node.status == "up"
+    fill = "card" if is_up else "paper"
+    stroke = outline or ("line" if is_up else "muted")
+    stroke_width = 2 if outline else 1
     ground = Rect(
         f"{own}/box",
-        *(0, 0, box.w, box.h),
+        0,
+        0,
+        box.w,
+        box.h,
         r=7,
-        fill="card" if is_up else "paper",
-        stroke=outline or ("line" if is_up else "muted"),
-        width=2 if outline else 1,
+        fill=fill,
+        stroke=stroke,
+        width=stroke_width,
         dashed=not is_up,
     )
     shapes = [ground, *_head(name, node, card, is_blamed=outline == "bad")]
@@ -70,14 +76,15 @@ def card_shape(name: str, node: Frozen, card: Card, accents: Accents) -> Group:
 
 def name_shapes(card: Card) -> Iterator[Shape]:
     """Yield the names of the variables to the left of the first card of a class, or above it."""
-    for slot in card.slots if card.has_heading else ():
-        if name := fit(NAMES.get(slot.variable, slot.variable), slot.w + PAD):
-            yield muted_text(f"name/{slot.variable}", card.box.x + slot.x, LINE / 2 + 1, name)
-    for slot in card.slots if card.gutter else ():
-        name = fit(NAMES.get(slot.variable, slot.variable), card.gutter)
-        at = card.box.x - PAD, card.box.y + slot.y
-        if name:
-            yield Label(f"name/{slot.variable}", *at, name, anchor="end", fill="muted")
+    if card.has_heading:
+        for slot in card.slots:
+            if name := fit(NAMES.get(slot.variable, slot.variable), slot.w + PAD):
+                yield muted_text(f"name/{slot.variable}", card.box.x + slot.x, LINE / 2 + 1, name)
+    if card.gutter:
+        for slot in card.slots:
+            if name := fit(NAMES.get(slot.variable, slot.variable), card.gutter):
+                at = card.box.x - PAD, card.box.y + slot.y
+                yield Label(f"name/{slot.variable}", *at, name, anchor="end", fill="muted")
 
 
 def _head(name: str, node: Frozen, card: Card, *, is_blamed: bool) -> Iterator[Shape]:
@@ -93,6 +100,7 @@ def _mark(own: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shap
     lines = list(range(slot.lines))
     if slot.variable == CALLS:
         lines = lines[: len(node.calls)]
+        # `call` is negative: it counts from the latest request, and may have scrolled out of view.
         lines = [lines[accents.call]] if -accents.call <= len(lines) else []
     if lines and (accent := accents.of(slot.variable)):
         place = slot.x - 3, slot.y + (lines[0] - 0.5) * LINE, slot.w + 6, len(lines) * LINE
@@ -115,7 +123,9 @@ def _variable(own: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[
         if line.strip("…"):
             x = slot.x + (0 if at else slot.indent)
             fill = "ink" if node.status == "up" else "muted"
-            if color := color_versions(node.get("colored_values", ())).get(line.split(" ")[0]):
+            colors = color_versions(node.get("colored_values", ()))
+            first_word = line.split(" ")[0]
+            if color := colors.get(first_word):
                 place = x - 2, slot.y + at * LINE - 7, text_width(line) + 4, 14
                 yield Rect(f"{own}/{at}/color", *place, r=3, fill=f"tint:{color}")
                 fill = "ink"
@@ -138,13 +148,11 @@ def _log(
         entries = entries[len(entries) - count :]
     for place, (at, term) in enumerate(entries, first):
         fill = f"tint:term-{term}" if term else "line"
-        parts = (
-            Rect(f"{own}/{at}/cell", 0, -7, wide - 1, 14, r=2, fill=fill),
-            Label(f"{own}/{at}/term", wide / 2 - 0.5, 0, str(term) if term < 100 else "+"),
-        )
+        cell = Rect(f"{own}/{at}/cell", 0, -7, wide - 1, 14, r=2, fill=fill)
+        label = Label(f"{own}/{at}/term", wide / 2 - 0.5, 0, str(term) if term < 100 else "+")
         x = left + place % across * wide
         y = slot.y + place // across * LINE
-        yield Group(f"{own}/entry/{at}", x, y, parts, label=f"[{at}] {text_of(log[at])}")
+        yield Group(f"{own}/entry/{at}", x, y, (cell, label), label=f"[{at}] {text_of(log[at])}")
 
 
 def _entries(node: Frozen, variable: str) -> list[Detail]:

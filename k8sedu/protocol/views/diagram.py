@@ -3,7 +3,7 @@
 An arrow leads from the row in which a message was sent to the row in which it arrives. Each row has
 one step, whose label is in a column beside the lifelines, so it never meets an arrow or another
 label. A message in flight is a dashed arrow. If it never arrives, it gets a line of its own below
-the row that sent it. When the lines fill the paper, they scroll.
+the row that sent it. When the lines fill the picture, they scroll.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
 from k8sedu.trace import Frozen, Trace
 
 ROW = 22.0
-"""The least height of a row."""
+"""The minimum height of a row."""
 MARK_COLORS = {"outcome": "grey", "mistake": "bad"}
 SIGNS = {
     **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.by_step().items()},
@@ -53,9 +53,11 @@ def list_undelivered(
     ends, losses = find_flight_ends(trace)
     every: list[list[list[Frozen]]] = [[] for _ in rows]
     needed: list[list[list[Frozen]]] = [[] for _ in rows]
-    for number, row in enumerate(() if trace.parameters.is_lab else rows):
+    if trace.parameters.is_lab:
+        return every
+    for number, row in enumerate(rows):
         groups: dict[tuple[str, str], list[Frozen]] = {}
-        for message in () if row.skipped else row.step.detail.get("sent", ()):
+        for message in _list_sent_messages(row):
             if {message.sender, message.to} <= layout.lanes.keys():
                 groups.setdefault((message.sender, message.message_kind), []).append(message)
         for group in groups.values():
@@ -66,6 +68,10 @@ def list_undelivered(
     if len(rows) + sum(map(len, every)) <= count:
         return every
     return [lines[: count // 3] for lines in needed]  # the row itself must stay in view
+
+
+def _list_sent_messages(row: Row) -> tuple[Frozen, ...]:
+    return () if row.skipped else tuple(row.step.detail.get("sent", ()))
 
 
 class Diagram:
@@ -81,15 +87,15 @@ class Diagram:
         self.top = layout.bottom
         self.bottom = bottom
         self.pitch = (bottom - self.top - 4) / (count + 0.3)
-        self._indexes = [row.step.index for row in rows]
+        self._step_indexes = [row.step.index for row in rows]
         self._ends, self._losses = find_flight_ends(trace)
         self._undelivered = list_undelivered(trace, rows, layout, count)
-        self._lines = [0, *accumulate(1 + len(lines) for lines in self._undelivered)]
+        self._first_lines = [0, *accumulate(1 + len(lines) for lines in self._undelivered)]
         """The line on which each row begins."""
 
     def shapes(self, now: int) -> Iterator[Shape]:
         """Yield the diagram as it is at a row."""
-        first = bisect_left(self._lines, self._lines[now + 1] - self.count)
+        first = bisect_left(self._first_lines, self._first_lines[now + 1] - self.count)
         yield from self._lifelines(first, now)
         accents = {now: "orange", culprit(self.rows, now): "bad"}
         for number in range(first, now + 1):
@@ -97,10 +103,13 @@ class Diagram:
             if not accent or accents.get(number) == "bad":
                 accent = accents.get(number, "")
             yield from self._row(number, first, accent)
-            yield from self._draw_flights(number, self._y(number, first), self._indexes[now])
+            yield from self._draw_flights(number, self._y(number, first), self._step_indexes[now])
 
     def _y(self, number: int, first: int) -> float:
-        return self.top + max((self._lines[number] - self._lines[first] + 0.6) * self.pitch, 0)
+        """Return the y of a row, when the diagram has scrolled to the row `first`."""
+        return self.top + max(
+            (self._first_lines[number] - self._first_lines[first] + 0.6) * self.pitch, 0
+        )
 
     def _lifelines(self, first: int, now: int) -> Iterator[Shape]:
         for name, x in self.layout.lanes.items():
@@ -110,6 +119,7 @@ class Diagram:
                 (self.rows[number].step.expect_frame().nodes[name].status == "up", number)
                 for number in range(first, now + 1)
             ]
+            # A new segment starts in each row in which the node goes down or comes up.
             starts = [next(same) for _, same in groupby(ups, key=lambda each: each[0])]
             edges = [self.top, *(self._y(number, first) for _, number in starts[1:]), self.bottom]
             for at, (is_up, _) in enumerate(starts):
@@ -118,7 +128,7 @@ class Diagram:
                 yield Line(f"lane/{name}/{at}", *ends, stroke=role, dashed=not is_up, layer=-2)
 
     def _row(self, number: int, first: int, accent: str) -> Iterator[Shape]:
-        """Yield a row. The current step has an accent, and so has the one that broke a rule."""
+        """Yield a row. The current step has an accent, and so does the one that broke a rule."""
         row = self.rows[number]
         own = f"row/{number}"
         y = self._y(number, first)
@@ -135,8 +145,8 @@ class Diagram:
     def _origin(self, row: Row, first: int) -> float:
         """Return the y at which a message was sent: between two rows if its step has none."""
         index = row.step.detail.sent_in
-        number = bisect_left(self._indexes, index)
-        above = 0 if self._indexes[number] == index else self.pitch / 2
+        number = bisect_left(self._step_indexes, index)
+        above = 0 if self._step_indexes[number] == index else self.pitch / 2
         return max(self._y(number, first) - above, self.top)
 
     def _banner(self, own: str, row: Row, y: float) -> Iterator[Shape]:
@@ -167,15 +177,17 @@ class Diagram:
             x -= side * 14
             role = "bad"
             yield Icon(f"{own}/lost", x, y, "cross", size=13, fill=role)
+        tooltip = f"{detail.sender} → {row.step.actor}: {message_text(detail, is_named=True)}"
+        ends = start, sent_y, x, y
         yield Line(
             f"{own}/arrow",
-            *(start, sent_y, x, y),
+            *ends,
             stroke=role,
             width=2.5 if accent else 1.3,
             arrow=not is_lost,
             dashed=is_lost,
             layer=-1,
-            label=f"{detail.sender} → {row.step.actor}: {message_text(detail, is_named=True)}",
+            label=tooltip,
         )
         yield from self._words(own, row, message_text(detail), (x, y), accent)
 
@@ -221,26 +233,30 @@ class Diagram:
         for line, group in enumerate(self._undelivered[number], 1):
             lines |= {each.message: line for each in group}
             yield self._label_flight(group, y + line * self.pitch, index)
-        for message in () if row.skipped else row.step.detail.get("sent", ()):
+        for message in _list_sent_messages(row):
             has_ended = self._ends.get(message.message, index + 1) <= index
             if has_ended or not {message.sender, message.to} <= lanes.keys():
                 continue
             own = f"sent/{message.message}"
             start = lanes[message.sender]
             x = lanes[message.to] + (12 if lanes[message.to] <= start else -12)
-            end = min(x, self.layout.column - 8), y + lines.get(message.message, 0.6) * self.pitch
+            end_x = min(x, self.layout.column - 8)
+            end_y = y + lines.get(message.message, 0.6) * self.pitch
             is_lost = self._is_lost(message, index)
             if is_lost:
-                yield Icon(f"{own}/lost", *end, "cross", size=13, fill="bad")
+                yield Icon(f"{own}/lost", end_x, end_y, "cross", size=13, fill="bad")
+            tooltip = f"{message.sender} → {message.to}: {message_text(message, is_named=True)}"
+            ends = start, y, end_x, end_y
+            stroke = "bad" if is_lost else "muted"
             yield Line(
                 own,
-                *(start, y, *end),
-                stroke="bad" if is_lost else "muted",
+                *ends,
+                stroke=stroke,
                 width=1,
                 arrow=not is_lost,
                 dashed=True,
                 layer=-1,
-                label=f"{message.sender} → {message.to}: {message_text(message, is_named=True)}",
+                label=tooltip,
             )
 
     def _is_lost(self, message: Frozen, index: int) -> bool:

@@ -41,7 +41,7 @@ TALLEST = {"page": 540.0, "phone": 570.0, "slide": SLIDE.height}
 FEWEST_ROWS = 6
 LAB_ROWS = 9
 TITLE_RULE = 48
-"""The most letters of a rule in the title."""
+"""The maximum length of a rule in the title."""
 MARKS = {
     **{step: kind.icon for step, kind in FAULTS.by_step().items() if kind.icon},
     "crash": "bolt",
@@ -104,11 +104,14 @@ def film(
     reel = Reel(trace, rows, families_of(trace, rows, chosen), title or _title(trace))
     if any(both(advice)) and rows[-1].step.kind == "violation":
         reel.captions[-1] = with_advice(reel.captions[-1], advice)
+    page_frames = tuple(reel.frames(PAGE))
+    phone_frames = LazyFrames(len(rows), lambda: reel.frames(PHONE))
+    slides = None if trace.parameters.is_lab else reel.short()
     return Document(
         title=reel.title,
-        frames=tuple(reel.frames(PAGE)),
-        phone=LazyFrames(len(rows), lambda: reel.frames(PHONE)),
-        lecture=None if trace.parameters.is_lab else reel.short(),
+        frames=page_frames,
+        phone=phone_frames,
+        lecture=slides,
         marks=tuple(reel.marks()),
         jumps=tuple(reel.jumps()),
         legend=LEGEND,
@@ -143,7 +146,9 @@ class Reel:
     def frames(self, form: Form, numbers: Sequence[int] | None = None) -> Iterator[Frame]:
         """Yield the frames of these rows, or of all rows, in one form."""
         diagram, form = self._diagram(form)
-        for number in range(len(self.rows)) if numbers is None else numbers:
+        if numbers is None:
+            numbers = range(len(self.rows))
+        for number in numbers:
             step = self.rows[number].step
             # The player pauses at the first frame of each kind, so each message is its own kind.
             name = step.detail.get("message_kind") or step.detail.get("timer")
@@ -179,7 +184,9 @@ class Reel:
         """Return the diagram of one form, and the form with the height that the film needs."""
         layout = layout_of(self.trace, self.rows, self.families, form)
         tray = 0.0
-        count = max(int((TALLEST[form.name] - layout.bottom - 4) / ROW - 0.3), FEWEST_ROWS)
+        # Besides its rows, a diagram needs a margin of 4 px and 0.3 rows (see `Diagram.pitch`).
+        fitting_rows = int((TALLEST[form.name] - layout.bottom - 4) / ROW - 0.3)
+        count = max(fitting_rows, FEWEST_ROWS)
         if self.trace.parameters.is_lab:
             tray = tray_height([row.step.expect_frame() for row in self.rows], form.width)
             count = max(min(count - int(tray / ROW), LAB_ROWS), FEWEST_ROWS)
@@ -212,6 +219,7 @@ class Reel:
             yield card_shape(name, nodes[name], card, self._accents(number, name))
 
     def _accents(self, number: int, name: str) -> Accents:
+        """Return what to highlight on a node's card: its changes, and its part in a violation."""
         step = self.rows[number].step
         cause = culprit(self.rows, number)
         row = self.rows[number if cause < 0 else cause]

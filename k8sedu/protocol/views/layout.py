@@ -1,10 +1,10 @@
 """Where the cards of the nodes go, and where each variable goes on its card.
 
 The layout is the same for a whole film, and for all nodes of one class, so that you can compare
-their variables at a glance. On a page, the cards stand side by side, and if they are crowded, the
-names of the variables stand once to their left. Seven or more nodes become the rows of a table. On
-a phone, the cards are wide and stand below each other. Variables that have no room are left out,
-the least important first.
+their variables at a glance. On a page, the cards are side by side, and if they are crowded, the
+names of the variables appear once to their left. Seven or more nodes become the rows of a table. On
+a phone, the cards are wide and stacked. Variables that do not fit are left out, the least important
+first.
 
 The labels of the diagram have a column of their own, where no arrow goes. Each lifeline hangs from
 the name on its card, so the last card can stand above that column. Where the cards are rows, the
@@ -13,6 +13,7 @@ lifelines have names of their own.
 
 from __future__ import annotations
 
+import math
 import re
 from collections import Counter
 from collections.abc import Sequence
@@ -41,7 +42,8 @@ WIDEST = 230.0
 """No card on a page is wider, and no variable on a phone."""
 MOST_LINES = {"page": 12, "slide": 5}
 WRAPPED = 3
-"""The most lines of one variable."""
+"""The maximum number of lines for one variable."""
+_MAX_NAME_WIDTH = 120
 STACK = 460.0
 """On a phone, the cards get more lines until they are this high together."""
 LABELS = 290.0
@@ -52,7 +54,7 @@ NARROW = 90.0
 STEM = 14.0
 """The distance of a lifeline from the left edge of its card."""
 LANES = {"page": (400.0, 90.0), "slide": (340.0, 80.0), "phone": (140.0, 70.0)}
-"""The room that the named lifelines would like together, and the most that one of them needs."""
+"""The preferred width of all named lifelines together, and the maximum that one of them needs."""
 TABLE = 7
 """From this number of nodes on, crowded cards become the rows of a table."""
 _NUMBERED = re.compile(r"([^\W\d]+)(\d+)(: [-\w]+)?")
@@ -100,7 +102,9 @@ class Family(NamedTuple):
 
     names: list[str]
     ranked: list[str]
+    """The variables to show, the most important first."""
     order: list[str]
+    """All variables, in the order of the protocol's code."""
     states: list[Frozen]
     labels: Labels = NO_LABELS
     """The labels of all nodes in the run."""
@@ -145,7 +149,8 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
     if form.name == "phone":
         fewest = 3 if len(names) < 8 else 2
         # A lab needs the room for its tray.
-        counts = range(fewest if trace.parameters.is_lab else 6, fewest - 1, -1)
+        max_count = fewest if trace.parameters.is_lab else 6
+        counts = range(max_count, fewest - 1, -1)
         layouts = [_stacked(names, families, form, most) for most in counts]
         return next((each for each in layouts if each.bottom <= STACK), layouts[-1])
     has_clock = any(clock_us(trace, row.step) is not None for row in rows)
@@ -191,7 +196,10 @@ def lines_of(text: str, slot: Slot) -> tuple[str, ...]:
     if slot.indent and (text_width(first) > room or text_width(text) <= slot.w):
         first = ""
     rest = wrap(text[len(first) :].strip(), slot.w)
-    kept = [*rest[: slot.lines - 2], " ".join(rest[slot.lines - 2 :])]
+
+    middle_count = slot.lines - 2
+    # The last line takes all remaining text, and is cut off below.
+    kept = [*rest[:middle_count], " ".join(rest[middle_count:])]
     return (fit(first, room), *(fit(line[:80], slot.w) for line in kept if line))
 
 
@@ -205,8 +213,10 @@ def _compact(items: str, room: float) -> str:
     ranges = _with_ranges(items)
     dense = re.sub(r",(?=[\w–]+:)", " ", ranges.replace(": ", ":").replace(", ", ","))
     fitting = [text for text in (items, ranges, dense) if text_width(text) <= room]
-    if fitting or not re.fullmatch(r"(\w+: [-\w]+(, |$))+", items):
-        return fitting[0] if fitting else ranges
+    if fitting:
+        return fitting[0]
+    if not re.fullmatch(r"(\w+: [-\w]+(, |$))+", items):  # not a dict of simple values
+        return ranges
     pairs = [pair.split(": ") for pair in ranges.split(", ")]
     counts = Counter(pair.split(": ")[1] for pair in items.split(", "))
     return ", ".join(map(": ".join, sorted(pairs, key=lambda pair: counts[pair[1]])))
@@ -222,11 +232,13 @@ def _with_ranges(items: str) -> str:
     parts = [each.groups("") for each in found if each]
     if len(parts) < len(found):
         return items
+    # Within a run of consecutive nodes, a node's number minus its index is constant.
     keys = [(stem, int(number) - at, value) for at, (stem, number, value) in enumerate(parts)]
     texts = []
     for (stem, _, value), run in groupby(zip(keys, parts, strict=True), key=lambda pair: pair[0]):
-        names = [stem + part[1] for _, part in run]
-        texts.append("–".join(dict.fromkeys((names[0], names[-1]))) + value)
+        names = [stem + number for _, (_, number, _) in run]
+        span = names[0] if len(names) == 1 else f"{names[0]}–{names[-1]}"
+        texts.append(span + value)
     return ", ".join(texts)
 
 
@@ -260,7 +272,8 @@ def _value_width(node: Frozen, variable: str) -> float:
 def _lines_needed(node: Frozen, slot: Slot) -> int:
     entries = entries_of(node, slot.variable)
     if entries is not None:
-        return min(-(-len(entries) // max(int((slot.w - slot.indent) // CELL), 1)), WRAPPED)
+        columns = max(int((slot.w - slot.indent) // CELL), 1)
+        return min(math.ceil(len(entries) / columns), WRAPPED)
     most = 2 * WRAPPED if slot.variable == CALLS else WRAPPED
     return len(lines_of(text_in(node, slot.variable), slot._replace(lines=most)))
 
@@ -307,9 +320,10 @@ def _side_by_side(
     largest = max(families, key=lambda family: len(family.names))
     wishes = _wishes(families, None)
     is_crowded = sum(wishes[name] for name in names[:-1]) > room - left and len(largest.names) > 2
+    # The cards of a crowded family share one column of variable names, the gutter.
     crowd = largest if is_crowded and _are_adjacent(largest.names, names) else None
-    gutter = min(max(map(_name_width, crowd.ranked), default=0), 120) if crowd else 0
-    # The times can stand below the names of the variables.
+    gutter = min(max(map(_name_width, crowd.ranked), default=0), _MAX_NAME_WIDTH) if crowd else 0
+    # The times can go below the names of the variables.
     x = max(left - gutter, 0) if crowd and crowd.names[0] == names[0] else left
     widths = _divide_width(names, families, crowd, room - gutter - x)
     slots: dict[str, tuple[Slot, ...]] = {}
@@ -345,7 +359,7 @@ def _divide_width(
 
 
 def _table(crowd: Family, families: list[Family], width: float) -> dict[str, Card]:
-    """Return a row for each node of the crowd, and below them one row with all other nodes."""
+    """Return a row for each node of the crowded family, and one more row for all other nodes."""
     slots = _columns(crowd, _head_width(crowd), width - PAD)
     cards: dict[str, Card] = {}
     y = LINE + 2
@@ -365,7 +379,7 @@ def _columns(family: Family, x: float, right: float) -> tuple[Slot, ...]:
     wishes: dict[str, float] = {}
     least = 0.0
     for variable in family.ranked:
-        name = min(_name_width(variable), 120)
+        name = min(_name_width(variable), _MAX_NAME_WIDTH)
         value = family.value_width(variable)
         least += max(name, min(value, 110)) + 2 * GAP
         if least > right - x:
@@ -384,7 +398,7 @@ def _are_adjacent(some: list[str], names: list[str]) -> bool:
 
 
 def _wishes(families: list[Family], crowd: Family | None) -> dict[str, float]:
-    """Return the width that each card would like to have."""
+    """Return the preferred width of each card."""
     wishes: dict[str, float] = {}
     for family in families:
         lines = (
@@ -397,7 +411,7 @@ def _wishes(families: list[Family], crowd: Family | None) -> dict[str, float]:
 
 
 def _shares(wishes: dict[str, float], room: float) -> dict[str, float]:
-    """Divide the room: modest wishes are met, and the others share the rest equally."""
+    """Divide a width: narrow items get what they prefer, and the others share the rest equally."""
     spare = max(room - sum(wishes.values()), 0) / len(wishes)
     shares = {}
     for done, name in enumerate(sorted(wishes, key=wishes.__getitem__)):
@@ -450,7 +464,7 @@ def _flow(family: Family, left: float, right: float, most: int) -> tuple[Slot, .
     ends = [left] * most
     slots: list[Slot] = []
     for variable in family.ranked:
-        indent = min(_name_width(variable), 120)
+        indent = min(_name_width(variable), _MAX_NAME_WIDTH)
         wide = min(indent + family.value_width(variable), WIDEST, right - left)
         line = next((at for at, end in enumerate(ends) if end + wide <= right), None)
         if line is None:

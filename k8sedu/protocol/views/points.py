@@ -1,4 +1,4 @@
-"""What each row of a run is to `stage.story`, which chooses the slides and the pauses."""
+"""Give each row of a run a role, by which `stage.animation.story` chooses slides and pauses."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LEADERS = ("leader", "master", "primary")
 CAMPAIGN = ("", "follower", "candidate")
 """Entering one of these states is a detail. Any other new state is an outcome."""
 SLIDE_CAPTION = 110
-"""The most letters of a caption on a slide. Chinese characters are wider."""
+"""The maximum length of an English caption on a slide. Chinese characters are wider."""
 
 
 def is_milestone(row: Row) -> bool:
@@ -39,19 +39,24 @@ def find_points(trace: Trace, rows: Sequence[Row], labels: Labels) -> Iterator[P
 
 def _find_role(rows: Sequence[Row], place: int) -> Role | None:
     row = rows[place]
+    if row.skipped:
+        return None
+    last = len(rows) - 1
+    if place == last:
+        return "ending"
+    if place == 0:
+        return "opening"
+    if row.is_line or row.step.kind not in ROUTINE:
+        return "line"
     state = new_state(row).lower()
+    if state in LEADERS:
+        return "leader"
+    if is_milestone(row) or state not in CAMPAIGN or place == culprit(rows, last):
+        return "outcome"
     is_news = row.step.kind == "message_lost" or row.wording or row.step.detail.get("sent")
-    roles: dict[Role, object] = {
-        "ending": place == len(rows) - 1,
-        "opening": place == 0,
-        "line": row.is_line or row.step.kind not in ROUTINE,
-        "leader": state in LEADERS,
-        "outcome": is_milestone(row)
-        or state not in CAMPAIGN
-        or place == culprit(rows, len(rows) - 1),
-        "detail": is_news or (row.step.actor and changed(row, row.step.actor)),
-    }
-    return next((role for role, fits in roles.items() if fits and not row.skipped), None)
+    if is_news or (row.step.actor and changed(row, row.step.actor)):
+        return "detail"
+    return None
 
 
 def _describe_row(trace: Trace, row: Row, role: Role) -> Words:

@@ -30,7 +30,7 @@ SHORT_RUN = 60
 REPEATS = 3
 """How often a step that changes no variable is shown in one stretch."""
 HEAD = 60
-"""The most rows at the beginning of a stretch."""
+"""The number of rows that are kept at the beginning of a long stretch."""
 TAIL = 14
 """The last steps of a stretch are all shown, because they are the loop in which a run is stuck."""
 
@@ -39,8 +39,8 @@ class Row(NamedTuple):
     """One row of the diagram: a step, and the step before it in the run.
 
     `quiet` counts the steps since the last row that change no variable and are left out. A row
-    with `skipped` stands for that many steps, and `step` is the last of them. So it is in a row
-    whose timer fires several `times`, where `before` precedes the first of them.
+    with `skipped` stands for that many steps, and `step` is the last of them. In a row whose timer
+    fires several `times`, `step` is the last firing, and `before` precedes the first.
     """
 
     step: Step
@@ -135,12 +135,18 @@ def _place_line(rows: list[Row], fault: Fault) -> None:
     detail = Frozen(fault.arguments | {"line": fault.format("protocol")})
     step = before._replace(time_us=fault.at_us, kind=kind, actor="", detail=detail)
     rows.insert(at, Row(step, before, is_line=True))
-    for later, row in enumerate(rows if kind == "drop_next" else ()):
-        lost = row.step.detail
-        is_later_loss = row.step.kind == "message_lost" and later > at and not row.is_line
-        link = detail.message_kind, detail.sender, detail.receiver
-        if is_later_loss and (lost.message_kind, lost.sender, lost.to) == link:
-            rows[later] = row._replace(is_line=True)
+    if kind == "drop_next":
+        _mark_next_loss(rows, detail, start=at + 1)
+
+
+def _mark_next_loss(rows: list[Row], drop: Frozen, *, start: int) -> None:
+    """Mark the row in which a `drop_next` fault takes effect."""
+    link = drop.message_kind, drop.sender, drop.receiver
+    for index, row in enumerate(rows[start:], start):
+        message = row.step.detail
+        is_unmarked_loss = row.step.kind == "message_lost" and not row.is_line
+        if is_unmarked_loss and (message.message_kind, message.sender, message.to) == link:
+            rows[index] = row._replace(is_line=True)
             return
 
 

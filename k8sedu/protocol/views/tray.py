@@ -1,6 +1,6 @@
 """Draw what you can do next in a lab: the messages in flight and the running timers, as buttons.
 
-Delayed messages come last, so delaying a message makes room for one that has none.
+Delayed messages come last, so delaying a message makes room for one that did not fit.
 """
 
 from __future__ import annotations
@@ -55,19 +55,19 @@ def tray_shapes(frame: Frozen, width: float, top: float) -> Iterator[Shape]:
     if not placed:
         title = Words("No messages in flight, and no timers", "没有在途消息，也没有计时器")
     yield muted_text("tray/title", 4, top + 13, title)
-    shown = [each for each in placed if each[2] < MOST_LINES]
+    shown = [(chip, x, line, wide) for chip, x, line, wide in placed if line < MOST_LINES]
     if len(shown) < len(placed):
         more = say("{count} more", "还有 {count} 个", count=len(placed) - len(shown))
         yield muted_right("tray/more", width - 4, top + 13, more)
     for chip, x, line, wide in shown:
         icon, role = LOOKS[chip.menu]
-        parts = (
-            Rect(f"{chip.id}/box", 0, 0, wide, 24, r=12, fill=f"wash:{role}", stroke=role, width=1),
-            Icon(f"{chip.id}/icon", 13, 12, icon, size=12, fill=f"text:{role}"),
-            body_text(f"{chip.id}/text", 23, 12, chip.text),
+        box = Rect(
+            f"{chip.id}/box", 0, 0, wide, 24, r=12, fill=f"wash:{role}", stroke=role, width=1
         )
+        symbol = Icon(f"{chip.id}/icon", 13, 12, icon, size=12, fill=f"text:{role}")
+        text = body_text(f"{chip.id}/text", 23, 12, chip.text)
         y = top + HEAD + line * PITCH
-        yield Group(chip.id, x, y, parts, label=chip.label, menu=chip.menu)
+        yield Group(chip.id, x, y, (box, symbol, text), label=chip.label, menu=chip.menu)
 
 
 def _chips(frame: Frozen) -> Iterator[Chip]:
@@ -77,12 +77,10 @@ def _chips(frame: Frozen) -> Iterator[Chip]:
             yield Chip(f"timer/{name}/{timer}", "timer", f"{name} {timer}", label)
     for message in frame.in_flight:
         link = f"{message.sender}→{message.to}"
-        yield Chip(
-            f"message/{message.message}",
-            "delayed" if message.get("is_delayed") else "message",
-            f"{link} {message_text(message)}",
-            f"{link} {message_text(message, is_named=True)}",
-        )
+        menu = "delayed" if message.get("is_delayed") else "message"
+        short_text = f"{link} {message_text(message)}"
+        full_text = f"{link} {message_text(message, is_named=True)}"
+        yield Chip(f"message/{message.message}", menu, short_text, full_text)
 
 
 def _placed(frame: Frozen, width: float) -> Iterator[tuple[Chip, float, int, float]]:

@@ -42,9 +42,10 @@ def changed(row: Row, name: str) -> list[str]:
     new = row.step.expect_frame().nodes[name]
     if old is new:
         return []
+    variables = {**new.texts, **old.texts}
     return [
         variable
-        for variable in {**new.texts, **old.texts}
+        for variable in variables
         if old.texts.get(variable) != new.texts.get(variable)
         or old.variables.get(variable) != new.variables.get(variable)
     ]
