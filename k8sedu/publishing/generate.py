@@ -80,26 +80,28 @@ def build(lesson: Source, language: str) -> Built:
     Raises:
         SourceError: a question is not written correctly, or a cell failed.
     """
-    _posed(lesson, language)  # a mistake in a text is found without a kernel
-    ran = run(lesson, language)
-    text = notebook(lesson, language, previews.stills(lesson, ran))
-    return Built(text, (*material_remarks(lesson, language), *remarks(lesson, ran)))
+    _render_prompts(lesson, language)  # a mistake in a text is found without a kernel
+    executed = run(lesson, language)
+    text = notebook(lesson, language, previews.stills(lesson, executed))
+    return Built(text, (*material_remarks(lesson, language), *remarks(lesson, executed)))
 
 
 def material_remarks(lesson: Source, language: str) -> list[str]:
     """Return a remark for each missing picture, and each formula that a card cannot typeset."""
     problems: list[str] = []
 
-    def check(written: str, tex: str, **_: bool) -> str:
+    def check_formula(formula: str, tex: str, **_: bool) -> str:
         if section.kind == "step" and mathml(tex) is None:
-            problems.append(f"{place}: a card cannot typeset {written}; move it to a text section")
-        return written
+            problems.append(
+                f"{location}: a card cannot typeset {formula}; move it to a text section"
+            )
+        return formula
 
-    for section in (each for each in lesson.sections if each.texts):
-        place = _place(lesson, section.id)
-        text = formulas.replaced(lesson.text(section, language), check)
+    for section in (part for part in lesson.sections if part.texts):
+        location = _locate_section(lesson, section.id)
+        text = formulas.replaced(lesson.text(section, language), check_formula)
         missing = find_pictures(text, lesson.path, language)  # the others are embedded by now
-        problems += [f"{place}: the picture {name} is missing" for name in missing]
+        problems += [f"{location}: the picture {name} is missing" for name in missing]
     return problems
 
 
@@ -111,35 +113,37 @@ def refreshed(lesson: Source, language: str) -> str:
 
 def notebook(lesson: Source, language: str, stills: Mapping[str, list[previews.Output]]) -> str:
     """Return the content of a lesson's notebook, given the pictures of each cell."""
-    posed = _posed(lesson, language)
-    outputs = {name: [*stills.get(name, ()), *texts] for name, texts in posed.items()}
+    prompts = _render_prompts(lesson, language)
+    outputs = {name: [*stills.get(name, ()), *texts] for name, texts in prompts.items()}
     outputs[BEGIN] = [previews.start_advice(language)]
-    text = _json(cells(lesson, language), outputs)
+    text = _serialize_notebook(cells(lesson, language), outputs)
     return online.lesson_of(text, online.repository()) if lesson.is_ours else text
 
 
-def _posed(lesson: Source, language: str) -> dict[str, list[previews.Output]]:
-    found = {}
+def _render_prompts(lesson: Source, language: str) -> dict[str, list[previews.Output]]:
+    prompts = {}
     for section in lesson.sections:
         try:
-            found[section.id] = previews.posed(lesson, section, language)
+            prompts[section.id] = previews.posed(lesson, section, language)
         except StepError as error:
             raise SourceError(f"{lesson.path}:{section.line}: {error}") from error
     for task in instruction_places(lesson):
         # This task's text is shown in a separate instruction cell.
-        found[instruction_id(task)] = found[task]
-        found[task] = []
-    return found
+        prompts[instruction_id(task)] = prompts[task]
+        prompts[task] = []
+    return prompts
 
 
-def _json(bare: Sequence[dict[str, Any]], outputs: Mapping[str, list[previews.Output]]) -> str:
+def _serialize_notebook(
+    source_cells: Sequence[dict[str, Any]], outputs: Mapping[str, list[previews.Output]]
+) -> str:
     """Return cells as a notebook, written as Jupyter writes it."""
-    whole = []
-    for cell in bare:
+    full_cells = []
+    for cell in source_cells:
         results = {"execution_count": None, "outputs": outputs.get(cell["id"], [])}
         lines = {"source": cell["source"].splitlines(keepends=True)}
-        whole.append(cell | lines | (results if cell["cell_type"] == "code" else {}))
-    content = {"cells": whole, "metadata": METADATA, "nbformat": 4, "nbformat_minor": 5}
+        full_cells.append(cell | lines | (results if cell["cell_type"] == "code" else {}))
+    content = {"cells": full_cells, "metadata": METADATA, "nbformat": 4, "nbformat_minor": 5}
     return json.dumps(content, indent=1, ensure_ascii=False, sort_keys=True) + "\n"
 
 
@@ -149,22 +153,22 @@ def run(lesson: Source, language: str) -> Notebook:
     Raises:
         SourceError: a cell failed; the message names its line in the source.
     """
-    with _scratch(lesson, language) as path:
-        write_whole(path, _json([*cells(lesson, language), REHEARSAL], {}))
+    with _make_temporary_path(lesson, language) as path:
+        write_whole(path, _serialize_notebook([*cells(lesson, language), REHEARSAL], {}))
         try:
             return execute(path, language=language)
         except NotebookError as error:
             problem = str(error).removeprefix(f"{path}: ")
-            failed = re.match(r"cell '([\w-]+)' failed", problem)
+            match = re.match(r"cell '([\w-]+)' failed", problem)
             problem = problem.replace(
                 f"cell {REHEARSAL['id']!r}", "the solution or check of a task"
             )
-            cell_id = failed[1] if failed else ""
-            raise SourceError(f"{_place(lesson, cell_id)}: {problem}") from error
+            cell_id = match[1] if match else ""
+            raise SourceError(f"{_locate_section(lesson, cell_id)}: {problem}") from error
 
 
 @contextmanager
-def _scratch(lesson: Source, language: str) -> Iterator[Path]:
+def _make_temporary_path(lesson: Source, language: str) -> Iterator[Path]:
     """Yield a path for the run. A lecturer's lesson runs in its own folder, which has its files."""
     target = notebook_path(lesson, language)
     if lesson.is_ours:
@@ -181,7 +185,7 @@ def _scratch(lesson: Source, language: str) -> Iterator[Path]:
         path.unlink(missing_ok=True)
 
 
-def _place(lesson: Source, name: str) -> str:
+def _locate_section(lesson: Source, name: str) -> str:
     lines = [section.line for section in lesson.sections if section.id == name]
     return f"{lesson.path}:{lines[0]}" if lines else str(lesson.path)
 
@@ -193,7 +197,7 @@ def remarks(lesson: Source, ran: Notebook) -> tuple[str, ...]:
         for output in cell.outputs:
             if output.get("name") == "stderr":
                 message = joined(output["text"]).strip()
-                warnings.append(f"{_place(lesson, cell.id)}: {message}")
+                warnings.append(f"{_locate_section(lesson, cell.id)}: {message}")
     return tuple(warnings)
 
 
@@ -206,31 +210,33 @@ def update(names: Sequence[str], *, runs: bool = True) -> list[str]:
         try:
             lesson = source.of(name)
             built = build(lesson, language) if runs else Built(refreshed(lesson, language))
-            _write(notebook_path(lesson, language), built.text)
+            _write_if_changed(notebook_path(lesson, language), built.text)
         except K8sEduError as error:
             return [str(error)]
         return built.remarks
 
     jobs = [(name, language) for name in names for language in source.LANGUAGES]
     with ThreadPoolExecutor(min(os.cpu_count() or 1, MOST_KERNELS)) as pool:
-        told = list(pool.map(lambda job: write(*job), jobs))
-    return list(dict.fromkeys(line for lines in told for line in lines))
+        problems_by_job = list(pool.map(lambda job: write(*job), jobs))
+    return list(dict.fromkeys(line for lines in problems_by_job for line in lines))
 
 
 def update_around() -> None:
     """Write the glossary, reference pages and tables, and delete lessons with outdated numbers."""
     current = {lesson.file for lesson in LESSONS if lesson.ready}
     for language, folder in (("en", home()), ("zh", home() / "zh")):
-        _write(folder / glossary.FILE, glossary.notebook(language))
+        _write_if_changed(folder / glossary.FILE, glossary.notebook(language))
         for file in reference_pages.FILES:
-            _write(folder / file, glossary.text_notebook(reference_pages.cells(file, language)))
+            _write_if_changed(
+                folder / file, glossary.text_notebook(reference_pages.cells(file, language))
+            )
         for path in folder.glob("[0-9][0-9]_*.ipynb"):
             if path.name not in current and path.stem[3:] in source.names():
                 path.unlink()
     tables.update(home().parent)
 
 
-def _write(path: Path, text: str) -> None:
+def _write_if_changed(path: Path, text: str) -> None:
     if not path.is_file() or path.read_bytes() != text.encode():
         write_whole(path, text)
 

@@ -33,27 +33,30 @@ def add(sources: Sequence[Path], folder: Path) -> OwnLessons:
             copy of a source.
         SourceError: a source is not written correctly.
     """
-    taken = edition_in(home())
+    course_files = edition_in(home())
     files: dict[str, Path] = {}
-    known = {}
+    cells_by_notebook = {}
     for path in sources:
         lesson = source.read(path)
         for language, notebook in generate.own_notebooks(path).items():
             if not notebook.is_file():
                 raise LessonsError(f"{notebook} is missing; build it with: k8sedu lesson {path}")
             name = notebook.absolute().relative_to(path.absolute().parent).as_posix()
-            if name in taken or files.setdefault(name, notebook) != notebook:
+            if name in course_files or files.setdefault(name, notebook) != notebook:
                 raise LessonsError(f"another lesson has the name {name}; rename {path}")
-            known[name] = known_cells(lesson_cells.cells(lesson, language))
+            cells_by_notebook[name] = known_cells(lesson_cells.cells(lesson, language))
         for name, file in lesson.files().items():
-            if name not in taken and files.setdefault(name, file).read_bytes() != file.read_bytes():
+            if (
+                name not in course_files
+                and files.setdefault(name, file).read_bytes() != file.read_bytes()
+            ):
                 raise LessonsError(f"another lesson has a different file {name}; rename {file}")
         files[path.name] = path
-    kept = copy_files(files, folder)
+    edited_copies = copy_files(files, folder)
     for path in sources:
         # The notebook reads its steps from the copy, which must be the code that the user named.
         if (folder / path.name).read_bytes() != path.read_bytes():
             raise LessonsError(
                 f"{folder / path.name} has been changed and differs from {path}; rename or delete it"
             )
-    return OwnLessons(known, kept)
+    return OwnLessons(cells_by_notebook, edited_copies)

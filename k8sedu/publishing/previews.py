@@ -41,25 +41,27 @@ START = Words(
 def start_advice(language: str) -> Output:
     """Return the output of a lesson's first cell. The extension hides it, and a run removes it."""
     advice = START.in_(language)
-    return _output(f'<blockquote class="k8sedu-start">{advice}</blockquote>', text_of(advice))
+    return _make_output(f'<blockquote class="k8sedu-start">{advice}</blockquote>', text_of(advice))
 
 
 def stills(lesson: Source, ran: Notebook) -> dict[str, list[Output]]:
     """Return the id of each cell → the pictures that it may store."""
     cells = {cell.id: cell for cell in ran.cells}
-    found = {}
-    is_open = False
+    stills_by_cell = {}
+    is_question_open = False
     for section in lesson.sections:
         outputs = cells[section.id].outputs
-        fold = next((at for at, one in enumerate(outputs) if FOLD in _page(one)), None)
+        fold_index = next(
+            (index for index, output in enumerate(outputs) if FOLD in _read_html(output)), None
+        )
         # The experiment between a question and its answer could give the answer away.
-        allowed = () if is_open else outputs[:fold]
+        allowed = () if is_question_open else outputs[:fold_index]
         if re.search(r"\bserve\(", section.code):
             allowed = ()  # a served cluster runs in real time, so its picture varies
-        found[section.id] = [still for still in map(_still, allowed) if still]
+        stills_by_cell[section.id] = [still for still in map(_extract_still, allowed) if still]
         is_asked = "ask" in section.calls and not re.search(r"\bon=", section.code)
-        is_open = (is_open or is_asked) and fold is None
-    return found
+        is_question_open = (is_question_open or is_asked) and fold_index is None
+    return stills_by_cell
 
 
 def stored_stills(notebook: Notebook) -> dict[str, list[Output]]:
@@ -68,7 +70,7 @@ def stored_stills(notebook: Notebook) -> dict[str, list[Output]]:
         cell.id: [
             dict(output)
             for output in cell.outputs
-            if _is_marked(output) and POSED not in _page(output)
+            if _is_marked(output) and POSED not in _read_html(output)
         ]
         for cell in notebook.cells
     }
@@ -78,64 +80,64 @@ def posed(lesson: Source, section: Section, language: str) -> list[Output]:
     """Return the question or the task of a section, without replies, hints and answers."""
     if not section.calls & {"ask", "task"} or not section.texts:
         return []
-    marked = parts(lesson.text(section, language))
+    parsed = parts(lesson.text(section, language))
     if "task" in section.calls:
         title = TASK
-        content = html(marked.body)
+        content = html(parsed.body)
     else:
-        form = form_of(marked)
+        form = form_of(parsed)
         title = QUESTION
-        content = form["text"] + _choices(form)
+        content = form["text"] + _render_choices(form)
     if "values=" in section.code:  # only a run has these values
         content = re.sub(r"\{\w+\}", "…", content)
     head = f"<p><strong>{title.in_(language)}</strong></p>"
     # Jupyter removes MathML from an untrusted notebook, but it typesets LaTeX.
     page = f'<blockquote class="{POSED}">{head}\n{with_latex(content)}</blockquote>'
-    output = _output(page, text_of(content))
+    output = _make_output(page, text_of(content))
     if title is QUESTION:  # `k8sedu lab` holds back what follows, even before the lesson runs
         output["metadata"] = {"k8sedu": {**MARK["k8sedu"], "waits": True}}
     return [output]
 
 
-def _choices(form: Form) -> str:
+def _render_choices(form: Form) -> str:
     labels = [choice["label"] for choice in form.get("choices", ())]
     if form["type"] == "order":
-        labels = [labels[place] for place in form["shown"]]
+        labels = [labels[index] for index in form["shown"]]
     if form["type"] == "rows":
         labels = [f"{row['label']}: {' · '.join(form['places'])}" for row in form["rows"]]
     items = "".join(f"\n<li>{label}</li>" for label in labels)
     return f"\n<ul>{items}</ul>" if items else ""
 
 
-def _still(output: Mapping[str, Any]) -> Output | None:
+def _extract_still(output: Mapping[str, Any]) -> Output | None:
     data = output.get("data", {})
     if _is_marked(output):
-        return _output(_page(output), joined(data.get("text/plain", "")))
+        return _make_output(_read_html(output), joined(data.get("text/plain", "")))
     picture = joined(data.get("image/svg+xml", ""))
     if not picture:
         return None
-    words = read_alternative(picture)
+    alt_text = read_alternative(picture)
     if not picture.startswith("<svg"):  # a chart begins with an XML declaration
-        words = output.get("metadata", {}).get("image/svg+xml", {}).get("alt", words)
+        alt_text = output.get("metadata", {}).get("image/svg+xml", {}).get("alt", alt_text)
     # JupyterLab shows an SVG output only in a trusted notebook, but an <img> in every notebook.
-    packed = base64.b64encode(picture.encode()).decode()
-    page = f'<img alt="{escape(words)}" src="data:image/svg+xml;base64,{packed}">'
+    encoded = base64.b64encode(picture.encode()).decode()
+    page = f'<img alt="{escape(alt_text)}" src="data:image/svg+xml;base64,{encoded}">'
     summary, *sentences = joined(data.get("text/plain", "")).split("\n- ")
     if sentences and summary.startswith("Player("):  # a walkthrough
-        items = "".join(f"\n<li>{escape(each, quote=False)}</li>" for each in sentences)
-        return _output(f"{page}\n<ol>{items}</ol>", "\n".join(sentences))
-    return _output(page, words)
+        items = "".join(f"\n<li>{escape(sentence, quote=False)}</li>" for sentence in sentences)
+        return _make_output(f"{page}\n<ol>{items}</ol>", "\n".join(sentences))
+    return _make_output(page, alt_text)
 
 
 def _is_marked(output: Mapping[str, Any]) -> bool:
     return bool(output.get("metadata", {}).get("k8sedu", {}).get("preview"))
 
 
-def _page(output: Mapping[str, Any]) -> str:
+def _read_html(output: Mapping[str, Any]) -> str:
     return joined(output.get("data", {}).get("text/html", ""))
 
 
-def _output(page: str, text: str) -> Output:
-    forms = {"text/html": page, "text/plain": text}
-    data = {kind: content.splitlines(keepends=True) for kind, content in forms.items()}
+def _make_output(page: str, text: str) -> Output:
+    by_mime_type = {"text/html": page, "text/plain": text}
+    data = {kind: content.splitlines(keepends=True) for kind, content in by_mime_type.items()}
     return {"data": data, "metadata": MARK, "output_type": "display_data"}

@@ -100,15 +100,15 @@ def filled(text: str) -> str:
     """
     files = {lesson.name: lesson.file for lesson in LESSONS}
 
-    def link(match: re.Match[str]) -> str:
+    def update_link(match: re.Match[str]) -> str:
         folder, name = match.groups("")
         return folder + files[name] if name in files else match[0]
 
-    def table(match: re.Match[str]) -> str:
+    def update_table(match: re.Match[str]) -> str:
         opening, name, closing = match.groups()
         return f"{opening}{TABLES[name]()}\n{closing}"
 
-    return GENERATED.sub(table, LINK.sub(link, text))
+    return GENERATED.sub(update_table, LINK.sub(update_link, text))
 
 
 def changes(project: Path) -> Iterator[tuple[Path, str]]:
@@ -117,9 +117,9 @@ def changes(project: Path) -> Iterator[tuple[Path, str]]:
     for path in sorted([*project.glob("README*.md"), *project.glob("docs/**/*.md")]):
         text = path.read_text(encoding="utf-8")
         language = whole_pages.get(path.name)
-        new = notes(CHAPTERS, language) if language else filled(text)
-        if new != text:
-            yield path, new
+        new_text = notes(CHAPTERS, language) if language else filled(text)
+        if new_text != text:
+            yield path, new_text
 
 
 def update(project: Path) -> list[Path]:

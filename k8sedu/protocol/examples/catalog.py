@@ -45,36 +45,46 @@ def system_of(system: System | str, /, **options: Any) -> System:
         ExampleError: the name or an option is not valid.
     """
     if isinstance(system, System):
-        _expect("option", options, ())
+        _check_choices("option", options, ())
         return system
-    _expect("example", [system], EXAMPLES)
+    _check_choices("example", [system], EXAMPLES)
     module = import_module(f"{__package__}.{system}")
     parameters = inspect.signature(module.system).parameters
-    usual = {name: one.default for name, one in parameters.items() if not callable(one.default)}
+    defaults = {
+        name: parameter.default
+        for name, parameter in parameters.items()
+        if not callable(parameter.default)
+    }
     bugs = getattr(module, "BUGS", {})
-    _expect("option", options, [*usual, "bug"] if bugs else usual)
+    _check_choices("option", options, [*defaults, "bug"] if bugs else defaults)
     for name, value in options.items():
-        _check(name, value, usual.get(name))
+        _check_option_value(name, value, defaults.get(name))
     if "bug" in options:
-        _expect("bug", [options["bug"]], bugs)
-        node = bugs[options.pop("bug")]
+        _check_choices("bug", [options["bug"]], bugs)
+        buggy_class = bugs[options.pop("bug")]
         # A class with a bug takes the place of the class from which it inherits.
-        classes = {name: one.default for name, one in parameters.items() if name not in usual}
-        options |= {name: node for name, cls in classes.items() if issubclass(node, cls)}
-    built: System = module.system(**options)
-    return built
+        classes = {
+            name: parameter.default
+            for name, parameter in parameters.items()
+            if name not in defaults
+        }
+        options |= {
+            name: buggy_class for name, cls in classes.items() if issubclass(buggy_class, cls)
+        }
+    example: System = module.system(**options)
+    return example
 
 
-def _expect(what: str, given: Iterable[object], known: Iterable[str]) -> None:
-    names = list(known)
-    for name in given:
+def _check_choices(noun: str, chosen: Iterable[object], allowed: Iterable[str]) -> None:
+    names = list(allowed)
+    for name in chosen:
         if name not in names:
             expected = f"one of {', '.join(names)}" if names else "none for your own system"
-            raise ExampleError(f"got the {what} {name!r}, expected {expected}.")
+            raise ExampleError(f"got the {noun} {name!r}, expected {expected}.")
 
 
-def _check(name: str, value: object, usual: object) -> None:
-    if type(usual) is int and not (type(value) is int and 1 <= value <= MOST):
+def _check_option_value(name: str, value: object, default: object) -> None:
+    if type(default) is int and not (type(value) is int and 1 <= value <= MOST):
         raise ExampleError(f"{name} is {value!r}, expected a whole number from 1 to {MOST}.")
-    if usual is not None and type(value) is not type(usual):
-        raise ExampleError(f"{name} is {value!r}, expected a value such as {usual!r}.")
+    if default is not None and type(value) is not type(default):
+        raise ExampleError(f"{name} is {value!r}, expected a value such as {default!r}.")

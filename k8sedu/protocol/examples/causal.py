@@ -56,7 +56,7 @@ class Process(Node):
     def on_message(self, sender: str, text: str, stamp: Vector) -> None:
         """Hold the message back, and deliver all messages that are ready."""
         self.held[text] = NAMES.index(sender), stamp
-        while ready := [each for each, held in self.held.items() if self.is_ready(*held)]:
+        while ready := [message for message, held in self.held.items() if self.is_ready(*held)]:
             origin, _ = self.held.pop(ready[0])
             self.deliver(origin, ready[0])
             if (self.name, ready[0]) == ("p2", "Q1"):
@@ -71,9 +71,9 @@ class Process(Node):
 
     def is_ready(self, sender: int, stamp: Vector) -> bool:
         """Return whether this is the sender's next message, and its other causes are delivered."""
-        others = (at for at in range(len(NAMES)) if at != sender)
+        others = (index for index in range(len(NAMES)) if index != sender)
         is_next = stamp[sender] == self.seen[sender] + 1
-        return is_next and all(stamp[at] <= self.seen[at] for at in others)
+        return is_next and all(stamp[index] <= self.seen[index] for index in others)
 
     FORMATS = Frozen(held=lambda held: ", ".join(held) or "–")
     CAPTIONS = (
@@ -99,10 +99,10 @@ BUGS: dict[str, type[Process]] = {"fifo": Fifo}
 def causal_order(world: World) -> None:
     """Every message is delivered after its causes."""
     for name, node in world.nodes.items():
-        for at, text in enumerate(node.delivered):
-            at_sender = world.nodes[SENDERS[text]].delivered
-            causes = at_sender[: at_sender.index(text)]
-            missing = [cause for cause in causes if cause not in node.delivered[:at]]
+        for index, text in enumerate(node.delivered):
+            delivered_by_sender = world.nodes[SENDERS[text]].delivered
+            causes = delivered_by_sender[: delivered_by_sender.index(text)]
+            missing = [cause for cause in causes if cause not in node.delivered[:index]]
             assert not missing, say(
                 "{name} delivers {text} before {cause}",
                 "{name} 在 {cause} 之前交付了 {text}",

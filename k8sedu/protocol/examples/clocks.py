@@ -94,18 +94,18 @@ def clock_condition(world: World) -> None:
         if node.lamport:
             world.past[node.vector] = name, node.lamport
     for first, second in permutations(world.past, 2):
-        one, early = world.past[first]
-        other, late = world.past[second]
-        assert early < late or not happens_before(first, second), say(
+        first_node, first_time = world.past[first]
+        second_node, second_time = world.past[second]
+        assert first_time < second_time or not happens_before(first, second), say(
             "{first} at {one} happens before {second} at {other}, but their Lamport times are "
             "{early} and {late}",
             "{one} 的事件 {first} 先于 {other} 的事件 {second}，但它们的 Lamport 时间是 {early} 和 {late}",
             first=first,
             second=second,
-            one=one,
-            other=other,
-            early=early,
-            late=late,
+            one=first_node,
+            other=second_node,
+            early=first_time,
+            late=second_time,
         )
 
 

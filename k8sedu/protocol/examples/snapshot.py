@@ -116,7 +116,7 @@ def system(size: int = 2, *, audited: bool = True, fifo: bool = False) -> System
     initiator = "p1" if audited else ""
     names = numbered("p", size, least=2)
     nodes = {
-        name: Branch(names[at + 1 :] + names[:at], 10 * (at + 1), initiator)
-        for at, name in enumerate(names)
+        name: Branch(names[index + 1 :] + names[:index], 10 * (index + 1), initiator)
+        for index, name in enumerate(names)
     }
     return System(nodes, always=[money_is_conserved], reliable=True, fifo=fifo)

@@ -61,9 +61,9 @@ class Hand:
         self.moves: list[Move] = []
         self._in_flight: dict[int, Frozen] = {}
         self.recording.extras = lambda: {"in_flight": tuple(self._in_flight.values())}
-        self.recording.happen(None, self._post)
+        self.recording.happen(None, self._put_in_flight)
         for move in moves:
-            self._make(move)
+            self._make_move(move)
 
     @property
     def trace(self) -> Trace:
@@ -78,45 +78,48 @@ class Hand:
         """
         if self.recording.violation is not None:
             raise MoveError("the run has ended with a violation; step back or undo to go on.")
-        verb, *rest = str(line).split() or [""]
+        verb, *arguments = str(line).split() or [""]
         if verb not in VERBS:
             raise MoveError(f"{line!r} is not a move, expected one of {', '.join(VERBS)}.")
-        if verb == "deliver" and rest == ["all"]:
+        if verb == "deliver" and arguments == ["all"]:
             self._deliver_all()
         elif verb in _MESSAGE_VERBS:
-            self._make(Move(verb, str(self._message(line, rest))))
+            self._make_move(Move(verb, str(self._find_message(line, arguments))))
         else:
-            self._make(self._at_node(line, verb, rest))
+            self._make_move(self._parse_node_move(line, verb, arguments))
 
     def _deliver_all(self) -> None:
         self.do("deliver")
         for _ in range(ROUND - 1):
-            if self.recording.violation is None and any(self._ready()):
+            if self.recording.violation is None and any(self._iter_undelayed_messages()):
                 self.do("deliver")
 
-    def _ready(self) -> Iterator[Frozen]:
-        return (each for each in self._in_flight.values() if "is_delayed" not in each)
+    def _iter_undelayed_messages(self) -> Iterator[Frozen]:
+        return (envelope for envelope in self._in_flight.values() if "is_delayed" not in envelope)
 
-    def _message(self, line: str, words: list[str]) -> int:
+    def _find_message(self, line: str, words: list[str]) -> int:
         """Return the number of the oldest message in flight that the words describe."""
         match = _MESSAGE.fullmatch("".join(f" {word}" for word in words))
         if match is None:
             raise MoveError(f"got {line!r}, expected a message such as 'prepare from p1 to a1'.")
-        wanted = {name: value for name, value in match.groupdict().items() if value}
-        candidates = self._in_flight.values() if wanted else self._ready()
-        for letter in candidates:
-            if all(str(letter[name]) == value for name, value in wanted.items()):
-                return int(letter.message)
-        if not wanted:
+        criteria = {name: value for name, value in match.groupdict().items() if value}
+        candidates = self._in_flight.values() if criteria else self._iter_undelayed_messages()
+        for envelope in candidates:
+            if all(str(envelope[name]) == value for name, value in criteria.items()):
+                return int(envelope.message)
+        if not criteria:
             raise MoveError("no message is ready; fire a timer, or deliver a delayed message.")
-        flying = (f"{m.message_kind} from {m.sender} to {m.to}" for m in self._in_flight.values())
-        listed = "; ".join(list(dict.fromkeys(flying))[:8]) or "none"
-        raise MoveError(f"no message matches {line!r} (in flight: {listed}).")
+        descriptions = (
+            f"{envelope.message_kind} from {envelope.sender} to {envelope.to}"
+            for envelope in self._in_flight.values()
+        )
+        summary = "; ".join(list(dict.fromkeys(descriptions))[:8]) or "none"
+        raise MoveError(f"no message matches {line!r} (in flight: {summary}).")
 
-    def _at_node(self, line: str, verb: str, words: list[str]) -> Move:
+    def _parse_node_move(self, line: str, verb: str, words: list[str]) -> Move:
         nodes = self.recording.nodes
-        name, *rest = words or [""]
-        if name not in nodes or (rest and verb != "timeout"):
+        name, *timer_words = words or [""]
+        if name not in nodes or (timer_words and verb != "timeout"):
             raise MoveError(f"got {line!r}, expected {verb} and one of {', '.join(nodes)}.")
         is_down = nodes[name].status == "down"
         must_be_down = verb == "restart"
@@ -124,50 +127,50 @@ class Hand:
             raise MoveError(f"{line!r} is not possible, because {name} is {nodes[name].status}.")
         if verb != "timeout":
             return Move(verb, name)
-        timers = [timer for timer in nodes[name].timers if " ".join(rest) in ("", timer)]
+        timers = [timer for timer in nodes[name].timers if " ".join(timer_words) in ("", timer)]
         if len(timers) != 1:
             running = ", ".join(nodes[name].timers) or "none"
             raise MoveError(f"got {line!r}, expected a running timer of {name} (it has {running}).")
         return Move(verb, name, timers[0])
 
-    def _make(self, move: Move) -> None:
+    def _make_move(self, move: Move) -> None:
         self.moves.append(move)
         if move.verb == "crash":
             self.recording.crash(move.target)
         elif move.verb == "restart":
-            self.recording.restart(move.target, self._post)
+            self.recording.restart(move.target, self._put_in_flight)
         elif move.verb == "timeout":
-            self.recording.happen(Timeout(move.target, move.timer), self._post)
+            self.recording.happen(Timeout(move.target, move.timer), self._put_in_flight)
         else:
-            self._carry(move.verb, int(move.target))
+            self._apply_message_move(move.verb, int(move.target))
 
-    def _carry(self, verb: str, number: int) -> None:
+    def _apply_message_move(self, verb: str, number: int) -> None:
         recording = self.recording
-        letter = self._in_flight[number] if verb == "duplicate" else self._in_flight.pop(number)
+        envelope = self._in_flight[number] if verb == "duplicate" else self._in_flight.pop(number)
         if verb == "delay":
-            self._in_flight[number] = letter.evolve(is_delayed=True)
-            recording.record("delay_message", letter.to, **letter)
+            self._in_flight[number] = envelope.evolve(is_delayed=True)
+            recording.record("delay_message", envelope.to, **envelope)
         elif verb == "drop":
-            recording.record("message_dropped", letter.to, **letter)
-        elif recording.nodes[letter.to].status == "down":
-            recording.record("message_lost", letter.to, why="down", **letter)
+            recording.record("message_dropped", envelope.to, **envelope)
+        elif recording.nodes[envelope.to].status == "down":
+            recording.record("message_lost", envelope.to, why="down", **envelope)
         else:
-            recording.happen(Deliver(recording.messages[number]), self._post)
+            recording.happen(Deliver(recording.messages[number]), self._put_in_flight)
 
-    def _post(self, step: Step) -> None:
+    def _put_in_flight(self, step: Step) -> None:
         for message, _ in step.sent:
-            letter = self.recording.letters[message]
-            self._in_flight[letter.message] = letter
+            envelope = self.recording.letters[message]
+            self._in_flight[envelope.message] = envelope
 
 
 def moves_of(counterexample: Counterexample) -> list[str]:
     """Return the moves that repeat a counterexample up to its calm phase, if it has one."""
     steps = trace_of(counterexample).steps
-    last = {step.detail.message: step for step in steps if step.kind == "deliver"}
+    last_deliveries = {step.detail.message: step for step in steps if step.kind == "deliver"}
     moves = []
     for step in steps[1:]:
         if step.kind == "deliver":
-            verb = "deliver" if last[step.detail.message] is step else "duplicate"
+            verb = "deliver" if last_deliveries[step.detail.message] is step else "duplicate"
             moves.append(f"{verb} {step.detail.message}")
         elif step.kind == "timer":
             moves.append(f"timeout {step.actor} {step.detail.timer}")

@@ -42,16 +42,16 @@ class Recording:
     ) -> None:
         self.system = system
         self.run = Run(system, record=True)
-        blanks = {name: system.node(name) for name in system.names}
-        self._classes = {name: type(node) for name, node in blanks.items()}
-        usual = {"is_timed": False, "is_lab": False, "source": "", "title": tuple(both(title))}
+        initial_nodes = {name: system.node(name) for name in system.names}
+        self._classes = {name: type(node) for name, node in initial_nodes.items()}
+        defaults = {"is_timed": False, "is_lab": False, "source": "", "title": tuple(both(title))}
         nodes = {
             name: Frozen(kind=type(node).__name__, durable=tuple(node.durable))
-            for name, node in blanks.items()
+            for name, node in initial_nodes.items()
         }
-        parameters = usual | settings | {"names": tuple(blanks), "nodes": Frozen(nodes)}
+        parameters = defaults | settings | {"names": tuple(initial_nodes), "nodes": Frozen(nodes)}
         self.recorder = Recorder("protocol", seed=seed, parameters=parameters)
-        self.nodes = Frozen(dict.fromkeys(blanks, BLANK))
+        self.nodes = Frozen(dict.fromkeys(initial_nodes, BLANK))
         self.extras: Callable[[], Mapping[str, Any]] = dict
         self.now_us = 0
         self.letters: dict[Message, Frozen] = {}
@@ -64,8 +64,8 @@ class Recording:
         self._wording: dict[str, Any] = {}
         """The protocol's own caption and formatted arguments, for the next frame."""
         self._parameter_names: dict[tuple[str, str], list[str]] = {}
-        for name, node in blanks.items():
-            self._update(name, vars(node))
+        for name, node in initial_nodes.items():
+            self._update_node(name, vars(node))
 
     # -- events ------------------------------------------------------------------------------------
 
@@ -73,19 +73,19 @@ class Recording:
         """Play an event, or start all nodes for None. The callback gets the step of each handler
         before it is recorded, so that it can pass the messages on.
         """
-        broken = None
+        violation = None
         try:
             if event is None:
                 self.run.start()
             else:
                 self.run.play(event)
         except BrokenError as error:
-            broken = error.violation
+            violation = error.violation
         steps = [*self.run.steps]
         self.run.steps.clear()
         self.take(steps, heard)
-        if broken is not None:
-            self.report(broken)
+        if violation is not None:
+            self.report(violation)
 
     def crash(self, name: str) -> None:
         """Crash a node, and keep it down."""
@@ -94,13 +94,13 @@ class Recording:
         run.timers[name] = {}
         run.down = (*run.down, name)
         old = self.nodes[name]
-        self._update(name, deepcopy(vars(run.nodes[name])), status="down", timers=())
+        self._update_node(name, deepcopy(vars(run.nodes[name])), status="down", timers=())
         self._note_caption(Step("crash", name), old)
         self.record("crash", name)
 
     def restart(self, name: str, heard: Callable[[Step], None]) -> None:
         """Restart a node that is down."""
-        self.run.down = tuple(each for each in self.run.down if each != name)
+        self.run.down = tuple(other for other in self.run.down if other != name)
         self.happen(Crash(name), heard)
 
     def set_status(self, name: str, status: str) -> None:
@@ -115,12 +115,19 @@ class Recording:
         self._wording = {}
         self.recorder.record(self.now_us, kind, actor, detail, frame)
 
-    def report(self, violation: Violation, **more: Any) -> None:
+    def report(self, violation: Violation, **extra_details: Any) -> None:
         """Record the violation that ends the run."""
         self.violation = violation
         rules = (*self.system.always, *self.system.eventually)
-        rule = next((one for one in rules if getattr(one, "__name__", "") == violation.name), None)
-        known = {variable for node in self.nodes.values() for variable in node.texts}
+        rule = next(
+            (
+                candidate
+                for candidate in rules
+                if getattr(candidate, "__name__", "") == violation.name
+            ),
+            None,
+        )
+        variables = {variable for node in self.nodes.values() for variable in node.texts}
         self.record(
             "violation",
             "",
@@ -128,22 +135,22 @@ class Recording:
             kind=violation.kind,
             rule=tuple(violation.rule),
             detail=tuple(violation.detail),
-            reads=tuple(sorted(known.intersection(_attributes(rule)))),
-            **more,
+            reads=tuple(sorted(variables.intersection(_find_attributes_read(rule)))),
+            **extra_details,
         )
 
     def take(self, steps: list[Step], heard: Callable[[Step], None] = lambda _: None) -> None:
         """Record the steps of a run. The starts of all nodes are one step."""
         starts = [step for step in steps if step.kind == "start"]
         if starts:
-            self.record("start", "", **self._effects(starts, heard))
+            self.record("start", "", **self._apply_effects(starts, heard))
         for step in steps[len(starts) :]:
             if step.kind == "calm":
-                self._calm(step)
+                self._record_calm_phase(step)
             else:
-                kind, detail = self._cause(step)
+                kind, detail = self._describe_event(step)
                 old = self.nodes[step.node]
-                effects = self._effects([step], heard)
+                effects = self._apply_effects([step], heard)
                 if kind != "restart":  # its crash was a step of its own
                     self._note_caption(step, old)
                 self.record(kind, step.node, **detail, **effects, **clock_of(step))
@@ -154,54 +161,63 @@ class Recording:
             return
         new = self.nodes[step.node]
         message = step.message
-        got = dict(zip(self._parameters(message), step.values, strict=False)) if message else {}
+        arguments = (
+            dict(zip(self._find_parameter_names(message), step.values, strict=False))
+            if message
+            else {}
+        )
         event = message.kind if message else step.timer or "crash"
-        sent_kinds = tuple(each.kind for each, _ in step.sent)
+        sent_kinds = tuple(outgoing.kind for outgoing, _ in step.sent)
         facts = Frozen(
             event=event,
             sent=sent_kinds,
             old=old.variables,
             new=new.variables,
-            got=plain(got),
+            got=plain(arguments),
             nodes=tuple(node.variables for node in self.nodes.values()),
         )
-        values = Frozen({name: format_value(cls, name, value) for name, value in got.items()})
+        values = Frozen({name: format_value(cls, name, value) for name, value in arguments.items()})
         texts = {"name": step.node, "sender": message and message.sender, "old": old.texts}
         if caption := choose_caption(cls, facts, {**new.texts, **texts, "got": values}):
             self._wording["caption"] = caption
 
-    def _calm(self, step: Step) -> None:
+    def _record_calm_phase(self, step: Step) -> None:
         stopped = {name: self.nodes[name].evolve(status="down", timers=()) for name in step.down}
         self.nodes = Frozen(self.nodes | stopped)
-        keeps = self.system.reliable
-        self.record("calm", "", down=step.down, keeps_messages=keeps, is_unkind=self.is_unkind)
+        is_reliable = self.system.reliable
+        self.record(
+            "calm", "", down=step.down, keeps_messages=is_reliable, is_unkind=self.is_unkind
+        )
 
-    def _cause(self, step: Step) -> tuple[str, Mapping[str, Any]]:
+    def _describe_event(self, step: Step) -> tuple[str, Mapping[str, Any]]:
         """Return the kind of a step, and the details of its event."""
         if step.message is not None:
-            letter = self.letters[step.message]
-            is_repeated = letter.message in self._delivered
-            self._delivered.add(letter.message)
-            return "deliver", letter.evolve(is_repeated=is_repeated)
+            envelope = self.letters[step.message]
+            is_repeated = envelope.message in self._delivered
+            self._delivered.add(envelope.message)
+            return "deliver", envelope.evolve(is_repeated=is_repeated)
         if step.kind == "timer":
             return "timer", {"timer": step.timer}
         was_down = self.nodes[step.node].status == "down"
         kind = "restart" if was_down else "crash_restart"
         return kind, {}
 
-    def _effects(self, steps: list[Step], heard: Callable[[Step], None]) -> dict[str, Any]:
+    def _apply_effects(self, steps: list[Step], on_step: Callable[[Step], None]) -> dict[str, Any]:
         """Bring the frame up to date, and return the details of what the handlers did."""
         sent = []
         calls: list[tuple[str, str, str]] = []
         for step in steps:
-            own = [(step.node, what, _call_text(what, value)) for what, value in step.calls]
-            history = _with_calls(self.nodes[step.node].calls, own)
-            self._update(
+            new_calls = [
+                (step.node, call_kind, _format_call(call_kind, value))
+                for call_kind, value in step.calls
+            ]
+            history = _extend_call_history(self.nodes[step.node].calls, new_calls)
+            self._update_node(
                 step.node, step.variables, status="up", timers=tuple(step.timers), calls=history
             )
-            sent += [self._post(message, values) for message, values in step.sent]
-            calls += own
-            heard(step)
+            sent += [self._register_message(message, values) for message, values in step.sent]
+            calls += new_calls
+            on_step(step)
         timers = tuple((name, bool(span)) for name, span in steps[-1].timer_changes)
         printed = "".join(step.printed for step in steps)
         return {
@@ -212,20 +228,23 @@ class Recording:
             "has_failed": any(_has_failed(step) for step in steps),
         }
 
-    def _update(self, name: str, variables: Mapping[str, Any], **more: Any) -> None:
+    def _update_node(self, name: str, variables: Mapping[str, Any], **changes: Any) -> None:
         old = self.nodes[name]
-        forms = {key: self._forms(name, key, value) for key, value in flattened(variables).items()}
-        texts = Frozen({variable: text for variable, (text, _) in forms.items()})
-        values = Frozen({variable: value for variable, (_, value) in forms.items()})
+        converted = {
+            key: self._convert_variable(name, key, value)
+            for key, value in flattened(variables).items()
+        }
+        texts = Frozen({variable: text for variable, (text, _) in converted.items()})
+        values = Frozen({variable: value for variable, (_, value) in converted.items()})
         if texts != old.texts or values != old.variables:
-            more |= {"texts": texts, "variables": values}
+            changes |= {"texts": texts, "variables": values}
         if colors := getattr(self._classes[name], "COLORED_VALUES", ()):
-            more["colored_values"] = tuple(colors)
-        is_unchanged = more.items() <= old.items()
+            changes["colored_values"] = tuple(colors)
+        is_unchanged = changes.items() <= old.items()
         if not is_unchanged:  # otherwise the frames share the node
-            self.nodes = Frozen(self.nodes | {name: old.evolve(**more)})
+            self.nodes = Frozen(self.nodes | {name: old.evolve(**changes)})
 
-    def _forms(self, name: str, variable: str, value: Any) -> tuple[str, Any]:
+    def _convert_variable(self, name: str, variable: str, value: Any) -> tuple[str, Any]:
         """Return a variable as text and as plain data. Most steps leave it as it was."""
         old, text, data = self._value_cache.get((name, variable), (NotImplemented, "", None))
         if type(old) is type(value) is list and value[: len(old)] == old:  # a log has grown
@@ -238,51 +257,59 @@ class Recording:
         self._value_cache[name, variable] = value, text, data
         return text, data
 
-    def _post(self, message: Message, values: tuple[Any, ...]) -> Frozen:
+    def _register_message(self, message: Message, values: tuple[Any, ...]) -> Frozen:
         """Number a sent message, and return its description for the trace."""
         number = len(self.messages) + 1
         self.messages[number] = message
-        letter = self.letters[message] = Frozen(
+        envelope = self.letters[message] = Frozen(
             message=number,
             message_kind=message.kind,
             sender=message.sender,
             to=message.to,
-            arguments=self._arguments(message, values),
+            arguments=self._describe_arguments(message, values),
             sent_in=len(self.recorder),
         )
         # The details of a step are part of the digest, so the formatted values go into its frame.
         cls = self._classes[message.to]
-        pairs = zip(self._parameters(message), values, strict=False)
+        pairs = zip(self._find_parameter_names(message), values, strict=False)
         texts = {(name, text_of(value)): format_value(cls, name, value) for name, value in pairs}
-        shown = tuple((name, texts.get((name, text), text)) for name, text in letter.arguments)
-        if shown != letter.arguments:
-            self._wording["arguments"] = (*self._wording.get("arguments", ()), (number, shown))
-        return letter
+        formatted = tuple(
+            (name, texts.get((name, text), text)) for name, text in envelope.arguments
+        )
+        if formatted != envelope.arguments:
+            self._wording["arguments"] = (*self._wording.get("arguments", ()), (number, formatted))
+        return envelope
 
-    def _arguments(self, message: Message, values: tuple[Any, ...]) -> tuple[tuple[str, str], ...]:
+    def _describe_arguments(
+        self, message: Message, values: tuple[Any, ...]
+    ) -> tuple[tuple[str, str], ...]:
         """Return the names and the texts of a message's values."""
         fields = spread(message.kind, values[0]) if len(values) == 1 else ()
         # A dict by node, such as a vector clock, is one value.
         if fields and not any(name in self._classes for name, _ in fields):
             return fields
-        names = [*self._parameters(message), *[""] * len(values)]
+        names = [*self._find_parameter_names(message), *[""] * len(values)]
         pairs = tuple(zip(names, map(text_of, values), strict=False))
         # A client's request reads as it does on its card, and not as "verb=?, value=0".
         requests = {call.request for call in self.nodes[message.sender].calls}
         if not requests:
             return pairs
-        for at in range(len(values) - 2):
-            if (request := _call_text("called", values[at:])) in requests:
-                return (*pairs[:at], ("", request))
+        for start in range(len(values) - 2):
+            if (request := _format_call("called", values[start:])) in requests:
+                return (*pairs[:start], ("", request))
         return pairs
 
-    def _parameters(self, message: Message) -> list[str]:
+    def _find_parameter_names(self, message: Message) -> list[str]:
         """Return the names that the receiver's handler gives to the values of a message."""
         key = message.to, message.kind
         if key not in self._parameter_names:
             handler = getattr(self._classes.get(message.to), f"on_{message.kind}", None)
-            every = inspect.signature(handler).parameters.values() if callable(handler) else ()
-            positional = [one.name for one in every if one.kind < one.VAR_POSITIONAL]
+            parameters = inspect.signature(handler).parameters.values() if callable(handler) else ()
+            positional = [
+                parameter.name
+                for parameter in parameters
+                if parameter.kind < parameter.VAR_POSITIONAL
+            ]
             self._parameter_names[key] = positional[2:]  # without `self` and the sender
         return self._parameter_names[key]
 
@@ -296,13 +323,13 @@ def _has_failed(step: Step) -> bool:
     return step.violation is not None and step.violation.kind in ("exception", "endless")
 
 
-def _call_text(what: str, value: Any) -> str:
+def _format_call(call_kind: str, value: Any) -> str:
     """Return a client's request or answer in words.
 
-    >>> _call_text("called", ("=", "A")), _call_text("called", ("x", "?", 0))
+    >>> _format_call("called", ("=", "A")), _format_call("called", ("x", "?", 0))
     ('write A', 'read x')
     """
-    if what != "called":
+    if call_kind != "called":
         return text_of(value)
     words = [*map(text_of, value)]
     # For linearizability, the verb "?" is a read, and its value is only a placeholder.
@@ -313,22 +340,26 @@ def _call_text(what: str, value: Any) -> str:
     return " ".join(words)
 
 
-def _with_calls(
+def _extend_call_history(
     calls: tuple[Frozen, ...], new_calls: list[tuple[str, str, str]]
 ) -> tuple[Frozen, ...]:
-    for _, what, text in new_calls:
-        if what == "called":
+    for _, call_kind, text in new_calls:
+        if call_kind == "called":
             calls = (*calls, Frozen(request=text))
         else:  # as in the history, an answer belongs to the newest open request
-            at = max(at for at, call in enumerate(calls) if "answer" not in call)
-            calls = (*calls[:at], calls[at].evolve(answer=text), *calls[at + 1 :])
+            index = max(index for index, call in enumerate(calls) if "answer" not in call)
+            calls = (*calls[:index], calls[index].evolve(answer=text), *calls[index + 1 :])
     return calls
 
 
-def _attributes(rule: object) -> Iterator[str]:
+def _find_attributes_read(rule: object) -> Iterator[str]:
     """Yield the attributes that a rule reads. The animation prefers variables with these names."""
     codes = [getattr(rule, "__code__", None)]
     # The list grows during the loop, which therefore visits nested functions, too.
     for code in filter(None, codes):
         codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
-        yield from (one.argval for one in dis.get_instructions(code) if one.opname == "LOAD_ATTR")
+        yield from (
+            instruction.argval
+            for instruction in dis.get_instructions(code)
+            if instruction.opname == "LOAD_ATTR"
+        )

@@ -26,9 +26,9 @@ CALM_STEPS = 400
 
 def trace_of(counterexample: Counterexample, *, title: str | Words = "") -> Trace:
     """Return a counterexample as a trace, which you can save and animate without its code."""
-    guard = _Impatient(counterexample)
+    guard = _ReplayGuard(counterexample)
     run = guard.run
-    with suppress(BrokenError, _Enough):
+    with suppress(BrokenError, _StopReplay):
         run.start()
         for event in counterexample.events:
             run.play(event)
@@ -40,11 +40,11 @@ def trace_of(counterexample: Counterexample, *, title: str | Words = "") -> Trac
     return recording.recorder.trace()
 
 
-class _Enough(BaseException):
+class _StopReplay(BaseException):
     """Ends a replay. It is not an Exception, which would count as an error in a handler."""
 
 
-class _Impatient(Guard):
+class _ReplayGuard(Guard):
     """The guard of a replay, which stops a long calm phase."""
 
     def __init__(self, counterexample: Counterexample) -> None:
@@ -57,17 +57,17 @@ class _Impatient(Guard):
     def call_handler(self, handler: Callable[..., object], arguments: tuple[object, ...]) -> None:
         """Call a handler, unless the run has shown enough."""
         if self.steps > len(self.run.nodes) + len(self.counterexample.events) + CALM_STEPS:
-            self.unmet = self._same_violation()
+            self.unmet = self._reproduce_violation()
             if self.unmet is not None:
-                raise _Enough
+                raise _StopReplay
         super().call_handler(handler, arguments)
 
-    def _same_violation(self) -> Violation | None:
-        wanted = self.counterexample.violation
-        if wanted.kind != "progress":
-            return wanted if wanted.kind == "storm" else None
+    def _reproduce_violation(self) -> Violation | None:
+        original = self.counterexample.violation
+        if original.kind != "progress":
+            return original if original.kind == "storm" else None
         try:
             check(self.counterexample.system.eventually, self.run, "progress")
         except BrokenError as error:
-            return error.violation if error.violation.name == wanted.name else None
+            return error.violation if error.violation.name == original.name else None
         return None

@@ -30,16 +30,16 @@ EVENT_LETTERS = 200
 def report(task: Task, *classes: type[Node]) -> dict[str, Any]:
     """Search a student's classes, and return the report for the judge of this task."""
     try:
-        found = record(task, *classes)
+        result = record(task, *classes)
     except CodeError as error:
         return {"sentence": list(error.words)}
-    if isinstance(found, str):
-        return {"transcript": found}
+    if isinstance(result, str):
+        return {"transcript": result}
     return {
-        "sentence": list(found.sentence),
-        "rule": found.violation.name,
-        "events": _events(found),
-        "trace": _text_of(trace_of(found)),
+        "sentence": list(result.sentence),
+        "rule": result.violation.name,
+        "events": _list_last_events(result),
+        "trace": _encode_trace(trace_of(result)),
     }
 
 
@@ -55,14 +55,14 @@ def trace_in(text: str) -> Trace:
         return Trace.load(path)
 
 
-def _events(found: Counterexample) -> list[str]:
-    *lines, _ = repr(found).splitlines()
+def _list_last_events(counterexample: Counterexample) -> list[str]:
+    *lines, _ = repr(counterexample).splitlines()
     if len(lines) > EVENTS_MAX:
         lines = ["…", *lines[1 - EVENTS_MAX :]]
     return [shortened(line, EVENT_LETTERS) for line in lines]
 
 
-def _text_of(trace: Trace, max_steps: int = STEPS_MAX) -> str:
+def _encode_trace(trace: Trace, max_steps: int = STEPS_MAX) -> str:
     """Return a trace as a short text. A long run keeps its beginning and its violation."""
     if len(trace) > max_steps + 1:
         trace = replace(trace, steps=(*trace[:max_steps], trace[-1]._replace(index=max_steps)))
@@ -72,4 +72,4 @@ def _text_of(trace: Trace, max_steps: int = STEPS_MAX) -> str:
         text = compressed(path.read_bytes().decode())
     if len(text) <= TRACE_LETTERS:
         return text
-    return _text_of(trace, 2 * max_steps // 3) if max_steps > 1 else ""
+    return _encode_trace(trace, 2 * max_steps // 3) if max_steps > 1 else ""

@@ -39,28 +39,30 @@ def run_scenario(
     if isinstance(scenario, str) and "\n" in scenario:
         scenario = parse(scenario)
     plan = scenario if isinstance(scenario, Scenario) else read(scenario)
-    _check(plan, has_system=system is not None)
-    given = plan.parameters
+    _check_scenario(plan, has_system=system is not None)
+    parameters = plan.parameters
     try:
-        slow = {
-            _link(link): delay_ms for link, delay_ms in dict(given.get("slow_links", {})).items()
+        slow_links = {
+            _parse_link(link): delay_ms
+            for link, delay_ms in dict(parameters.get("slow_links", {})).items()
         }
         network = Network(
-            **{name: given[name] for name in NETWORK if name in given}, slow_links=slow
+            **{name: parameters[name] for name in NETWORK if name in parameters},
+            slow_links=slow_links,
         )
-        system = system or system_of(given.example, **given.get("options", {}))
+        system = system or system_of(parameters.example, **parameters.get("options", {}))
     except (TypeError, ValueError) as error:
         raise SimulationError(f"the scenario {plan.name!r} has a wrong setting: {error}") from None
-    settings = {name: given[name] for name in ("seed", "duration_ms") if name in given}
+    settings = {name: parameters[name] for name in ("seed", "duration_ms") if name in parameters}
     return simulate(system, faults=plan.faults, network=network, title=plan.title, **settings)
 
 
-def _link(text: str) -> tuple[str, str]:
+def _parse_link(text: str) -> tuple[str, str]:
     sender, _, receiver = text.partition("-")
     return sender, receiver
 
 
-def _check(plan: Scenario, *, has_system: bool) -> None:
+def _check_scenario(plan: Scenario, *, has_system: bool) -> None:
     unknown = next((name for name in plan.parameters if name not in SETTINGS), None)
     if plan.system != "protocol":
         problem = f"is for the system {plan.system!r}, expected 'protocol'"

@@ -65,7 +65,7 @@ def simulate(
     until_us = round(duration_ms * 1000)
     plan = read_faults(script, "protocol") + read_faults(faults, "protocol")
     for fault in plan:
-        _check(fault, system, until_us)
+        _check_fault(fault, system, until_us)
     lines = tuple(fault.format("protocol") for fault in plan)
     recording = Recording(
         system, title=title, seed=seed, is_timed=True, faults=lines, source="\n".join(lines)
@@ -73,34 +73,34 @@ def simulate(
     network = network or Network()
     world = World(recording, replace(network, reordering=False) if system.fifo else network, seed)
     with recording.recorder.running(until_us):
-        _live(world, plan, until_us)
+        _run_world(world, plan, until_us)
     return recording.recorder.trace()
 
 
-def _check(fault: Fault, system: System, until_us: int) -> None:
+def _check_fault(fault: Fault, system: System, until_us: int) -> None:
     line = fault.format("protocol")
     if fault.at_us > until_us:
         raise FaultError(f"{line!r} is after the end of the run ({until_us / 1000:g} ms)")
     for name in FAULTS[fault.kind].names(fault):
         if name not in system.names:
-            known = ", ".join(system.names)
-            raise FaultError(f"{line!r} names node {name!r}, expected one of {known}")
-    given = fault.arguments
-    handled = given.get("timer") or given.get("message_kind")
-    node = given.get("node") or given.get("receiver", "")
-    if handled and not hasattr(system.node(node), f"on_{handled}"):
-        raise FaultError(f"{line!r} names {handled!r}, but {node} has no method on_{handled}")
+            node_names = ", ".join(system.names)
+            raise FaultError(f"{line!r} names node {name!r}, expected one of {node_names}")
+    arguments = fault.arguments
+    event_name = arguments.get("timer") or arguments.get("message_kind")
+    node = arguments.get("node") or arguments.get("receiver", "")
+    if event_name and not hasattr(system.node(node), f"on_{event_name}"):
+        raise FaultError(f"{line!r} names {event_name!r}, but {node} has no method on_{event_name}")
 
 
-def _live(world: World, plan: tuple[Fault, ...], until_us: int) -> None:
+def _run_world(world: World, plan: tuple[Fault, ...], until_us: int) -> None:
     """Run until a time, and then note which progress condition is not met."""
     # The nodes may send a message when they start, so `drop_next` at time 0 comes before that.
-    early = [fault for fault in plan if fault.at_us == 0 and fault.kind == "drop_next"]
-    for fault in early:
+    early_faults = [fault for fault in plan if fault.at_us == 0 and fault.kind == "drop_next"]
+    for fault in early_faults:
         FAULTS.do(world, fault)
     world.after(0, world.happen)
     for fault in plan:
-        if fault not in early:
+        if fault not in early_faults:
             world.agenda.after(fault.at_us, partial(FAULTS.do, world), fault)
     world.agenda.run(until_us)
     if world.recording.violation is not None:

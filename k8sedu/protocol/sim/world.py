@@ -69,18 +69,18 @@ class World:
     def happen(self, event: Event | None) -> None:
         """Play an event, or start all nodes for None. A violation ends the run."""
         self.recording.now_us = self.now_us
-        self.recording.happen(event, self._pass_on)
+        self.recording.happen(event, self._schedule_effects)
         if self.recording.violation is not None:
             self.agenda.stop()
 
-    def _pass_on(self, step: Step) -> None:
+    def _schedule_effects(self, step: Step) -> None:
         """Send the messages of a step on their way, and set its timers."""
         for message, _ in step.sent:
-            self._send(message)
+            self._send_message(message)
         for name, span in step.timer_changes:
             self._due_us.pop((step.node, name), None)
             if span:
-                low_us, high_us = self._range(step.node, name, span)
+                low_us, high_us = self._find_timer_range(step.node, name, span)
                 self.wind(step.node, name, self.draw(step.node, low_us, high_us))
 
     # -- nodes -------------------------------------------------------------------------------------
@@ -100,7 +100,7 @@ class World:
     def restart(self, node: str) -> None:
         """Restart a node that is down."""
         self.recording.now_us = self.now_us
-        self.recording.restart(node, self._pass_on)
+        self.recording.restart(node, self._schedule_effects)
         if self.recording.violation is not None:
             self.agenda.stop()
 
@@ -130,43 +130,45 @@ class World:
     def delay(self, number: int, by_us: int) -> None:
         """Delay a message in flight."""
         old = self.flights[number]
-        self._fly(old._replace(due_us=old.due_us + by_us))
+        self._schedule_arrival(old._replace(due_us=old.due_us + by_us))
 
-    def _send(self, message: Message) -> None:
+    def _send_message(self, message: Message) -> None:
         number = self.recording.letters[message].message
-        dice = self._network_rngs[message.sender]
-        first, *copies = self.wire.plan(message.sender, message.to, self.now_us, dice)
+        rng = self._network_rngs[message.sender]
+        first, *copies = self.wire.plan(message.sender, message.to, self.now_us, rng)
         link = message.kind, message.sender, message.to
         if link in self.drop_next:
             self.drop_next.remove(link)
             first = first._replace(lost=True)
-        self._fly(Flight(number, message, *first))
+        self._schedule_arrival(Flight(number, message, *first))
         for copy in copies:
-            self.agenda.after(copy.due_us - self.now_us, self._land, Flight(number, message, *copy))
+            self.agenda.after(
+                copy.due_us - self.now_us, self._deliver_unless_lost, Flight(number, message, *copy)
+            )
 
-    def _fly(self, flight: Flight) -> None:
+    def _schedule_arrival(self, flight: Flight) -> None:
         self.flights[flight.number] = flight
-        self.agenda.after(flight.due_us - self.now_us, self._arrive, flight)
+        self.agenda.after(flight.due_us - self.now_us, self._handle_arrival, flight)
 
-    def _arrive(self, flight: Flight) -> None:
+    def _handle_arrival(self, flight: Flight) -> None:
         if self.flights.get(flight.number) is flight:  # otherwise it was dropped or delayed
             self.forget(flight.number)
-            self._land(flight)
+            self._deliver_unless_lost(flight)
 
-    def _land(self, flight: Flight) -> None:
+    def _deliver_unless_lost(self, flight: Flight) -> None:
         if self.wire.is_blocked(flight.message.sender, flight.message.to):
             self.lose(flight, "partition")
         elif flight.is_lost:
             self.lose(flight, "loss")
         else:
-            self._receive(flight)
+            self._deliver_to_node(flight)
 
-    def _receive(self, flight: Flight) -> None:
+    def _deliver_to_node(self, flight: Flight) -> None:
         node = flight.message.to
         if self.status(node) == "down":
             self.lose(flight, "down")
         elif self.status(node) == "paused":
-            self.waiting[node].append(lambda: self._receive(flight))
+            self.waiting[node].append(lambda: self._deliver_to_node(flight))
         else:
             self.happen(Deliver(flight.message))
 
@@ -174,18 +176,18 @@ class World:
 
     def draw(self, node: str, low_us: int, high_us: int) -> int:
         """Draw a duration on the node's own clock, and return it in simulated time."""
-        own_us = low_us + int(self._timer_rngs[node].random() * (high_us - low_us + 1))
-        return own_us * MILLION // self._speeds[node]
+        local_us = low_us + int(self._timer_rngs[node].random() * (high_us - low_us + 1))
+        return local_us * MILLION // self._speeds[node]
 
     def wind(self, node: str, timer: str, in_us: int) -> None:
         """Schedule a timer to fire after this time, replacing its earlier deadline."""
         due_us = self._due_us[node, timer] = self.now_us + in_us
-        self.after(in_us, lambda _: self._expire(node, timer, due_us))
+        self.after(in_us, lambda _: self._expire_timer(node, timer, due_us))
 
     def fire(self, node: str, timer: str) -> None:
         """Fire a running timer now, or when the node resumes."""
         self._due_us[node, timer] = self.now_us
-        self._expire(node, timer, self.now_us)
+        self._expire_timer(node, timer, self.now_us)
 
     def running_timer(self, node: str, timer: str | None) -> str:
         """Return the timer if it runs; for None, the node's timer that is due first."""
@@ -195,27 +197,29 @@ class World:
     def random_timers(self) -> list[tuple[str, str, int, int]]:
         """Return the node, the name and the range of each running timer that has a range."""
         timers = [
-            (node, name, *self._range(node, name, self.recording.run.timers[node][name]))
+            (node, name, *self._find_timer_range(node, name, self.recording.run.timers[node][name]))
             for node, name in sorted(self._due_us, key=self._due_us.__getitem__)
         ]
         return [(node, name, low, high) for node, name, low, high in timers if low < high]
 
     def drift(self, node: str, ppm: int) -> None:
         """Change the speed of a node's clock, which also changes the timers that are running."""
-        before = self._speeds[node]
+        old_speed = self._speeds[node]
         self._speeds[node] = MILLION + ppm
         for (owner, name), due_us in list(self._due_us.items()):
             if owner == node and due_us > self.now_us:
-                self.wind(node, name, (due_us - self.now_us) * before // self._speeds[node])
+                self.wind(node, name, (due_us - self.now_us) * old_speed // self._speeds[node])
 
-    def _range(self, node: str, timer: str, span: tuple[float, float]) -> tuple[int, int]:
+    def _find_timer_range(
+        self, node: str, timer: str, span: tuple[float, float]
+    ) -> tuple[int, int]:
         return self.ranges.get((node, timer), (round(span[0] * 1000), round(span[1] * 1000)))
 
-    def _expire(self, node: str, timer: str, due_us: int) -> None:
+    def _expire_timer(self, node: str, timer: str, due_us: int) -> None:
         if self._due_us.get((node, timer)) != due_us:
             return  # the timer has been canceled or set again
         if self.status(node) == "paused":
-            self.waiting[node].append(lambda: self._expire(node, timer, due_us))
+            self.waiting[node].append(lambda: self._expire_timer(node, timer, due_us))
         else:
             del self._due_us[node, timer]
             self.happen(Timeout(node, timer))

@@ -112,11 +112,11 @@ def caption(trace: Trace, row: Row) -> Words:
     step = row.step
     head = bold(headline(row))
     if step.kind == "violation" and step.detail.kind in VIOLATED:
-        rule = _literal(_sentence(*step.detail.rule))
+        rule = _escape_markup(_format_sentence(*step.detail.rule))
         head = say("**{x}:** {rule}", "**{x}：**{rule}", x=VIOLATED[step.detail.kind], rule=rule)
     elif step.kind in ("deliver", "timer") and not row.skipped and not row.wording:
         head = _describe_handler(trace, row)
-    parts = [*_particulars(trace, row)] if not row.skipped else []
+    parts = [*_list_details(trace, row)] if not row.skipped else []
     if row.quiet:
         parts.append(
             say(
@@ -126,13 +126,13 @@ def caption(trace: Trace, row: Row) -> Words:
                 count=row.quiet,
             )
         )
-    return sentences(head, *map(_literal, parts))
+    return sentences(head, *map(_escape_markup, parts))
 
 
 def with_advice(words: Words, advice: str | Words) -> Words:
     """Return a caption that ends with advice on the violation."""
     plain = Words(*(text.replace("`", "") for text in both(advice)))
-    return sentences(words, _literal(plain))
+    return sentences(words, _escape_markup(plain))
 
 
 def headline(row: Row) -> Words:
@@ -144,8 +144,8 @@ def headline(row: Row) -> Words:
         return event
     changes = [*_list_changes(row)]
     # Prefer the clause that names the node's new state, such as "sets role to leader".
-    states = [each for each in changes if each.en.endswith(f" {new_state(row)}")]
-    results = [*_list_calls(row.step)] if answer_in(row) else [*states, *changes]
+    state_changes = [clause for clause in changes if clause.en.endswith(f" {new_state(row)}")]
+    results = [*_list_calls(row.step)] if answer_in(row) else [*state_changes, *changes]
     return _join_clauses(row, event, results[:1])
 
 
@@ -172,22 +172,22 @@ def summarize_nodes(step: Step) -> Words:
 def _describe_handler(trace: Trace, row: Row) -> Words:
     """Return the default sentence: the event in bold, and what the node does about it."""
     step = row.step
-    clauses = [*_list_changes(row), *_list_calls(step), *_sendings(step)]
+    clauses = [*_list_changes(row), *_list_calls(step), *_describe_sent_messages(step)]
     # Almost every step sets a timer, which matters mostly when a run is stuck.
     if not clauses or trace[-1].detail.get("kind") == "progress":
-        clauses += _timers(row)
+        clauses += _describe_timer_changes(row)
     if not (clauses or changed(row, step.actor) or step.detail.has_failed):
         clauses = [Words("changes nothing", "没有任何变化")]
-    event = say("**{x}**", "**{x}**", x=_literal(_describe_event(row)))
+    event = say("**{x}**", "**{x}**", x=_escape_markup(_describe_event(row)))
     if step.detail.get("arguments"):
-        values = _literal(both(_values(step.detail, is_named=True)))
+        values = _escape_markup(both(_format_arguments(step.detail, is_named=True)))
         event = say("{x} ({values})", "{x}（{values}）", x=event, values=values)
-    return say("{x}.", "{x}。", x=_join_clauses(row, event, [*map(_literal, clauses)]))
+    return say("{x}.", "{x}。", x=_join_clauses(row, event, [*map(_escape_markup, clauses)]))
 
 
 def _join_clauses(row: Row, event: Words, clauses: list[Words]) -> Words:
-    chinese = "，".join(each.zh for each in (event, *clauses))
-    english = [each.en for each in clauses]
+    chinese = "，".join(clause.zh for clause in (event, *clauses))
+    english = [clause.en for clause in clauses]
     if clauses and row.step.kind == "timer":
         return Words(f"{event.en}, so it {joined(english).en}", chinese)
     return Words(joined([event.en, *english]).en, chinese)
@@ -234,9 +234,9 @@ def findings(row: Row) -> list[Words]:
     detail = row.step.detail
     if row.step.kind != "violation":
         return [headline(row)]
-    whole = Words(*(" ".join(text.replace("`", "").split()) for text in detail.detail))
-    start = Words(*(re.sub(r"( \(|（).*[)）]$", "", text) for text in whole))
-    texts = (whole, start, headline(row), (VIOLATED | FAILURES)[detail.kind])
+    full_text = Words(*(" ".join(text.replace("`", "").split()) for text in detail.detail))
+    without_parentheses = Words(*(re.sub(r"( \(|（).*[)）]$", "", text) for text in full_text))
+    texts = (full_text, without_parentheses, headline(row), (VIOLATED | FAILURES)[detail.kind])
     return [text for text in texts if all(text)]
 
 
@@ -248,8 +248,8 @@ def rule_of(violation: Step) -> Words:
 
 def bold(words: Words) -> Words:
     """Return a headline as the bold first sentence of a caption."""
-    whole = say("**{words}.**", "**{words}。**", words=_literal(words))
-    return Words(*(re.sub(r"…[.。]\*\*$", "…**", text) for text in whole))
+    sentence = say("**{words}.**", "**{words}。**", words=_escape_markup(words))
+    return Words(*(re.sub(r"…[.。]\*\*$", "…**", text) for text in sentence))
 
 
 def message_text(message: Frozen, *, is_named: bool = False) -> str:
@@ -259,8 +259,8 @@ def message_text(message: Frozen, *, is_named: bool = False) -> str:
     >>> message_text(vote), message_text(vote, is_named=True)
     ('vote(2, True)', 'vote(term=2, granted=True)')
     """
-    listed = _values(message, is_named=is_named)
-    return f"{message.message_kind}({listed})" if listed else str(message.message_kind)
+    arguments = _format_arguments(message, is_named=is_named)
+    return f"{message.message_kind}({arguments})" if arguments else str(message.message_kind)
 
 
 def message_label(message: Frozen, room: float) -> str:
@@ -271,44 +271,47 @@ def message_label(message: Frozen, room: float) -> str:
     >>> message_label(reply, 145), message_label(reply, 100)
     ('reply(2, …, False, …)', 're…(False, …)')
     """
-    brief = tuple((name, _brief(text)) for name, text in message.arguments)
-    for form in (message, message.evolve(arguments=brief)):
-        if text_width(named := message_text(form, is_named=True)) <= room:
+    brief = tuple((name, _abbreviate_value(text)) for name, text in message.arguments)
+    for version in (message, message.evolve(arguments=brief)):
+        if text_width(named := message_text(version, is_named=True)) <= room:
             return named
     kind = str(message.message_kind)
-    values = [_brief(text) for _, text in message.arguments]
-    answers = [text for text in values if text in ("True", "False")]
+    values = [_abbreviate_value(text) for _, text in message.arguments]
+    booleans = [text for text in values if text in ("True", "False")]
     text = message_text(message)
-    for at in reversed(range(len(values))):
-        if text_width(text) > room and values[at] not in answers:
-            values[at] = "…"
+    for index in reversed(range(len(values))):
+        if text_width(text) > room and values[index] not in booleans:
+            values[index] = "…"
             # Merge adjacent ellipses into one.
             text = re.sub(r"(?<=[( ])…(, …)+", "…", f"{kind}({', '.join(values)})")
     if text_width(text) <= room:
         return text
-    if not answers:
+    if not booleans:
         return fit(kind, room)
-    tail = f"({answers[0]}, …)" if len(values) > 1 else f"({answers[0]})"
+    tail = f"({booleans[0]}, …)" if len(values) > 1 else f"({booleans[0]})"
     short = fit(kind, room - text_width(tail))
     return short + tail if short != "…" else fit(kind, room)
 
 
-def _values(message: Frozen, *, is_named: bool) -> str:
+def _format_arguments(message: Frozen, *, is_named: bool) -> str:
     if not is_named:
-        return ", ".join(_brief(text) for _, text in message.arguments)
+        return ", ".join(_abbreviate_value(text) for _, text in message.arguments)
     # Of a long list, the number of items says more than its beginning.
     short = (
-        (name, _brief(text) if len(text) > VALUE and text[0] == "[" else text)
+        (name, _abbreviate_value(text) if len(text) > VALUE and text[0] == "[" else text)
         for name, text in message.arguments
     )
     named = (f"{name}={text}" if name else text for name, text in short)
     return ", ".join(cut(text, VALUE + 12) for text in named)
 
 
-def _brief(text: str) -> str:
+def _abbreviate_value(text: str) -> str:
     """Return a value for a label. Of a long list, it keeps the number of items.
 
-    >>> _brief("[(1, 'a, b'), (1, x), (2, y)]"), _brief("{n1: (1, tea), n2: None}")
+    >>> (
+    ...     _abbreviate_value("[(1, 'a, b'), (1, x), (2, y)]"),
+    ...     _abbreviate_value("{n1: (1, tea), n2: None}"),
+    ... )
     ('[3×…]', '{…}')
     """
     if len(text) <= BRIEF or text[0] not in BRACKETS:
@@ -317,29 +320,29 @@ def _brief(text: str) -> str:
         return f"{text[0]}…{BRACKETS[text[0]]}"
     depth = 0
     count = 1
-    for letter in _QUOTED.sub("", text):
-        if letter in BRACKETS:
+    for character in _QUOTED.sub("", text):
+        if character in BRACKETS:
             depth += 1
-        elif letter in BRACKETS.values():
+        elif character in BRACKETS.values():
             depth -= 1
-        elif letter == "," and depth == 1:
+        elif character == "," and depth == 1:
             count += 1
     return f"[≥{count}×…]" if text.endswith("…") else f"[{count}×…]"
 
 
-def _literal(words: Words) -> Words:
+def _escape_markup(words: Words) -> Words:
     """Keep the asterisks in a user's text from being read as bold markup."""
     return Words(*(text.replace("*", "\u2060*\u2060").replace("{}", "{ }") for text in words))
 
 
-def _sentence(en: str, zh: str) -> Words:
+def _format_sentence(en: str, zh: str) -> Words:
     """Return a user's text on one line, with one period at its end."""
     clause = Words(*(cut(" ".join(text.split()).rstrip(".。"), 400) for text in (en, zh)))
     clause = Words(*(text.replace("`", "") for text in clause))  # captions have no code font
     return say("{clause}.", "{clause}。", clause=clause)
 
 
-def _particulars(trace: Trace, row: Row) -> Iterator[Words]:
+def _list_details(trace: Trace, row: Row) -> Iterator[Words]:
     step = row.step
     detail = step.detail
     if step.kind == "deliver" and detail.is_repeated:
@@ -350,9 +353,9 @@ def _particulars(trace: Trace, row: Row) -> Iterator[Words]:
             yield say("It was sent {age} steps ago.", "这条消息是 {age} 步之前发出的。", age=age)
     if step.kind == "start" and detail.sent:
         yield say("In flight: {all}.", "在途消息：{all}。", all=_list_messages(detail.sent))
-    yield from _circumstances(step)
+    yield from _describe_circumstances(step)
     if step.kind in ("crash", "crash_restart") and not row.wording:
-        yield _survivors(trace, step.actor)
+        yield _describe_durable_variables(trace, step.actor)
     if step.kind in ("calm", "violation"):
         yield from list_causes(trace, step)
     if printed := " / ".join(detail.get("printed", "").splitlines()):
@@ -362,7 +365,7 @@ def _particulars(trace: Trace, row: Row) -> Iterator[Words]:
 def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
     """Yield the last mistake, the nodes that stay down, and the lost messages."""
     past = trace.steps[: step.index]
-    rows = (Row(each, before=each) for each in past)
+    rows = (Row(earlier, before=earlier) for earlier in past)
     mistakes = [row.wording for row in rows if row.mark == "mistake"]
     if mistakes and step.kind == "violation":
         yield say("The deciding step: {x}.", "关键的一步：{x}。", x=mistakes[-1])
@@ -370,20 +373,20 @@ def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
         verb = "stays" if len(down) == 1 else "stay"
         yield say("{all} {verb} down.", "{all} 保持宕机。", all=joined(down), verb=verb)
     _, losses = find_flight_ends(trace)
-    sent = (message for each in past for message in each.detail.get("sent", ()))
+    sent = (message for earlier in past for message in earlier.detail.get("sent", ()))
     if lost := [message for message in sent if message.message in losses]:
         yield say("Lost: {all}.", "丢失的消息：{all}。", all=_list_messages(lost))
 
 
 def _list_messages(messages: Sequence[Frozen]) -> Words:
     if len(messages) >= MOST:
-        kinds = joined(dict.fromkeys(each.message_kind for each in messages))
+        kinds = joined(dict.fromkeys(message.message_kind for message in messages))
         return say("{n} messages ({kinds})", "{n} 条（{kinds}）", n=len(messages), kinds=kinds)
-    words = Words("{message_kind} from {sender} to {to}", "{sender} 发给 {to} 的 {message_kind}")
-    return separated([say(*words, **each) for each in messages], SEMICOLON)
+    template = Words("{message_kind} from {sender} to {to}", "{sender} 发给 {to} 的 {message_kind}")
+    return separated([say(*template, **message) for message in messages], SEMICOLON)
 
 
-def _survivors(trace: Trace, name: str) -> Words:
+def _describe_durable_variables(trace: Trace, name: str) -> Words:
     durable = trace.parameters.nodes[name].durable
     if not durable:
         return Words("None of its variables is durable.", "它没有持久化任何变量。")
@@ -394,11 +397,11 @@ def _survivors(trace: Trace, name: str) -> Words:
 
 def _list_changes(row: Row) -> Iterator[Words]:
     node = row.step.expect_frame().nodes[row.step.actor]
-    shown = [each for each in changed(row, row.step.actor) if not is_hidden(node, each)]
-    for variable in shown[:MOST_CHANGES]:
-        yield from _changes(row, variable)
-    if rest := shown[MOST_CHANGES:]:
-        yield say("updates {names}", "更新 {names}", names=", ".join(rest))
+    visible = [name for name in changed(row, row.step.actor) if not is_hidden(node, name)]
+    for variable in visible[:MOST_CHANGES]:
+        yield from _describe_change(row, variable)
+    if unlisted := visible[MOST_CHANGES:]:
+        yield say("updates {names}", "更新 {names}", names=", ".join(unlisted))
 
 
 def _list_calls(step: Step) -> Iterator[Words]:
@@ -409,16 +412,16 @@ def _list_calls(step: Step) -> Iterator[Words]:
             yield say("returns {x}", "返回 {x}", x=text)
 
 
-def _changes(row: Row, variable: str) -> Iterator[Words]:
+def _describe_change(row: Row, variable: str) -> Iterator[Words]:
     """Yield how a variable changed; of a long list or a dict, only the part that did."""
     before = row.before.expect_frame().nodes[row.step.actor]
     after = row.step.expect_frame().nodes[row.step.actor]
     old = before.variables.get(variable)
     new = after.variables.get(variable)
-    was = before.texts.get(variable, "–")
-    now = after.texts.get(variable, "–")
-    if was[0] == now[0] == "[" and old != new:
-        yield _list_change(variable, old, new)
+    old_text = before.texts.get(variable, "–")
+    new_text = after.texts.get(variable, "–")
+    if old_text[0] == new_text[0] == "[" and old != new:
+        yield _describe_list_change(variable, old, new)
     elif isinstance(old, Frozen) and isinstance(new, Frozen) and len(old) == len(new) > 1:
         keys = [key for key in new if key in old and old[key] != new[key]]
         if len(keys) == 1 and old.keys() == new.keys():
@@ -426,35 +429,35 @@ def _changes(row: Row, variable: str) -> Iterator[Words]:
                 f"{variable}[{keys[0]}]", text_of(old[keys[0]]), text_of(new[keys[0]])
             )
         else:
-            yield _describe_value(variable, was, now)
+            yield _describe_value(variable, old_text, new_text)
     else:
-        yield _describe_value(variable, was, now)
+        yield _describe_value(variable, old_text, new_text)
 
 
-def _describe_value(name: str, was: str, new_text: str) -> Words:
+def _describe_value(name: str, old_text: str, new_text: str) -> Words:
     # The card shows a long or nested value better than a sentence does.
     is_nested = sum(map(new_text.count, BRACKETS)) > 1
-    if was == new_text or len(new_text) > VALUE or is_nested:
+    if old_text == new_text or len(new_text) > VALUE or is_nested:
         return say("updates {name}", "更新 {name}", name=name)
     return say("sets {name} to {now}", "把 {name} 设为 {now}", name=name, now=new_text)
 
 
-def _list_change(name: str, old: tuple[object, ...], new: tuple[object, ...]) -> Words:
+def _describe_list_change(name: str, old: tuple[object, ...], new: tuple[object, ...]) -> Words:
     pairs = enumerate(zip(old, new, strict=False))
-    differences = (at for at, (one, other) in pairs if one != other)
-    kept = next(differences, min(len(old), len(new)))
-    lost = cut(", ".join(item_texts(old[kept:])), 2 * VALUE)
-    added = cut(", ".join(item_texts(new[kept:])), 2 * VALUE)
-    if not lost:
+    differences = (index for index, (old_item, new_item) in pairs if old_item != new_item)
+    prefix_length = next(differences, min(len(old), len(new)))
+    removed = cut(", ".join(item_texts(old[prefix_length:])), 2 * VALUE)
+    added = cut(", ".join(item_texts(new[prefix_length:])), 2 * VALUE)
+    if not removed:
         return say("appends {added} to {name}", "向 {name} 追加 {added}", name=name, added=added)
     if not added:
-        return say("removes {lost} from {name}", "从 {name} 删除 {lost}", name=name, lost=lost)
+        return say("removes {lost} from {name}", "从 {name} 删除 {lost}", name=name, lost=removed)
     return say(
         "replaces {lost} with {added} in {name}",
         "把 {name} 中的 {lost} 替换为 {added}",
         name=name,
         added=added,
-        lost=lost,
+        lost=removed,
     )
 
 
@@ -466,66 +469,68 @@ def item_texts(items: Sequence[object]) -> list[str]:
     """
     texts = [*map(text_of, items)]
     if any(len(text) > VALUE for text in texts):
-        return [text_of(_unnamed(item)) for item in items]
+        return [text_of(_strip_field_names(item)) for item in items]
     return texts
 
 
-def _unnamed(value: object) -> object:
-    return tuple(map(_unnamed, value.values())) if isinstance(value, Frozen) else value
+def _strip_field_names(value: object) -> object:
+    return tuple(map(_strip_field_names, value.values())) if isinstance(value, Frozen) else value
 
 
-def _sendings(step: Step) -> Iterator[Words]:
+def _describe_sent_messages(step: Step) -> Iterator[Words]:
     sent = step.detail.get("sent", ())
-    for kind in dict.fromkeys(each.message_kind for each in sent):
-        same = [each for each in sent if each.message_kind == kind]
-        text, *others = dict.fromkeys(message_text(each, is_named=True) for each in same)
-        to = joined(dict.fromkeys(each.to for each in same))
-        what = kind if others or len(text) > NAMED else text
-        yield say("sends {x} to {to}", "向 {to} 发送 {x}", x=what, to=to)
+    for kind in dict.fromkeys(message.message_kind for message in sent):
+        messages = [message for message in sent if message.message_kind == kind]
+        text, *others = dict.fromkeys(message_text(message, is_named=True) for message in messages)
+        receivers = joined(dict.fromkeys(message.to for message in messages))
+        label = kind if others or len(text) > NAMED else text
+        yield say("sends {x} to {to}", "向 {to} 发送 {x}", x=label, to=receivers)
 
 
-def _timers(row: Row) -> Iterator[Words]:
+def _describe_timer_changes(row: Row) -> Iterator[Words]:
     running = row.before.expect_frame().nodes[row.step.actor].timers
     changes = dict(row.step.detail.get("timers", ()))
 
-    def verb(timer: str) -> Words:
+    def choose_verb(timer: str) -> Words:
         if not changes[timer]:
             return Words("cancels", "取消")
         if timer in running:
             return Words("resets", "重置")
         return Words("starts", "启动")
 
-    real = sorted((timer for timer in changes if changes[timer] or timer in running), key=verb)
-    for does, group in groupby(real, key=verb):
+    affected = sorted(
+        (timer for timer in changes if changes[timer] or timer in running), key=choose_verb
+    )
+    for action, group in groupby(affected, key=choose_verb):
         timers = list(group)
         yield say(
             "{does} its {names} {noun}",
             "{does} {names} 计时器",
-            does=does,
+            does=action,
             names=joined(timers),
             noun="timer" if len(timers) == 1 else "timers",
         )
 
 
-def _circumstances(step: Step) -> Iterator[Words]:
+def _describe_circumstances(step: Step) -> Iterator[Words]:
     """Yield the details of a step in which no handler runs."""
     detail = step.detail
     if step.kind == "violation" and any(detail.detail):
-        yield _sentence(*detail.detail)
+        yield _format_sentence(*detail.detail)
     if step.kind == "violation" and detail.kind == "progress":
-        yield _stuck(step)
+        yield _describe_lack_of_progress(step)
     if step.kind == "calm":
-        yield from _calm(detail)
+        yield from _describe_calm_phase(detail)
     if detail.get("why") in LOST:
         yield say(*LOST[detail.why], n=step.actor)
     times = {name: format_ms(value) for name, value in detail.items() if name.endswith("_us")}
     if times and step.kind in TIMES:
         yield say(*TIMES[step.kind], **times)
     if step.kind == "end" and any(summary := summarize_nodes(step)):
-        yield _sentence(*summary)
+        yield _format_sentence(*summary)
 
 
-def _stuck(step: Step) -> Words:
+def _describe_lack_of_progress(step: Step) -> Words:
     time = duration(step.detail.get("clock_us", 0))
     if step.detail.is_cut_short:
         return say(
@@ -541,7 +546,7 @@ def _stuck(step: Step) -> Words:
     )
 
 
-def _calm(detail: Frozen) -> Iterator[Words]:
+def _describe_calm_phase(detail: Frozen) -> Iterator[Words]:
     yield Words(
         "New messages arrive promptly and timers fire on time, so the protocol must make progress.",
         "新消息及时送达，计时器按时到期，因此协议必须取得进展。",

@@ -48,14 +48,14 @@ class Accents(NamedTuple):
 def card_shape(name: str, node: Frozen, card: Card, accents: Accents) -> Group:
     """Return the card of a node."""
     outline = accents.outline
-    own = f"node/{name}"
+    card_id = f"node/{name}"
     box = card.box
     is_up = node.status == "up"
     fill = "card" if is_up else "paper"
     stroke = outline or ("line" if is_up else "muted")
     stroke_width = 2 if outline else 1
-    ground = Rect(
-        f"{own}/box",
+    background = Rect(
+        f"{card_id}/box",
         0,
         0,
         box.w,
@@ -66,12 +66,14 @@ def card_shape(name: str, node: Frozen, card: Card, accents: Accents) -> Group:
         width=stroke_width,
         dashed=not is_up,
     )
-    shapes = [ground, *_head(name, node, card, is_blamed=outline == "bad")]
+    shapes = [background, *_draw_header(name, node, card, is_blamed=outline == "bad")]
     for slot in card.slots:
-        shapes += _variable(f"{own}/{slot.variable}", node, slot, accents)
+        shapes += _draw_variable(f"{card_id}/{slot.variable}", node, slot, accents)
     label = say("{name}, {status}", "{name}，{status}", name=name, status=STATUS[node.status])
     menu = "down" if node.status == "down" else "up"
-    return Group(own, box.x, box.y, tuple(shapes), label=label, details=_details(node), menu=menu)
+    return Group(
+        card_id, box.x, box.y, tuple(shapes), label=label, details=_list_details(node), menu=menu
+    )
 
 
 def name_shapes(card: Card) -> Iterator[Shape]:
@@ -83,11 +85,11 @@ def name_shapes(card: Card) -> Iterator[Shape]:
     if card.gutter:
         for slot in card.slots:
             if name := fit(NAMES.get(slot.variable, slot.variable), card.gutter):
-                at = card.box.x - PAD, card.box.y + slot.y
-                yield Label(f"name/{slot.variable}", *at, name, anchor="end", fill="muted")
+                position = card.box.x - PAD, card.box.y + slot.y
+                yield Label(f"name/{slot.variable}", *position, name, anchor="end", fill="muted")
 
 
-def _head(name: str, node: Frozen, card: Card, *, is_blamed: bool) -> Iterator[Shape]:
+def _draw_header(name: str, node: Frozen, card: Card, *, is_blamed: bool) -> Iterator[Shape]:
     text = card.labels[name]
     tooltip = card.labels.tooltip(name)
     yield Label(f"node/{name}/name", PAD, HEAD / 2, text, anchor="start", weight=600, label=tooltip)
@@ -96,82 +98,90 @@ def _head(name: str, node: Frozen, card: Card, *, is_blamed: bool) -> Iterator[S
         yield Icon(f"node/{name}/status", x, HEAD / 2, icon, size=13, fill="bad")
 
 
-def _mark(own: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
+def _draw_highlight(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
     lines = list(range(slot.lines))
     if slot.variable == CALLS:
         lines = lines[: len(node.calls)]
         # `call` is negative: it counts from the latest request, and may have scrolled out of view.
         lines = [lines[accents.call]] if -accents.call <= len(lines) else []
     if lines and (accent := accents.of(slot.variable)):
-        place = slot.x - 3, slot.y + (lines[0] - 0.5) * LINE, slot.w + 6, len(lines) * LINE
+        bounds = slot.x - 3, slot.y + (lines[0] - 0.5) * LINE, slot.w + 6, len(lines) * LINE
         fill = "tint:bad" if accent == "bad" else "wash:orange"
-        yield Rect(f"{own}/mark", *place, r=3, fill=fill, stroke=accent, width=1)
+        yield Rect(f"{slot_id}/mark", *bounds, r=3, fill=fill, stroke=accent, width=1)
 
 
-def _variable(own: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
-    yield from _mark(own, node, slot, accents)
+def _draw_variable(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
+    yield from _draw_highlight(slot_id, node, slot, accents)
     if slot.indent > 20 and text_in(node, slot.variable):
         name = fit(NAMES.get(slot.variable, slot.variable), slot.indent - 2)
         fill = "ink" if slot.variable in accents.blamed else "muted"
-        yield body_text(f"{own}/name", slot.x, slot.y, name, fill=fill)
+        yield body_text(f"{slot_id}/name", slot.x, slot.y, name, fill=fill)
     entries = entries_of(node, slot.variable)
     if entries:
-        yield from _log(own, node.variables[slot.variable], entries, slot)
+        yield from _draw_log(slot_id, node.variables[slot.variable], entries, slot)
         return
     text = "[ ]" if entries is not None else text_in(node, slot.variable)
-    for at, line in enumerate(lines_of(text, slot)):
+    for index, line in enumerate(lines_of(text, slot)):
         if line.strip("…"):
-            x = slot.x + (0 if at else slot.indent)
+            x = slot.x + (0 if index else slot.indent)
             fill = "ink" if node.status == "up" else "muted"
             colors = color_versions(node.get("colored_values", ()))
             first_word = line.split(" ")[0]
             if color := colors.get(first_word):
-                place = x - 2, slot.y + at * LINE - 7, text_width(line) + 4, 14
-                yield Rect(f"{own}/{at}/color", *place, r=3, fill=f"tint:{color}")
+                bounds = x - 2, slot.y + index * LINE - 7, text_width(line) + 4, 14
+                yield Rect(f"{slot_id}/{index}/color", *bounds, r=3, fill=f"tint:{color}")
                 fill = "ink"
-            yield body_text(f"{own}/{at}", x, slot.y + at * LINE, line, fill=fill)
+            yield body_text(f"{slot_id}/{index}", x, slot.y + index * LINE, line, fill=fill)
 
 
-def _log(
-    own: str, log: tuple[object, ...], entries: list[tuple[int, int]], slot: Slot
+def _draw_log(
+    slot_id: str, log: tuple[object, ...], entries: list[tuple[int, int]], slot: Slot
 ) -> Iterator[Shape]:
     """Yield the entries of a log. Of a long log, yield the last ones and the number of the rest."""
-    wide = CELL if max(term for _, term in entries) < 10 else CELL + 4
-    across = max(int((slot.w - slot.indent) // wide), 1)
+    cell_width = CELL if max(term for _, term in entries) < 10 else CELL + 4
+    columns = max(int((slot.w - slot.indent) // cell_width), 1)
     left = slot.x + slot.indent
-    first = 0
-    if len(entries) > across * slot.lines:
-        first = min(2, across)
-        count = across * slot.lines - first
-        more = fit(f"{len(entries) - count}+", first * wide)
-        yield muted_text(f"{own}/more", left, slot.y, more if more != "…" else "+")
-        entries = entries[len(entries) - count :]
-    for place, (at, term) in enumerate(entries, first):
+    first_cell = 0
+    if len(entries) > columns * slot.lines:
+        first_cell = min(2, columns)
+        visible_count = columns * slot.lines - first_cell
+        overflow = fit(f"{len(entries) - visible_count}+", first_cell * cell_width)
+        yield muted_text(f"{slot_id}/more", left, slot.y, overflow if overflow != "…" else "+")
+        entries = entries[len(entries) - visible_count :]
+    for position, (index, term) in enumerate(entries, first_cell):
         fill = f"tint:term-{term}" if term else "line"
-        cell = Rect(f"{own}/{at}/cell", 0, -7, wide - 1, 14, r=2, fill=fill)
-        label = Label(f"{own}/{at}/term", wide / 2 - 0.5, 0, str(term) if term < 100 else "+")
-        x = left + place % across * wide
-        y = slot.y + place // across * LINE
-        yield Group(f"{own}/entry/{at}", x, y, (cell, label), label=f"[{at}] {text_of(log[at])}")
+        cell = Rect(f"{slot_id}/{index}/cell", 0, -7, cell_width - 1, 14, r=2, fill=fill)
+        label = Label(
+            f"{slot_id}/{index}/term", cell_width / 2 - 0.5, 0, str(term) if term < 100 else "+"
+        )
+        x = left + position % columns * cell_width
+        y = slot.y + position // columns * LINE
+        yield Group(
+            f"{slot_id}/entry/{index}",
+            x,
+            y,
+            (cell, label),
+            label=f"[{index}] {text_of(log[index])}",
+        )
 
 
-def _entries(node: Frozen, variable: str) -> list[Detail]:
+def _list_log_entries(node: Frozen, variable: str) -> list[Detail]:
     """Return a row for each of the last entries of a log, and nothing for any other variable."""
     entries = entries_of(node, variable) or []
     log = node.variables.get(variable, ())
-    listed = [at for at, _ in entries[-LISTED:]]
-    texts = item_texts([log[at] for at in listed])
+    indexes = [index for index, _ in entries[-LISTED:]]
+    texts = item_texts([log[index] for index in indexes])
     rows: list[Detail] = [
-        (f"{variable}[{at}]", text) for at, text in zip(listed, texts, strict=True)
+        (f"{variable}[{index}]", text) for index, text in zip(indexes, texts, strict=True)
     ]
     return [(variable, "…"), *rows] if len(entries) > LISTED else rows
 
 
-def _details(node: Frozen) -> tuple[Detail, ...]:
+def _list_details(node: Frozen) -> tuple[Detail, ...]:
     rows: list[Detail] = []
     for variable, text in node.texts.items():
         if not is_hidden(node, variable):
-            rows += _entries(node, variable) or [(variable, text)]
+            rows += _list_log_entries(node, variable) or [(variable, text)]
     rows.append((NAMES[TIMERS], text_in(node, TIMERS)))
     rows += [("", line) for line in text_in(node, CALLS).splitlines()]
     return tuple(rows)

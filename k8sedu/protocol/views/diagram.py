@@ -51,23 +51,23 @@ def list_undelivered(
     is lost. A lab lists its messages in the tray instead.
     """
     ends, losses = find_flight_ends(trace)
-    every: list[list[list[Frozen]]] = [[] for _ in rows]
-    needed: list[list[list[Frozen]]] = [[] for _ in rows]
+    all_lines: list[list[list[Frozen]]] = [[] for _ in rows]
+    essential_lines: list[list[list[Frozen]]] = [[] for _ in rows]
     if trace.parameters.is_lab:
-        return every
+        return all_lines
     for number, row in enumerate(rows):
         groups: dict[tuple[str, str], list[Frozen]] = {}
         for message in _list_sent_messages(row):
             if {message.sender, message.to} <= layout.lanes.keys():
                 groups.setdefault((message.sender, message.message_kind), []).append(message)
         for group in groups.values():
-            if missing := [each for each in group if each.message not in ends]:
-                every[number].append(missing)
+            if missing := [message for message in group if message.message not in ends]:
+                all_lines[number].append(missing)
                 if missing == group or missing[0].message in losses:
-                    needed[number].append(missing)
-    if len(rows) + sum(map(len, every)) <= count:
-        return every
-    return [lines[: count // 3] for lines in needed]  # the row itself must stay in view
+                    essential_lines[number].append(missing)
+    if len(rows) + sum(map(len, all_lines)) <= count:
+        return all_lines
+    return [lines[: count // 3] for lines in essential_lines]  # the row itself must stay in view
 
 
 def _list_sent_messages(row: Row) -> tuple[Frozen, ...]:
@@ -96,91 +96,101 @@ class Diagram:
     def shapes(self, now: int) -> Iterator[Shape]:
         """Yield the diagram as it is at a row."""
         first = bisect_left(self._first_lines, self._first_lines[now + 1] - self.count)
-        yield from self._lifelines(first, now)
+        yield from self._draw_lifelines(first, now)
         accents = {now: "orange", culprit(self.rows, now): "bad"}
         for number in range(first, now + 1):
             accent = MARK_COLORS.get(self.rows[number].mark, "")
             if not accent or accents.get(number) == "bad":
                 accent = accents.get(number, "")
-            yield from self._row(number, first, accent)
-            yield from self._draw_flights(number, self._y(number, first), self._step_indexes[now])
+            yield from self._draw_row(number, first, accent)
+            yield from self._draw_flights(
+                number, self._row_y(number, first), self._step_indexes[now]
+            )
 
-    def _y(self, number: int, first: int) -> float:
+    def _row_y(self, number: int, first: int) -> float:
         """Return the y of a row, when the diagram has scrolled to the row `first`."""
         return self.top + max(
             (self._first_lines[number] - self._first_lines[first] + 0.6) * self.pitch, 0
         )
 
-    def _lifelines(self, first: int, now: int) -> Iterator[Shape]:
+    def _draw_lifelines(self, first: int, now: int) -> Iterator[Shape]:
         for name, x in self.layout.lanes.items():
             if text := self.layout.titles.get(name):
                 yield Label(f"lane/{name}/name", x, self.top - 10, text, weight=600, label=name)
-            ups = [
+            statuses = [
                 (self.rows[number].step.expect_frame().nodes[name].status == "up", number)
                 for number in range(first, now + 1)
             ]
             # A new segment starts in each row in which the node goes down or comes up.
-            starts = [next(same) for _, same in groupby(ups, key=lambda each: each[0])]
-            edges = [self.top, *(self._y(number, first) for _, number in starts[1:]), self.bottom]
-            for at, (is_up, _) in enumerate(starts):
-                ends = x, edges[at], x, edges[at + 1]
+            starts = [
+                next(segment) for _, segment in groupby(statuses, key=lambda status: status[0])
+            ]
+            edges = [
+                self.top,
+                *(self._row_y(number, first) for _, number in starts[1:]),
+                self.bottom,
+            ]
+            for index, (is_up, _) in enumerate(starts):
+                ends = x, edges[index], x, edges[index + 1]
                 role = "line" if is_up else "bad"
-                yield Line(f"lane/{name}/{at}", *ends, stroke=role, dashed=not is_up, layer=-2)
+                yield Line(f"lane/{name}/{index}", *ends, stroke=role, dashed=not is_up, layer=-2)
 
-    def _row(self, number: int, first: int, accent: str) -> Iterator[Shape]:
+    def _draw_row(self, number: int, first: int, accent: str) -> Iterator[Shape]:
         """Yield a row. The current step has an accent, and so does the one that broke a rule."""
         row = self.rows[number]
-        own = f"row/{number}"
-        y = self._y(number, first)
+        row_id = f"row/{number}"
+        y = self._row_y(number, first)
         time_us = clock_us(self.trace, row.step)
         if self.layout.left and time_us is not None and not row.skipped:
-            yield muted_right(f"{own}/time", self.layout.left - 4, y, _time(time_us))
+            yield muted_right(f"{row_id}/time", self.layout.left - 4, y, _format_time(time_us))
         if row.skipped or not row.step.actor or row.step.kind == "violation":
-            yield from self._banner(own, row, y)
+            yield from self._draw_banner(row_id, row, y)
         elif row.step.kind in MESSAGES:
-            yield from self._message(own, row, self._origin(row, first), y, accent)
+            yield from self._draw_message(row_id, row, self._find_sent_y(row, first), y, accent)
         else:
-            yield from self._sign(own, row, y, accent)
+            yield from self._draw_local_event(row_id, row, y, accent)
 
-    def _origin(self, row: Row, first: int) -> float:
+    def _find_sent_y(self, row: Row, first: int) -> float:
         """Return the y at which a message was sent: between two rows if its step has none."""
         index = row.step.detail.sent_in
         number = bisect_left(self._step_indexes, index)
-        above = 0 if self._step_indexes[number] == index else self.pitch / 2
-        return max(self._y(number, first) - above, self.top)
+        offset = 0 if self._step_indexes[number] == index else self.pitch / 2
+        return max(self._row_y(number, first) - offset, self.top)
 
-    def _banner(self, own: str, row: Row, y: float) -> Iterator[Shape]:
+    def _draw_banner(self, row_id: str, row: Row, y: float) -> Iterator[Shape]:
         """Yield a step that concerns all nodes."""
         if row.step.kind == "start":
             for name, x in self.layout.lanes.items():
-                yield Circle(f"{own}/{name}", x, y, 3, fill="muted")
+                yield Circle(f"{row_id}/{name}", x, y, 3, fill="muted")
             return
         left = self.layout.left + 2
-        wide = self.layout.form.width - left - 2
+        width = self.layout.form.width - left - 2
         is_bad = row.step.kind in ("violation", "partition") and not row.skipped
         fill = "tint:bad" if is_bad else "wash:blue"
-        yield Rect(f"{own}/band", left, y - 9, wide, 18, r=4, fill=fill, layer=1)
-        text = _first_that_fits(findings(row), (wide - 12) / BOLD)
-        yield Label(f"{own}/text", left + wide / 2, y, text, weight=600, layer=2)
+        yield Rect(f"{row_id}/band", left, y - 9, width, 18, r=4, fill=fill, layer=1)
+        text = _first_that_fits(findings(row), (width - 12) / BOLD)
+        yield Label(f"{row_id}/text", left + width / 2, y, text, weight=600, layer=2)
 
-    def _message(self, own: str, row: Row, sent_y: float, y: float, accent: str) -> Iterator[Shape]:
+    def _draw_message(
+        self, row_id: str, row: Row, sent_y: float, y: float, accent: str
+    ) -> Iterator[Shape]:
         detail = row.step.detail
-        start = self.layout.lanes[detail.sender]
+        start_x = self.layout.lanes[detail.sender]
         x = self.layout.lanes[row.step.actor]
         is_lost = row.step.kind != "deliver"
         role = accent or "blue"
-        if start == x:
+        if start_x == x:
             # A message to the node itself would hide on its lifeline.
-            start = min(start + 24, self.layout.column - 4)
-        side = 1 if x > start else -1
+            start_x = min(start_x + 24, self.layout.column - 4)
+        direction = 1 if x > start_x else -1
         if is_lost:
-            x -= side * 14
+            x -= direction * 14
             role = "bad"
-            yield Icon(f"{own}/lost", x, y, "cross", size=13, fill=role)
+            yield Icon(f"{row_id}/lost", x, y, "cross", size=13, fill=role)
         tooltip = f"{detail.sender} → {row.step.actor}: {message_text(detail, is_named=True)}"
-        ends = start, sent_y, x, y
+        ends = start_x, sent_y, x, y
         yield Line(
-            f"{own}/arrow",
+            f"{row_id}/arrow",
             *ends,
             stroke=role,
             width=2.5 if accent else 1.3,
@@ -189,41 +199,48 @@ class Diagram:
             layer=-1,
             label=tooltip,
         )
-        yield from self._words(own, row, message_text(detail), (x, y), accent)
+        yield from self._draw_label(row_id, row, message_text(detail), (x, y), accent)
 
-    def _sign(self, own: str, row: Row, y: float, accent: str) -> Iterator[Shape]:
-        icon, words = SIGNS[row.step.kind]
+    def _draw_local_event(self, row_id: str, row: Row, y: float, accent: str) -> Iterator[Shape]:
+        icon, templates = SIGNS[row.step.kind]
         x = self.layout.lanes[row.step.actor]
         role = accent or "muted"
-        yield Circle(f"{own}/disc", x, y, 8, fill="paper")
-        yield Icon(f"{own}/icon", x, y, icon, fill="bad" if icon == "bolt" else role)
+        yield Circle(f"{row_id}/disc", x, y, 8, fill="paper")
+        yield Icon(f"{row_id}/icon", x, y, icon, fill="bad" if icon == "bolt" else role)
         times = f" ×{row.times}" if row.times > 1 else ""
-        text = Words(*(each.format(n=row.step.actor, **row.step.detail) + times for each in words))
-        yield from self._words(own, row, text, (x, y), accent)
+        text = Words(
+            *(
+                template.format(n=row.step.actor, **row.step.detail) + times
+                for template in templates
+            )
+        )
+        yield from self._draw_label(row_id, row, text, (x, y), accent)
 
-    def _words(
-        self, own: str, row: Row, text: str | Words, at: tuple[float, float], accent: str
+    def _draw_label(
+        self, row_id: str, row: Row, text: str | Words, position: tuple[float, float], accent: str
     ) -> Iterator[Shape]:
         """Yield a row's label and the node's new state in the column beside the lifelines."""
-        x, y = at
+        x, y = position
         left = self.layout.column
         right = self.layout.form.width - 2
-        room = right - left
+        width = right - left
         if left - x > 20:
-            yield Line(f"{own}/guide", x + 10, y, left - 4, y, width=1, dashed=True, layer=-2)
-        if row.mark and widest(headline(row)) <= room - 4:
-            place = left - 3, y - 9, room + 3, 18
-            yield Rect(f"{own}/ground", *place, r=4, fill=f"tint:{accent}")
-            yield Label(f"{own}/text", left, y, headline(row), anchor="start")
+            yield Line(f"{row_id}/guide", x + 10, y, left - 4, y, width=1, dashed=True, layer=-2)
+        if row.mark and widest(headline(row)) <= width - 4:
+            bounds = left - 3, y - 9, width + 3, 18
+            yield Rect(f"{row_id}/ground", *bounds, r=4, fill=f"tint:{accent}")
+            yield Label(f"{row_id}/text", left, y, headline(row), anchor="start")
             return
         state = new_state(row) or answer_in(row)
-        rest = room - widest(state, weight=600) - 8
-        if state and rest >= min(widest(text), room / 2):
-            room = rest
+        remaining_width = width - widest(state, weight=600) - 8
+        if state and remaining_width >= min(widest(text), width / 2):
+            width = remaining_width
             fill = "text:bad" if accent == "bad" else "ink"
-            yield Label(f"{own}/state", right, y, state, anchor="end", fill=fill, weight=600)
+            yield Label(f"{row_id}/state", right, y, state, anchor="end", fill=fill, weight=600)
         fill = f"text:{accent}" if accent else "ink"
-        yield Label(f"{own}/text", left, y, _fitted(row, text, room), anchor="start", fill=fill)
+        yield Label(
+            f"{row_id}/text", left, y, _fit_label(row, text, width), anchor="start", fill=fill
+        )
 
     def _draw_flights(self, number: int, y: float, index: int) -> Iterator[Shape]:
         """Yield the messages of a row that have not arrived by the step with this index."""
@@ -231,25 +248,25 @@ class Diagram:
         lanes = self.layout.lanes
         lines: dict[int, int] = {}
         for line, group in enumerate(self._undelivered[number], 1):
-            lines |= {each.message: line for each in group}
+            lines |= {message.message: line for message in group}
             yield self._label_flight(group, y + line * self.pitch, index)
         for message in _list_sent_messages(row):
             has_ended = self._ends.get(message.message, index + 1) <= index
             if has_ended or not {message.sender, message.to} <= lanes.keys():
                 continue
-            own = f"sent/{message.message}"
-            start = lanes[message.sender]
-            x = lanes[message.to] + (12 if lanes[message.to] <= start else -12)
+            arrow_id = f"sent/{message.message}"
+            start_x = lanes[message.sender]
+            x = lanes[message.to] + (12 if lanes[message.to] <= start_x else -12)
             end_x = min(x, self.layout.column - 8)
             end_y = y + lines.get(message.message, 0.6) * self.pitch
             is_lost = self._is_lost(message, index)
             if is_lost:
-                yield Icon(f"{own}/lost", end_x, end_y, "cross", size=13, fill="bad")
+                yield Icon(f"{arrow_id}/lost", end_x, end_y, "cross", size=13, fill="bad")
             tooltip = f"{message.sender} → {message.to}: {message_text(message, is_named=True)}"
-            ends = start, y, end_x, end_y
+            ends = start_x, y, end_x, end_y
             stroke = "bad" if is_lost else "muted"
             yield Line(
-                own,
+                arrow_id,
                 *ends,
                 stroke=stroke,
                 width=1,
@@ -264,27 +281,27 @@ class Diagram:
 
     def _label_flight(self, group: list[Frozen], y: float, index: int) -> Label:
         message = group[0]
-        if any(each.arguments != message.arguments for each in group):
+        if any(member.arguments != message.arguments for member in group):
             message = message.evolve(arguments=())
-        is_lost = all(self._is_lost(each, index) for each in group)
-        fate = Words("lost", "丢失") if is_lost else Words("in flight", "在途")
+        is_lost = all(self._is_lost(member, index) for member in group)
+        status = Words("lost", "丢失") if is_lost else Words("in flight", "在途")
         left = self.layout.column
-        label = message_label(message, self.layout.form.width - left - widest(fate) - 16)
-        text = say("{x}: {fate}", "{x}：{fate}", x=label, fate=fate)
+        label = message_label(message, self.layout.form.width - left - widest(status) - 16)
+        text = say("{x}: {fate}", "{x}：{fate}", x=label, fate=status)
         fill = "text:bad" if is_lost else "muted"
         return Label(f"sent/{message.message}/text", left, y, text, anchor="start", fill=fill)
 
 
-def _first_that_fits(texts: Sequence[Words], room: float) -> Words:
-    fitting = (text for text in texts if widest(text) <= room)
-    return next(fitting, fit(texts[-1], room))
+def _first_that_fits(texts: Sequence[Words], width: float) -> Words:
+    fitting = (text for text in texts if widest(text) <= width)
+    return next(fitting, fit(texts[-1], width))
 
 
-def _fitted(row: Row, text: str | Words, room: float) -> str | Words:
-    return message_label(row.step.detail, room) if row.step.kind in MESSAGES else fit(text, room)
+def _fit_label(row: Row, text: str | Words, width: float) -> str | Words:
+    return message_label(row.step.detail, width) if row.step.kind in MESSAGES else fit(text, width)
 
 
-def _time(time_us: int) -> str:
+def _format_time(time_us: int) -> str:
     if time_us < 1_000_000:
         return f"{time_us // 1000} ms"
     return f"{time_us / 1e6:.2f} s" if time_us < 99_000_000 else f"{time_us // 1_000_000} s"

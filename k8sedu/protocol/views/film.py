@@ -94,26 +94,28 @@ def film(
     Raises:
         FilmError: the run is not that of a protocol, or lacks the variables or the times.
     """
-    chosen = [variables] if isinstance(variables, str) else variables
-    _check(trace, chosen)
+    variable_names = [variables] if isinstance(variables, str) else variables
+    _check_arguments(trace, variable_names)
     trace = apply_formats(trace)
     steps = trace.between(round(start_ms * 1000), _end_us(trace, end_ms) + 1)
     if not steps:
         raise FilmError(f"the run has no steps between {start_ms} and {end_ms or 'its last'} ms.")
     rows = rows_of(trace, steps, every_step=every_step, keeps=is_milestone)
-    reel = Reel(trace, rows, families_of(trace, rows, chosen), title or _title(trace))
+    builder = Reel(
+        trace, rows, families_of(trace, rows, variable_names), title or _choose_title(trace)
+    )
     if any(both(advice)) and rows[-1].step.kind == "violation":
-        reel.captions[-1] = with_advice(reel.captions[-1], advice)
-    page_frames = tuple(reel.frames(PAGE))
-    phone_frames = LazyFrames(len(rows), lambda: reel.frames(PHONE))
-    slides = None if trace.parameters.is_lab else reel.short()
+        builder.captions[-1] = with_advice(builder.captions[-1], advice)
+    page_frames = tuple(builder.frames(PAGE))
+    phone_frames = LazyFrames(len(rows), lambda: builder.frames(PHONE))
+    slides = None if trace.parameters.is_lab else builder.short()
     return Document(
-        title=reel.title,
+        title=builder.title,
         frames=page_frames,
         phone=phone_frames,
         lecture=slides,
-        marks=tuple(reel.marks()),
-        jumps=tuple(reel.jumps()),
+        marks=tuple(builder.marks()),
+        jumps=tuple(builder.jumps()),
         legend=LEGEND,
         source=trace.parameters.source,
         pace="step",
@@ -141,11 +143,11 @@ class Reel:
         self.story = {point.place: point.full_caption for point in choose_steps([*points])}
         # Without a clock, the number of a row is its place on the scrubber.
         is_timed = trace.parameters.is_timed
-        self.times = [row.step.time_us if is_timed else at for at, row in enumerate(rows)]
+        self.times = [row.step.time_us if is_timed else index for index, row in enumerate(rows)]
 
     def frames(self, form: Form, numbers: Sequence[int] | None = None) -> Iterator[Frame]:
         """Yield the frames of these rows, or of all rows, in one form."""
-        diagram, form = self._diagram(form)
+        diagram, form = self._build_diagram(form)
         if numbers is None:
             numbers = range(len(self.rows))
         for number in numbers:
@@ -153,7 +155,7 @@ class Reel:
             # The player pauses at the first frame of each kind, so each message is its own kind.
             name = step.detail.get("message_kind") or step.detail.get("timer")
             kind = f"{step.kind} {name}" if name and not self.trace.parameters.is_lab else step.kind
-            scene = self._scene(number, diagram, form)
+            scene = self._draw_scene(number, diagram, form)
             yield Frame(
                 time_us=self.times[number],
                 kind=kind,
@@ -171,102 +173,108 @@ class Reel:
         """Yield the marks of the faults and of the violation."""
         for time_us, row in zip(self.times, self.rows, strict=True):
             if row.step.kind in MARKS:
-                words = headline(row)
-                yield Mark(time_us, MARKS[row.step.kind], Words(*(cut(t, 32) for t in words)))
+                label = headline(row)
+                yield Mark(time_us, MARKS[row.step.kind], Words(*(cut(text, 32) for text in label)))
 
     def jumps(self) -> Iterator[Jump]:
         """Yield the button that goes to the next step at which a node enters a new state."""
-        steps = tuple(at for at, row in enumerate(self.rows) if new_state(row))
+        steps = tuple(index for index, row in enumerate(self.rows) if new_state(row))
         if steps:
             yield Jump(Words("next state change", "下一次状态变化"), steps, Words("state", "状态"))
 
-    def _diagram(self, form: Form) -> tuple[Diagram, Form]:
+    def _build_diagram(self, form: Form) -> tuple[Diagram, Form]:
         """Return the diagram of one form, and the form with the height that the film needs."""
         layout = layout_of(self.trace, self.rows, self.families, form)
-        tray = 0.0
+        tray_px = 0.0
         # Besides its rows, a diagram needs a margin of 4 px and 0.3 rows (see `Diagram.pitch`).
         fitting_rows = int((TALLEST[form.name] - layout.bottom - 4) / ROW - 0.3)
-        count = max(fitting_rows, FEWEST_ROWS)
+        row_count = max(fitting_rows, FEWEST_ROWS)
         if self.trace.parameters.is_lab:
-            tray = tray_height([row.step.expect_frame() for row in self.rows], form.width)
-            count = max(min(count - int(tray / ROW), LAB_ROWS), FEWEST_ROWS)
+            tray_px = tray_height([row.step.expect_frame() for row in self.rows], form.width)
+            row_count = max(min(row_count - int(tray_px / ROW), LAB_ROWS), FEWEST_ROWS)
         else:
-            extra = sum(map(len, list_undelivered(self.trace, self.rows, layout, count)))
-            count = min(count, max(len(self.rows) + extra, FEWEST_ROWS))
-        bottom = layout.bottom + 4 + (count + 0.3) * ROW
-        if not tray:
-            roomy = layout.bottom + 4 + (count + 0.3) * 1.5 * ROW
-            bottom = max(bottom, SLIDE.height if form is SLIDE else min(roomy, PAGE.height))
-        diagram = Diagram(self.trace, self.rows, layout, count=count, bottom=bottom)
-        return diagram, form._replace(height=round(bottom + tray))
+            extra_lines = sum(map(len, list_undelivered(self.trace, self.rows, layout, row_count)))
+            row_count = min(row_count, max(len(self.rows) + extra_lines, FEWEST_ROWS))
+        bottom = layout.bottom + 4 + (row_count + 0.3) * ROW
+        if not tray_px:
+            stretched_bottom = layout.bottom + 4 + (row_count + 0.3) * 1.5 * ROW
+            bottom = max(
+                bottom, SLIDE.height if form is SLIDE else min(stretched_bottom, PAGE.height)
+            )
+        diagram = Diagram(self.trace, self.rows, layout, count=row_count, bottom=bottom)
+        return diagram, form._replace(height=round(bottom + tray_px))
 
-    def _scene(self, number: int, diagram: Diagram, form: Form) -> Scene:
+    def _draw_scene(self, number: int, diagram: Diagram, form: Form) -> Scene:
         row = self.rows[number]
-        shapes = [*self._cards(number, diagram), *diagram.shapes(number)]
+        shapes = [*self._draw_cards(number, diagram), *diagram.shapes(number)]
         if self.trace.parameters.is_lab:
             shapes += tray_shapes(row.step.expect_frame(), form.width, diagram.bottom)
-        words = self.captions[number]
+        text = self.captions[number]
         if form.name == "slide":
-            words = self.story.get(number, words)
+            text = self.story.get(number, text)
         time_us = clock_us(self.trace, row.step)
         subtitle = "" if time_us is None else f"{time_us / 1000:,.0f} ms"
-        return form.scene(shapes, caption=words, title=self.title, subtitle=subtitle)
+        return form.scene(shapes, caption=text, title=self.title, subtitle=subtitle)
 
-    def _cards(self, number: int, diagram: Diagram) -> Iterator[Shape]:
+    def _draw_cards(self, number: int, diagram: Diagram) -> Iterator[Shape]:
         nodes = self.rows[number].step.expect_frame().nodes
         for name, card in diagram.layout.cards.items():
             yield from name_shapes(card)
-            yield card_shape(name, nodes[name], card, self._accents(number, name))
+            yield card_shape(name, nodes[name], card, self._choose_accents(number, name))
 
-    def _accents(self, number: int, name: str) -> Accents:
+    def _choose_accents(self, number: int, name: str) -> Accents:
         """Return what to highlight on a node's card: its changes, and its part in a violation."""
         step = self.rows[number].step
         cause = culprit(self.rows, number)
         row = self.rows[number if cause < 0 else cause]
         is_acting = name == row.step.actor and not row.skipped
-        marked = tuple(changed(row, name)) if is_acting else ()
+        changed_variables = tuple(changed(row, name)) if is_acting else ()
         words = re.findall(r"[\w-]+", step.detail.detail[0]) if step.kind == "violation" else []
         is_culprit = is_acting and cause >= 0
         if name not in words and not is_culprit:
-            return Accents("orange" if is_acting else None, marked)
+            return Accents("orange" if is_acting else None, changed_variables)
         # A plain word, such as "term", may just be a part of the sentence.
-        blamed = tuple(word for word in words if "_" in word or word in marked)
+        blamed = tuple(word for word in words if "_" in word or word in changed_variables)
         calls = step.expect_frame().nodes[name].calls
-        answered = [at - len(calls) for at, call in enumerate(calls) if "answer" in call]
+        answered = [index - len(calls) for index, call in enumerate(calls) if "answer" in call]
         if is_culprit and answer_in(row):
-            return Accents("bad", marked, (*blamed, CALLS), answered[-1])
+            return Accents("bad", changed_variables, (*blamed, CALLS), answered[-1])
         is_waiting = step.detail.kind == "progress" and len(answered) < len(calls)
-        return Accents("bad", marked, (*blamed, CALLS) if is_waiting else blamed)
+        return Accents("bad", changed_variables, (*blamed, CALLS) if is_waiting else blamed)
 
 
-def _check(trace: object, variables: Sequence[str] | None) -> None:
+def _check_arguments(trace: object, variables: Sequence[str] | None) -> None:
     if not isinstance(trace, Trace) or trace.system != "protocol":
-        got = f"a run of {trace.system}" if isinstance(trace, Trace) else type(trace).__name__
-        raise FilmError(f"got {got}, expected a counterexample or a run of a protocol.")
+        description = (
+            f"a run of {trace.system}" if isinstance(trace, Trace) else type(trace).__name__
+        )
+        raise FilmError(f"got {description}, expected a counterexample or a run of a protocol.")
     nodes = trace[-1].expect_frame().nodes.values()
-    known = dict.fromkeys(variable for node in nodes for variable in node.texts)
+    available = dict.fromkeys(variable for node in nodes for variable in node.texts)
     for variable in variables or ():
-        if variable not in known:
-            raise FilmError(f"no node has the variable {variable!r}, expected {', '.join(known)}.")
+        if variable not in available:
+            raise FilmError(
+                f"no node has the variable {variable!r}, expected {', '.join(available)}."
+            )
 
 
 def _end_us(trace: Trace, end_ms: float | None) -> int:
     return trace.duration_us if end_ms is None else round(end_ms * 1000)
 
 
-def _title(trace: Trace) -> Words:
+def _choose_title(trace: Trace) -> Words:
     if any(trace.parameters.title):
         return Words(*trace.parameters.title)
     if trace.parameters.is_lab:
         return Words("Protocol lab", "协议实验")
-    end = violation_of(trace)
-    if end is None:
+    violation = violation_of(trace)
+    if violation is None:
         count = len(trace.parameters.names)
         return Words(f"A run of {plural(count, 'node')}", f"{count} 个节点的一次运行")
-    if end.detail.kind not in ("invariant", "progress"):
+    if violation.detail.kind not in ("invariant", "progress"):
         return Words("A run in which the code fails", "一次代码出错的运行")
-    if len(rule_of(end).en) <= TITLE_RULE:
-        return say("Violated: “{rule}”", "违反：“{rule}”", rule=rule_of(end))
-    if end.detail.kind == "invariant":
+    if len(rule_of(violation).en) <= TITLE_RULE:
+        return say("Violated: “{rule}”", "违反：“{rule}”", rule=rule_of(violation))
+    if violation.detail.kind == "invariant":
         return Words("A run that violates an invariant", "一次违反不变式的运行")
     return Words("A run that makes no progress", "一次没有进展的运行")

@@ -121,18 +121,20 @@ class Family(NamedTuple):
 def families_of(trace: Trace, rows: Sequence[Row], variables: Sequence[str] | None) -> list[Family]:
     """Return the nodes to draw by class, with the given variables or the important ones."""
     classes: dict[str, list[str]] = {}
-    for name in _cast(trace, rows):
+    for name in _select_nodes(trace, rows):
         classes.setdefault(trace.parameters.nodes[name].kind, []).append(name)
-    everyone = trace.parameters.names
-    labels = label_names(everyone, min(NARROW, 400 / len(everyone)), weight=600)
+    all_names = trace.parameters.names
+    labels = label_names(all_names, min(NARROW, 400 / len(all_names)), weight=600)
     families = []
     for names in classes.values():
         order = in_order(rows, names)
         if variables is None:
             ranked = important(trace, rows, names)
         else:
-            ranked = [each for each in (*variables, CALLS) if each in order]
-        states = dict.fromkeys(row.step.expect_frame().nodes[n] for row in rows for n in names)
+            ranked = [variable for variable in (*variables, CALLS) if variable in order]
+        states = dict.fromkeys(
+            row.step.expect_frame().nodes[name] for row in rows for name in names
+        )
         families.append(Family(names, ranked, order, states=list(states), labels=labels))
     return families
 
@@ -145,30 +147,41 @@ def layout_of(trace: Trace, rows: Sequence[Row], families: list[Family], form: F
 
 
 def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form: Form) -> Layout:
-    names = [name for name in trace.parameters.names if any(name in f.names for f in families)]
+    names = [
+        name for name in trace.parameters.names if any(name in family.names for family in families)
+    ]
     if form.name == "phone":
-        fewest = 3 if len(names) < 8 else 2
+        min_count = 3 if len(names) < 8 else 2
         # A lab needs the room for its tray.
-        max_count = fewest if trace.parameters.is_lab else 6
-        counts = range(max_count, fewest - 1, -1)
-        layouts = [_stacked(names, families, form, most) for most in counts]
-        return next((each for each in layouts if each.bottom <= STACK), layouts[-1])
+        max_count = min_count if trace.parameters.is_lab else 6
+        line_counts = range(max_count, min_count - 1, -1)
+        layouts = [_stack_cards(names, families, form, max_lines) for max_lines in line_counts]
+        return next((layout for layout in layouts if layout.bottom <= STACK), layouts[-1])
     has_clock = any(clock_us(trace, row.step) is not None for row in rows)
     left = CLOCK if has_clock else 0
-    families = [each._replace(ranked=each.ranked[: MOST_LINES[form.name]]) for each in families]
-    wished = sum(_wishes(families, None).values()) + GAP * (len(names) + 1)
+    families = [
+        family._replace(ranked=family.ranked[: MOST_LINES[form.name]]) for family in families
+    ]
+    preferred_width = sum(_measure_cards(families, None).values()) + GAP * (len(names) + 1)
     largest = max(families, key=lambda family: len(family.names))
-    is_long = len(names) >= TABLE and len(names) - len(largest.names) <= 3
-    if is_long and wished > form.width and form.name == "page" and len(names) < 2 * TABLE:
-        return _with_lanes(names, _table(largest, families, form.width), form, left)
-    cards = _side_by_side(names, families, form, left)
+    suits_table = len(names) >= TABLE and len(names) - len(largest.names) <= 3
+    if (
+        suits_table
+        and preferred_width > form.width
+        and form.name == "page"
+        and len(names) < 2 * TABLE
+    ):
+        return _add_named_lifelines(
+            names, _place_as_table(largest, families, form.width), form, left
+        )
+    cards = _place_side_by_side(names, families, form, left)
     lanes = {name: card.box.x + min(STEM, card.box.w / 2) for name, card in cards.items()}
     return Layout(
         form,
         cards,
         lanes,
         left,
-        bottom=_bottom(cards),
+        bottom=_find_bottom_edge(cards),
         column=max(lanes.values()) + 2 * STEM,
         titles={},
     )
@@ -183,36 +196,36 @@ def lines_of(text: str, slot: Slot) -> tuple[str, ...]:
     """
     if slot.variable == CALLS:
         return tuple(fit(line, slot.w) for line in text.splitlines()[-slot.lines :])
-    room = slot.w - slot.indent
-    if text_width(text) > room and text.startswith("{") and text.endswith("}"):
-        line = _compact(text[1:-1], room)
-        whole = slot.w * slot.lines - slot.indent
-        text = line if text_width(line) <= room else _compact(text[1:-1], whole)
-    if text_width(text) > room and text.isupper() and text.isalpha():
+    first_width = slot.w - slot.indent
+    if text_width(text) > first_width and text.startswith("{") and text.endswith("}"):
+        line = _compact_items(text[1:-1], first_width)
+        total_width = slot.w * slot.lines - slot.indent
+        text = line if text_width(line) <= first_width else _compact_items(text[1:-1], total_width)
+    if text_width(text) > first_width and text.isupper() and text.isalpha():
         text = text.lower()  # the name of an enum's member, such as FOLLOWER
-    if slot.lines == 1 or text_width(text) <= room:
-        return (fit(text[:80], room),)
-    first = wrap(text, room)[0]
-    if slot.indent and (text_width(first) > room or text_width(text) <= slot.w):
+    if slot.lines == 1 or text_width(text) <= first_width:
+        return (fit(text[:80], first_width),)
+    first = wrap(text, first_width)[0]
+    if slot.indent and (text_width(first) > first_width or text_width(text) <= slot.w):
         first = ""
-    rest = wrap(text[len(first) :].strip(), slot.w)
+    wrapped = wrap(text[len(first) :].strip(), slot.w)
 
     middle_count = slot.lines - 2
     # The last line takes all remaining text, and is cut off below.
-    kept = [*rest[:middle_count], " ".join(rest[middle_count:])]
-    return (fit(first, room), *(fit(line[:80], slot.w) for line in kept if line))
+    later_lines = [*wrapped[:middle_count], " ".join(wrapped[middle_count:])]
+    return (fit(first, first_width), *(fit(line[:80], slot.w) for line in later_lines if line))
 
 
-def _compact(items: str, room: float) -> str:
+def _compact_items(items: str, width: float) -> str:
     """Return the items of a dict or a set in less room. If the end will be cut off, the unusual
     values come first.
 
-    >>> _compact("n1: 0, n2: 0, n3: 0, n4: 7", 110), _compact("a: 0, b: 0, c: 7", 50)
+    >>> _compact_items("n1: 0, n2: 0, n3: 0, n4: 7", 110), _compact_items("a: 0, b: 0, c: 7", 50)
     ('n1–n3: 0, n4: 7', 'c: 7, a: 0, b: 0')
     """
-    ranges = _with_ranges(items)
+    ranges = _merge_into_ranges(items)
     dense = re.sub(r",(?=[\w–]+:)", " ", ranges.replace(": ", ":").replace(", ", ","))
-    fitting = [text for text in (items, ranges, dense) if text_width(text) <= room]
+    fitting = [text for text in (items, ranges, dense) if text_width(text) <= width]
     if fitting:
         return fitting[0]
     if not re.fullmatch(r"(\w+: [-\w]+(, |$))+", items):  # not a dict of simple values
@@ -222,21 +235,23 @@ def _compact(items: str, room: float) -> str:
     return ", ".join(map(": ".join, sorted(pairs, key=lambda pair: counts[pair[1]])))
 
 
-def _with_ranges(items: str) -> str:
+def _merge_into_ranges(items: str) -> str:
     """Join the items of consecutive nodes, if they have the same value or none.
 
-    >>> _with_ranges("n1, n3, n4, n5"), _with_ranges("n1: 2, n2: 2, n4: 2, n5: 1")
+    >>> _merge_into_ranges("n1, n3, n4, n5"), _merge_into_ranges("n1: 2, n2: 2, n4: 2, n5: 1")
     ('n1, n3–n5', 'n1–n2: 2, n4: 2, n5: 1')
     """
-    found = [_NUMBERED.fullmatch(item) for item in items.split(", ")]
-    parts = [each.groups("") for each in found if each]
-    if len(parts) < len(found):
+    matches = [_NUMBERED.fullmatch(item) for item in items.split(", ")]
+    parts = [match.groups("") for match in matches if match]
+    if len(parts) < len(matches):
         return items
     # Within a run of consecutive nodes, a node's number minus its index is constant.
-    keys = [(stem, int(number) - at, value) for at, (stem, number, value) in enumerate(parts)]
+    keys = [
+        (prefix, int(number) - index, value) for index, (prefix, number, value) in enumerate(parts)
+    ]
     texts = []
-    for (stem, _, value), run in groupby(zip(keys, parts, strict=True), key=lambda pair: pair[0]):
-        names = [stem + number for _, (_, number, _) in run]
+    for (prefix, _, value), run in groupby(zip(keys, parts, strict=True), key=lambda pair: pair[0]):
+        names = [prefix + number for _, (_, number, _) in run]
         span = names[0] if len(names) == 1 else f"{names[0]}–{names[-1]}"
         texts.append(span + value)
     return ", ".join(texts)
@@ -247,10 +262,10 @@ def entries_of(node: Frozen, variable: str) -> list[tuple[int, int]] | None:
     terms = terms_of(variable, node.variables.get(variable))
     if terms is None:
         return None
-    return [(at, term) for at, term in enumerate(terms) if at or term]
+    return [(index, term) for index, term in enumerate(terms) if index or term]
 
 
-def _cast(trace: Trace, rows: Sequence[Row]) -> list[str]:
+def _select_nodes(trace: Trace, rows: Sequence[Row]) -> list[str]:
     """Return the nodes to draw: all but the clients that take no part in a finished run."""
     active = {name for row in rows for name in (row.step.actor, row.step.detail.get("sender"))}
     nodes = rows[-1].step.expect_frame().nodes
@@ -274,8 +289,8 @@ def _lines_needed(node: Frozen, slot: Slot) -> int:
     if entries is not None:
         columns = max(int((slot.w - slot.indent) // CELL), 1)
         return min(math.ceil(len(entries) / columns), WRAPPED)
-    most = 2 * WRAPPED if slot.variable == CALLS else WRAPPED
-    return len(lines_of(text_in(node, slot.variable), slot._replace(lines=most)))
+    max_lines = 2 * WRAPPED if slot.variable == CALLS else WRAPPED
+    return len(lines_of(text_in(node, slot.variable), slot._replace(lines=max_lines)))
 
 
 def _name_width(variable: str) -> float:
@@ -283,109 +298,127 @@ def _name_width(variable: str) -> float:
     return widest(name) + PAD + 2 if name else 0
 
 
-def _head_width(family: Family) -> float:
+def _header_width(family: Family) -> float:
     return max(text_width(family.labels[name]) for name in family.names) * BOLD + 2 * PAD + 18
 
 
-def _bottom(cards: dict[str, Card]) -> float:
+def _find_bottom_edge(cards: dict[str, Card]) -> float:
     return max(card.box.y + card.box.h for card in cards.values())
 
 
-def _with_lanes(names: list[str], cards: dict[str, Card], form: Form, left: float) -> Layout:
+def _add_named_lifelines(
+    names: list[str], cards: dict[str, Card], form: Form, left: float
+) -> Layout:
     """Return a layout whose lifelines have names and stand close together."""
-    usual, pitch = LANES[form.name]
-    most = form.width * 0.6 - left
-    wishes = {name: text_width(name) * BOLD + 3 for name in names}
-    room = max(min(usual - left, pitch * len(names)), sum(wishes.values()))
+    default_width, pitch = LANES[form.name]
+    max_width = form.width * 0.6 - left
+    preferred = {name: text_width(name) * BOLD + 3 for name in names}
+    total_width = max(min(default_width - left, pitch * len(names)), sum(preferred.values()))
     lanes = {}
     x = left
-    shares = _shares(wishes, min(room, most))
+    shares = _share_fairly(preferred, min(total_width, max_width))
     titles = label_names(names, max(shares.values()) - 2, weight=600)
     for name in names:
         lanes[name] = x + shares[name] / 2
         x += shares[name]
     return Layout(
-        form, cards, lanes, left, bottom=_bottom(cards) + HEAD + 1, column=x + PAD, titles=titles
+        form,
+        cards,
+        lanes,
+        left,
+        bottom=_find_bottom_edge(cards) + HEAD + 1,
+        column=x + PAD,
+        titles=titles,
     )
 
 
 # -- a page or a slide -----------------------------------------------------------------------------
 
 
-def _side_by_side(
+def _place_side_by_side(
     names: list[str], families: list[Family], form: Form, left: float
 ) -> dict[str, Card]:
-    most = MOST_LINES[form.name]
-    room = form.width - LABELS - 3 * STEM - GAP * len(names)
+    max_lines = MOST_LINES[form.name]
+    available = form.width - LABELS - 3 * STEM - GAP * len(names)
     largest = max(families, key=lambda family: len(family.names))
-    wishes = _wishes(families, None)
-    is_crowded = sum(wishes[name] for name in names[:-1]) > room - left and len(largest.names) > 2
+    preferred = _measure_cards(families, None)
+    is_crowded = (
+        sum(preferred[name] for name in names[:-1]) > available - left and len(largest.names) > 2
+    )
     # The cards of a crowded family share one column of variable names, the gutter.
-    crowd = largest if is_crowded and _are_adjacent(largest.names, names) else None
-    gutter = min(max(map(_name_width, crowd.ranked), default=0), _MAX_NAME_WIDTH) if crowd else 0
+    crowded = largest if is_crowded and _are_adjacent(largest.names, names) else None
+    gutter = (
+        min(max(map(_name_width, crowded.ranked), default=0), _MAX_NAME_WIDTH) if crowded else 0
+    )
     # The times can go below the names of the variables.
-    x = max(left - gutter, 0) if crowd and crowd.names[0] == names[0] else left
-    widths = _divide_width(names, families, crowd, room - gutter - x)
+    x = max(left - gutter, 0) if crowded and crowded.names[0] == names[0] else left
+    widths = _divide_width(names, families, crowded, available - gutter - x)
     slots: dict[str, tuple[Slot, ...]] = {}
     for family in families:
-        wide = min(widths[family.names[0]], WIDEST) - 2 * PAD
-        slots |= dict.fromkeys(family.names, _column(family, wide, most, is_named=family != crowd))
-    high = max(
-        each[-1].y + (each[-1].lines - 0.5) * LINE if each else HEAD for each in slots.values()
+        width = min(widths[family.names[0]], WIDEST) - 2 * PAD
+        slots |= dict.fromkeys(
+            family.names,
+            _place_slots_in_column(family, width, max_lines, is_named=family != crowded),
+        )
+    height = max(
+        column[-1].y + (column[-1].lines - 0.5) * LINE if column else HEAD
+        for column in slots.values()
     )
     cards = {}
     for name in names:
-        own = gutter if crowd and name == crowd.names[0] else 0
-        wide = min(widths[name], WIDEST)
-        x += GAP + own
-        cards[name] = Card(Box(x, 2, wide, high + 4), slots[name], own)
+        card_gutter = gutter if crowded and name == crowded.names[0] else 0
+        width = min(widths[name], WIDEST)
+        x += GAP + card_gutter
+        cards[name] = Card(Box(x, 2, width, height + 4), slots[name], card_gutter)
         x += widths[name]
     return cards
 
 
 def _divide_width(
-    names: list[str], families: list[Family], crowd: Family | None, room: float
+    names: list[str], families: list[Family], crowded: Family | None, available: float
 ) -> dict[str, float]:
     """Return the width of each card. The last one needs no room, as it is above the labels."""
-    wishes = _wishes(families, crowd)
-    last = wishes.pop(names[-1])
-    narrow = max(NARROW, *map(_head_width, families))
-    least = sum(min(wish, narrow) for wish in wishes.values())
-    taken = min(max(least - room, 0), LABELS - FEWEST_LABELS)
-    room = min(room + taken, WIDEST * len(wishes))
-    widths = _shares(wishes, room) if wishes else {}
+    preferred = _measure_cards(families, crowded)
+    last_width = preferred.pop(names[-1])
+    min_width = max(NARROW, *map(_header_width, families))
+    min_total = sum(min(width, min_width) for width in preferred.values())
+    borrowed = min(max(min_total - available, 0), LABELS - FEWEST_LABELS)
+    available = min(available + borrowed, WIDEST * len(preferred))
+    widths = _share_fairly(preferred, available) if preferred else {}
     peer = next(family.names[0] for family in families if names[-1] in family.names)
-    return widths | {names[-1]: widths.get(peer, min(last, LABELS - taken))}
+    return widths | {names[-1]: widths.get(peer, min(last_width, LABELS - borrowed))}
 
 
-def _table(crowd: Family, families: list[Family], width: float) -> dict[str, Card]:
+def _place_as_table(crowded: Family, families: list[Family], width: float) -> dict[str, Card]:
     """Return a row for each node of the crowded family, and one more row for all other nodes."""
-    slots = _columns(crowd, _head_width(crowd), width - PAD)
+    slots = _place_slots_in_row(crowded, _header_width(crowded), width - PAD)
     cards: dict[str, Card] = {}
     y = LINE + 2
-    for name in crowd.names:
+    for name in crowded.names:
         cards[name] = Card(Box(2, y, width - 4, HEAD), slots, has_heading=not cards)
         y += HEAD + 2
-    others = {name: family for family in families if family is not crowd for name in family.names}
-    for at, (name, family) in enumerate(others.items()):
-        wide = (width - 4 + GAP) / len(others) - GAP
-        slots = _flow(family, _head_width(family), wide - PAD, 2)
-        cards[name] = Card(Box(2 + at * (wide + GAP), y, wide, _height(slots)), slots)
+    others = {name: family for family in families if family is not crowded for name in family.names}
+    for index, (name, family) in enumerate(others.items()):
+        card_width = (width - 4 + GAP) / len(others) - GAP
+        slots = _flow_slots(family, _header_width(family), card_width - PAD, 2)
+        cards[name] = Card(
+            Box(2 + index * (card_width + GAP), y, card_width, _card_height(slots)), slots
+        )
     return cards
 
 
-def _columns(family: Family, x: float, right: float) -> tuple[Slot, ...]:
+def _place_slots_in_row(family: Family, x: float, right: float) -> tuple[Slot, ...]:
     """Return slots side by side, for as many variables as are legible on one line."""
-    wishes: dict[str, float] = {}
-    least = 0.0
+    preferred: dict[str, float] = {}
+    min_total = 0.0
     for variable in family.ranked:
-        name = min(_name_width(variable), _MAX_NAME_WIDTH)
-        value = family.value_width(variable)
-        least += max(name, min(value, 110)) + 2 * GAP
-        if least > right - x:
+        name_width = min(_name_width(variable), _MAX_NAME_WIDTH)
+        value_width = family.value_width(variable)
+        min_total += max(name_width, min(value_width, 110)) + 2 * GAP
+        if min_total > right - x:
             break
-        wishes[variable] = max(name, min(value, WIDEST)) + 2 * GAP
-    shares = _shares(wishes, right - x) if wishes else {}
+        preferred[variable] = max(name_width, min(value_width, WIDEST)) + 2 * GAP
+    shares = _share_fairly(preferred, right - x) if preferred else {}
     slots = []
     for variable in sorted(shares, key=family.order.index):
         slots.append(Slot(variable, x, y=HEAD / 2, w=shares[variable] - 2 * GAP, indent=0))
@@ -393,43 +426,47 @@ def _columns(family: Family, x: float, right: float) -> tuple[Slot, ...]:
     return tuple(slots)
 
 
-def _are_adjacent(some: list[str], names: list[str]) -> bool:
-    return names.index(some[-1]) - names.index(some[0]) == len(some) - 1
+def _are_adjacent(subset: list[str], names: list[str]) -> bool:
+    return names.index(subset[-1]) - names.index(subset[0]) == len(subset) - 1
 
 
-def _wishes(families: list[Family], crowd: Family | None) -> dict[str, float]:
+def _measure_cards(families: list[Family], crowded: Family | None) -> dict[str, float]:
     """Return the preferred width of each card."""
-    wishes: dict[str, float] = {}
+    preferred: dict[str, float] = {}
     for family in families:
-        lines = (
-            family.value_width(each) + (0 if family is crowd else _name_width(each)) + 2 * PAD
-            for each in family.ranked
+        line_widths = (
+            family.value_width(variable)
+            + (0 if family is crowded else _name_width(variable))
+            + 2 * PAD
+            for variable in family.ranked
         )
-        wish = min(max([_head_width(family), *lines]), WIDEST)
-        wishes |= dict.fromkeys(family.names, wish)
-    return wishes
+        width = min(max([_header_width(family), *line_widths]), WIDEST)
+        preferred |= dict.fromkeys(family.names, width)
+    return preferred
 
 
-def _shares(wishes: dict[str, float], room: float) -> dict[str, float]:
+def _share_fairly(preferred: dict[str, float], available: float) -> dict[str, float]:
     """Divide a width: narrow items get what they prefer, and the others share the rest equally."""
-    spare = max(room - sum(wishes.values()), 0) / len(wishes)
+    spare = max(available - sum(preferred.values()), 0) / len(preferred)
     shares = {}
-    for done, name in enumerate(sorted(wishes, key=wishes.__getitem__)):
-        shares[name] = min(wishes[name] + spare, room / (len(wishes) - done))
-        room -= shares[name]
+    for index, name in enumerate(sorted(preferred, key=preferred.__getitem__)):
+        shares[name] = min(preferred[name] + spare, available / (len(preferred) - index))
+        available -= shares[name]
     return shares
 
 
-def _column(family: Family, wide: float, most: int, *, is_named: bool) -> tuple[Slot, ...]:
+def _place_slots_in_column(
+    family: Family, width: float, max_lines: int, *, is_named: bool
+) -> tuple[Slot, ...]:
     """Return one slot below the other. Lines that are left over go to the long values."""
-    spare = max(most - len(family.ranked), most // 5)
+    spare_lines = max(max_lines - len(family.ranked), max_lines // 5)
     slots = {}
     for variable in family.ranked:
-        indent = min(_name_width(variable), max(wide - 14, 0)) if is_named else 0
-        slot = Slot(variable, x=PAD, y=0, w=wide, indent=indent)
-        more = min(max(family.lines_needed(slot) - 1, 0), spare)
-        spare -= more
-        slots[variable] = slot._replace(lines=1 + more)
+        indent = min(_name_width(variable), max(width - 14, 0)) if is_named else 0
+        slot = Slot(variable, x=PAD, y=0, w=width, indent=indent)
+        extra_lines = min(max(family.lines_needed(slot) - 1, 0), spare_lines)
+        spare_lines -= extra_lines
+        slots[variable] = slot._replace(lines=1 + extra_lines)
     placed = []
     y = HEAD + LINE / 2
     for variable in sorted(slots, key=family.order.index):
@@ -441,37 +478,39 @@ def _column(family: Family, wide: float, most: int, *, is_named: bool) -> tuple[
 # -- a phone ---------------------------------------------------------------------------------------
 
 
-def _stacked(names: list[str], families: list[Family], form: Form, most: int) -> Layout:
-    left = max(map(_head_width, families))
+def _stack_cards(names: list[str], families: list[Family], form: Form, max_lines: int) -> Layout:
+    left = max(map(_header_width, families))
     slots: dict[str, tuple[Slot, ...]] = {}
     for family in families:
-        slots |= dict.fromkeys(family.names, _flow(family, left, form.width - 2 * PAD, most))
+        slots |= dict.fromkeys(
+            family.names, _flow_slots(family, left, form.width - 2 * PAD, max_lines)
+        )
     cards = {}
     y = 2.0
     for name in names:
-        cards[name] = Card(Box(2, y, form.width - 4, _height(slots[name])), slots[name])
+        cards[name] = Card(Box(2, y, form.width - 4, _card_height(slots[name])), slots[name])
         y += cards[name].box.h + 3
-    return _with_lanes(names, cards, form, 0)
+    return _add_named_lifelines(names, cards, form, 0)
 
 
-def _height(slots: Sequence[Slot]) -> float:
+def _card_height(slots: Sequence[Slot]) -> float:
     lowest = (slot.y + (slot.lines - 1) * LINE for slot in slots)
     return max(lowest, default=HEAD / 2) + HEAD / 2
 
 
-def _flow(family: Family, left: float, right: float, most: int) -> tuple[Slot, ...]:
+def _flow_slots(family: Family, left: float, right: float, max_lines: int) -> tuple[Slot, ...]:
     """Return slots like the words of a paragraph, each on the first line that has room."""
-    ends = [left] * most
+    line_ends = [left] * max_lines
     slots: list[Slot] = []
     for variable in family.ranked:
         indent = min(_name_width(variable), _MAX_NAME_WIDTH)
-        wide = min(indent + family.value_width(variable), WIDEST, right - left)
-        line = next((at for at, end in enumerate(ends) if end + wide <= right), None)
+        width = min(indent + family.value_width(variable), WIDEST, right - left)
+        line = next((index for index, end in enumerate(line_ends) if end + width <= right), None)
         if line is None:
             continue
-        slot = Slot(variable, x=ends[line], y=HEAD / 2 + line * LINE, w=wide, indent=indent)
+        slot = Slot(variable, x=line_ends[line], y=HEAD / 2 + line * LINE, w=width, indent=indent)
         if variable == CALLS and not slots:
-            slot = slot._replace(lines=max(min(family.lines_needed(slot), most), 1))
+            slot = slot._replace(lines=max(min(family.lines_needed(slot), max_lines), 1))
         slots.append(slot)
-        ends[line : line + slot.lines] = [slot.x + wide + 2 * GAP] * slot.lines
+        line_ends[line : line + slot.lines] = [slot.x + width + 2 * GAP] * slot.lines
     return tuple(slots)

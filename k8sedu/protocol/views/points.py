@@ -27,34 +27,34 @@ def is_milestone(row: Row) -> bool:
 
 def find_points(trace: Trace, rows: Sequence[Row], labels: Labels) -> Iterator[Point]:
     """Yield a point for each row that is not routine."""
-    for place, row in enumerate(rows):
-        if role := _find_role(rows, place):
+    for index, row in enumerate(rows):
+        if role := _find_role(rows, index):
             detail = row.step.detail
             event = detail.get("message_kind") or detail.get("timer") or ""
             topic = f"{row.step.kind} {event} {new_state(row)} {row.mark}"
-            words = labels.rewrite(_describe_row(trace, row, role))
-            short = Words(cut(words.en, SLIDE_CAPTION), cut(words.zh, SLIDE_CAPTION * 2 // 3))
-            yield Point(place, role, bold(short), topic)
+            caption = labels.rewrite(_describe_row(trace, row, role))
+            short = Words(cut(caption.en, SLIDE_CAPTION), cut(caption.zh, SLIDE_CAPTION * 2 // 3))
+            yield Point(index, role, bold(short), topic)
 
 
-def _find_role(rows: Sequence[Row], place: int) -> Role | None:
-    row = rows[place]
+def _find_role(rows: Sequence[Row], index: int) -> Role | None:
+    row = rows[index]
     if row.skipped:
         return None
     last = len(rows) - 1
-    if place == last:
+    if index == last:
         return "ending"
-    if place == 0:
+    if index == 0:
         return "opening"
     if row.is_line or row.step.kind not in ROUTINE:
         return "line"
     state = new_state(row).lower()
     if state in LEADERS:
         return "leader"
-    if is_milestone(row) or state not in CAMPAIGN or place == culprit(rows, last):
+    if is_milestone(row) or state not in CAMPAIGN or index == culprit(rows, last):
         return "outcome"
-    is_news = row.step.kind == "message_lost" or row.wording or row.step.detail.get("sent")
-    if is_news or (row.step.actor and changed(row, row.step.actor)):
+    is_notable = row.step.kind == "message_lost" or row.wording or row.step.detail.get("sent")
+    if is_notable or (row.step.actor and changed(row, row.step.actor)):
         return "detail"
     return None
 
@@ -66,10 +66,10 @@ def _describe_row(trace: Trace, row: Row, role: Role) -> Words:
         reasons = [findings(row)[0], *list_causes(trace, row.step)]
     elif role == "ending":
         reasons = [summarize_nodes(row.step)]
-    why = next((each for each in reasons if each != head and any(each)), None)
-    if why is None:
+    reason = next((text for text in reasons if text != head and any(text)), None)
+    if reason is None:
         return head
-    why = Words(*(text.rstrip(".。") for text in why))
-    whole = say("{head} — {why}", "{head}——{why}", head=head, why=why)
+    reason = Words(*(text.rstrip(".。") for text in reason))
+    combined = say("{head} — {why}", "{head}——{why}", head=head, why=reason)
     # The title or the banner also has the headline, so the reason gets the room.
-    return whole if len(whole.en) <= SLIDE_CAPTION or row.is_line else why
+    return combined if len(combined.en) <= SLIDE_CAPTION or row.is_line else reason

@@ -69,12 +69,17 @@ def apply_formats(trace: Trace) -> Trace:
     texts = dict(pair for step in trace for pair in step.expect_frame().get("arguments", ()))
 
     def rewrite(part: Frozen) -> Frozen:
-        new = {key: tuple(map(rewrite, part[key])) for key in ("sent", "in_flight") if key in part}
+        changes = {
+            key: tuple(map(rewrite, part[key])) for key in ("sent", "in_flight") if key in part
+        }
         if part.get("message") in texts:
-            new["arguments"] = texts[part.message]
-        return part.evolve(**new)
+            changes["arguments"] = texts[part.message]
+        return part.evolve(**changes)
 
-    steps = (s._replace(detail=rewrite(s.detail), frame=rewrite(s.expect_frame())) for s in trace)
+    steps = (
+        step._replace(detail=rewrite(step.detail), frame=rewrite(step.expect_frame()))
+        for step in trace
+    )
     return replace(trace, steps=tuple(steps)) if texts else trace
 
 
@@ -82,10 +87,12 @@ def find_flight_ends(trace: Trace) -> tuple[dict[int, int], dict[int, int]]:
     """Return the step at which each message first arrives or is recorded as lost, and the step at
     which a calm phase loses each of the others. Both are indexes by the number of the message.
     """
-    ends = {s.detail.message: s.index for s in reversed(trace.steps) if s.kind in MESSAGES}
+    ends = {
+        step.detail.message: step.index for step in reversed(trace.steps) if step.kind in MESSAGES
+    }
     losses = {}
     for calm in (step for step in trace if step.kind == "calm"):
-        for message in (each for step in trace for each in step.detail.get("sent", ())):
+        for message in (sent for step in trace for sent in step.detail.get("sent", ())):
             is_erased = message.sent_in < calm.index and not calm.detail.keeps_messages
             if message.message not in ends and (is_erased or message.to in calm.detail.down):
                 losses[message.message] = max(calm.index, message.sent_in)
@@ -103,16 +110,16 @@ def rows_of(
     rows = [Row(step, trace[max(step.index - 1, 0)]) for step in steps]
     for fault in read_faults(trace.parameters.get("faults", ()), "protocol"):
         if rows and steps[0].time_us <= fault.at_us <= steps[-1].time_us:
-            _place_line(rows, fault)
+            _mark_script_line(rows, fault)
     if not every_step and not trace.parameters.is_lab:
-        rows = _with_ticks_joined(trace, rows)
+        rows = _merge_timer_ticks(trace, rows)
     if every_step or len(rows) <= SHORT_RUN:
         return rows
-    chosen: list[Row] = []
+    visible_rows: list[Row] = []
     for is_routine, group in groupby(rows, key=lambda row: _is_routine(trace, row)):
         stretch = list(group)
-        chosen += _shorten_stretch(stretch, keeps) if is_routine else stretch
-    return chosen
+        visible_rows += _shorten_stretch(stretch, keeps) if is_routine else stretch
+    return visible_rows
 
 
 def clock_us(trace: Trace, step: Step) -> int | None:
@@ -120,23 +127,23 @@ def clock_us(trace: Trace, step: Step) -> int | None:
     return step.time_us if trace.parameters.is_timed else step.detail.get("clock_us")
 
 
-def _place_line(rows: list[Row], fault: Fault) -> None:
+def _mark_script_line(rows: list[Row], fault: Fault) -> None:
     """Mark the row that a line of the script has caused, or add one if the line left no step."""
     kind = RECORDED_AS.get(fault.kind, FAULTS[fault.kind].step or fault.kind)
-    for at, row in enumerate(rows):
+    for index, row in enumerate(rows):
         step = row.step
         is_same = (step.time_us, step.kind) == (fault.at_us, kind)
         if is_same and not row.is_line and fault.arguments.get("node") in (None, step.actor):
-            rows[at] = row._replace(is_line=True)
+            rows[index] = row._replace(is_line=True)
             return
-    at = bisect_right(rows, fault.at_us, hi=len(rows) - 1, key=lambda row: row.step.time_us)
-    before = rows[at].before
+    index = bisect_right(rows, fault.at_us, hi=len(rows) - 1, key=lambda row: row.step.time_us)
+    before = rows[index].before
     kind = "drop_next" if fault.kind == "drop_next" else "no_effect"
     detail = Frozen(fault.arguments | {"line": fault.format("protocol")})
     step = before._replace(time_us=fault.at_us, kind=kind, actor="", detail=detail)
-    rows.insert(at, Row(step, before, is_line=True))
+    rows.insert(index, Row(step, before, is_line=True))
     if kind == "drop_next":
-        _mark_next_loss(rows, detail, start=at + 1)
+        _mark_next_loss(rows, detail, start=index + 1)
 
 
 def _mark_next_loss(rows: list[Row], drop: Frozen, *, start: int) -> None:
@@ -150,15 +157,15 @@ def _mark_next_loss(rows: list[Row], drop: Frozen, *, start: int) -> None:
             return
 
 
-def _with_ticks_joined(trace: Trace, rows: list[Row]) -> list[Row]:
-    joined = rows[:1]
+def _merge_timer_ticks(trace: Trace, rows: list[Row]) -> list[Row]:
+    merged = rows[:1]
     for row in rows[1:]:
-        last = joined[-1]
+        last = merged[-1]
         if clock_us(trace, row.step) is None and _is_next_tick(last.step, row.step):
-            joined[-1] = last._replace(step=row.step, times=last.times + 1)
+            merged[-1] = last._replace(step=row.step, times=last.times + 1)
         else:
-            joined.append(row)
-    return joined
+            merged.append(row)
+    return merged
 
 
 def _is_next_tick(last: Step, step: Step) -> bool:
@@ -173,30 +180,33 @@ def _is_routine(trace: Trace, row: Row) -> bool:
     return row.step.kind in ROUTINE and not row.is_line and clock_us(trace, row.step) is not None
 
 
-def _shorten_stretch(stretch: list[Row], keeps: Callable[[Row], bool]) -> list[Row]:
-    rows = list(_without_repeats(stretch))
+def _shorten_stretch(stretch: list[Row], must_keep: Callable[[Row], bool]) -> list[Row]:
+    rows = list(_drop_repeats(stretch))
     if len(rows) <= HEAD + 2 * TAIL:
         return rows
-    chosen = rows[:HEAD]
-    for row in (*filter(keeps, rows[HEAD:-TAIL]), *stretch[-TAIL:]):
-        if skipped := row.before.index - chosen[-1].step.index:
-            chosen.append(Row(row.before, row.before, skipped=skipped))
-        chosen.append(row._replace(quiet=0))
-    return chosen
+    visible_rows = rows[:HEAD]
+    for row in (*filter(must_keep, rows[HEAD:-TAIL]), *stretch[-TAIL:]):
+        if skipped := row.before.index - visible_rows[-1].step.index:
+            visible_rows.append(Row(row.before, row.before, skipped=skipped))
+        visible_rows.append(row._replace(quiet=0))
+    return visible_rows
 
 
-def _without_repeats(rows: Sequence[Row]) -> Iterator[Row]:
-    seen: Counter[tuple[object, ...]] = Counter()
-    quiet = 0
+def _drop_repeats(rows: Sequence[Row]) -> Iterator[Row]:
+    counts: Counter[tuple[object, ...]] = Counter()
+    dropped_count = 0
     for number, row in enumerate(rows):
         if _is_quiet(row) and number < len(rows) - TAIL:
-            same = row.step.kind, *map(row.step.detail.get, ("message_kind", "arguments", "timer"))
-            seen[same] += 1
-            if seen[same] > REPEATS:
-                quiet += 1
+            signature = (
+                row.step.kind,
+                *map(row.step.detail.get, ("message_kind", "arguments", "timer")),
+            )
+            counts[signature] += 1
+            if counts[signature] > REPEATS:
+                dropped_count += 1
                 continue
-        yield row._replace(quiet=quiet)
-        quiet = 0
+        yield row._replace(quiet=dropped_count)
+        dropped_count = 0
 
 
 def _is_quiet(row: Row) -> bool:

@@ -43,26 +43,28 @@ class Chip(NamedTuple):
 
 def tray_height(frames: list[Frozen], width: float) -> float:
     """Return the room that the fullest tray of a film needs."""
-    lines = (line + 1 for frame in frames for _, _, line, _ in _placed(frame, width))
+    lines = (line + 1 for frame in frames for _, _, line, _ in _place_chips(frame, width))
     return HEAD + min(max([2, *lines]), MOST_LINES) * PITCH
 
 
 def tray_shapes(frame: Frozen, width: float, top: float) -> Iterator[Shape]:
     """Yield the tray of a frame."""
     yield Line("tray/edge", 0, top + 1, width, top + 1, width=1)
-    placed = list(_placed(frame, width))
+    placed = list(_place_chips(frame, width))
     title = Words("Click a message or a timer", "点击一条消息或一个计时器")
     if not placed:
         title = Words("No messages in flight, and no timers", "没有在途消息，也没有计时器")
     yield muted_text("tray/title", 4, top + 13, title)
-    shown = [(chip, x, line, wide) for chip, x, line, wide in placed if line < MOST_LINES]
-    if len(shown) < len(placed):
-        more = say("{count} more", "还有 {count} 个", count=len(placed) - len(shown))
-        yield muted_right("tray/more", width - 4, top + 13, more)
-    for chip, x, line, wide in shown:
+    visible = [
+        (chip, x, line, chip_width) for chip, x, line, chip_width in placed if line < MOST_LINES
+    ]
+    if len(visible) < len(placed):
+        overflow = say("{count} more", "还有 {count} 个", count=len(placed) - len(visible))
+        yield muted_right("tray/more", width - 4, top + 13, overflow)
+    for chip, x, line, chip_width in visible:
         icon, role = LOOKS[chip.menu]
         box = Rect(
-            f"{chip.id}/box", 0, 0, wide, 24, r=12, fill=f"wash:{role}", stroke=role, width=1
+            f"{chip.id}/box", 0, 0, chip_width, 24, r=12, fill=f"wash:{role}", stroke=role, width=1
         )
         symbol = Icon(f"{chip.id}/icon", 13, 12, icon, size=12, fill=f"text:{role}")
         text = body_text(f"{chip.id}/text", 23, 12, chip.text)
@@ -70,7 +72,7 @@ def tray_shapes(frame: Frozen, width: float, top: float) -> Iterator[Shape]:
         yield Group(chip.id, x, y, (box, symbol, text), label=chip.label, menu=chip.menu)
 
 
-def _chips(frame: Frozen) -> Iterator[Chip]:
+def _list_chips(frame: Frozen) -> Iterator[Chip]:
     for name, node in frame.nodes.items():
         for timer in node.timers:
             label = say("fire {n}’s {t} timer", "触发 {n} 的 {t} 计时器", n=name, t=timer)
@@ -83,15 +85,15 @@ def _chips(frame: Frozen) -> Iterator[Chip]:
         yield Chip(f"message/{message.message}", menu, short_text, full_text)
 
 
-def _placed(frame: Frozen, width: float) -> Iterator[tuple[Chip, float, int, float]]:
+def _place_chips(frame: Frozen, width: float) -> Iterator[tuple[Chip, float, int, float]]:
     """Yield each chip with its x, its line and its width."""
     x = 2.0
     line = 0
-    for chip in _chips(frame):
+    for chip in _list_chips(frame):
         text = fit(chip.text[:60], min(width - 44, 230))
-        wide = text_width(text) + 37
-        if x + wide > width:
+        chip_width = text_width(text) + 37
+        if x + chip_width > width:
             x = 2.0
             line += 1
-        yield chip._replace(text=text), x, line, wide
-        x += wide + 4
+        yield chip._replace(text=text), x, line, chip_width
+        x += chip_width + 4

@@ -62,20 +62,24 @@ def new_state(row: Row) -> str:
     name = row.step.actor
     if name not in nodes or nodes[name].status == "down":
         return ""
-    states = (each for each in changed(row, name) if _is_state(nodes[name], each, nodes))
+    states = (
+        variable for variable in changed(row, name) if _is_state(nodes[name], variable, nodes)
+    )
     return text_in(nodes[name], next(states, ""))
 
 
 def find_state(nodes: Frozen, name: str) -> str:
     """Return "down" or "paused", or else the state of a node, such as "leader", if it has one."""
     node = nodes[name]
-    states = (text for each, text in node.texts.items() if _is_state(node, each, nodes))
+    states = (text for variable, text in node.texts.items() if _is_state(node, variable, nodes))
     return str(next(states, "") if node.status == "up" else node.status)
 
 
 def answer_in(row: Row) -> str:
     """Return the answer that a client gets in a row, after an arrow, or nothing."""
-    answers = (text for _, what, text in row.step.detail.get("calls", ()) if what == "returned")
+    answers = (
+        text for _, call_kind, text in row.step.detail.get("calls", ()) if call_kind == "returned"
+    )
     return next((f"→ {text}" for text in answers), "")
 
 
@@ -87,11 +91,11 @@ def terms_of(variable: str, value: Any) -> tuple[int, ...] | None:
     """
     if LOGS.isdisjoint(variable.lower().split("_")) or not isinstance(value, tuple):
         return None
-    terms = tuple(map(_term, value))
+    terms = tuple(map(_read_term, value))
     return terms if all(type(term) is int and term >= 0 for term in terms) else None
 
 
-def _term(entry: Any) -> Any:
+def _read_term(entry: Any) -> Any:
     if isinstance(entry, Frozen):
         return entry.get("term")
     if entry is None:
@@ -118,36 +122,40 @@ def culprit(rows: Sequence[Row], now: int) -> int:
 def important(trace: Trace, rows: Sequence[Row], names: Sequence[str]) -> list[str]:
     """Return the variables to show for nodes of one class, the most important first."""
     nodes = rows[0].step.expect_frame().nodes
-    end = violation_of(trace)
-    read = end.detail.reads if end else ()
-    if end and end.detail.kind == "progress":
-        read = (*read, TIMERS)
+    violation = violation_of(trace)
+    read_by_rule = violation.detail.reads if violation else ()
+    if violation and violation.detail.kind == "progress":
+        read_by_rule = (*read_by_rule, TIMERS)
     durable = trace.parameters.nodes[names[0]].durable
-    varying = dict(_varying(rows, names))
-    shown = {*read, *durable, *varying, *_settings(trace, nodes, names)}
+    last_changes = dict(_iter_changes(rows, names))
+    relevant = {*read_by_rule, *durable, *last_changes, *_iter_always_shown(trace, nodes, names)}
 
     def rank(variable: str) -> tuple[bool, bool, bool, int]:
         node = rows[-1].step.expect_frame().nodes[names[0]]
         is_log = terms_of(variable, node.variables.get(variable)) is not None
-        is_first = is_log or variable == CALLS or _is_state(nodes[names[0]], variable, nodes)
+        is_essential = is_log or variable == CALLS or _is_state(nodes[names[0]], variable, nodes)
         # Of the other variables, those that changed last are the closest to the violation.
-        is_other = end and not (is_first or variable in read or variable in durable)
-        lateness = varying.get(variable, 0) if is_other else 0
-        return not is_first, variable not in read, variable not in durable, -lateness
+        is_other = violation and not (
+            is_essential or variable in read_by_rule or variable in durable
+        )
+        last_change = last_changes.get(variable, 0) if is_other else 0
+        return not is_essential, variable not in read_by_rule, variable not in durable, -last_change
 
-    return sorted((each for each in in_order(rows, names) if each in shown), key=rank)
+    return sorted(
+        (variable for variable in in_order(rows, names) if variable in relevant), key=rank
+    )
 
 
 def in_order(rows: Sequence[Row], names: Sequence[str]) -> list[str]:
     """Return everything that the cards of these nodes can show, in the order of their code."""
     nodes = [row.step.expect_frame().nodes[name] for row in rows for name in names]
-    own = dict.fromkeys(variable for node in nodes for variable in node.texts)
+    variables = dict.fromkeys(variable for node in nodes for variable in node.texts)
     if any(node.calls for node in nodes):
-        return [*own, CALLS]
-    return [*own, TIMERS] if any(node.timers for node in nodes) else list(own)
+        return [*variables, CALLS]
+    return [*variables, TIMERS] if any(node.timers for node in nodes) else list(variables)
 
 
-def _varying(rows: Sequence[Row], names: Sequence[str]) -> Iterator[tuple[str, int]]:
+def _iter_changes(rows: Sequence[Row], names: Sequence[str]) -> Iterator[tuple[str, int]]:
     """Yield each change as the variable and the index of its step."""
     yield CALLS, 0
     for row in rows:
@@ -158,7 +166,7 @@ def _varying(rows: Sequence[Row], names: Sequence[str]) -> Iterator[tuple[str, i
                     yield variable, row.step.index
 
 
-def _settings(trace: Trace, nodes: Frozen, names: Sequence[str]) -> Iterator[str]:
+def _iter_always_shown(trace: Trace, nodes: Frozen, names: Sequence[str]) -> Iterator[str]:
     """Yield the variables that are worth showing even if they have not changed."""
     for name in names:
         for variable, value in nodes[name].variables.items():
