@@ -1,9 +1,10 @@
 """Pick wrong choices so that comparing the four choices does not reveal the right one.
 
 Most misconceptions err in a fixed direction. With the same three in every variant, the answer would
-always be, say, the second smallest number. So only the trap is always offered. The other two are
-picked against the shortcuts that have worked best in the variants so far: a fixed rank by length,
-resemblance or value, or a fixed offset from another choice.
+always be, say, the second smallest number. So only the *trap*, the most tempting misconception, is
+always offered. The other two are misconceptions or *slips*, such as an off-by-one error. They are
+picked to defeat the guessing *shortcuts* that have worked best in the variants so far: a fixed rank
+by length, resemblance or value, or a fixed offset from another choice.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from k8sedu.language import LANGUAGES, Words, in_language
 from k8sedu.quiz.model import CHOICES, Choice, Question
 
 CANDIDATES = 20
-"""The most sets of choices that are compared for one question."""
+"""The maximum number of sets of choices that are compared for one question."""
 POINTS = 12
 """What a right guess earns. One to four tied choices share it without a remainder."""
 SLIP_COST = 100
@@ -33,6 +34,7 @@ def add_distractors(
 
     `trap` is the value of the wrong choice that every variant offers; by default, the first.
     """
+    # Reversed, so that the first of several choices with the same value wins.
     mistakes = {choice.value: choice for choice in reversed(wrong)}
     used = {asked.right.value, *mistakes}
     main = mistakes.pop(wrong[0].value if trap is None else trap)
@@ -56,15 +58,16 @@ class Balance:
 
     def __init__(self, random: Random) -> None:
         self._random = random
-        self._leads: dict[object, int] = defaultdict(int)
+        self._advantages: dict[object, int] = defaultdict(int)
 
     def pick_choices(self, asked: Question) -> Question:
         """Return the question with its trap and two more of its distractors, if it has any."""
         if not asked.mistakes:
             return asked
         # Without a warm-up, the first variant of every exam would have the same pattern.
-        for _ in range(0 if self._leads else self._random.randint(4, 9)):
-            self._pick_best(asked)
+        if not self._advantages:
+            for _ in range(self._random.randint(4, 9)):
+                self._pick_best(asked)
         return self._pick_best(asked)
 
     def _pick_best(self, asked: Question) -> Question:
@@ -73,23 +76,23 @@ class Balance:
         candidates = []
         for pair in self._random.sample(pairs, min(CANDIDATES, len(pairs))):
             choices = (asked.right, trap, *pair)
-            leads = {at: self._leads[at] + gain for at, gain in _gains(choices)}
-            cost = sum(max(leads[at], 0) ** 2 - max(self._leads[at], 0) ** 2 for at in leads)
+            leads = {at: self._advantages[at] + gain for at, gain in _gains(choices)}
+            # Only shortcuts that beat guessing count, and the square penalizes the best ones most.
+            cost = sum(max(leads[at], 0) ** 2 - max(self._advantages[at], 0) ** 2 for at in leads)
             cost += SLIP_COST * sum(choice not in mistakes for choice in pair)
             candidates.append((cost, choices, leads))
         _, choices, leads = min(candidates, key=lambda candidate: candidate[0])
-        self._leads.update(leads)
+        self._advantages.update(leads)
         return replace(asked, choices=choices)
 
 
 def _gains(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
     """Yield each shortcut with what it earns beyond a blind guess, if the first choice is right."""
     values = [one.value if isinstance(one.value, tuple) else (one.value,) for one in choices]
-    measures: list[list[Any]] = [
-        [len(in_language(choice.text, "en")) for choice in choices],
-        [sum(len(set(one) ^ set(other)) for other in values) for one in values],
-        [() if None in value else value for value in values],
-    ]
+    lengths = [len(in_language(choice.text, "en")) for choice in choices]
+    distances = [sum(len(set(one) ^ set(other)) for other in values) for one in values]
+    sortable_values = [() if None in value else value for value in values]
+    measures: list[list[Any]] = [lengths, distances, sortable_values]
     if all(value and isinstance(value[-1], int) for value in values):
         for end in (0, -1):
             numbers = [value[end] for value in values]
@@ -103,4 +106,7 @@ def _gains(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
 
 
 def _gain(picks: list[bool]) -> int:
-    return POINTS * picks[0] // sum(picks) - POINTS // CHOICES
+    """Return how much better it is to guess among the picked choices than among all of them."""
+    includes_answer = picks[0]
+    expected_points = POINTS // picks.count(True) if includes_answer else 0
+    return expected_points - POINTS // CHOICES

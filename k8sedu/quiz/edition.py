@@ -28,7 +28,7 @@ class Entry(NamedTuple):
 
 
 class Edition(NamedTuple):
-    """What a writer needs."""
+    """A quiz in one language: the input for writing a PDF, Moodle or Canvas file."""
 
     topic: Topic
     variants: tuple[Variant, ...]

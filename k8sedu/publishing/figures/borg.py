@@ -30,17 +30,13 @@ def crowded() -> Trace:
         Machine(f"m{number}", Resources.of(cpu="8", memory="32Gi", gpu="2"))
         for number in range(1, 5)
     ]
+    index_request = Resources.of(cpu="3", memory="6Gi")
+    train_request = Resources.of(cpu="2", memory="8Gi", gpu="1")
+    search_request = Resources.of(cpu="4", memory="8Gi")
     jobs = [
-        Job("index", "ann", Resources.of(cpu="3", memory="6Gi"), tasks=6, priority=110),
-        Job("train", "eve", Resources.of(cpu="2", memory="8Gi", gpu="1"), tasks=4, priority=100),
-        Job(
-            "search",
-            "bob",
-            Resources.of(cpu="4", memory="8Gi"),
-            tasks=3,
-            priority=300,
-            arrival_ms=3_000,
-        ),
+        Job("index", "ann", index_request, tasks=6, priority=110),
+        Job("train", "eve", train_request, tasks=4, priority=100),
+        Job("search", "bob", search_request, tasks=3, priority=300, arrival_ms=3_000),
     ]
     extras = {"search": {"ports": 2}, "index": {"ports": 1}}
     return borg.simulate(

@@ -47,7 +47,8 @@ def _box(box: Box) -> Iterator[Shape]:
 
 def _arrow(start: Box, end: Box, verb: str) -> Iterator[Shape]:
     """Yield a labeled arrow between two neighbors in a row or a column."""
-    (x1, y1), (x2, y2) = start.center, end.center
+    x1, y1 = start.center
+    x2, y2 = end.center
     dx = (end.column - start.column) * (BOX_WIDTH / 2 + 4)
     dy = (end.row - start.row) * (BOX_HEIGHT / 2 + 4)
     name = f"{start.name}/{end.name}"
@@ -68,7 +69,7 @@ def _diagram(title: str, caption: str, arrows: Sequence[tuple[Box, str, Box]]) -
 
 
 def parts() -> str:
-    """Draw how the things that the manual names come from one another."""
+    """Draw how the concepts of the manual derive from one another."""
     script = Box(0, 0, "Script", ("what happens when:", "at 900ms crash leader"))
     run = Box(1, 0, "Run", ("every step", "of one simulation"), is_key=True)
     view = Box(2, 0, "View", ("one aspect of the run,", "such as its terms"))

@@ -46,12 +46,13 @@ def swap() -> Trace:
 
 def _picture(kind: str, place: str, origin: str, title: Words, language: str) -> str:
     """Draw the first moment in the example when a packet from this origin reaches this place."""
-    step = next(
+    arrivals = (
         step
         for step in peers()
-        if step.kind == kind
-        and (step.detail.place, step.detail.origin) == (place, origin)
-        and (step.detail.container == "peer1" or not step.detail.container)
+        if step.kind == kind and (step.detail.place, step.detail.origin) == (place, origin)
+    )
+    step = next(
+        step for step in arrivals if step.detail.container == "peer1" or not step.detail.container
     )
     frame = views.film(peers()).frames[step.index]
     return still(frame.scene, frame.time_us, title=title, language=language)

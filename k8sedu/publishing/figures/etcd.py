@@ -54,8 +54,9 @@ def trees(language: str) -> str:
     """Draw both trees after a dozen changes and a compaction, and the path of a read at an earlier
     revision.
     """
+    _, commands = SCENES["read"]
     return _picture(
-        SCENES["read"][1], Words("Two trees: where a value lives", "两棵树：值存放在哪里"), language
+        commands, Words("Two trees: where a value lives", "两棵树：值存放在哪里"), language
     )
 
 
@@ -159,11 +160,40 @@ def _revision(response: Any) -> str:
 
 
 def _value(response: Any) -> str:
-    return (
-        f"{response.kvs[0].value.decode()} (mod_revision {response.kvs[0].mod_revision})"
-        if response.kvs
-        else "–"
+    if not response.kvs:
+        return "–"
+    pair = response.kvs[0]
+    return f"{pair.value.decode()} (mod_revision {pair.mod_revision})"
+
+
+def _describe_deletion(response: Any) -> Words:
+    revision = _revision(response)
+    return Words(
+        f"{response.deleted} deleted, {revision}", f"删除 {response.deleted} 个，{revision}"
     )
+
+
+def _describe_count(response: Any) -> Words:
+    return Words(f"{response.count} key", f"{response.count} 个键")
+
+
+def _describe_branch(response: Any) -> Words:
+    branch = "then" if response.succeeded else "else"
+    revision = _revision(response)
+    return Words(f"{branch} ran, {revision}", f"执行 {branch}，{revision}")
+
+
+def _describe_grant(response: Any) -> Words:
+    return Words(f"granted for {response.TTL} s", f"授予 {response.TTL} 秒")
+
+
+def _describe_renewal(response: Any) -> Words:
+    return Words(f"{response.TTL} s again", f"重新 {response.TTL} 秒")
+
+
+def _describe_revocation(response: Any) -> Words:
+    revision = _revision(response)
+    return Words(f"its key is deleted, {revision}", f"键已删除，{revision}")
 
 
 def _key_cards(server: etcd.Server) -> Iterator[Card]:
@@ -172,14 +202,7 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
         _call(server, "put key1 value1", _revision),
         _call(server, "put key1 value2", _revision),
         _call(server, "put key2 bar", _revision),
-        _call(
-            server,
-            "delete key2",
-            lambda response: Words(
-                f"{response.deleted} deleted, {_revision(response)}",
-                f"删除 {response.deleted} 个，{_revision(response)}",
-            ),
-        ),
+        _call(server, "delete key2", _describe_deletion),
     )
     yield Card(
         name="Put, Delete",
@@ -192,11 +215,7 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
         _call(server, "get key1", _value),
         _call(server, "get key1 at 2", _value),
         _call(server, "get key2 at 4", _value),
-        _call(
-            server,
-            "get key prefix",
-            lambda response: Words(f"{response.count} key", f"{response.count} 个键"),
-        ),
+        _call(server, "get key prefix", _describe_count),
     )
     yield Card(
         name="Range",
@@ -235,15 +254,8 @@ def _watched(server: etcd.Server) -> tuple[Call, ...]:
 
 def _other_cards(server: etcd.Server) -> Iterator[Card]:
     """Return the cards for transactions, leases, and the whole store."""
-
-    def branch(response: Any) -> Words:
-        return Words(
-            f"{'then' if response.succeeded else 'else'} ran, {_revision(response)}",
-            f"执行 {'then' if response.succeeded else 'else'}，{_revision(response)}",
-        )
-
     txns = tuple(
-        _call(server, line, branch)
+        _call(server, line, _describe_branch)
         for line in (
             "txn if mod key1 = 3 then put key1 v3",
             "txn if mod key1 = 3 then put key1 v4",
@@ -258,24 +270,10 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         calls=txns,
     )
     leases = (
-        _call(
-            server,
-            "grant 7 10",
-            lambda response: Words(f"granted for {response.TTL} s", f"授予 {response.TTL} 秒"),
-        ),
+        _call(server, "grant 7 10", _describe_grant),
         _call(server, "put /nodes/a up lease 7", _revision),
-        _call(
-            server,
-            "keep_alive 7",
-            lambda response: Words(f"{response.TTL} s again", f"重新 {response.TTL} 秒"),
-        ),
-        _call(
-            server,
-            "revoke 7",
-            lambda response: Words(
-                f"its key is deleted, {_revision(response)}", f"键已删除，{_revision(response)}"
-            ),
-        ),
+        _call(server, "keep_alive 7", _describe_renewal),
+        _call(server, "revoke 7", _describe_revocation),
     )
     yield Card(
         name="Lease",
@@ -284,12 +282,11 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         route="/v3/lease/grant",
         calls=leases,
     )
+    compaction = _call(
+        server, "compact 5", lambda _: Words("discards revisions before 5", "5 之前的历史可以丢弃")
+    )
     rest = (
-        _call(
-            server,
-            "compact 5",
-            lambda _: Words("discards revisions before 5", "5 之前的历史可以丢弃"),
-        ),
+        compaction,
         Call("hash_kv", f"{server.store.hash_kv().hash:08x}"),
         Call("status", f"revision {server.store.revision}"),
     )

@@ -47,18 +47,19 @@ def cell() -> scheduler.Cluster:
         ("batch-1", "n5", "500m", "1Gi", 0),
         ("train-0", "n4", "1", "1Gi", 0),
     ]
-    pods = [
-        builders.pod(
+    pods = []
+    for index, (name, node, cpu, memory, priority) in enumerate(running):
+        labels = {"app": name.split("-")[0]}
+        pod = builders.pod(
             name,
             node=node,
             cpu=cpu,
             memory=memory,
             priority=priority,
-            labels={"app": name.split("-")[0]},
-            started_ms=1_000 * n,
+            labels=labels,
+            started_ms=1_000 * index,
         )
-        for n, (name, node, cpu, memory, priority) in enumerate(running)
-    ]
+        pods.append(pod)
     return scheduler.Cluster(
         [*nodes, *pods, builders.budget("keep-web", {"app": "web"}, allowed=0)]
     )

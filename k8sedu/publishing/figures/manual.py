@@ -78,7 +78,7 @@ def moving_walkthrough(language: str) -> str:
 
 
 def _takeover() -> Trace:
-    """Return the run that grows through the guide to Python."""
+    """Return the run that the Python guide uses throughout."""
     return raft.simulate("at 900ms crash leader", seed=7)
 
 

@@ -85,15 +85,10 @@ def telling_steps(document: Document) -> list[int]:
     steps: list[int] = []
     for kind in wanted:
         start = steps[-1] + 1 if steps else 0
-        first_step = next(
-            (
-                step
-                for step in range(start, len(document.frames))
-                if document.frames[step].kind == kind
-            ),
-            None,
-        )
-        steps += [first_step] if first_step is not None else []
+        for step in range(start, len(document.frames)):
+            if document.frames[step].kind == kind:
+                steps.append(step)
+                break
     return steps
 
 

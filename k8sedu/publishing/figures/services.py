@@ -9,6 +9,7 @@ from random import Random
 
 from k8sedu.kube.api import manifest
 from k8sedu.kube.proxy import MODES, Packet, ProxyCluster, ProxyNode, Walk, route, views
+from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, titled
 from k8sedu.stage.rendering.svg import still
 
@@ -65,14 +66,14 @@ def balancing(language: str) -> str:
     inside = _asked(node, services.pod("client").status.pod_ip, ("10.96.12.7", 80), 600, seed=1)
     outside = _asked(node, "203.0.113.9", (node.settings.node_ip, 30080), 399, seed=2)
     scene = views.balancing_scene(inside, outside, node, names=_names(services))
-    return still(scene, title=TITLES["balancing"][language == "zh"], language=language)
+    return still(scene, title=TITLES["balancing"].in_(language), language=language)
 
 
 def relation(language: str) -> str:
     """Draw a Service, its EndpointSlice and its Pods."""
     return still(
         views.service_scene(cluster(), "web"),
-        title=TITLES["relation"][language == "zh"],
+        title=TITLES["relation"].in_(language),
         language=language,
     )
 
@@ -85,7 +86,7 @@ def request(language: str) -> str:
     walk = route(packet, node, "iptables", rng=Random(5), with_misses=True)
     return still(
         views.packet_scene(walk, node, names=_names(services)),
-        title=TITLES["request"][language == "zh"],
+        title=TITLES["request"].in_(language),
         language=language,
     )
 
@@ -105,9 +106,9 @@ def modes(language: str) -> str:
 
 
 TITLES = {
-    "balancing": ("Service load balancing", "Service 的负载均衡"),
-    "relation": ("Service, endpoints and Pods", "Service、端点与 Pod 的关系"),
-    "request": ("One request finds its Pod", "一个请求如何找到它的 Pod"),
+    "balancing": Words("Service load balancing", "Service 的负载均衡"),
+    "relation": Words("Service, endpoints and Pods", "Service、端点与 Pod 的关系"),
+    "request": Words("One request finds its Pod", "一个请求如何找到它的 Pod"),
 }
 FIGURES: dict[str, Draw] = {
     "service-balancing.svg": titled(

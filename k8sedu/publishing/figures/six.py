@@ -31,7 +31,7 @@ def term_and_revision() -> str:
 
 
 def two_trees() -> str:
-    """Draw a read of the past, after a deletion and a compaction."""
+    """Draw a read at an earlier revision, after a deletion and a compaction."""
     return _last(etcd.views.play(etcd.run_commands(SCENES["read"][1])))
 
 

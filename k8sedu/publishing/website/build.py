@@ -11,8 +11,8 @@ runs only notebooks that have changed (`k8sedu.publishing.website.build_cache`).
 The start pages are written last, so they never list a lesson that an interrupted build has not
 written.
 
-With a shared `python.js` in the top folder, the laboratories of the site run in the reader's
-browser (`k8sedu.web.live`).
+With a shared `python.js` in the top folder, the labs of the site run in the reader's browser
+(`k8sedu.web.live`).
 
 Left out: a search function, because the contents fit on one screen.
 """
@@ -180,8 +180,11 @@ class Task(NamedTuple):
     notebook: Path
     site: Path
     around: Surroundings
+    """The navigation above and below the page."""
     targets: dict[str, str]
+    """The file name of each notebook → its page, for rewriting links."""
     measured: bool
+    """Whether a browser measures the slides."""
     host: Host = NOWHERE
 
     @property
@@ -191,9 +194,7 @@ class Task(NamedTuple):
 
     @property
     def key(self) -> str:
-        """Return the key of the page; see `kept.key_of`. If it has not changed, the existing page
-        is kept.
-        """
+        """Return the page's cache key. If it has not changed, the existing page is kept."""
         own = self.entry.own_source
         digests = map(digest, source.read(own).files().values() if own else ())
         return key_of(self.notebook, self._replace(notebook=Path(), site=Path()), *digests)
@@ -227,8 +228,8 @@ def build(
         course: the notebooks; by default the whole course.
         jobs: number of notebooks that run at once; by default one per processor.
         measured: whether a browser measures the slides.
-        python: the file in the site's folder with Python for the laboratories; without it, they are
-            shown as films.
+        python: the file in the site's folder with Python for the labs; without it, they are shown
+            as animations.
         address: the address of the site on the web, for its sitemap and its preview picture.
         compressed: whether to write a compressed copy of each file, for servers that send it.
         told: called with the number of finished notebooks and of all notebooks.
@@ -246,10 +247,10 @@ def build(
     keys = {task.name: task.key for task in tasks}
     remarks = {name: record.remarks(name, key) for name, key in keys.items()}
     changed = [task for task in tasks if remarks[task.name] is None]
-    told(len(tasks) - len(changed), len(tasks))
-    for done, (task, written) in enumerate(
-        zip(changed, _carried_out(changed, jobs), strict=True), start=len(tasks) - len(changed) + 1
-    ):
+    cached_count = len(tasks) - len(changed)
+    told(cached_count, len(tasks))
+    results = zip(changed, _carried_out(changed, jobs), strict=True)
+    for done, (task, written) in enumerate(results, start=cached_count + 1):
         record.add(task.name, keys[task.name], written.paths, written.remarks)
         remarks[task.name] = written.remarks
         told(done, len(tasks))
@@ -270,14 +271,10 @@ def build(
 def pages_of(course: Sequence[Entry]) -> list[str]:
     """Return the paths of the pages that `build` writes."""
     ready = [entry for entry in course if entry.file]
-    stems = [
-        "index",
-        "notes",
-        "glossary",
-        *(Path(file).stem for file in reference_pages.FILES),
-        *(entry.name for entry in ready if not entry.is_lecture),
-        *(f"slides/{entry.name}" for entry in ready),
-    ]
+    stems = ["index", "notes", "glossary"]
+    stems += [Path(file).stem for file in reference_pages.FILES]
+    stems += [entry.name for entry in ready if not entry.is_lecture]
+    stems += [f"slides/{entry.name}" for entry in ready]
     pages = [f"{folder_of(language)}{stem}.html" for language in LANGUAGES for stem in stems]
     return [*pages, *_redirects(course)]
 
@@ -304,7 +301,7 @@ def _write_redirects(folder: Path, course: Sequence[Entry], record: Record) -> l
 
 
 def write_python(folder: Path, pyodide: Path | None = None) -> str:
-    """Write Python for the laboratories of a site, unless an earlier build has already written the
+    """Write Python for the labs of a site, unless an earlier build has already written the
     same version. Return the name of its file.
 
     Args:
@@ -478,11 +475,11 @@ def surroundings(
         if not entry.own_source
     )
     middle = _link("index.html", f"k8sedu · {HOME.in_(language)}") + slides + services
-    bottom = (
-        _link(f"{before.name}.html", f"← {before.title.in_(language)}")
-        if before
-        else "<span></span>"
-    ) + (_link(f"{after.name}.html", f"{after.title.in_(language)} →") if after else "")
+    previous_link = "<span></span>"  # keeps the next link on the right
+    if before:
+        previous_link = _link(f"{before.name}.html", f"← {before.title.in_(language)}")
+    next_link = _link(f"{after.name}.html", f"{after.title.in_(language)} →") if after else ""
+    bottom = previous_link + next_link
     return Surroundings(
         _top(middle, f"{entry.name}.html", language), f'<nav class="bottom">{bottom}</nav>', targets
     )
@@ -502,31 +499,37 @@ def _link(target: str, text: str) -> str:
 
 
 def contents(course: Sequence[Entry], language: str, *, is_live: bool = False) -> str:
-    """Return the start page: something to try, the ways through the lessons, and the lectures."""
+    """Return the start page: something to try, the paths through the lessons, and the lectures."""
     pages = {entry.name for entry in course if entry.file and not entry.is_lecture}
-    lectures = "".join(
-        f"<li>{_link(f'slides/{entry.name}.html', entry.title.in_(language))}</li>"
-        for entry in course
-        if entry.is_lecture
-    )
-    for_class = f'<p>{EACH_HOUR.in_(language)}</p><ul class="class">{lectures}</ul>'
-    if not lectures:
-        for_class = f"<p>{EACH_LESSON.in_(language)}</p>"
-    body = (
-        f'<main class="contents">{front.opening(pages, language, is_live=is_live)}'
-        f"<h2>{LESSON_LIST.in_(language)}</h2>{_paths(course, language)}"
-        f"<h2>{reference_pages.TITLE.in_(language)}</h2>"
-        f"<p>{linked(reference_pages.links(language), _targets(course))}</p>"
-        f'<h2 id="class">{CLASS.in_(language)}</h2>{for_class}'
-        f"<p>{_link('notes.html', NOTES.in_(language))}</p>"
-        f"<p>{_link(GLOSSARY_PAGE, glossary.TITLE.in_(language))}</p></main>"
-    )
+    opening = front.opening(pages, language, is_live=is_live)
+    lessons = f"<h2>{LESSON_LIST.in_(language)}</h2>{_paths(course, language)}"
+    reference_links = linked(reference_pages.links(language), _targets(course))
+    references = f"<h2>{reference_pages.TITLE.in_(language)}</h2><p>{reference_links}</p>"
+    teaching = _render_teaching_section(course, language)
+    body = f'<main class="contents">{opening}{lessons}{references}{teaching}</main>'
     return whole(
         _top("<span>k8sedu</span>", "index.html", language) + body,
         title=f"k8sedu · {front.TITLE.in_(language)}",
         language=language,
         style=front.style(),
     )
+
+
+def _render_teaching_section(course: Sequence[Entry], language: str) -> str:
+    links = [
+        _link(f"slides/{entry.name}.html", entry.title.in_(language))
+        for entry in course
+        if entry.is_lecture
+    ]
+    if links:
+        items = "".join(f"<li>{link}</li>" for link in links)
+        slides = f'<p>{EACH_HOUR.in_(language)}</p><ul class="class">{items}</ul>'
+    else:
+        slides = f"<p>{EACH_LESSON.in_(language)}</p>"
+    heading = f'<h2 id="class">{CLASS.in_(language)}</h2>'
+    notes_link = _link("notes.html", NOTES.in_(language))
+    glossary_link = _link(GLOSSARY_PAGE, glossary.TITLE.in_(language))
+    return f"{heading}{slides}<p>{notes_link}</p><p>{glossary_link}</p>"
 
 
 def notes_page(course: Sequence[Entry], language: str) -> str:

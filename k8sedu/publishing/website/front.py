@@ -4,7 +4,7 @@ begin.
 The film is a recorded run in acts (`k8sedu.raft.views.election.outages`), so the button has an
 immediate effect, even on a phone, and nothing has to be loaded.
 
-Left out: choosing which server to stop. The laboratory in the first lesson offers this choice.
+Left out: choosing which server to stop. The lab in the first lesson offers this choice.
 """
 
 from __future__ import annotations
@@ -135,14 +135,12 @@ def opening(pages: Container[str], language: str, *, is_live: bool) -> str:
     items = (
         f"<li><b>{name.in_(language)}</b> {escape(text.in_(language))}</li>" for name, text in CAN
     )
-    can = f'<ul class="can">{"".join(items)}</ul>'
-    return (
-        f'<section class="opening" style="{colours}"><h1>{TITLE.in_(language)}</h1>'
-        f'<p class="lead">{LEAD.in_(language)}</p><div class="first"><div>{_film(language)}'
-        f'{_actions(pages, language)}</div><ul class="ways">{ways}</ul></div>'
-        f"{can if is_live else ''}</section>"
-        f'<script type="module">\n{_read("front.js")}</script>'
-    )
+    can = f'<ul class="can">{"".join(items)}</ul>' if is_live else ""
+    header = f'<h1>{TITLE.in_(language)}</h1><p class="lead">{LEAD.in_(language)}</p>'
+    demo = f"<div>{_film(language)}{_actions(pages, language)}</div>"
+    body = f'<div class="first">{demo}<ul class="ways">{ways}</ul></div>'
+    script = f'<script type="module">\n{_read("front.js")}</script>'
+    return f'<section class="opening" style="{colours}">{header}{body}{can}</section>{script}'
 
 
 def style() -> str:

@@ -23,7 +23,8 @@ from k8sedu.publishing.website.front import LEAD, TITLE
 PREVIEW = "preview.png"
 SITEMAP = "sitemap.xml"
 TEXTS = {".html", ".js", ".css", ".svg", ".xml"}
-WIDTH, HEIGHT = 1200, 630
+WIDTH = 1200
+HEIGHT = 630
 """The size of a preview picture, which messengers show without cropping."""
 
 SHEET = """<!doctype html><meta charset="utf-8"><style>

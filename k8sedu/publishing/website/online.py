@@ -64,8 +64,8 @@ def links(file: str, address: str) -> list[tuple[Words, str]]:
     """Return the name and the link for each service that can open a lesson.
 
     Args:
-        file: the lesson's path below the folder of the notebooks, with its number of today or its
-            former one.
+        file: the lesson's path below the folder of the notebooks, with its current or former
+            number.
         address: the address of the repository. Colab opens only notebooks on GitHub.
 
     >>> for name, link in links("01_raft_election.ipynb", "https://github.com/example/k8sedu"):
@@ -124,7 +124,8 @@ def changes(project: Path, address: str) -> Iterator[tuple[Path, str]]:
     lessons = (project / "notebooks").rglob("[0-9]*.ipynb")
     for path in [project / "README.md", *sorted(lessons)]:
         text = path.read_text(encoding="utf-8")
-        new = (readme_of if path.suffix == ".md" else lesson_of)(text, address)
+        rewrite = readme_of if path.suffix == ".md" else lesson_of
+        new = rewrite(text, address)
         if new != text:
             yield path, new
 

@@ -24,7 +24,7 @@ PAGE = """<!doctype html>
 
 
 def pages(names: Container[str], language: str) -> dict[str, str]:
-    """Return a former path in the folder of a language → the page that leads on from there.
+    """Return each former path in the folder of a language → the page that redirects from it.
 
     Args:
         names: the lessons on the site, such as "04_write_raft".

@@ -79,8 +79,8 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
     up = "../" * path.count("/")
     names = []
 
-    def written(content: bytes, kind: str) -> str:
-        name = f"{FOLDER}/{sha256(content).hexdigest()[:16]}.{kind}"
+    def written(content: bytes, extension: str) -> str:
+        name = f"{FOLDER}/{sha256(content).hexdigest()[:16]}.{extension}"
         file = site / name
         if not file.exists() or file.read_bytes() != content:
             file.parent.mkdir(parents=True, exist_ok=True)
@@ -99,16 +99,16 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
         start = START_MODULE.format(json.dumps({"type": "module", "textContent": found[1]}))
         return f'<script defer src="{written(start.encode(), "js")}"></script>'
 
-    def part(found: re.Match[str], kind: str, link: str) -> str:
-        is_chart = kind == "svg"
+    def part(found: re.Match[str], extension: str, link: str) -> str:
+        is_chart = extension == "svg"
         if len(found[1]) < (LEAST_PICTURE if is_chart else LEAST):
             return found[0]
         content = _shortened(base64.b64decode(found[1])) if is_chart else found[1].encode()
-        return link.format(written(content, kind))
+        return link.format(written(content, extension))
 
     page = PLAYER.sub(player, page)
     for pattern, kind, link in PARTS:
-        page = pattern.sub(partial(part, kind=kind, link=link), page)
+        page = pattern.sub(partial(part, extension=kind, link=link), page)
     page = MODULE.sub(link_module, page)
     return page, sorted(set(names))
 

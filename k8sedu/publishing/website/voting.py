@@ -77,7 +77,8 @@ class Poll(NamedTuple):
         """
         if not self.question.strip():
             raise VotingError("the question is empty")
-        if not 2 <= len(set(self.choices)) == len(self.choices) <= MOST_CHOICES:
+        has_duplicates = len(set(self.choices)) != len(self.choices)
+        if has_duplicates or not 2 <= len(self.choices) <= MOST_CHOICES:
             raise VotingError(
                 f"got {plural(len(self.choices), 'choice')} ({len(set(self.choices))} distinct),"
                 f" expected 2 to {MOST_CHOICES} distinct choices"
@@ -167,15 +168,18 @@ class Voting:
         data. Only the lecturer's page contains the key, and only a voter's page contains that vote.
         """
         code = self.language or language()
+        texts = {key: text.in_(code) for key, text in WORDS.items()}
+        address = self.phone_url.removeprefix("http://")
+        lecturer_key = self.key if is_lecturer else ""
         content = {
             "id": self.id,
             "question": self.poll.question,
             "choices": self.poll.choices,
             "chosen": self.votes.get(voter),
             "language": code,
-            "address": self.phone_url.removeprefix("http://"),
-            "key": self.key if is_lecturer else "",
-            "words": {key: text.in_(code) for key, text in WORDS.items()},
+            "address": address,
+            "key": lecturer_key,
+            "words": texts,
         }
         data = json.dumps(content, ensure_ascii=False).replace("<", "\\u003c")
         style = (
