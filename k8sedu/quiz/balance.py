@@ -37,13 +37,15 @@ def add_distractors(
     # Reversed, so that the first of several choices with the same value wins.
     mistakes = {choice.value: choice for choice in reversed(wrong)}
     used = {asked.right.value, *mistakes}
-    main = mistakes.pop(wrong[0].value if trap is None else trap)
-    slips = (*slips, *_miscounts(asked.right, main))
-    near = {one.value: one for one in slips if one.value not in used}
-    return replace(asked, mistakes=(main, *mistakes.values()), slips=tuple(near.values()))
+    trap_choice = mistakes.pop(wrong[0].value if trap is None else trap)
+    slips = (*slips, *_list_miscounts(asked.right, trap_choice))
+    slips_by_value = {slip.value: slip for slip in slips if slip.value not in used}
+    return replace(
+        asked, mistakes=(trap_choice, *mistakes.values()), slips=tuple(slips_by_value.values())
+    )
 
 
-def _miscounts(right: Choice, trap: Choice) -> Iterator[Choice]:
+def _list_miscounts(right: Choice, trap: Choice) -> Iterator[Choice]:
     """Yield the numbers next to a small whole answer, and the one opposite the trap."""
     if isinstance(right.value, int) and right.value < 100:
         texts = [in_language(right.text, code) for code in LANGUAGES]
@@ -70,42 +72,53 @@ class Balance:
                 self._pick_best(asked)
         return self._pick_best(asked)
 
-    def _pick_best(self, asked: Question) -> Question:
-        trap, *mistakes = asked.mistakes
-        pairs = list(combinations((*mistakes, *asked.slips), CHOICES - 2))
+    def _pick_best(self, question: Question) -> Question:
+        trap, *mistakes = question.mistakes
+        pairs = list(combinations((*mistakes, *question.slips), CHOICES - 2))
         candidates = []
         for pair in self._random.sample(pairs, min(CANDIDATES, len(pairs))):
-            choices = (asked.right, trap, *pair)
-            leads = {at: self._advantages[at] + gain for at, gain in _gains(choices)}
+            choices = (question.right, trap, *pair)
+            advantages = {
+                shortcut: self._advantages[shortcut] + gain
+                for shortcut, gain in _score_shortcuts(choices)
+            }
             # Only shortcuts that beat guessing count, and the square penalizes the best ones most.
-            cost = sum(max(leads[at], 0) ** 2 - max(self._advantages[at], 0) ** 2 for at in leads)
+            cost = sum(
+                max(advantages[shortcut], 0) ** 2 - max(self._advantages[shortcut], 0) ** 2
+                for shortcut in advantages
+            )
             cost += SLIP_COST * sum(choice not in mistakes for choice in pair)
-            candidates.append((cost, choices, leads))
-        _, choices, leads = min(candidates, key=lambda candidate: candidate[0])
-        self._advantages.update(leads)
-        return replace(asked, choices=choices)
+            candidates.append((cost, choices, advantages))
+        _, choices, advantages = min(candidates, key=lambda candidate: candidate[0])
+        self._advantages.update(advantages)
+        return replace(question, choices=choices)
 
 
-def _gains(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
+def _score_shortcuts(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
     """Yield each shortcut with what it earns beyond a blind guess, if the first choice is right."""
-    values = [one.value if isinstance(one.value, tuple) else (one.value,) for one in choices]
+    values = [
+        choice.value if isinstance(choice.value, tuple) else (choice.value,) for choice in choices
+    ]
     lengths = [len(in_language(choice.text, "en")) for choice in choices]
-    distances = [sum(len(set(one) ^ set(other)) for other in values) for one in values]
+    distances = [sum(len(set(value) ^ set(other)) for other in values) for value in values]
     sortable_values = [() if None in value else value for value in values]
     measures: list[list[Any]] = [lengths, distances, sortable_values]
     if all(value and isinstance(value[-1], int) for value in values):
         for end in (0, -1):
             numbers = [value[end] for value in values]
             measures.append(numbers)
-            for offset in sorted({one - other for one in numbers for other in numbers} - {0}):
+            for offset in sorted({number - other for number in numbers for other in numbers} - {0}):
                 picks = [number - offset in numbers for number in numbers]
-                yield ("offset", end, offset), _gain(picks)
+                yield ("offset", end, offset), _score_guess(picks)
     for measure, sizes in enumerate(measures):
         for rank, size in enumerate(sorted(sizes)):
-            yield ("rank", measure, rank), _gain([each == size for each in sizes])
+            yield (
+                ("rank", measure, rank),
+                _score_guess([other_size == size for other_size in sizes]),
+            )
 
 
-def _gain(picks: list[bool]) -> int:
+def _score_guess(picks: list[bool]) -> int:
     """Return how much better it is to guess among the picked choices than among all of them."""
     includes_answer = picks[0]
     expected_points = POINTS // picks.count(True) if includes_answer else 0

@@ -59,15 +59,15 @@ class Edition(NamedTuple):
         sections = [in_former_words(section, topic) for section, topic in pairs]
         for section in sections:
             texts += [section.situation, section.listing, section.description]
-        for asked in (asked for section in sections for asked in section.questions):
-            texts += [asked.text, *(choice.text for choice in asked.choices)]
+        for question in (question for section in sections for question in section.questions):
+            texts += [question.text, *(choice.text for choice in question.choices)]
         words = (in_language(text, language) for text in texts for language in LANGUAGES)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
     def says(self, text: Text, *values: object) -> str:
         """Return a text in this language. With `values`, it is a template."""
-        chosen = in_language(text, self.language)
-        return chosen.format(*values) if values else chosen
+        translation = in_language(text, self.language)
+        return translation.format(*values) if values else translation
 
     def feedback(self, choice: Choice) -> str:
         """Return the reply to a student who has picked a choice."""
@@ -75,11 +75,11 @@ class Edition(NamedTuple):
 
     def pools(self) -> Iterator[tuple[int, list[Entry]]]:
         """Yield the number of each question, from 1, with all its variants."""
-        rows = [_entries(number, variant) for number, variant in enumerate(self.variants, 1)]
+        rows = [_list_entries(number, variant) for number, variant in enumerate(self.variants, 1)]
         for number, column in enumerate(zip(*rows, strict=False), 1):
             yield number, list(column)
 
 
-def _entries(number: int, variant: Variant) -> Iterator[Entry]:
+def _list_entries(number: int, variant: Variant) -> Iterator[Entry]:
     for index, section in enumerate(variant.sections):
-        yield from (Entry(number, section, asked, index) for asked in section.questions)
+        yield from (Entry(number, section, question, index) for question in section.questions)

@@ -115,12 +115,14 @@ def make(
         QuizError: a topic is unknown or repeated, or a number is not valid.
     """
     topics = [topic] if isinstance(topic, str) or not isinstance(topic, Iterable) else list(topic)
-    chosen = combine_topics([one if isinstance(one, Topic) else topic_named(one) for one in topics])
-    if not _is_whole(variants) or variants < 1:
+    combined_topic = combine_topics(
+        [part if isinstance(part, Topic) else topic_named(part) for part in topics]
+    )
+    if not _is_integer(variants) or variants < 1:
         raise QuizError(f"variants is {variants!r:.60}, expected a whole number from 1")
     limits.VARIANTS.check("variants", variants)
     seed = new_seed() if seed is None else seed
-    if not _is_whole(seed):
+    if not _is_integer(seed):
         raise QuizError(f"seed is {seed!r:.60}, expected a whole number")
     if abs(seed) >= 10**limits.DIGITS.most:
         raise limits.DIGITS.error("the seed is too long")
@@ -128,11 +130,14 @@ def make(
         generator = LEGACY if int(seed) in LEGACY_SEEDS else CURRENT
     if generator not in (LEGACY, CURRENT):
         raise QuizError(f"generator is {generator!r:.60}, expected {LEGACY} or {CURRENT}")
-    drawn = islice(variants_of(chosen, int(seed), generator=generator), variants)
-    what = Words("Making the quiz", "正在出题")
+    new_variants = islice(variants_of(combined_topic, int(seed), generator=generator), variants)
+    label = Words("Making the quiz", "正在出题")
     unit = Words("variants", "份")
     return Quiz(
-        chosen, tuple(progress.collected(what, drawn, variants, unit)), int(seed), generator
+        combined_topic,
+        tuple(progress.collected(label, new_variants, variants, unit)),
+        int(seed),
+        generator,
     )
 
 
@@ -141,5 +146,5 @@ def new_seed() -> int:
     return SEEDS.start + secrets.randbelow(SEEDS.stop - SEEDS.start)
 
 
-def _is_whole(value: object) -> bool:
+def _is_integer(value: object) -> bool:
     return isinstance(value, Integral) and not isinstance(value, bool)

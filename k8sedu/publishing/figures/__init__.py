@@ -53,15 +53,15 @@ def chosen(names: Iterable[str]) -> dict[str, Draw]:
         ...
     k8sedu.publishing.figures.FigureError: there is no figure 'no-such.svg', expected one of ...
     """
-    everything = figures()
-    wanted = list(names) or list(everything)
-    for name in wanted:
-        if name not in everything:
+    all_figures = figures()
+    selected_names = list(names) or list(all_figures)
+    for name in selected_names:
+        if name not in all_figures:
             raise FigureError(
                 f"there is no figure {name!r}"
-                f"{choices(everything, nothing='no system has figures yet')}"
+                f"{choices(all_figures, nothing='no system has figures yet')}"
             )
-    return {name: everything[name] for name in wanted}
+    return {name: all_figures[name] for name in selected_names}
 
 
 def settle(path: Path, draw: Draw, *, check: bool = False) -> Outcome:
@@ -70,23 +70,23 @@ def settle(path: Path, draw: Draw, *, check: bool = False) -> Outcome:
 
     # Charts follow the user's matplotlibrc, but these files must be the same everywhere.
     with style.context("default"):
-        drawn = draw().encode()
+        content = draw().encode()
     current = path.read_bytes() if path.exists() else None
-    if current == drawn:
+    if current == content:
         return "same"
     if check:
         return "missing" if current is None else "differs"
     path.parent.mkdir(parents=True, exist_ok=True)
-    write_whole(path, drawn)
+    write_whole(path, content)
     return "written"
 
 
 def titled(title: str, draw: Draw) -> Draw:
     """Return the figure with a title element for screen readers and search engines."""
 
-    def drawn() -> str:
+    def draw_with_title() -> str:
         before, start, after = draw().partition("<svg ")
-        opening, end, rest = after.partition(">")
-        return f"{before}{start}{opening}{end}<title>{escape(title)}</title>{rest}"
+        attributes, end, body = after.partition(">")
+        return f"{before}{start}{attributes}{end}<title>{escape(title)}</title>{body}"
 
-    return drawn
+    return draw_with_title

@@ -33,7 +33,7 @@ class Box(NamedTuple):
         return 8 + self.column * COLUMN + BOX_WIDTH / 2, 8 + self.row * ROW + BOX_HEIGHT / 2
 
 
-def _box(box: Box) -> Iterator[Shape]:
+def _draw_box(box: Box) -> Iterator[Shape]:
     x, y = box.center
     corner = x - BOX_WIDTH / 2, y - BOX_HEIGHT / 2
     stroke, width = ("blue", 3) if box.is_key else ("line", 1.5)
@@ -45,7 +45,7 @@ def _box(box: Box) -> Iterator[Shape]:
         yield Label(f"{box.name}/{number}", x, y + 8 + 18 * number, line, fill="muted")
 
 
-def _arrow(start: Box, end: Box, verb: str) -> Iterator[Shape]:
+def _draw_arrow(start: Box, end: Box, verb: str) -> Iterator[Shape]:
     """Yield a labeled arrow between two neighbors in a row or a column."""
     x1, y1 = start.center
     x2, y2 = end.center
@@ -59,10 +59,10 @@ def _arrow(start: Box, end: Box, verb: str) -> Iterator[Shape]:
         yield body_text(f"{name}/verb", x1 + 10, (y1 + y2) / 2 + 4, verb)
 
 
-def _diagram(title: str, caption: str, arrows: Sequence[tuple[Box, str, Box]]) -> str:
+def _draw_diagram(title: str, caption: str, arrows: Sequence[tuple[Box, str, Box]]) -> str:
     boxes = dict.fromkeys(box for start, _, end in arrows for box in (start, end))
-    shapes = [shape for box in boxes for shape in _box(box)]
-    shapes += [shape for start, verb, end in arrows for shape in _arrow(start, end, verb)]
+    shapes = [shape for box in boxes for shape in _draw_box(box)]
+    shapes += [shape for start, verb, end in arrows for shape in _draw_arrow(start, end, verb)]
     height = max(box.row for box in boxes) * ROW + BOX_HEIGHT + 16
     scene = Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=height, card_width=0)
     return still(scene, title=title, language="en")
@@ -91,7 +91,7 @@ def parts() -> str:
         (lesson, "slides", deck),
     ]
     caption = "Every picture is drawn from a **run**."
-    return _diagram("From a script to a deck", caption, arrows)
+    return _draw_diagram("From a script to a deck", caption, arrows)
 
 
 def architecture() -> str:
@@ -112,7 +112,7 @@ def architecture() -> str:
         (views, "scenes", stage),
     ]
     caption = "A simulation never draws, and a view never simulates: **they share only the trace**."
-    return _diagram("How k8sedu turns a model into a picture", caption, arrows)
+    return _draw_diagram("How k8sedu turns a model into a picture", caption, arrows)
 
 
 def homework() -> str:
@@ -133,7 +133,7 @@ def homework() -> str:
         (grades, "export", platform),
     ]
     caption = "The students submit; every other arrow is a subcommand of **k8sedu homework**."
-    return _diagram("From the class list to the gradebook", caption, arrows)
+    return _draw_diagram("From the class list to the gradebook", caption, arrows)
 
 
 FIGURES: dict[str, Draw] = {

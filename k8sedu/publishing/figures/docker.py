@@ -44,7 +44,7 @@ def swap() -> Trace:
     )
 
 
-def _picture(kind: str, place: str, origin: str, title: Words, language: str) -> str:
+def _draw_packet(kind: str, place: str, origin: str, title: Words, language: str) -> str:
     """Draw the first moment in the example when a packet from this origin reaches this place."""
     arrivals = (
         step
@@ -65,14 +65,14 @@ def port_mapping(language: str) -> str:
     title = Words(
         "Docker port mapping: two peers on one host", "Docker 端口映射：一台宿主机上的两个 peer"
     )
-    return _picture("hop", "PREROUTING", "outside", title, language)
+    return _draw_packet("hop", "PREROUTING", "outside", title, language)
 
 
 def neighbours(language: str) -> str:
     """Draw a request between two containers, which passes over the bridge but through none of the
     host's rules.
     """
-    return _picture(
+    return _draw_packet(
         "hop",
         "docker0",
         "peer0",
@@ -85,7 +85,7 @@ def way_out(language: str) -> str:
     """Draw a request from a container to the outside, which leaves the host with the host's address
     as its source.
     """
-    return _picture(
+    return _draw_packet(
         "hop",
         "POSTROUTING",
         "peer1",

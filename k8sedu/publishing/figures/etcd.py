@@ -36,14 +36,14 @@ REVISION_AND_KEY = (
 """An example: puts at revisions 5 and 6, and reads of the current and an earlier revision."""
 
 
-def _picture(lines: tuple[str, ...], title: Words, language: str) -> str:
+def _draw_store_after(lines: tuple[str, ...], title: Words, language: str) -> str:
     frame = views.story_film(run_commands(lines)).frames[-1]
     return still(frame.scene, frame.time_us, title=title, language=language)
 
 
 def revision_and_key(language: str) -> str:
     """Draw how Get(key, rev=5) finds value1 after value2 was put."""
-    return _picture(
+    return _draw_store_after(
         REVISION_AND_KEY,
         Words("Revision and key: old values stay readable", "修订版本与键：历史依然可读"),
         language,
@@ -55,7 +55,7 @@ def trees(language: str) -> str:
     revision.
     """
     _, commands = SCENES["read"]
-    return _picture(
+    return _draw_store_after(
         commands, Words("Two trees: where a value lives", "两棵树：值存放在哪里"), language
     )
 
@@ -145,21 +145,21 @@ def api(language: str) -> str:
         "**同一个存储依次作答：** 每次修改产生一个修订版本；读取、监视和授予租约都不产生。",
     )
     return still(
-        api_scene([*_key_cards(server), *_other_cards(server)], caption=caption),
+        api_scene([*_make_key_cards(server), *_make_other_cards(server)], caption=caption),
         title=title,
         language=language,
     )
 
 
-def _call(server: etcd.Server, line: str, answer: Callable[[Any], str | Words]) -> Call:
-    return Call(line, answer(server.do(parse(line), now_ms=0)))
+def _execute_call(server: etcd.Server, line: str, describe: Callable[[Any], str | Words]) -> Call:
+    return Call(line, describe(server.do(parse(line), now_ms=0)))
 
 
-def _revision(response: Any) -> str:
+def _describe_revision(response: Any) -> str:
     return f"revision {response.header.revision}"
 
 
-def _value(response: Any) -> str:
+def _describe_value(response: Any) -> str:
     if not response.kvs:
         return "–"
     pair = response.kvs[0]
@@ -167,7 +167,7 @@ def _value(response: Any) -> str:
 
 
 def _describe_deletion(response: Any) -> Words:
-    revision = _revision(response)
+    revision = _describe_revision(response)
     return Words(
         f"{response.deleted} deleted, {revision}", f"删除 {response.deleted} 个，{revision}"
     )
@@ -179,7 +179,7 @@ def _describe_count(response: Any) -> Words:
 
 def _describe_branch(response: Any) -> Words:
     branch = "then" if response.succeeded else "else"
-    revision = _revision(response)
+    revision = _describe_revision(response)
     return Words(f"{branch} ran, {revision}", f"执行 {branch}，{revision}")
 
 
@@ -192,17 +192,17 @@ def _describe_renewal(response: Any) -> Words:
 
 
 def _describe_revocation(response: Any) -> Words:
-    revision = _revision(response)
+    revision = _describe_revision(response)
     return Words(f"its key is deleted, {revision}", f"键已删除，{revision}")
 
 
-def _key_cards(server: etcd.Server) -> Iterator[Card]:
+def _make_key_cards(server: etcd.Server) -> Iterator[Card]:
     """Return the cards for writes and reads."""
     writes = (
-        _call(server, "put key1 value1", _revision),
-        _call(server, "put key1 value2", _revision),
-        _call(server, "put key2 bar", _revision),
-        _call(server, "delete key2", _describe_deletion),
+        _execute_call(server, "put key1 value1", _describe_revision),
+        _execute_call(server, "put key1 value2", _describe_revision),
+        _execute_call(server, "put key2 bar", _describe_revision),
+        _execute_call(server, "delete key2", _describe_deletion),
     )
     yield Card(
         name="Put, Delete",
@@ -212,10 +212,10 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
         calls=writes,
     )
     reads = (
-        _call(server, "get key1", _value),
-        _call(server, "get key1 at 2", _value),
-        _call(server, "get key2 at 4", _value),
-        _call(server, "get key prefix", _describe_count),
+        _execute_call(server, "get key1", _describe_value),
+        _execute_call(server, "get key1 at 2", _describe_value),
+        _execute_call(server, "get key2 at 4", _describe_value),
+        _execute_call(server, "get key prefix", _describe_count),
     )
     yield Card(
         name="Range",
@@ -229,11 +229,11 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
         what=Words("changes since any revision", "任意修订版本之后的变化"),
         icon="flag",
         route="/v3/watch",
-        calls=_watched(server),
+        calls=_list_watch_events(server),
     )
 
 
-def _watched(server: etcd.Server) -> tuple[Call, ...]:
+def _list_watch_events(server: etcd.Server) -> tuple[Call, ...]:
     """Return the events that a watch from revision 2 receives."""
     server.hub.create(WatchCreateRequest(b"key", b"kez", start_revision=2))
     server.hub.sync()
@@ -242,20 +242,20 @@ def _watched(server: etcd.Server) -> tuple[Call, ...]:
         f"{event.type} {event.kv.key.decode()} {event.kv.value.decode()}".strip()
         for event in events
     ]
-    asked: list[str | Words] = [
+    requests: list[str | Words] = [
         "watch key prefix from 2",
         *(Words("and then", "接着") for _ in events[1:]),
     ]
     return tuple(
         Call(line, f"{text}, revision {event.kv.mod_revision}")
-        for line, text, event in zip(asked, events_text, events, strict=True)
+        for line, text, event in zip(requests, events_text, events, strict=True)
     )
 
 
-def _other_cards(server: etcd.Server) -> Iterator[Card]:
+def _make_other_cards(server: etcd.Server) -> Iterator[Card]:
     """Return the cards for transactions, leases, and the whole store."""
     txns = tuple(
-        _call(server, line, _describe_branch)
+        _execute_call(server, line, _describe_branch)
         for line in (
             "txn if mod key1 = 3 then put key1 v3",
             "txn if mod key1 = 3 then put key1 v4",
@@ -270,10 +270,10 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         calls=txns,
     )
     leases = (
-        _call(server, "grant 7 10", _describe_grant),
-        _call(server, "put /nodes/a up lease 7", _revision),
-        _call(server, "keep_alive 7", _describe_renewal),
-        _call(server, "revoke 7", _describe_revocation),
+        _execute_call(server, "grant 7 10", _describe_grant),
+        _execute_call(server, "put /nodes/a up lease 7", _describe_revision),
+        _execute_call(server, "keep_alive 7", _describe_renewal),
+        _execute_call(server, "revoke 7", _describe_revocation),
     )
     yield Card(
         name="Lease",
@@ -282,10 +282,10 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         route="/v3/lease/grant",
         calls=leases,
     )
-    compaction = _call(
+    compaction = _execute_call(
         server, "compact 5", lambda _: Words("discards revisions before 5", "5 之前的历史可以丢弃")
     )
-    rest = (
+    maintenance = (
         compaction,
         Call("hash_kv", f"{server.store.hash_kv().hash:08x}"),
         Call("status", f"revision {server.store.revision}"),
@@ -295,7 +295,7 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         what=Words("the whole store", "整个存储"),
         icon="disk",
         route="/v3/kv/compaction",
-        calls=rest,
+        calls=maintenance,
     )
 
 

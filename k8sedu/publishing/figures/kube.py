@@ -69,12 +69,12 @@ def cycle(language: str) -> str:
     """Draw a scheduling cycle: three nodes are filtered out, three are scored, and one is
     selected.
     """
-    mine = {"matchLabels": {"app": "web"}}
+    selector = {"matchLabels": {"app": "web"}}
     spread = {
         "maxSkew": 1,
         "topologyKey": builders.ZONE,
         "whenUnsatisfiable": "ScheduleAnyway",
-        "labelSelector": mine,
+        "labelSelector": selector,
     }
     web = builders.pod(
         "web-1",
@@ -108,7 +108,7 @@ def journey(language: str) -> str:
         "at 1s expose deployment web --port=80",
     ]
     film = kube.simulate(commands, duration="10s").follow("web").film
-    frame = next(each for each in film.frames if each.kind == "scheduler")
+    frame = next(frame for frame in film.frames if frame.kind == "scheduler")
     return still(frame.scene, frame.time_us, language=language)
 
 

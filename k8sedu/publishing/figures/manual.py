@@ -55,29 +55,29 @@ ELECTION = (
 )
 
 
-def _split_vote() -> Player:
+def _play_split_vote() -> Player:
     script = "at 0 timeout n1; at 350ms crash n1"
     run = raft.simulate(script, seed=336, duration="820ms", delay_ms=(12, 24))
     return run.play(start="290ms").short()
 
 
-def _moving(player: Player, language: str) -> str:
+def _export_animated_svg(player: Player, language: str) -> str:
     options = Options(language=language, theme="light", width=README_WIDTH)
     return exported(player.film, FORMATS[".svg"], options).decode()
 
 
 def moving_election(language: str = "en") -> str:
     """Export a split vote as an animated SVG."""
-    return _moving(_split_vote(), language)
+    return _export_animated_svg(_play_split_vote(), language)
 
 
 def moving_walkthrough(language: str) -> str:
     """Export the walkthrough that opens the README as an animated SVG."""
     run = raft.simulate("at 0 timeout n1; at 350ms crash n1", size=3, duration="800ms")
-    return _moving(run.walkthrough(ELECTION, language=language), language)
+    return _export_animated_svg(run.walkthrough(ELECTION, language=language), language)
 
 
-def _takeover() -> Trace:
+def _simulate_takeover() -> Trace:
     """Return the run that the Python guide uses throughout."""
     return raft.simulate("at 900ms crash leader", seed=7)
 
@@ -89,22 +89,22 @@ def explained_takeover() -> str:
         Say("It crashes, and its heartbeats stop.", at="crash"),
         Say("{actor} times out, and wins term {term}.", at="become_leader", show="votes"),
     ]
-    return _last(_takeover().walkthrough(sentences))
+    return _draw_last_step(_simulate_takeover().walkthrough(sentences))
 
 
 def takeover_terms() -> str:
     """Chart the terms of that run."""
-    return charts.svg(_takeover().plot("terms", language="en"))
+    return charts.svg(_simulate_takeover().plot("terms", language="en"))
 
 
 def slide() -> str:
     """Draw the split vote as a slide shows it."""
-    return _split_vote().still(6, language="en")
+    return _play_split_vote().still(6, language="en")
 
 
 def takeover() -> str:
     """Draw the election that follows the crash of the first leader."""
-    return _last(_takeover().play(), "become_leader")
+    return _draw_last_step(_simulate_takeover().play(), "become_leader")
 
 
 def partition() -> str:
@@ -126,7 +126,7 @@ def rollout() -> str:
         "at 20s set image deployment/web web=web:2",
     ]
     run = kube.simulate(commands=commands, duration_s=22)
-    return _last(kube.views.play(run, start_s=20))
+    return _draw_last_step(kube.views.play(run, start_s=20))
 
 
 def _reconcile(shop: Any, api: Any) -> None:
@@ -145,7 +145,7 @@ def controller() -> str:
         controllers=[kube.Controller(_reconcile, definition=DEFINITION, watches=["Pod"])],
         duration_s=15,
     )
-    return _last(kube.views.play(run))
+    return _draw_last_step(kube.views.play(run))
 
 
 def practice() -> str:
@@ -153,9 +153,9 @@ def practice() -> str:
     return kube.practice("undo", seed=7).still(language="en")
 
 
-def _last(player: Player, kind: str = "") -> str:
+def _draw_last_step(player: Player, kind: str = "") -> str:
     """Return the last step of this kind, or of any kind, as SVG."""
-    step = max(n for n, frame in enumerate(player.film.frames) if kind in ("", frame.kind))
+    step = max(index for index, frame in enumerate(player.film.frames) if kind in ("", frame.kind))
     return player.still(step, language="en")
 
 

@@ -81,9 +81,9 @@ def telling_steps(document: Document) -> list[int]:
     """Return four steps of the film: the crash, the first vote, the majority, and the new leader's
     first committed entry.
     """
-    wanted = ("crash", "grant_vote", "become_leader", "commit")
+    kinds = ("crash", "grant_vote", "become_leader", "commit")
     steps: list[int] = []
-    for kind in wanted:
+    for kind in kinds:
         start = steps[-1] + 1 if steps else 0
         for step in range(start, len(document.frames)):
             if document.frames[step].kind == kind:

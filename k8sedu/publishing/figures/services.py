@@ -42,19 +42,19 @@ def cluster() -> ProxyCluster:
     return ProxyCluster(manifest.load(CLUSTER))
 
 
-def _asked(
-    node: ProxyNode, source: str, goal: tuple[str, int], count: int, seed: int
+def _route_connections(
+    node: ProxyNode, source: str, destination: tuple[str, int], count: int, seed: int
 ) -> list[Walk]:
     """Return the paths of `count` connections from one client, in iptables mode."""
     rng = Random(seed)
     return [
-        route(Packet(source, 40_001 + turn, *goal), node, "iptables", rng=rng)
-        for turn in range(count)
+        route(Packet(source, 40_001 + index, *destination), node, "iptables", rng=rng)
+        for index in range(count)
     ]
 
 
-def _names(found: ProxyCluster) -> dict[str, str]:
-    return {pod.status.pod_ip: pod.name for pod in found.pods.values()}
+def _pod_names_by_ip(services: ProxyCluster) -> dict[str, str]:
+    return {pod.status.pod_ip: pod.name for pod in services.pods.values()}
 
 
 def balancing(language: str) -> str:
@@ -63,9 +63,11 @@ def balancing(language: str) -> str:
     """
     services = cluster()
     node = services.node("node-1")
-    inside = _asked(node, services.pod("client").status.pod_ip, ("10.96.12.7", 80), 600, seed=1)
-    outside = _asked(node, "203.0.113.9", (node.settings.node_ip, 30080), 399, seed=2)
-    scene = views.balancing_scene(inside, outside, node, names=_names(services))
+    inside = _route_connections(
+        node, services.pod("client").status.pod_ip, ("10.96.12.7", 80), 600, seed=1
+    )
+    outside = _route_connections(node, "203.0.113.9", (node.settings.node_ip, 30080), 399, seed=2)
+    scene = views.balancing_scene(inside, outside, node, names=_pod_names_by_ip(services))
     return still(scene, title=TITLES["balancing"].in_(language), language=language)
 
 
@@ -85,7 +87,7 @@ def request(language: str) -> str:
     packet = Packet(services.pod("client").status.pod_ip, 40_001, "10.96.12.7", 80)
     walk = route(packet, node, "iptables", rng=Random(5), with_misses=True)
     return still(
-        views.packet_scene(walk, node, names=_names(services)),
+        views.packet_scene(walk, node, names=_pod_names_by_ip(services)),
         title=TITLES["request"].in_(language),
         language=language,
     )

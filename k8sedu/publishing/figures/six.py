@@ -18,7 +18,9 @@ def election() -> str:
     faults = ["at 0 timeout n1", "at 350 crash n1"]
     network = Network(delay_ms=(12, 24))
     run = raft.simulate(seed=336, duration_ms=820, network=network, faults=faults)
-    return _last(raft.views.play(run, start_ms=290), lambda frame: frame.kind == "become_leader")
+    return _draw_last_step(
+        raft.views.play(run, start_ms=290), lambda frame: frame.kind == "become_leader"
+    )
 
 
 def term_and_revision() -> str:
@@ -27,24 +29,24 @@ def term_and_revision() -> str:
     lab.stop()
     lab.wait(1.4)
     lab.start()
-    return _last(etcd.views.play(lab.trace, "terms", start_ms=300, end_ms=7_800))
+    return _draw_last_step(etcd.views.play(lab.trace, "terms", start_ms=300, end_ms=7_800))
 
 
 def two_trees() -> str:
     """Draw a read at an earlier revision, after a deletion and a compaction."""
-    return _last(etcd.views.play(etcd.run_commands(SCENES["read"][1])))
+    return _draw_last_step(etcd.views.play(etcd.run_commands(SCENES["read"][1])))
 
 
 def lease() -> str:
     """Draw a lease that expires late, because a new leader has reset it."""
-    return _last(etcd.views.play(etcd.lease_lab(scene="reset").trace, "leases"))
+    return _draw_last_step(etcd.views.play(etcd.lease_lab(scene="reset").trace, "leases"))
 
 
 def scheduling() -> str:
     """Draw a production task that preempts a batch task."""
     workload = borg.small_cell.workload(web_priority=200)
     run = borg.simulate(workload, seed=borg.small_cell.SEED, duration_ms=6_000)
-    return _last(
+    return _draw_last_step(
         borg.views.play(run), lambda frame: (frame.kind, frame.actor) == ("place", "web/0")
     )
 
@@ -52,10 +54,10 @@ def scheduling() -> str:
 def service() -> str:
     """Draw a Service with four Pods, one of which is not ready."""
     run = proxy.simulate(["at 1000 unready web-4"], pods=4, outside_per_s=3, duration_ms=3_000)
-    return _last(proxy.views.play(run))
+    return _draw_last_step(proxy.views.play(run))
 
 
-def _last(player: Player, is_wanted: Callable[[Frame], bool] = bool) -> str:
+def _draw_last_step(player: Player, is_wanted: Callable[[Frame], bool] = bool) -> str:
     """Return the last wanted step as SVG."""
     step = max(number for number, frame in enumerate(player.film.frames) if is_wanted(frame))
     return player.still(step, language="en")

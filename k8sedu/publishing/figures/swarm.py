@@ -53,9 +53,9 @@ def paused(language: str) -> str:
 
 def mesh(language: str) -> str:
     """Draw a packet that arrived at one node, on its way to a task on another."""
-    at_first = bad_update().at_ms(4_000).frame
-    assert at_first is not None
-    film = views.mesh_film(views.mesh_of(at_first), [("n4", 8080)])
+    before_update = bad_update().at_ms(4_000).frame
+    assert before_update is not None
+    film = views.mesh_film(views.mesh_of(before_update), [("n4", 8080)])
     return still(film.frames[3].scene, title=film.title, language=language)
 
 

@@ -128,14 +128,14 @@ def selected(words: Iterable[str]) -> list[Entry]:
     names: set[str] = set()
     for word in dict.fromkeys(map(str.strip, words)):
         if word.endswith(".md"):
-            course.append(_own_entry(Path(word), course))
+            course.append(_read_own_lesson(Path(word), course))
             names.add(course[-1].name)
         else:
-            names.update(_names_for(word, course))
+            names.update(_resolve_selector(word, course))
     return [entry for entry in course if entry.name in names]
 
 
-def _own_entry(path: Path, course: Sequence[Entry]) -> Entry:
+def _read_own_lesson(path: Path, course: Sequence[Entry]) -> Entry:
     lesson = source.read(path)
     name = re.sub(r"[^\w.-]", "-", lesson.name)  # safe in an address
     if name.lower() in {Path(page).stem.lower() for page in pages_of(course)}:
@@ -146,16 +146,16 @@ def _own_entry(path: Path, course: Sequence[Entry]) -> Entry:
     )
 
 
-def _names_for(word: str, course: Sequence[Entry]) -> list[str]:
+def _resolve_selector(word: str, course: Sequence[Entry]) -> list[str]:
     """Return the names of the entries that one word selects."""
     lessons = {Path(lesson.file).stem: lesson for lesson in LESSONS if lesson.ready}
-    known = {entry.name: [entry.name] for entry in course}
-    known["all"] = list(known)
-    known["core"] = [Path(lesson.file).stem for lesson in (LESSONS[0], *CORE_LESSONS)]
+    names_by_selector = {entry.name: [entry.name] for entry in course}
+    names_by_selector["all"] = list(names_by_selector)
+    names_by_selector["core"] = [Path(lesson.file).stem for lesson in (LESSONS[0], *CORE_LESSONS)]
     for name, lesson in lessons.items():
         for key in filter(None, (lesson.name, lesson.part)):
-            known.setdefault(key, []).append(name)
-    if names := known.get(PurePath(word).stem):
+            names_by_selector.setdefault(key, []).append(name)
+    if names := names_by_selector.get(PurePath(word).stem):
         return names
     highest = LESSONS[-1].number
     if numbers := re.fullmatch(r"([0-9]{1,3})(?:[-–]([0-9]{1,3}))?", word):
@@ -164,12 +164,12 @@ def _names_for(word: str, course: Sequence[Entry]) -> list[str]:
         names = [name for name, lesson in lessons.items() if first <= lesson.number <= last]
         if names and last <= highest:
             return names
-    hint = "" if numbers else did_you_mean(word, known)
-    forms = (
+    hint = "" if numbers else did_you_mean(word, names_by_selector)
+    expected = (
         f", expected a number from 0 to {highest}, a range such as 1-3, a name such as lease or"
         f" lecture_raft, core, all, a file such as votes.md, or a part: {', '.join(part.name for part in PARTS)}"
     )
-    raise UnknownLessonError(f"the course has no lesson {word!r}{hint or forms}")
+    raise UnknownLessonError(f"the course has no lesson {word!r}{hint or expected}")
 
 
 class Task(NamedTuple):
@@ -195,8 +195,8 @@ class Task(NamedTuple):
     @property
     def key(self) -> str:
         """Return the page's cache key. If it has not changed, the existing page is kept."""
-        own = self.entry.own_source
-        digests = map(digest, source.read(own).files().values() if own else ())
+        source_path = self.entry.own_source
+        digests = map(digest, source.read(source_path).files().values() if source_path else ())
         return key_of(self.notebook, self._replace(notebook=Path(), site=Path()), *digests)
 
 
@@ -239,7 +239,7 @@ def build(
     tasks = [
         task
         for language in LANGUAGES
-        for task in _tasks(
+        for task in _plan_tasks(
             home, folder, course, language, measured=measured, python=python, host=host
         )
     ]
@@ -249,18 +249,18 @@ def build(
     changed = [task for task in tasks if remarks[task.name] is None]
     cached_count = len(tasks) - len(changed)
     told(cached_count, len(tasks))
-    results = zip(changed, _carried_out(changed, jobs), strict=True)
-    for done, (task, written) in enumerate(results, start=cached_count + 1):
-        record.add(task.name, keys[task.name], written.paths, written.remarks)
-        remarks[task.name] = written.remarks
+    results = zip(changed, _run_tasks(changed, jobs), strict=True)
+    for done, (task, result) in enumerate(results, start=cached_count + 1):
+        record.add(task.name, keys[task.name], result.paths, result.remarks)
+        remarks[task.name] = result.remarks
         told(done, len(tasks))
-    starts = _write_starts(folder, course, record, host, is_live=bool(python))
+    start_pages = _write_start_pages(folder, course, record, host, is_live=bool(python))
     shared = [python] if python in record.pages else []
-    former = _write_redirects(folder, course, record)
-    paths = record.tidy([*keys, *starts, *shared, FORMER])
+    redirect_paths = _write_redirects(folder, course, record)
+    paths = record.tidy([*keys, *start_pages, *shared, FORMER])
     if address:
-        listed = [path for path in paths if path not in former]
-        write_whole(folder / hosting.SITEMAP, hosting.sitemap(listed, address))
+        sitemap_paths = [path for path in paths if path not in redirect_paths]
+        write_whole(folder / hosting.SITEMAP, hosting.sitemap(sitemap_paths, address))
     else:
         (folder / hosting.SITEMAP).unlink(missing_ok=True)
     scripts = [path.name for path in folder.glob("python*.js")] if python else []
@@ -276,10 +276,10 @@ def pages_of(course: Sequence[Entry]) -> list[str]:
     stems += [entry.name for entry in ready if not entry.is_lecture]
     stems += [f"slides/{entry.name}" for entry in ready]
     pages = [f"{folder_of(language)}{stem}.html" for language in LANGUAGES for stem in stems]
-    return [*pages, *_redirects(course)]
+    return [*pages, *_build_redirects(course)]
 
 
-def _redirects(course: Sequence[Entry]) -> dict[str, str]:
+def _build_redirects(course: Sequence[Entry]) -> dict[str, str]:
     """Return each former path of a lesson on the site → the page that leads to the lesson."""
     names = {entry.name for entry in course if entry.file}
     return {
@@ -291,7 +291,7 @@ def _redirects(course: Sequence[Entry]) -> dict[str, str]:
 
 def _write_redirects(folder: Path, course: Sequence[Entry], record: Record) -> list[str]:
     """Write the pages at the former addresses of lessons, and return their paths."""
-    pages = _redirects(course)
+    pages = _build_redirects(course)
     key = key_of(Path(), list(pages))
     if record.remarks(FORMER, key) is None:
         for path, page in pages.items():
@@ -315,7 +315,7 @@ def write_python(folder: Path, pyodide: Path | None = None) -> str:
     return bundle.NAME
 
 
-def _write_starts(
+def _write_start_pages(
     folder: Path, course: Sequence[Entry], record: Record, host: Host, *, is_live: bool
 ) -> list[str]:
     """Write the pages that need no run of a notebook, and for a site on the web also its preview
@@ -323,19 +323,21 @@ def _write_starts(
     """
     names: list[str] = []
     for language in LANGUAGES:
-        at = folder_of(language)
-        about = front.LEAD.in_(language)
+        prefix = folder_of(language)
+        description = front.LEAD.in_(language)
         key = key_of(Path(), course, host, is_live)
         pages = {
-            f"{at}index": partial(contents, course, language, is_live=is_live),
-            f"{at}notes": partial(notes_page, course, language),
-            f"{at}glossary": partial(glossary_page, language),
+            f"{prefix}index": partial(contents, course, language, is_live=is_live),
+            f"{prefix}notes": partial(notes_page, course, language),
+            f"{prefix}glossary": partial(glossary_page, language),
         }
         for file in reference_pages.FILES:
-            pages[at + Path(file).stem] = partial(_reference_page, file, course, language)
-        for name, page in pages.items():
+            pages[prefix + Path(file).stem] = partial(
+                _render_reference_page, file, course, language
+            )
+        for name, render in pages.items():
             if record.remarks(name, key) is None:
-                paths = publish(page(), folder, f"{name}.html", about=about, host=host)
+                paths = publish(render(), folder, f"{name}.html", about=description, host=host)
                 record.add(name, key, paths)
         names += pages
     if host.address and host.has_preview:
@@ -368,12 +370,12 @@ def place(language: str) -> str:
     return "zh" if language == "zh" else "."
 
 
-def _carried_out(tasks: Sequence[Task], jobs: int | None) -> Iterable[Written]:
-    count = min(jobs or os.cpu_count() or 1, max(1, len(tasks)))
-    if count == 1:
+def _run_tasks(tasks: Sequence[Task], jobs: int | None) -> Iterable[Written]:
+    workers = min(jobs or os.cpu_count() or 1, max(1, len(tasks)))
+    if workers == 1:
         yield from map(carry_out, tasks)
         return
-    with pool(count) as processes:
+    with pool(workers) as processes:
         yield from processes.map(carry_out, tasks)
 
 
@@ -387,30 +389,33 @@ def carry_out(task: Task) -> Written:
     else:
         notebook = execute(task.notebook, language=task.language)
     entry = task.entry
-    at = folder_of(task.language)
-    about = entry.about.in_(task.language) or entry.title.in_(task.language)
+    prefix = folder_of(task.language)
+    description = entry.about.in_(task.language) or entry.title.in_(task.language)
 
-    def written(page: str, path: str) -> list[str]:
-        return publish(page, task.site, path, about=about, host=task.host)
+    def write_page(page: str, path: str) -> list[str]:
+        return publish(page, task.site, path, about=description, host=task.host)
 
-    up = {file: f"../{target}" for file, target in task.targets.items()}
-    slides = f"{at}slides/{entry.name}.html"
+    deck_targets = {file: f"../{target}" for file, target in task.targets.items()}
+    slides = f"{prefix}slides/{entry.name}.html"
     order = Order(
-        html=task.site / slides, language=task.language, measured=task.measured, targets=up
+        html=task.site / slides,
+        language=task.language,
+        measured=task.measured,
+        targets=deck_targets,
     )
     lecture = notebook
     if entry.own_source or source_of(read(task.notebook)):
         lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
     deck, html = made(lecture, order)
-    paths = written(html, slides)
+    paths = write_page(html, slides)
     remarks = list(deck.remarks)
     if not entry.is_lecture:
         page, remarks = page_of(notebook, around=task.around)
-        paths += written(page, f"{at}{entry.name}.html")
+        paths += write_page(page, f"{prefix}{entry.name}.html")
     return Written(paths, [f"{task.notebook}: {remark}" for remark in remarks])
 
 
-def _tasks(
+def _plan_tasks(
     home: Path,
     folder: Path,
     course: Sequence[Entry],
@@ -422,23 +427,25 @@ def _tasks(
 ) -> list[Task]:
     ready = [entry for entry in course if entry.file]
     lessons = [entry for entry in ready if not entry.is_lecture]
-    targets = _targets(course)
+    targets = _map_notebooks_to_pages(course)
     tasks = []
     for entry in ready:
         file = Path(entry.file or "")
         notebook = entry.own_source or home / file.parent / place(language) / file.name
-        around = (
+        navigation = (
             Surroundings() if entry.is_lecture else surroundings(entry, lessons, language, targets)
         )
         if python:
-            around = replace(around, python=f"../{python}" if place(language) != "." else python)
+            navigation = replace(
+                navigation, python=f"../{python}" if place(language) != "." else python
+            )
         tasks.append(
             Task(
                 entry,
                 language,
                 notebook,
                 site=folder,
-                around=around,
+                around=navigation,
                 targets=targets,
                 measured=measured,
                 host=host,
@@ -447,11 +454,13 @@ def _tasks(
     return tasks
 
 
-def _targets(course: Sequence[Entry]) -> dict[str, str]:
+def _map_notebooks_to_pages(course: Sequence[Entry]) -> dict[str, str]:
     """Return the file name of each notebook that has a page on the site → that page."""
     texts = {file: f"{Path(file).stem}.html" for file in (glossary.FILE, *reference_pages.FILES)}
     lessons = [entry for entry in course if not entry.is_lecture]
-    return texts | {Path(one.file).name: f"{one.name}.html" for one in lessons if one.file}
+    return texts | {
+        Path(lesson.file).name: f"{lesson.name}.html" for lesson in lessons if lesson.file
+    }
 
 
 def surroundings(
@@ -461,40 +470,46 @@ def surroundings(
     other language, the previous and the next lesson. A site with the whole core path follows it.
     """
     core = selected(["0", "core"])
-    if entry in core and all(one in lessons for one in core[1:]):
-        lessons = [one for one in lessons if one in core or one.own_source]
-    at = lessons.index(entry)
-    before = lessons[at - 1] if at else None
-    after = lessons[at + 1] if at + 1 < len(lessons) else None
-    slides = _link(f"slides/{entry.name}.html", SLIDES.in_(language))
+    if entry in core and all(lesson in lessons for lesson in core[1:]):
+        lessons = [lesson for lesson in lessons if lesson in core or lesson.own_source]
+    index = lessons.index(entry)
+    previous = lessons[index - 1] if index else None
+    following = lessons[index + 1] if index + 1 < len(lessons) else None
+    slides = _render_link(f"slides/{entry.name}.html", SLIDES.in_(language))
     file = Path(entry.file or "")
     notebook = (file.parent / place(language) / file.name).as_posix()
     services = "".join(
-        _link(link, name.in_(language))
+        _render_link(link, name.in_(language))
         for name, link in online.links(notebook, online.repository())
         if not entry.own_source
     )
-    middle = _link("index.html", f"k8sedu · {HOME.in_(language)}") + slides + services
+    middle = _render_link("index.html", f"k8sedu · {HOME.in_(language)}") + slides + services
     previous_link = "<span></span>"  # keeps the next link on the right
-    if before:
-        previous_link = _link(f"{before.name}.html", f"← {before.title.in_(language)}")
-    next_link = _link(f"{after.name}.html", f"{after.title.in_(language)} →") if after else ""
+    if previous:
+        previous_link = _render_link(f"{previous.name}.html", f"← {previous.title.in_(language)}")
+    next_link = (
+        _render_link(f"{following.name}.html", f"{following.title.in_(language)} →")
+        if following
+        else ""
+    )
     bottom = previous_link + next_link
     return Surroundings(
-        _top(middle, f"{entry.name}.html", language), f'<nav class="bottom">{bottom}</nav>', targets
+        _render_top_bar(middle, f"{entry.name}.html", language),
+        f'<nav class="bottom">{bottom}</nav>',
+        targets,
     )
 
 
-def _top(links: str, page: str, language: str) -> str:
+def _render_top_bar(links: str, page: str, language: str) -> str:
     """Return the line above a page, with a link to the same page in the other language."""
-    other = f"../{page}" if language == "zh" else f"zh/{page}"
+    translation = f"../{page}" if language == "zh" else f"zh/{page}"
     code = "en" if language == "zh" else "zh-Hans"
     skip = f'<a class="skip" href="#text">{SKIP.in_(language)}</a>'
-    switch = f'<a class="away" lang="{code}" href="{other}">{OTHER.in_(language)}</a>'
+    switch = f'<a class="away" lang="{code}" href="{translation}">{OTHER.in_(language)}</a>'
     return f'<nav class="top">{skip}{links}{switch}</nav><span id="text"></span>'
 
 
-def _link(target: str, text: str) -> str:
+def _render_link(target: str, text: str) -> str:
     return f'<a href="{target}">{escape(text)}</a>'
 
 
@@ -502,13 +517,13 @@ def contents(course: Sequence[Entry], language: str, *, is_live: bool = False) -
     """Return the start page: something to try, the paths through the lessons, and the lectures."""
     pages = {entry.name for entry in course if entry.file and not entry.is_lecture}
     opening = front.opening(pages, language, is_live=is_live)
-    lessons = f"<h2>{LESSON_LIST.in_(language)}</h2>{_paths(course, language)}"
-    reference_links = linked(reference_pages.links(language), _targets(course))
+    lessons = f"<h2>{LESSON_LIST.in_(language)}</h2>{_render_paths(course, language)}"
+    reference_links = linked(reference_pages.links(language), _map_notebooks_to_pages(course))
     references = f"<h2>{reference_pages.TITLE.in_(language)}</h2><p>{reference_links}</p>"
     teaching = _render_teaching_section(course, language)
     body = f'<main class="contents">{opening}{lessons}{references}{teaching}</main>'
     return whole(
-        _top("<span>k8sedu</span>", "index.html", language) + body,
+        _render_top_bar("<span>k8sedu</span>", "index.html", language) + body,
         title=f"k8sedu · {front.TITLE.in_(language)}",
         language=language,
         style=front.style(),
@@ -517,7 +532,7 @@ def contents(course: Sequence[Entry], language: str, *, is_live: bool = False) -
 
 def _render_teaching_section(course: Sequence[Entry], language: str) -> str:
     links = [
-        _link(f"slides/{entry.name}.html", entry.title.in_(language))
+        _render_link(f"slides/{entry.name}.html", entry.title.in_(language))
         for entry in course
         if entry.is_lecture
     ]
@@ -527,8 +542,8 @@ def _render_teaching_section(course: Sequence[Entry], language: str) -> str:
     else:
         slides = f"<p>{EACH_LESSON.in_(language)}</p>"
     heading = f'<h2 id="class">{CLASS.in_(language)}</h2>'
-    notes_link = _link("notes.html", NOTES.in_(language))
-    glossary_link = _link(GLOSSARY_PAGE, glossary.TITLE.in_(language))
+    notes_link = _render_link("notes.html", NOTES.in_(language))
+    glossary_link = _render_link(GLOSSARY_PAGE, glossary.TITLE.in_(language))
     return f"{heading}{slides}<p>{notes_link}</p><p>{glossary_link}</p>"
 
 
@@ -536,32 +551,36 @@ def notes_page(course: Sequence[Entry], language: str) -> str:
     """Return the page of the notes, sentence by sentence, with links to the lessons of this
     site.
     """
-    there = {entry.name for entry in course if entry.file}
+    available = {entry.name for entry in course if entry.file}
 
     def link(lesson: Lesson) -> str:
         name = lesson.file.removesuffix(".ipynb")
-        return f"{name}.html" if name in there else ""
+        return f"{name}.html" if name in available else ""
 
     html, _ = html_of(notes(CHAPTERS, language, link))
-    return _text_page(html, "notes.html", NOTES, language)
+    return _render_text_page(html, "notes.html", NOTES, language)
 
 
 def glossary_page(language: str) -> str:
     """Return the page to which the terms in the lessons link."""
     body = f'<section class="prose">{glossary.html(language)}</section>'
-    return _text_page(body, GLOSSARY_PAGE, glossary.TITLE, language)
+    return _render_text_page(body, GLOSSARY_PAGE, glossary.TITLE, language)
 
 
-def _reference_page(file: str, course: Sequence[Entry], language: str) -> str:
+def _render_reference_page(file: str, course: Sequence[Entry], language: str) -> str:
     html = glossary.text_html(reference_pages.cells(file, language))
-    targets = _targets(course)
+    targets = _map_notebooks_to_pages(course)
     body = f'<section class="prose">{html}</section>'
-    return _text_page(linked(body, targets), targets[file], reference_pages.title(file), language)
+    return _render_text_page(
+        linked(body, targets), targets[file], reference_pages.title(file), language
+    )
 
 
-def _text_page(html: str, name: str, title: Words, language: str) -> str:
+def _render_text_page(html: str, name: str, title: Words, language: str) -> str:
     """Return a page that has only text, with links to the contents and the other language."""
-    top = _top(_link("index.html", f"k8sedu · {HOME.in_(language)}"), name, language)
+    top = _render_top_bar(
+        _render_link("index.html", f"k8sedu · {HOME.in_(language)}"), name, language
+    )
     return whole(
         f'{top}<main class="lesson">{html}</main>',
         title=f"k8sedu · {title.in_(language)}",
@@ -569,19 +588,19 @@ def _text_page(html: str, name: str, title: Words, language: str) -> str:
     )
 
 
-def _paths(course: Sequence[Entry], language: str) -> str:
+def _render_paths(course: Sequence[Entry], language: str) -> str:
     """Return the paths through the lessons, each as a list of links to the pages of this site.
     Lessons that are not on any path come first.
     """
-    known = {entry.number: entry for entry in course if not entry.is_lecture}
+    entries_by_number = {entry.number: entry for entry in course if not entry.is_lecture}
     on_a_path = {str(number) for stage in PATHS[0].stages for number in stage.lessons}
     parts = [
-        f"<p>{_lesson(entry, language)}</p>"
-        for number, entry in known.items()
+        f"<p>{_render_lesson_link(entry, language)}</p>"
+        for number, entry in entries_by_number.items()
         if number not in on_a_path
     ]
     for path in (CORE, ELECTIVES, *PATHS):
-        stages = "".join(_stage(stage, known, language) for stage in path.stages)
+        stages = "".join(_render_stage(stage, entries_by_number, language) for stage in path.stages)
         if not stages:
             continue
         parts.append(
@@ -591,21 +610,21 @@ def _paths(course: Sequence[Entry], language: str) -> str:
     return f'<div class="paths">{"".join(parts)}</div>'
 
 
-def _stage(stage: Stage, known: dict[str, Entry], language: str) -> str:
+def _render_stage(stage: Stage, entries_by_number: dict[str, Entry], language: str) -> str:
     """Return a part with those of its lessons that the site has, under their numbers."""
     items = "".join(
-        f'<li value="{number}">{_lesson(known[str(number)], language)}</li>'
+        f'<li value="{number}">{_render_lesson_link(entries_by_number[str(number)], language)}</li>'
         for number in stage.lessons
-        if str(number) in known
+        if str(number) in entries_by_number
     )
     if not items:
         return ""
     return f"<section><h3>{escape(stage.title.in_(language))}</h3><ol>{items}</ol></section>"
 
 
-def _lesson(entry: Entry, language: str) -> str:
+def _render_lesson_link(entry: Entry, language: str) -> str:
     title = entry.title.in_(language)
     if entry.file is None:
         planned = f"{title} ({PLANNED.in_(language)})"
         return f'<span class="planned">{escape(planned)}</span>'
-    return _link(f"{entry.name}.html", title)
+    return _render_link(f"{entry.name}.html", title)

@@ -39,7 +39,9 @@ class Record:
         """Read the record of a site. Without a record, every page is built."""
         self.site = site
         pages = read_record(site / RECORD)
-        self.pages: dict[str, Any] = {name: page for name, page in pages.items() if _is_sound(page)}
+        self.pages: dict[str, Any] = {
+            name: page for name, page in pages.items() if _is_valid_entry(page)
+        }
 
     def remarks(self, name: str, key: str) -> list[str] | None:
         """Return the remarks about a page if its files can be kept, or None if the page has to be
@@ -55,20 +57,20 @@ class Record:
 
     def add(self, name: str, key: str, paths: Iterable[str], remarks: Iterable[str] = ()) -> None:
         """Record a finished page at once, so that an interrupted build continues there."""
-        written = {path: digest(self.site / path) for path in paths}
-        self.pages[name] = {"key": key, "files": written, "remarks": list(remarks)}
+        digests = {path: digest(self.site / path) for path in paths}
+        self.pages[name] = {"key": key, "files": digests, "remarks": list(remarks)}
         self._save()
 
     def tidy(self, names: Iterable[str]) -> list[str]:
         """Delete the files of all pages except these, and files left by interrupted builds. Return
         the paths of the site's files.
         """
-        before = self.pages
+        old_pages = self.pages
         self.pages = {name: self.pages[name] for name in names}
-        paths = _files(self.pages)
+        paths = _collect_files(self.pages)
         shared = {path.relative_to(self.site).as_posix() for path in self.site.glob(f"{FOLDER}/*")}
         shared = set(filter(SHARED.fullmatch, shared))
-        for path in (_files(before) | shared) - paths:
+        for path in (_collect_files(old_pages) | shared) - paths:
             for name in (path, f"{path}.gz"):
                 (self.site / name).unlink(missing_ok=True)
         for part in self.site.rglob(".*.html.*.part"):
@@ -80,11 +82,11 @@ class Record:
         write_whole(self.site / RECORD, json.dumps(self.pages, indent=0, ensure_ascii=False))
 
 
-def _files(pages: Mapping[str, Any]) -> set[str]:
+def _collect_files(pages: Mapping[str, Any]) -> set[str]:
     return {path for page in pages.values() for path in page["files"]}
 
 
-def _is_sound(page: Any) -> bool:
+def _is_valid_entry(page: Any) -> bool:
     """Return whether an entry has the expected form, and names only files inside the site."""
     match page:
         case {"key": str(), "files": dict(paths), "remarks": list()}:

@@ -130,33 +130,33 @@ def opening(pages: Container[str], language: str, *, is_live: bool) -> str:
         language: the language of the page.
         is_live: whether the pages have Python, so that readers can change runs and write code.
     """
-    colours = ";".join(f"--{name}:{PALETTE[name]}" for name in ("blue", "orange"))
-    ways = "".join(_way(way, pages, language) for way in WAYS)
+    colors = ";".join(f"--{name}:{PALETTE[name]}" for name in ("blue", "orange"))
+    ways = "".join(_render_starting_point(way, pages, language) for way in WAYS)
     items = (
         f"<li><b>{name.in_(language)}</b> {escape(text.in_(language))}</li>" for name, text in CAN
     )
-    can = f'<ul class="can">{"".join(items)}</ul>' if is_live else ""
+    activities = f'<ul class="can">{"".join(items)}</ul>' if is_live else ""
     header = f'<h1>{TITLE.in_(language)}</h1><p class="lead">{LEAD.in_(language)}</p>'
-    demo = f"<div>{_film(language)}{_actions(pages, language)}</div>"
+    demo = f"<div>{_render_film(language)}{_render_actions(pages, language)}</div>"
     body = f'<div class="first">{demo}<ul class="ways">{ways}</ul></div>'
-    script = f'<script type="module">\n{_read("front.js")}</script>'
-    return f'<section class="opening" style="{colours}">{header}{body}{can}</section>{script}'
+    script = f'<script type="module">\n{_read_asset("front.js")}</script>'
+    return f'<section class="opening" style="{colors}">{header}{body}{activities}</section>{script}'
 
 
 def style() -> str:
     """Return the style sheet of the first screen."""
-    return _read("front.css")
+    return _read_asset("front.css")
 
 
 @cache
-def _film(language: str) -> str:
+def _render_film(language: str) -> str:
     film, acts = recorded_acts()
-    numbers = escape(json.dumps([act._asdict() for act in acts]))
-    html = page_part(replace(film, language=language), f' data-bare data-acts="{numbers}"')
+    acts_json = escape(json.dumps([act._asdict() for act in acts]))
+    html = page_part(replace(film, language=language), f' data-bare data-acts="{acts_json}"')
     return of_bundle({"text/html": html}, {}).html
 
 
-def _actions(pages: Container[str], language: str) -> str:
+def _render_actions(pages: Container[str], language: str) -> str:
     rows = [
         f'<button type="button">{action.button.in_(language)}</button> {action.question.in_(language)}'
         for action in ACTIONS
@@ -170,7 +170,7 @@ def _actions(pages: Container[str], language: str) -> str:
     )
 
 
-def _way(way: Way, pages: Container[str], language: str) -> str:
+def _render_starting_point(way: Way, pages: Container[str], language: str) -> str:
     picture = f'<svg viewBox="0 0 100 100" aria-hidden="true">{way.picture}</svg>'
     text = f"<span><b>{way.name.in_(language)}</b> {way.rest.in_(language)}</span>"
     if way.target.startswith("#"):
@@ -182,5 +182,5 @@ def _way(way: Way, pages: Container[str], language: str) -> str:
     return f'<li><a href="{way.target}.html">{picture}{text}</a></li>'
 
 
-def _read(name: str) -> str:
+def _read_asset(name: str) -> str:
     return (files("k8sedu.publishing.website") / name).read_text(encoding="utf-8")

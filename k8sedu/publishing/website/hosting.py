@@ -52,7 +52,7 @@ def described(page: str, about: str, path: str, host: Host = NOWHERE) -> str:
     >>> described("<title>Raft</title>", "Who leads?", "raft.html")
     '<title>Raft</title><meta name="description" content="Who leads?">'
     """
-    head, end, rest = page.partition("</title>")
+    head, end, tail = page.partition("</title>")
     title = head.rpartition("<title>")[2]
     tags = f'<meta name="description" content="{escape(about)}">'
     if host.address:
@@ -66,7 +66,7 @@ def described(page: str, about: str, path: str, host: Host = NOWHERE) -> str:
             f'<meta property="og:image" content="{escape(address_of(PREVIEW, host.address))}">'
             '<meta name="twitter:card" content="summary_large_image">'
         )
-    return f"{head}{end}{tags}{rest}"
+    return f"{head}{end}{tags}{tail}"
 
 
 def address_of(path: str, address: str) -> str:
@@ -109,8 +109,8 @@ def compress(site: Path, paths: Iterable[str], *, wanted: bool) -> None:
     existing ones, because a server would send the old copy instead of the new page.
     """
     for path in (site / name for name in paths if Path(name).suffix in TEXTS):
-        packed = path.with_name(f"{path.name}.gz")
+        gzip_path = path.with_name(f"{path.name}.gz")
         if not wanted:
-            packed.unlink(missing_ok=True)
-        elif not packed.exists() or packed.stat().st_mtime_ns < path.stat().st_mtime_ns:
-            write_whole(packed, gzip.compress(path.read_bytes(), 9, mtime=0))
+            gzip_path.unlink(missing_ok=True)
+        elif not gzip_path.exists() or gzip_path.stat().st_mtime_ns < path.stat().st_mtime_ns:
+            write_whole(gzip_path, gzip.compress(path.read_bytes(), 9, mtime=0))

@@ -81,8 +81,8 @@ def links(file: str, address: str) -> list[tuple[Words, str]]:
     folder, slash, name = file.rpartition("/")
     path = f"notebooks/{quote(folder + slash + moved().get(name, name))}"
     if not address.startswith(GITHUB):
-        place = quote(address, safe="")
-        return [(BINDER, f"https://mybinder.org/v2/git/{place}/HEAD?labpath={path}")]
+        quoted_address = quote(address, safe="")
+        return [(BINDER, f"https://mybinder.org/v2/git/{quoted_address}/HEAD?labpath={path}")]
     project = address.removeprefix(GITHUB)
     return [
         (COLAB, f"https://colab.research.google.com/github/{project}/blob/HEAD/{path}"),
@@ -104,16 +104,16 @@ def lesson_of(text: str, address: str) -> str:
     that JupyterLab folds, because they contain answers, get Colab's own mark for this.
     """
     notebook: Any = json.loads(text)
-    first = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
-    _, begin, rest = "".join(first["source"]).partition(BEGIN)
+    first_cell = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
+    _, begin, code = "".join(first_cell["source"]).partition(BEGIN)
     if not begin:  # a lesson that begins differently is not changed
         return text
     install = INSTALL.format(address) if address.startswith(GITHUB) else ""
-    first["source"] = (install + BEGIN + rest).splitlines(keepends=True)
-    for marks in (cell["metadata"] for cell in notebook["cells"]):
-        marks.pop("cellView", None)
-        if install and marks.get("jupyter", {}).get("source_hidden"):
-            marks["cellView"] = "form"
+    first_cell["source"] = (install + BEGIN + code).splitlines(keepends=True)
+    for cell_metadata in (cell["metadata"] for cell in notebook["cells"]):
+        cell_metadata.pop("cellView", None)
+        if install and cell_metadata.get("jupyter", {}).get("source_hidden"):
+            cell_metadata["cellView"] = "form"
     return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
 
 
@@ -125,9 +125,9 @@ def changes(project: Path, address: str) -> Iterator[tuple[Path, str]]:
     for path in [project / "README.md", *sorted(lessons)]:
         text = path.read_text(encoding="utf-8")
         rewrite = readme_of if path.suffix == ".md" else lesson_of
-        new = rewrite(text, address)
-        if new != text:
-            yield path, new
+        new_text = rewrite(text, address)
+        if new_text != text:
+            yield path, new_text
 
 
 if __name__ == "__main__":

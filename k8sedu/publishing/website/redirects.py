@@ -33,7 +33,7 @@ def pages(names: Container[str], language: str) -> dict[str, str]:
     >>> list(pages({"04_write_raft"}, "en"))
     ['34_write_raft.html', 'slides/34_write_raft.html']
     """
-    found = {}
+    redirects = {}
     for former_file, file in moved().items():
         former = former_file.removesuffix(".ipynb")
         name = file.removesuffix(".ipynb")
@@ -43,6 +43,6 @@ def pages(names: Container[str], language: str) -> dict[str, str]:
                 target=escape(f"{name}.html"),
                 moved=MOVED.in_(language),
             )
-            found[f"{former}.html"] = page
-            found[f"slides/{former}.html"] = page
-    return found
+            redirects[f"{former}.html"] = page
+            redirects[f"slides/{former}.html"] = page
+    return redirects

@@ -76,47 +76,47 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
         site: the folder of the site.
         path: the path of the page in this folder, such as `zh/slides/01_raft_election.html`.
     """
-    up = "../" * path.count("/")
+    to_root = "../" * path.count("/")
     names = []
 
-    def written(content: bytes, extension: str) -> str:
+    def write_shared(content: bytes, extension: str) -> str:
         name = f"{FOLDER}/{sha256(content).hexdigest()[:16]}.{extension}"
         file = site / name
         if not file.exists() or file.read_bytes() != content:
             file.parent.mkdir(parents=True, exist_ok=True)
             write_whole(file, content)
         names.append(name)
-        return up + name
+        return to_root + name
 
-    def player(found: re.Match[str]) -> str:
-        parts = {name: json.dumps(found[name]) for name in ("player", "saving")}
-        file = written(START.format(**parts).encode(), "js")
-        return f'<script defer src="{file}"{found["attributes"]}></script>'
+    def link_player(match: re.Match[str]) -> str:
+        parts = {name: json.dumps(match[name]) for name in ("player", "saving")}
+        file = write_shared(START.format(**parts).encode(), "js")
+        return f'<script defer src="{file}"{match["attributes"]}></script>'
 
-    def link_module(found: re.Match[str]) -> str:
-        if len(found[1]) < LEAST:
-            return found[0]
-        start = START_MODULE.format(json.dumps({"type": "module", "textContent": found[1]}))
-        return f'<script defer src="{written(start.encode(), "js")}"></script>'
+    def link_module(match: re.Match[str]) -> str:
+        if len(match[1]) < LEAST:
+            return match[0]
+        start = START_MODULE.format(json.dumps({"type": "module", "textContent": match[1]}))
+        return f'<script defer src="{write_shared(start.encode(), "js")}"></script>'
 
-    def part(found: re.Match[str], extension: str, link: str) -> str:
+    def link_part(match: re.Match[str], extension: str, link: str) -> str:
         is_chart = extension == "svg"
-        if len(found[1]) < (LEAST_PICTURE if is_chart else LEAST):
-            return found[0]
-        content = _shortened(base64.b64decode(found[1])) if is_chart else found[1].encode()
-        return link.format(written(content, extension))
+        if len(match[1]) < (LEAST_PICTURE if is_chart else LEAST):
+            return match[0]
+        content = _minify_chart(base64.b64decode(match[1])) if is_chart else match[1].encode()
+        return link.format(write_shared(content, extension))
 
-    page = PLAYER.sub(player, page)
-    for pattern, kind, link in PARTS:
-        page = pattern.sub(partial(part, extension=kind, link=link), page)
+    page = PLAYER.sub(link_player, page)
+    for pattern, extension, link in PARTS:
+        page = pattern.sub(partial(link_part, extension=extension, link=link), page)
     page = MODULE.sub(link_module, page)
     return page, sorted(set(names))
 
 
-def _shortened(chart: bytes) -> bytes:
+def _minify_chart(chart: bytes) -> bytes:
     """Return a chart with two decimals in the coordinates of its lines, and no needless spaces.
 
-    >>> _shortened(b'<path d="M 1.23456 7.5"/><text>1.23456</text>')
+    >>> _minify_chart(b'<path d="M 1.23456 7.5"/><text>1.23456</text>')
     b'<path d="M1.23 7.5"/><text>1.23456</text>'
     """
     chart = INDENT.sub(b"", chart)

@@ -139,13 +139,13 @@ class Voting:
 
     def vote(self, voter: str, choice: object) -> bool:
         """Record a vote, or the changed vote of the same voter. Return whether it is valid."""
-        is_known = (
+        is_valid = (
             isinstance(choice, int)
             and not isinstance(choice, bool)
             and 0 <= choice < len(self.poll.choices)
         )
         with self._lock:
-            if not is_known or (voter not in self.votes and len(self.votes) >= MOST_VOTERS):
+            if not is_valid or (voter not in self.votes and len(self.votes) >= MOST_VOTERS):
                 return False
             self.votes[voter] = int(str(choice))
         return True
@@ -154,13 +154,13 @@ class Voting:
         """Return the cookie value for a new phone. It is signed instead of stored, so that page
         views use no memory.
         """
-        return self._signed(secrets.token_hex(8))
+        return self._append_signature(secrets.token_hex(8))
 
     def has_issued(self, voter: str) -> bool:
         """Return whether a cookie value comes from `new_voter` of this poll."""
-        return _is_same(voter, self._signed(voter.partition(".")[0]))
+        return _matches_secret(voter, self._append_signature(voter.partition(".")[0]))
 
-    def _signed(self, name: str) -> str:
+    def _append_signature(self, name: str) -> str:
         return f"{name}.{hmac.digest(self._signing_key, name.encode(), 'sha256')[:16].hex()}"
 
     def page(self, name: str, *, is_lecturer: bool = False, voter: str = "") -> str:
@@ -201,14 +201,14 @@ class Desk(Handler):
         path, _, query = self.path.partition("?")  # a QR code scanner may add a query
         if path == "/":
             voter = self.voter()
-            fresh = {} if voter else self._set_cookie(COOKIE, self.voting.new_voter())
-            self.answer(200, "text/html", self.voting.page("vote.html", voter=voter), fresh)
+            headers = {} if voter else self._set_cookie(COOKIE, self.voting.new_voter())
+            self.answer(200, "text/html", self.voting.page("vote.html", voter=voter), headers)
         elif path == "/result":
             self._send_result_page(parse_qs(query).get("key", []))
         elif path == "/state":
             counts = list(self.voting.counts().values())
-            shown = counts if self.voting.is_shown else None
-            state = {"poll": self.voting.id, "votes": sum(counts), "counts": shown}
+            visible_counts = counts if self.voting.is_shown else None
+            state = {"poll": self.voting.id, "votes": sum(counts), "counts": visible_counts}
             self.answer(200, "application/json", json.dumps(state))
         elif path == "/counts" and self.voting.is_shown:
             self.answer(200, "application/json", json.dumps(list(self.voting.counts().values())))
@@ -221,11 +221,11 @@ class Desk(Handler):
         """Send the projector's page. That page removes the key from the address bar, where the
         class could read it, so a cookie keeps the key for a reload.
         """
-        given = (*keys, *self._cookies(LECTURER_COOKIE))
-        is_lecturer = any(_is_same(key, self.voting.key) for key in given)
+        presented_keys = (*keys, *self._read_cookies(LECTURER_COOKIE))
+        is_lecturer = any(_matches_secret(key, self.voting.key) for key in presented_keys)
         page = self.voting.page("result.html", is_lecturer=is_lecturer)
-        kept = self._set_cookie(LECTURER_COOKIE, self.voting.key) if is_lecturer else {}
-        self.answer(200, "text/html", page, kept)
+        headers = self._set_cookie(LECTURER_COOKIE, self.voting.key) if is_lecturer else {}
+        self.answer(200, "text/html", page, headers)
 
     def do_POST(self) -> None:  # noqa: N802 (the name that http.server calls)
         """Record a vote, or show the result."""
@@ -235,16 +235,16 @@ class Desk(Handler):
             self.turn_away(400, b"This vote is not valid.")
             return
         if self.path == "/vote":
-            self._record(body)
+            self._record_vote(body)
         elif self.path != "/show":
             self.answer(400, "text/plain", "This vote is not valid.")
-        elif _is_same(body.decode(errors="replace"), self.voting.key):
+        elif _matches_secret(body.decode(errors="replace"), self.voting.key):
             self.voting.show()
             self.answer(200, "application/json", "true")
         else:
             self.answer(403, "text/plain", "Only the lecturer can show the result.")
 
-    def _record(self, body: bytes) -> None:
+    def _record_vote(self, body: bytes) -> None:
         voter = self.voter()
         if not voter:
             self.answer(403, "text/plain", WORDS["refused"].en)
@@ -258,22 +258,26 @@ class Desk(Handler):
 
     def voter(self) -> str:
         """Return the voter's id from the cookie, or "" if this poll has not issued the cookie."""
-        return next(filter(self.voting.has_issued, self._cookies(COOKIE)), "")
+        return next(filter(self.voting.has_issued, self._read_cookies(COOKIE)), "")
 
-    def _cookies(self, name: str) -> list[str]:
+    def _read_cookies(self, name: str) -> list[str]:
         """Return the values of a cookie. `SimpleCookie` would drop all cookies if another
         application on this host had set an unusual one.
         """
         pairs = (pair.strip().partition("=") for pair in self.headers.get("Cookie", "").split(";"))
-        return [value for found, _, value in pairs if found == self._with_port(name)]
+        return [
+            value
+            for cookie_name, _, value in pairs
+            if cookie_name == self._qualify_cookie_name(name)
+        ]
 
     def _set_cookie(self, name: str, value: str) -> dict[str, str]:
         """Return the header that sets a cookie. With `SameSite=Strict`, a phone that follows a link
         from the course's website again would not send its cookie, and would get a second vote.
         """
-        return {"Set-Cookie": f"{self._with_port(name)}={value}; SameSite=Lax; HttpOnly"}
+        return {"Set-Cookie": f"{self._qualify_cookie_name(name)}={value}; SameSite=Lax; HttpOnly"}
 
-    def _with_port(self, name: str) -> str:
+    def _qualify_cookie_name(self, name: str) -> str:
         """Return this poll's name for a cookie. Browsers share cookies among ports, and two polls
         may be open at once.
         """
@@ -287,6 +291,6 @@ class Desk(Handler):
         self.send(status, text.encode(), f"{kind}; charset=utf-8", headers.items())
 
 
-def _is_same(given: str, secret: str) -> bool:
+def _matches_secret(candidate: str, secret: str) -> bool:
     """Compare in constant time."""
-    return hmac.compare_digest(given.encode(), secret.encode())
+    return hmac.compare_digest(candidate.encode(), secret.encode())
