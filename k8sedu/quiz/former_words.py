@@ -11,7 +11,7 @@ from k8sedu.language import Words
 from k8sedu.quiz.model import Choice, Question, Topic, Variant
 
 ABOUT_ETCD = ("revisions", "transactions", "leases")
-"""A Deployment's revision has always had today's word."""
+"""The topics that are affected. The word for a Deployment's revision has not changed."""
 
 
 def in_former_words(variant: Variant, topic: Topic) -> Variant:

@@ -45,14 +45,10 @@ def question_html(edition: Edition, entry: Entry, source: str) -> str:
         f'<img src="{escape(source)}" alt="{escape(description)}"'
         f' width="{variant.figure.width:.0f}" style="max-width: 100%; height: auto;">'
     )
-    return "".join(
-        (
-            paragraphs(edition.says(variant.situation)),
-            f"<pre>{escape(listing, quote=False)}</pre>" if listing else "",
-            f"<p>{image}</p>",
-            paragraphs(edition.says(entry.question.text)),
-        )
-    )
+    situation = paragraphs(edition.says(variant.situation))
+    code = f"<pre>{escape(listing, quote=False)}</pre>" if listing else ""
+    prompt = paragraphs(edition.says(entry.question.text))
+    return f"{situation}{code}<p>{image}</p>{prompt}"
 
 
 def png(figure: Scene, language: str) -> bytes:

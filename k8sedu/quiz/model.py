@@ -109,7 +109,7 @@ class Variant:
 
 @dataclass(frozen=True, slots=True)
 class Topic:
-    """A subject for quizzes. `draw` makes one variant, with no randomness but the one passed."""
+    """A subject for quizzes. `draw` makes one variant, using only the generator that it gets."""
 
     name: str
     title: Words

@@ -14,7 +14,7 @@ from k8sedu.quiz.edition import QUESTION, VARIANT, Edition, Entry
 from k8sedu.quiz.markup import add, document, paragraphs, png, question_html
 
 FIGURE = "figure.png"
-"""Students can see this name, so it does not tell the variant."""
+"""Students can see this name, so it must not reveal the variant."""
 
 
 def write(edition: Edition) -> bytes:
@@ -38,7 +38,8 @@ def write(edition: Edition) -> bytes:
 
 def _variant_name(edition: Edition, entry: Entry) -> str:
     """Pad the number, because the question bank sorts by name."""
-    return edition.says(VARIANT, f"{entry.number:0{len(str(len(edition.variants)))}}")
+    digits = len(str(len(edition.variants)))
+    return edition.says(VARIANT, str(entry.number).zfill(digits))
 
 
 def _question(edition: Edition, entry: Entry, title: str, figure: bytes) -> ET.Element:

@@ -31,10 +31,13 @@ def write(edition: Edition) -> bytes:
         for number, variant in enumerate(edition.variants, 1)
         for index, section in enumerate(variant.sections)
     }
+    manifest = document(_manifest(name, figures))
+    assessment = document(_assessment(edition))
+    settings = document(_settings(edition))
     members = {
-        "imsmanifest.xml": document(_manifest(name, figures)),
-        f"{name}/{name}.xml": document(_assessment(edition)),
-        f"{name}/assessment_meta.xml": document(_settings(edition)),
+        "imsmanifest.xml": manifest,
+        f"{name}/{name}.xml": assessment,
+        f"{name}/assessment_meta.xml": settings,
         **figures,
     }
     file = io.BytesIO()
@@ -143,16 +146,16 @@ def _scoring(labels: Iterable[str], right: str) -> ET.Element:
     rules = ET.Element("resprocessing")
     add(rules, "outcomes/decvar", maxvalue="100", minvalue="0", varname="SCORE", vartype="Decimal")
     for label in labels:
-        rule = _add_rule(rules, label, goes_on="Yes")
+        rule = _add_rule(rules, label, continues="Yes")
         add(rule, "displayfeedback", feedbacktype="Response", linkrefid=f"{label}_fb")
-    add(_add_rule(rules, right, goes_on="No"), "setvar", "100", action="Set", varname="SCORE")
-    otherwise = _add_rule(rules, None, goes_on="Yes")
+    add(_add_rule(rules, right, continues="No"), "setvar", "100", action="Set", varname="SCORE")
+    otherwise = _add_rule(rules, None, continues="Yes")
     add(otherwise, "displayfeedback", feedbacktype="Response", linkrefid=INCORRECT)
     return rules
 
 
-def _add_rule(rules: ET.Element, label: str | None, *, goes_on: str) -> ET.Element:
-    rule = ET.SubElement(rules, "respcondition", {"continue": goes_on})
+def _add_rule(rules: ET.Element, label: str | None, *, continues: str) -> ET.Element:
+    rule = ET.SubElement(rules, "respcondition", {"continue": continues})
     if label is None:
         add(rule, "conditionvar/other")
     else:

@@ -42,7 +42,8 @@ FIGURE_LETTERS = 13.5
 SUBJECT = "Variants: {}"
 """The PDF property from which `coverage` reads the number of variants."""
 
-NAME, STUDENT = Words("Name", "姓名"), Words("Student ID", "学号")
+NAME = Words("Name", "姓名")
+STUDENT = Words("Student ID", "学号")
 ADVICE = Words("Mark one answer for each question.", "以下均为单项选择题，请标出你的答案。")
 KEY = Words("{}: answer key", "{}：参考答案")
 ORIGIN = Words(
@@ -106,12 +107,14 @@ def _framed(
     code: str,
 ) -> Iterator[Block]:
     """Yield pages with their header and footer, in their place on the paper."""
+    paper_width, paper_height = size
+    footer_y = paper_height - 2 * MARGIN - 10
     header = stacked((_sides(*heading, 14, "bold"), Block(3), rule(ROOM)))
     for number, page in enumerate(pages, 1):
         count = edition.says(PAGE, number, len(pages))
         footer = _sides(edition.says(SET, code), count, 8, "plain")
-        whole = overlaid(header, page.moved(0, HEADER), footer.moved(0, size[1] - 2 * MARGIN - 10))
-        yield whole.moved((size[0] - ROOM) / 2, MARGIN)
+        whole = overlaid(header, page.moved(0, HEADER), footer.moved(0, footer_y))
+        yield whole.moved((paper_width - ROOM) / 2, MARGIN)
 
 
 def _sides(left: str, right: str, size: float, face: Face) -> Block:
@@ -134,7 +137,8 @@ def _pages(edition: Edition, variant: Variant, size: float, height: float) -> li
 
 def _sheet(edition: Edition, variant: Variant, size: float, first: int) -> Iterator[Block]:
     name = _blank(edition.says(NAME), 290, size)
-    yield overlaid(name, _blank(edition.says(STUDENT), 195, size).moved(305, 0)).moved(0, 8)
+    student_id = _blank(edition.says(STUDENT), 195, size).moved(305, 0)
+    yield overlaid(name, student_id).moved(0, 8)
     yield paragraph(edition.says(ADVICE), ROOM, size).moved(0, size)
     for text in edition.says(variant.situation).splitlines():
         yield paragraph(text, ROOM, size).moved(0, 0.7 * size)
@@ -179,13 +183,12 @@ def _choices(texts: Sequence[str], size: float) -> Block:
         numbers=(0.85 * size,) * 2,
         style=Style(stroke="#000000", width=0.6),
     )
-    cells = [
-        overlaid(
-            Block(0, (Drawing(0, 0.27 * size, (square,)),)),
-            _item(ascii_uppercase[index], text, room / columns - box, size).moved(box, 0),
-        ).moved(index % columns * room / columns, 0.3 * size)
-        for index, text in enumerate(texts)
-    ]
+    checkbox = Block(0, (Drawing(0, 0.27 * size, (square,)),))
+    cells = []
+    for index, text in enumerate(texts):
+        choice = _item(ascii_uppercase[index], text, room / columns - box, size)
+        x = index % columns * room / columns
+        cells.append(overlaid(checkbox, choice.moved(box, 0)).moved(x, 0.3 * size))
     return stacked(overlaid(*cells[at : at + columns]) for at in range(0, len(cells), columns))
 
 
@@ -196,14 +199,13 @@ def _letters(edition: Edition) -> Iterator[Block]:
     """Yield the rows of the table for grading, with up to three variants in each."""
     columns = max(1, 4 - len(edition.variants[0].sections))
     room = ROOM / columns
-    cells = [
-        overlaid(
-            paragraph(edition.says(VARIANT, number), ROOM, 10),
-            listing("   ".join(map(_right_letters, variant.sections)), room - 86, 11).moved(72, -1),
-            paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8).moved(0, 14),
-        ).moved((number - 1) % columns * room, 6)
-        for number, variant in enumerate(edition.variants, 1)
-    ]
+    cells = []
+    for number, variant in enumerate(edition.variants, 1):
+        name = paragraph(edition.says(VARIANT, number), ROOM, 10)
+        letters = listing("   ".join(map(_right_letters, variant.sections)), room - 86, 11)
+        code = paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8)
+        cell = overlaid(name, letters.moved(72, -1), code.moved(0, 14))
+        cells.append(cell.moved((number - 1) % columns * room, 6))
     return (overlaid(*cells[at : at + columns]) for at in range(0, len(cells), columns))
 
 
@@ -212,6 +214,7 @@ def _right_letters(section: Variant) -> str:
 
 
 def _explained(edition: Edition, number: int, asked: Question) -> Block:
+    """Return a question with the reason for each choice, the right one first."""
     blocks = [_item(f"{number}.", edition.says(asked.text), ROOM, KEY_SIZE)]
     lettered = zip(ascii_uppercase, asked.choices, strict=False)
     for letter, choice in sorted(lettered, key=lambda each: not each[1].is_right):

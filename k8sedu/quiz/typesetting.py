@@ -51,7 +51,7 @@ class Span(NamedTuple):
 
 
 class Drawing(NamedTuple):
-    """Marks, with the place of their origin and the points for each of their px."""
+    """Marks with their origin on the page; `zoom` is their scale in points per px."""
 
     x: float
     y: float
@@ -118,7 +118,8 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
     used = 0.0
     for word in _words(text, face):
         needed = size * sum(_ems(*piece) for piece in word)
-        if used and used + needed > room and not word[0][0].isspace():
+        first_piece, _ = word[0]
+        if used and used + needed > room and not first_piece.isspace():
             lines.append([])
             used = 0
         lines[-1] += word
@@ -129,7 +130,7 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
 
 
 def _shade(code: Span) -> Drawing:
-    """Return a gray ground, without which a name such as `urgent` reads as a word of the text."""
+    """Return a gray background, without which a name such as `urgent` reads as a plain word."""
     size = (code.size * _ems(code.text, "code") + 1, 1.2 * code.size)
     ground = Mark(
         id="ground", kind="rect", x=0, y=0, numbers=size, style=Style(fill="#E8E8E8", size=1.5)
@@ -145,11 +146,13 @@ def listing(text: str, room: float, size: float) -> Block:
 
 
 def _words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
+    """Yield each unbreakable word as pieces of text with their faces."""
     is_code = False
     for word in WORD.findall(text):
         pieces: list[tuple[str, Face]] = []
         for index, piece in enumerate(word.split("`")):
-            is_code ^= index > 0
+            if index > 0:  # a backtick precedes this piece
+                is_code = not is_code
             if piece:
                 pieces.append((piece, "code" if is_code else face))
         if pieces:

@@ -111,6 +111,7 @@ def node_frame(
     membership = node.membership
     leads = node.role == "leader"
     next_index, match_index, progress = beliefs(node, *NO_BELIEFS) if leads else NO_BELIEFS
+    has_votes = node.votes and not leads and node.role != "follower"
     return Frozen(
         {
             "id": node.id,
@@ -125,11 +126,7 @@ def node_frame(
             "snapshot_term": node.log.snapshot_term,
             "commit_index": node.commit_index,
             "last_applied": node.last_applied,
-            "votes": (
-                Frozen(node.votes)
-                if node.votes and not leads and node.role != "follower"
-                else EMPTY
-            ),
+            "votes": Frozen(node.votes) if has_votes else EMPTY,
             "next_index": next_index,
             "match_index": match_index,
             "progress": progress,
@@ -155,11 +152,9 @@ def beliefs(
     match_index = {}
     states = {}
     for name, other in node.progress.items():
-        next_index[name], match_index[name], states[name] = (
-            other.next_index,
-            other.match_index,
-            other.state,
-        )
+        next_index[name] = other.next_index
+        match_index[name] = other.match_index
+        states[name] = other.state
     return (
         last_next if next_index == last_next else Frozen(next_index),
         last_match if match_index == last_match else Frozen(match_index),

@@ -3,8 +3,7 @@
 Every action of the user adds a fault to the run's plan, and the run is repeated with it. The seed
 is the same, so nothing changes up to the current moment; only the future is replaced, and the lab
 plays on to the consequence. You can step back and try something else, and copy the plan as a
-scenario file. Settings that apply
-from the beginning, such as the size, restart the run.
+scenario file. Settings that apply from the beginning, such as the size, restart the run.
 
 Source: the laboratory of RaftScope, with features that its users requested: stepping back, any
 number of servers, partitions, membership changes, snapshots, reproducible runs.
@@ -52,7 +51,7 @@ CAUSES = ("crash", "pause", "partition")
 """The kinds of steps that can leave a group without its leader."""
 
 REIGN_MS = 25
-"""How long a leader lasts that is stopped at the instant of its win."""
+"""How long to postpone the crash of a leader that the user stops at the instant of its win."""
 
 DELAY_MS = 20
 """The delay that the menu adds to a message."""
@@ -283,7 +282,8 @@ def _membership(
     """Return the fault that makes these changes to the current members; no fault if no voter would
     remain.
     """
-    group = configuration(cast("GroupFrame", trace.at_ms(now_ms).frame or Frozen(nodes=Frozen())))
+    frame = trace.at_ms(now_ms).frame or Frozen(nodes=Frozen())
+    group = configuration(cast("GroupFrame", frame))
     voters = tuple(
         name
         for name in dict.fromkeys((*group["voters"], *add))
@@ -299,7 +299,7 @@ def _membership(
 
 def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
     """Return the crash of the leader. During an election, that is the crash of its winner, once it
-    has sent heartbeats. The lab pauses at a win, where a crash would leave no reign to see.
+    has sent heartbeats. The lab pauses at a win, and a crash right then would hide the new leader.
     """
     if leading := leaders(frame_of(trace.at_ms(now_ms))):
         now_us = round(now_ms * 1000)
@@ -332,7 +332,8 @@ def _reconnect(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     frame = frame_of(trace.at_ms(now_ms))
     apart = cut_off(frame) - {node}
     sides = sides_of(frame)
-    others = [rest for side in sides if (rest := [name for name in side if name in apart])]
+    remaining_sides = ([name for name in side if name in apart] for side in sides)
+    others = [side for side in remaining_sides if side]
     again_cut = [make.partition(others, at_ms=now_ms)] if others and len(sides) > 1 else []
     return [make.heal(at_ms=now_ms), *again_cut]
 

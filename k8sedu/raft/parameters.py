@@ -266,12 +266,16 @@ def gather(
     for name in ("count", "writers", "watchers", "keepers", "counters", "guests", "operators"):
         if isinstance(count := getattr(clients, name, 0), float):
             clients = clients._replace(**{name: whole()(name, count)})
+    duration_us = exact_us(duration_ms, "duration_ms")
+    planned_faults = read_faults(faults, system)
+    disk_us = (exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms"))
+    other_values = {name: read_value(name, value) for name, value in rest.items()}
     parameters: P = usual._replace(
-        duration_us=exact_us(duration_ms, "duration_ms"),
-        faults=read_faults(faults, system),
+        duration_us=duration_us,
+        faults=planned_faults,
         clients=clients,
-        disk_us=(exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms")),
-        **{name: read_value(name, value) for name, value in rest.items()},
+        disk_us=disk_us,
+        **other_values,
     ).checked()
     return parameters
 
@@ -323,10 +327,12 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = Non
     # the leader's own step, and for each follower, the message and its reply
     steps = round((heartbeats + requests) * (1 + 2 * followers))
     if steps > limit.most:
+        duration = f"{shown(parameters.duration_us / 1000)} ms"
+        servers = plural(parameters.size, "server")
+        load = f"{busy_clients:,} {inflected(busy_clients, 'active client')}"
         raise limit.error(
-            f"a run of {shown(parameters.duration_us / 1000)} ms with"
-            f" {plural(parameters.size, 'server')} and {busy_clients:,}"
-            f" {inflected(busy_clients, 'active client')} would have about {steps:,} steps or more"
+            f"a run of {duration} with {servers} and {load} would have about {steps:,} steps"
+            " or more"
         )
 
 
@@ -341,14 +347,13 @@ def frozen(parameters: Any, system: str) -> dict[str, Any]:
         (sender, receiver, delay_ms)
         for (sender, receiver), delay_ms in sorted(network.slow_links.items())
     )
-    return {
-        **_stored(parameters, NEWER_SETTINGS.get(system, ())),
-        "faults": tuple(_formatted(system, fault) for fault in parameters.faults),
-        "clients": Frozen(_stored(parameters.clients, NEWER_SETTINGS["clients"])),
-        "network": Frozen({name: getattr(network, name) for name in NETWORK}, slow_links=links),
-        "config": Frozen(_stored(parameters.config, NEWER_SETTINGS["config"])),
-        "rules": parameters.rules.off,
-    }
+    values = _stored(parameters, NEWER_SETTINGS.get(system, ()))
+    values["faults"] = tuple(_formatted(system, fault) for fault in parameters.faults)
+    values["clients"] = Frozen(_stored(parameters.clients, NEWER_SETTINGS["clients"]))
+    values["network"] = Frozen({name: getattr(network, name) for name in NETWORK}, slow_links=links)
+    values["config"] = Frozen(_stored(parameters.config, NEWER_SETTINGS["config"]))
+    values["rules"] = parameters.rules.off
+    return values
 
 
 def _stored(settings: Any, newer: Sequence[str]) -> dict[str, Any]:
@@ -392,17 +397,15 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     links = {
         (sender, receiver): delay_ms for sender, receiver, delay_ms in network.pop("slow_links")
     }
-    return kind(
-        **{
-            **plain,
-            "faults": read_faults(map(partial(_parsed, system), plain["faults"]), system),
-            "clients": type(usual.clients)(**{**clients, "keys": tuple(clients["keys"])}),
-            "network": Network(**network, slow_links=links),
-            "config": Config(**plain["config"]),
-            "rules": Rules(tuple(plain["rules"])),
-            "disk_us": tuple(plain["disk_us"]),
-        }
-    )
+    clients_class = type(usual.clients)
+    values = dict(plain)
+    values["faults"] = read_faults(map(partial(_parsed, system), plain["faults"]), system)
+    values["clients"] = clients_class(**{**clients, "keys": tuple(clients["keys"])})
+    values["network"] = Network(**network, slow_links=links)
+    values["config"] = Config(**plain["config"])
+    values["rules"] = Rules(tuple(plain["rules"]))
+    values["disk_us"] = tuple(plain["disk_us"])
+    return kind(**values)
 
 
 @lru_cache(maxsize=4_096)

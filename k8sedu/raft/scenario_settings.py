@@ -84,9 +84,8 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
             f" {', '.join(settings(kind))}."
         )
     try:
-        return gather(kind, system, faults=scenario.faults, **_arguments(given, usual)), int(
-            given.get("seed", 0)
-        )
+        parameters = gather(kind, system, faults=scenario.faults, **_arguments(given, usual))
+        return parameters, int(given.get("seed", 0))
     except TypeError as error:
         raise SimulationError(
             f"the scenario {scenario.name!r} has a setting of the wrong type: {error}."
@@ -100,20 +99,18 @@ def _arguments(given: Mapping[str, Any], usual: Any) -> dict[str, Any]:
         tuple(link.split("-", 1)): delay_ms
         for link, delay_ms in given.get("slow_links", {}).items()
     }
-    return {
-        **{name: given[name] for name in plain_settings(type(usual)) if name in given},
-        **_start(given),
-        "duration_ms": given.get("duration_ms", usual.duration_us / 1000),
-        "clients": clients if isinstance(clients, int) else _clients(clients, usual),
-        "disk_ms": given.get("disk_ms", 0),
-        "network": Network(
-            **{name: given[name] for name in NETWORK if name in given}, slow_links=links
-        ),
-        "config": usual.config._replace(
-            **{name: given[name] for name in Config._fields if name in given}
-        ),
-        "rules": Rules(_several(given.get("without", ()))),
-    }
+    arguments = _pick_settings(given, plain_settings(type(usual))) | _start(given)
+    arguments["duration_ms"] = given.get("duration_ms", usual.duration_us / 1000)
+    arguments["clients"] = clients if isinstance(clients, int) else _clients(clients, usual)
+    arguments["disk_ms"] = given.get("disk_ms", 0)
+    arguments["network"] = Network(**_pick_settings(given, NETWORK), slow_links=links)
+    arguments["config"] = usual.config._replace(**_pick_settings(given, Config._fields))
+    arguments["rules"] = Rules(_several(given.get("without", ())))
+    return arguments
+
+
+def _pick_settings(values: Mapping[str, Any], names: tuple[str, ...]) -> dict[str, Any]:
+    return {name: values[name] for name in names if name in values}
 
 
 def _start(given: Mapping[str, Any]) -> dict[str, Any]:
@@ -151,18 +148,20 @@ def write_settings(parameters: Any, system: str, *, seed: int, name: str = "scen
         "seed": seed,
         "duration_ms": _ms(parameters.duration_us),
     }
-    settings |= _differing(parameters, usual, plain_settings(type(usual))[1:])
-    settings |= {"disk_ms": tuple(map(_ms, parameters.disk_us))} if any(parameters.disk_us) else {}
+    names_after_size = plain_settings(type(usual))[1:]
+    settings |= _differing(parameters, usual, names_after_size)
+    if any(parameters.disk_us):
+        settings["disk_ms"] = tuple(map(_ms, parameters.disk_us))
     settings |= _differing(parameters.network, usual.network, NETWORK)
     settings |= _differing(parameters.config, usual.config, Config._fields)
+    clients = _said_of_clients(parameters.clients, usual.clients)
+    links = {"-".join(link): delay_ms for link, delay_ms in parameters.network.slow_links.items()}
     groups = {
         "without": parameters.rules.off,
-        "clients": _said_of_clients(parameters.clients, usual.clients),
+        "clients": clients,
         "logs": dict(getattr(parameters, "logs", ())),
         "situation": dict(getattr(parameters, "situation", ())),
-        "slow_links": {
-            "-".join(link): delay_ms for link, delay_ms in parameters.network.slow_links.items()
-        },
+        "slow_links": links,
     }
     settings |= {
         key: Frozen(value) if isinstance(value, dict) else value
@@ -177,6 +176,8 @@ def _said_of_clients(clients: Any, usual: Any) -> dict[str, Any]:
     number of clients even if it is the default.
     """
     fresh = type(usual)()
+    # A run has no clients by default, but `Clients()` has one. So the fields in which these two
+    # defaults differ are the numbers of clients.
     number = {
         name: getattr(clients, name)
         for name in clients._fields

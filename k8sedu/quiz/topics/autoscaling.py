@@ -30,16 +30,20 @@ STEP_MINUTES = 2
 """The time between two labels in the right half of the figure."""
 EVENING_MINUTES = 10
 NOW_MS = 3_600_000
-FLOOR, TALLEST = 132, 82
-"""The y of the foot of the bars, and the height of the tallest one."""
+FLOOR = 132
+"""The y of the foot of the bars."""
+TALLEST = 82
 
 
 class Scaling(NamedTuple):
     """An autoscaler, the CPU of its Pods in millicores, and what it recommends in the evening."""
 
     least: int
+    """`minReplicas`."""
     most: int
+    """`maxReplicas`."""
     target: int
+    """The target CPU utilization in percent."""
     request: int
     limit: int
     usage: tuple[int, ...]
@@ -60,28 +64,37 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return an autoscaler at noon and in the evening, with four questions."""
     facts = _legacy_scaling(random) if is_legacy else _scaling(random)
     noon = _proposal(facts, facts.usage)
+    questions = (
+        _utilization(facts, noon, random),
+        _scale_up(facts, noon, random),
+        _tolerance(facts, random),
+        _window(facts, random),
+    )
     return Variant(
-        situation=Words(
-            f"A HorizontalPodAutoscaler (HPA) with the default behavior keeps a Deployment between"
-            f" {facts.least} and {facts.most} replicas, with a target CPU utilization of"
-            f" {facts.target}%. Each Pod has a CPU request of `{facts.request}m` and a limit of"
-            f" `{facts.limit}m`. At noon, {facts.pods} Pods have been ready for an hour. At 18:00, there"
-            f" are {facts.recommended[0]} replicas, and the load begins to fall.",
-            f"一个采用默认行为的 HorizontalPodAutoscaler（HPA）把 Deployment 的副本数保持在"
-            f" {facts.least} 到 {facts.most} 之间，目标 CPU 利用率是 {facts.target}%。每个 Pod 的"
-            f" CPU 请求是 `{facts.request}m`，限制是 `{facts.limit}m`。中午有 {facts.pods} 个 Pod，"
-            f"都已就绪一小时。18:00 时有 {facts.recommended[0]} 个副本，随后负载开始下降。",
-        ),
+        situation=_describe_situation(facts),
         figure=figure_of(_shapes(facts), 158),
         description=_description(facts),
-        questions=(
-            _utilization(facts, noon, random),
-            _scale_up(facts, noon, random),
-            _tolerance(facts, random),
-            _window(facts, random),
-        ),
+        questions=questions,
         facts=facts,
     )
+
+
+def _describe_situation(facts: Scaling) -> Words:
+    evening_replicas = facts.recommended[0]
+    english = (
+        f"A HorizontalPodAutoscaler (HPA) with the default behavior keeps a Deployment between"
+        f" {facts.least} and {facts.most} replicas, with a target CPU utilization of"
+        f" {facts.target}%. Each Pod has a CPU request of `{facts.request}m` and a limit of"
+        f" `{facts.limit}m`. At noon, {facts.pods} Pods have been ready for an hour. At 18:00, there"
+        f" are {evening_replicas} replicas, and the load begins to fall."
+    )
+    chinese = (
+        f"一个采用默认行为的 HorizontalPodAutoscaler（HPA）把 Deployment 的副本数保持在"
+        f" {facts.least} 到 {facts.most} 之间，目标 CPU 利用率是 {facts.target}%。每个 Pod 的"
+        f" CPU 请求是 `{facts.request}m`，限制是 `{facts.limit}m`。中午有 {facts.pods} 个 Pod，"
+        f"都已就绪一小时。18:00 时有 {evening_replicas} 个副本，随后负载开始下降。"
+    )
+    return Words(english, chinese)
 
 
 def _scaling(random: Random) -> Scaling:
@@ -89,6 +102,7 @@ def _scaling(random: Random) -> Scaling:
     request = random.choice((200, 400, 500))
     percent = random.randint(53, 155)
     spread = random.sample((-50, -40, -30, -20, -10, 10, 20, 30, 40, 50), 5)
+    # The last Pod cancels the deviations of the others, so that the average is exactly `percent`.
     usage = tuple(request * percent // 100 + each for each in (*spread, -sum(spread)))
     needed = len(usage) * percent / target
     if not (7 < needed < 11 and 0 < needed % 1 < 0.5 and 0 < abs(sum(spread)) <= 50):
@@ -335,6 +349,7 @@ def _window(facts: Scaling, random: Random) -> Question:
 
 
 def _wrong_window(facts: Scaling) -> Iterator[Choice]:
+    # The counts before 18:04 are outside the stabilization window; those from 18:05 on are inside.
     oldest, *_, older = facts.recommended[: 4 // facts.step_minutes]
     *recent, last = facts.recommended[5 // facts.step_minutes :]
     yield number_choice(

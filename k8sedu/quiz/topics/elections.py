@@ -35,25 +35,29 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     term = max(map(max, logs))
     exam = Situation(named, term=term)
     listed = [f"{name}: {' '.join(map(str, log))}" for name, log in named.items()]
+    situation = say(
+        "The figure shows the logs of a Raft cluster with five servers. All five are running"
+        " and in term {t}. There is no leader, and no messages are in flight.",
+        "图中是一个 Raft 集群五台服务器的日志。五台都在运行，都处于任期（term）{t}。"
+        "现在没有领导者，也没有在途的消息。",
+        t=term,
+    )
+    figure = situation_figure(Situation(named)).scene
+    description = Words(
+        f"The terms of each server's entries, starting at index 1. {'; '.join(listed)}.",
+        f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(listed)}。",
+    )
+    questions = (
+        _votes(exam, random, is_legacy=is_legacy),
+        _electable(exam, random),
+        _survival(exam, random),
+        _deleted(exam, random),
+    )
     return Variant(
-        situation=say(
-            "The figure shows the logs of a Raft cluster with five servers. All five are running"
-            " and in term {t}. There is no leader, and no messages are in flight.",
-            "图中是一个 Raft 集群五台服务器的日志。五台都在运行，都处于任期（term）{t}。"
-            "现在没有领导者，也没有在途的消息。",
-            t=term,
-        ),
-        figure=situation_figure(Situation(named)).scene,
-        description=Words(
-            f"The terms of each server's entries, starting at index 1. {'; '.join(listed)}.",
-            f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(listed)}。",
-        ),
-        questions=(
-            _votes(exam, random, is_legacy=is_legacy),
-            _electable(exam, random),
-            _survival(exam, random),
-            _deleted(exam, random),
-        ),
+        situation=situation,
+        figure=figure,
+        description=description,
+        questions=questions,
         facts=named,
     )
 
@@ -62,7 +66,7 @@ def _logs(random: Random, *, is_legacy: bool) -> list[Terms]:
     """Return the logs after three leaders, in a random order.
 
     The first leader writes many entries, and sends a few to one follower. The second is elected
-    without them, and reaches nobody. Then that follower is elected, and reaches some servers.
+    without them, and reaches no server. Then that follower is elected, and reaches some servers.
     """
     start, first, second, third = accumulate(random.choice((1, 1, 2)) for _ in range(4))
     common = (1, *[start] * random.randint(1, 3 if is_legacy else 4))
@@ -79,13 +83,12 @@ def _logs(random: Random, *, is_legacy: bool) -> list[Terms]:
         more = random.randint(3, 5)
         unsent = more + random.randint(1, 3) if first in longer else random.randrange(2, more)
         rival = sent + more + 1 if second in longer else random.randrange(1, sent + more)
-    logs = [
-        spread + (first,) * unsent,
-        common + (second,) * rival,
-        spread + (third,) * more,
-        spread + (third,) * fewer,
-        spread[: random.randint(len(common) - 1, len(spread))],
-    ]
+    first_leader = spread + (first,) * unsent
+    second_leader = common + (second,) * rival
+    third_leader = spread + (third,) * more
+    follower = spread + (third,) * fewer
+    straggler = spread[: random.randint(len(common) - 1, len(spread))]
+    logs = [first_leader, second_leader, third_leader, follower, straggler]
     return random.sample(logs, len(logs))
 
 
@@ -112,37 +115,9 @@ def _with_other_servers(asked: Question, wrong: list[Choice], names: Iterable[st
 def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
     # For any other candidate, comparing only the last terms would give the right answer.
     candidate = random.choice(_ranked(exam)[2:4]) if is_legacy else _ranked(exam)[3]
-    own = candidate.log
     ballot = exam.ballots[candidate.name]
     others = [server for server in exam.servers if server is not candidate]
-    by_length = Words("Length alone does not decide.", "不能只看日志长度。")
-    mistakes: list[tuple[Callable[[Terms], bool], Words]] = [
-        (
-            lambda log: log[-1] <= own[-1],
-            Words("The last term alone does not decide.", "不能只看最后的任期。"),
-        ),
-        (
-            lambda log: holds(own, log),
-            Words(
-                "A voter may have entries that the candidate lacks.",
-                "即使投票者有候选人没有的条目，也可能投票。",
-            ),
-        ),
-        (
-            lambda _: True,
-            Words(
-                "Asking first is not enough: the candidate's log must be at least as up to date as"
-                " the voter's.",
-                "最先请求还不够：候选人的日志必须至少和投票者的一样新。",
-            ),
-        ),
-        (
-            lambda log: recency(log) > recency(own),
-            Words("A server with a more up-to-date log refuses.", "日志更新的服务器会拒绝投票。"),
-        ),
-    ]
-    random.shuffle(mistakes)
-    mistakes.insert(0, (lambda log: len(log) <= len(own), by_length))
+    mistakes = _list_wrong_voting_rules(candidate.log, random)
     wrong = [_those(_where(others, test), sentences(why, RULE)) for test, why in mistakes]
     text = say(
         "{n} times out first and asks for votes. Which other servers vote for it?",
@@ -153,6 +128,34 @@ def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
     right = _those((name for name in ballot.granted if name != candidate.name), why)
     asked = question("votes", text, right=right, wrong=wrong)
     return _with_other_servers(asked, wrong, (server.name for server in others))
+
+
+def _list_wrong_voting_rules(
+    candidate: Terms, random: Random
+) -> list[tuple[Callable[[Terms], bool], Words]]:
+    """Return each misconception as a test of a voter's log, with its reply. The trap is first."""
+    by_length = Words("Length alone does not decide.", "不能只看日志长度。")
+    by_term = Words("The last term alone does not decide.", "不能只看最后的任期。")
+    by_prefix = Words(
+        "A voter may have entries that the candidate lacks.",
+        "即使投票者有候选人没有的条目，也可能投票。",
+    )
+    unconditional = Words(
+        "Asking first is not enough: the candidate's log must be at least as up to date as"
+        " the voter's.",
+        "最先请求还不够：候选人的日志必须至少和投票者的一样新。",
+    )
+    inverted = Words("A server with a more up-to-date log refuses.", "日志更新的服务器会拒绝投票。")
+    mistakes: list[tuple[Callable[[Terms], bool], Words]]
+    mistakes = [
+        (lambda log: log[-1] <= candidate[-1], by_term),
+        (lambda log: holds(candidate, log), by_prefix),
+        (lambda _: True, unconditional),
+        (lambda log: recency(log) > recency(candidate), inverted),
+    ]
+    random.shuffle(mistakes)
+    mistakes.insert(0, (lambda log: len(log) <= len(candidate), by_length))
+    return mistakes
 
 
 def _electable(exam: Situation, random: Random) -> Question:
@@ -250,18 +253,20 @@ def _deleted(exam: Situation, random: Random) -> Question:
         f=follower.name,
         i=kept,
     )
+    deletes_none = Words("Only a leader never deletes entries.", "只有领导者才从不删除条目。")
+    only_trims = Words(
+        "Cutting the log to the leader's length is not enough.",
+        "只把日志截到和领导者一样长还不够。",
+    )
+    deletes_all = Words("Entries that match the leader's stay.", "与领导者一致的条目会保留。")
+    one_too_many = Words("The last matching entry stays.", "最后一个一致的条目会保留。")
+    only_conflict = Words("The entries after a conflict go, too.", "冲突之后的条目也要删除。")
     mistakes = [
-        (0, Words("Only a leader never deletes entries.", "只有领导者才从不删除条目。")),
-        (
-            surplus,
-            Words(
-                "Cutting the log to the leader's length is not enough.",
-                "只把日志截到和领导者一样长还不够。",
-            ),
-        ),
-        (length, Words("Entries that match the leader's stay.", "与领导者一致的条目会保留。")),
-        (length - kept + 1, Words("The last matching entry stays.", "最后一个一致的条目会保留。")),
-        (1, Words("The entries after a conflict go, too.", "冲突之后的条目也要删除。")),
+        (0, deletes_none),
+        (surplus, only_trims),
+        (length, deletes_all),
+        (length - kept + 1, one_too_many),
+        (1, only_conflict),
     ]
     right = Choice(str(length - kept), why, length - kept)
     wrong = [Choice(str(count), sentences(reply, why), count) for count, reply in mistakes]

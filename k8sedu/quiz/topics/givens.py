@@ -1,6 +1,6 @@
-"""The parts of a figure that shows the givens of a problem: text, boxes and their paper.
+"""Building blocks for the figure that shows the givens of a problem: text, boxes and the scene.
 
-Exams are printed in grayscale, so a box has a dark outline, and its tint carries no fact.
+Exams are printed in grayscale, so a box has a dark outline, and its tint carries no information.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ LINE = 17
 
 
 def figure_of(shapes: Iterable[Shape], height: float) -> Scene:
-    """Put shapes on paper of the width that all figures have."""
+    """Return a scene with these shapes, in the width that all figures have."""
     return Scene(shapes=tuple(shapes), width=FIGURE_WIDTH, height=height, card_width=0)
 
 
@@ -38,10 +38,11 @@ def box(
     height = LINE * len(lines) + 8
     middle = x + width / 2
     top = y + 4 + LINE / 2
-    return [
-        Rect(name, x, y, width, height, r=4, fill=fill, stroke="muted", width=1, dashed=is_dashed),
-        *(
-            Label(f"{name}/{row}", middle, top + LINE * row, line, weight=400 if row else 700)
-            for row, line in enumerate(lines)
-        ),
+    outline = Rect(
+        name, x, y, width, height, r=4, fill=fill, stroke="muted", width=1, dashed=is_dashed
+    )
+    labels = [
+        Label(f"{name}/{row}", middle, top + LINE * row, line, weight=400 if row else 700)
+        for row, line in enumerate(lines)
     ]
+    return [outline, *labels]

@@ -73,16 +73,17 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         keys = tuple(random.randint(1, 3) if lease in used else 0 for lease in range(5))
         timeline = timeline._replace(other_keys=keys)
     expired_s, revision = _run(timeline)
+    questions = (
+        _expiry(random, timeline.isolated, expired_s[1]),
+        _new_leader(random, timeline, expired_s[2]),
+        _overlap(random, timeline, expired_s[1]),
+        _final_revision(random, timeline, revision),
+    )
     return Variant(
         situation=_situation(timeline),
         figure=figure_of(_shapes(timeline), AXIS + 46),
         description=_description(timeline),
-        questions=(
-            _expiry(random, timeline.isolated, expired_s[1]),
-            _new_leader(random, timeline, expired_s[2]),
-            _overlap(random, timeline, expired_s[1]),
-            _final_revision(random, timeline, revision),
-        ),
+        questions=questions,
         facts=timeline,
     )
 
@@ -141,36 +142,42 @@ def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
 def _situation(timeline: Timeline) -> Words:
     one = timeline.isolated
     two = timeline.crashed
-    return Words(
+    english = (
         f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {one.ttl_s} s) to client c1 and"
         f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach"
         f" {plural(one.keys, 'key')} to lease 1 and {plural(two.keys, 'key')} to lease 2. The"
         f" store is then at revision {timeline.start}, and no client writes again. The figure"
         " shows every KeepAlive that renews a lease, and every failure.\nIgnore all network and"
         " processing delays. Lease checkpoints are off, as they are by default. A new leader adds"
-        f" one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives a lease.",
+        f" one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives a lease."
+    )
+    chinese = (
         f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {one.ttl_s} 秒），"
         f"向客户端 c2 发放租约 2（TTL 为 {two.ttl_s} 秒）。客户端随即把 {one.keys} 个键绑定到租约 1，"
         f"把 {two.keys} 个键绑定到租约 2。此时存储的修订版本（revision）是 {timeline.start}，"
         "之后没有客户端再写入。图中画出了所有成功续约的 KeepAlive 和所有故障。\n"
         "忽略网络和处理延迟。租约检查点保持默认的关闭状态。"
-        f"新领导者会在它给租约的时间上再加一个选举超时（{ELECTION_TIMEOUT_S} 秒）。",
+        f"新领导者会在它给租约的时间上再加一个选举超时（{ELECTION_TIMEOUT_S} 秒）。"
     )
+    return Words(english, chinese)
 
 
 def _description(timeline: Timeline) -> Words:
     one = timeline.isolated
     two = timeline.crashed
     first, second = (listed(map(str, holder.renewals_s)) for holder in (one, two))
-    return Words(
+    english = (
         f"c1 renews lease 1 at {first.en} s, and is cut off from etcd from {one.silent_s} to"
         f" {timeline.healed_s} s. c2 renews lease 2 at {second.en} s, and crashes at {two.silent_s}"
         f" s. The leader crashes at {timeline.crash_s} s, and a new leader takes over at"
-        f" {timeline.elected_s} s.",
+        f" {timeline.elected_s} s."
+    )
+    chinese = (
         f"c1 在第 {first.zh} 秒为租约 1 续约，从第 {one.silent_s} 秒到第 {timeline.healed_s} 秒与 etcd"
         f" 断开。c2 在第 {second.zh} 秒为租约 2 续约，在第 {two.silent_s} 秒崩溃。"
-        f"领导者在第 {timeline.crash_s} 秒崩溃，新领导者在第 {timeline.elected_s} 秒接任。",
+        f"领导者在第 {timeline.crash_s} 秒崩溃，新领导者在第 {timeline.elected_s} 秒接任。"
     )
+    return Words(english, chinese)
 
 
 def _x(time_s: int) -> float:
@@ -192,15 +199,16 @@ def _shapes(timeline: Timeline) -> Iterator[Shape]:
             yield Circle(f"renewal/{number}/{time_s}", _x(time_s), y, 5, fill="text:green")
         yield from _times(f"c{number}", y, *holder.renewals_s, holder.silent_s)
     cut_off = Words("cut off from etcd", "与 etcd 断开")
-    yield from _span("partition", LANES[0], one.silent_s, timeline.healed_s, cut_off)
-    yield Line("healed", _x(timeline.healed_s), LANES[0], _x(AXIS_S), LANES[0], stroke="muted")
-    yield from _times("c1", LANES[0], timeline.healed_s)
-    yield Icon("crash/c2", _x(two.silent_s), LANES[1], "cross", size=20)
-    yield from heading("leader", 4, LANES[2], [Words("etcd leader", "etcd 领导者")])
-    yield from _span("leader/old", LANES[2], 0, timeline.crash_s, "n1")
-    yield from _span("leader/new", LANES[2], timeline.elected_s, AXIS_S, "n2")
-    yield Icon("crash/leader", _x(timeline.crash_s), LANES[2], "cross", size=20)
-    yield from _times("leader", LANES[2], timeline.crash_s, timeline.elected_s)
+    c1_y, c2_y, leader_y = LANES
+    yield from _span("partition", c1_y, one.silent_s, timeline.healed_s, cut_off)
+    yield Line("healed", _x(timeline.healed_s), c1_y, _x(AXIS_S), c1_y, stroke="muted")
+    yield from _times("c1", c1_y, timeline.healed_s)
+    yield Icon("crash/c2", _x(two.silent_s), c2_y, "cross", size=20)
+    yield from heading("leader", 4, leader_y, [Words("etcd leader", "etcd 领导者")])
+    yield from _span("leader/old", leader_y, 0, timeline.crash_s, "n1")
+    yield from _span("leader/new", leader_y, timeline.elected_s, AXIS_S, "n2")
+    yield Icon("crash/leader", _x(timeline.crash_s), leader_y, "cross", size=20)
+    yield from _times("leader", leader_y, timeline.crash_s, timeline.elected_s)
     yield from _axis()
 
 
@@ -245,10 +253,10 @@ def _at(time_s: int, reason: Words) -> Choice:
 def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
     ttl_s = holder.ttl_s
     last_s = holder.renewals_s[-1]
+    total = f"{last_s} + {ttl_s} = {expired_s}"
     rule = Words(
-        f"The last KeepAlive, at {last_s} s, resets the remaining time to the TTL:"
-        f" {last_s} + {ttl_s} = {expired_s} s.",
-        f"第 {last_s} 秒的最后一次 KeepAlive 把剩余时间重置为 TTL：{last_s} + {ttl_s} = {expired_s} 秒。",
+        f"The last KeepAlive, at {last_s} s, resets the remaining time to the TTL: {total} s.",
+        f"第 {last_s} 秒的最后一次 KeepAlive 把剩余时间重置为 TTL：{total} 秒。",
     )
     unrenewed = Words("That would be true without any renewal.", "只有从未续约才会这样。")
     unknown = Words(
@@ -331,10 +339,11 @@ def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
 def _wrong_overlaps(timeline: Timeline, rule: Words) -> Iterator[Choice]:
     holder = timeline.isolated
     late_s = holder.silent_s + holder.ttl_s
+    last_renewal_s = holder.renewals_s[-1]
     starts = (
         (late_s, Words("one TTL after c1 is cut off", "断开后再过一个 TTL")),
         (holder.silent_s, Words("when c1 is cut off", "c1 断开的时刻")),
-        (holder.renewals_s[-1], Words("the time of the last KeepAlive", "最后一次续约的时刻")),
+        (last_renewal_s, Words("the time of the last KeepAlive", "最后一次续约的时刻")),
         (holder.ttl_s, Words("one TTL after the grant", "发放后再过一个 TTL")),
     )
     for from_s, event in starts:
@@ -357,21 +366,23 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
         f" {revision}.",
         f"两份租约都会到期，每次到期都在同一个修订版本里删除它的所有键：{start} + 2 = {revision}。",
     )
+    no_change = Words(
+        "An expiry changes the store, like any delete.", "到期和普通的删除一样会修改存储。"
+    )
+    one_expiry = Words("Lease 2 expires under the new leader.", "租约 2 在新领导者任内照样会到期。")
+    counts_election = Words("An election creates no revision.", "选举不产生修订版本。")
+    counts_keys = Words(
+        "Revisions count changes of the store, not keys.",
+        "修订版本统计的是存储的修改次数，而不是键的个数。",
+    )
+    counts_renewals = Words("A KeepAlive creates no revision.", "KeepAlive 不产生修订版本。")
+    renewals = sum(len(holder.renewals_s) for holder in holders)
     mistakes = {
-        start: Words(
-            "An expiry changes the store, like any delete.", "到期和普通的删除一样会修改存储。"
-        ),
-        revision - 1: Words(
-            "Lease 2 expires under the new leader.", "租约 2 在新领导者任内照样会到期。"
-        ),
-        revision + 1: Words("An election creates no revision.", "选举不产生修订版本。"),
-        by_key: Words(
-            "Revisions count changes of the store, not keys.",
-            "修订版本统计的是存储的修改次数，而不是键的个数。",
-        ),
-        revision + sum(len(holder.renewals_s) for holder in holders): Words(
-            "A KeepAlive creates no revision.", "KeepAlive 不产生修订版本。"
-        ),
+        start: no_change,
+        revision - 1: one_expiry,
+        revision + 1: counts_election,
+        by_key: counts_keys,
+        revision + renewals: counts_renewals,
     }
     if timeline.other_keys:
         text = sentences(_other_leases(timeline), text)

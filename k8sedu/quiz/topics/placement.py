@@ -44,16 +44,17 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     urgent = builders.pod("urgent", cpu=str(site.urgent_cpu), priority=site.priority)
     preemption = find_victims(urgent, cluster, _profile())
     candidates = {each.node: each.candidate for each in preemption.searches if each.candidate}
+    questions = (
+        _feasible(site, decision),
+        _chosen(site, decision),
+        _nominated(site, preemption, candidates),
+        _victims(random, site, candidates[site.idle.name]),
+    )
     return Variant(
         situation=_situation(site),
         figure=figure(site),
         description=description(site),
-        questions=(
-            _feasible(site, decision),
-            _chosen(site, decision),
-            _nominated(site, preemption, candidates),
-            _victims(random, site, candidates[site.idle.name]),
-        ),
+        questions=questions,
         facts=site,
     )
 
@@ -67,20 +68,23 @@ def _profile() -> Profile:
 
 
 def _situation(site: Site) -> Words:
-    return Words(
+    english = (
         "The figure shows four Kubernetes nodes with their allocatable cores. Two new Pods have no"
         f" tolerations: `web` requests {cores(site.web_cpu).en} and has priority 0, and `urgent`"
         f" requests {plural(site.urgent_cpu, 'core')} and has priority {site.priority}. Each"
         " question starts from the state in the figure, and only the Pod that it names"
         " arrives.\nConsider only CPU. The scheduler's only score is LeastAllocated: the"
         " percentage of a node's cores that are still available after the Pod is placed. There"
-        " are no PodDisruptionBudgets.",
+        " are no PodDisruptionBudgets."
+    )
+    chinese = (
         "图中是 Kubernetes 集群的四个节点。有两个新 Pod，都没有容忍度："
         f"`web` 请求 {site.web_cpu} 核，优先级为 0；`urgent` 请求 {site.urgent_cpu} 核，"
         f"优先级为 {site.priority}。每道题都从图中的状态开始，并且只有题中提到的那个 Pod 到达。\n"
         "只考虑 CPU。调度器只按 LeastAllocated 打分，即放入 Pod 之后节点上仍可分配的核数所占的百分比。"
-        "集群中没有 PodDisruptionBudget。",
+        "集群中没有 PodDisruptionBudget。"
     )
+    return Words(english, chinese)
 
 
 def _repelled(site: Site, pod: str) -> Words:
@@ -93,11 +97,15 @@ def _repelled(site: Site, pod: str) -> Words:
 def _requested(site: Site) -> Words:
     idle = site.idle
     busy = site.busy
-    return Words(
+    english = (
         f"The scheduler counts requests, not actual use: {idle.name} has {cores(idle.free).en} left,"
-        f" and {busy.name} has {busy.free}.",
-        f"调度器看的是请求，而不是实际用量：{idle.name} 还剩 {idle.free} 核，{busy.name} 还剩 {busy.free} 核。",
+        f" and {busy.name} has {busy.free}."
     )
+    chinese = (
+        "调度器看的是请求，而不是实际用量："
+        f"{idle.name} 还剩 {idle.free} 核，{busy.name} 还剩 {busy.free} 核。"
+    )
+    return Words(english, chinese)
 
 
 def _feasible(site: Site, decision: Decision) -> Question:
@@ -204,7 +212,7 @@ def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
 def _wrong_victims(
     host: Host, rising: list[Running], lacking: int
 ) -> list[tuple[list[Running], Words]]:
-    """Return the victims that misconceptions lead to. `rising` starts with the lowest priority."""
+    """Return the victims that misconceptions lead to, from Pods in ascending order of priority."""
     enough = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in rising))
     freed = rising[0].cpu + rising[1].cpu
     needless = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")

@@ -96,10 +96,12 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     big = random.choice((24, 32))
     names = iter(random.sample(list(POD_NAMES), 4))
 
+    # Until it has a name, a Pod is a pair of its request and its priority.
     def host(cpu: int, used: int, free: int, pods: list[tuple[int, int]], rest: int) -> Host:
-        """Add a Pod of the priority `rest` that leaves `free` cores, and name the Pods."""
+        """Add a filler Pod that leaves `free` cores, and name the Pods."""
         name = next(names)
-        pods = [*pods, (cpu - free - sum(each for each, _ in pods), rest)]
+        filler_cpu = cpu - free - sum(each for each, _ in pods)
+        pods = [*pods, (filler_cpu, rest)]
         random.shuffle(pods)
         named = (Running(POD_NAMES[name][place], *pod) for place, pod in enumerate(pods))
         return Host(name, cpu, used, tuple(named))
@@ -111,33 +113,31 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         return [(lacking, levels[4]), (1, spared)]
 
     on_busy = random.choice((True, False))
-    if not is_legacy:
+    busy_pods = victims(3, are_two=on_busy)
+    large_pods = victims(2, are_two=not on_busy)
+    if is_legacy:
+        idle = host(16, random.randint(2, 5), web - 1, lowest, levels[6])
+        tainted = host(16, random.randint(6, 9), web + 4, [(2, 0)], top)
+        busy = host(small, small - web + 1, web + 2, busy_pods, top)
+        large = host(big, random.randint(14, 18), web + 3, large_pods, top)
+    else:
         # The busy node gets `web`, so none, one or two of the other nodes are smaller.
         smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
         cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
         idle = host(cpu, random.randint(2, cpu // 3), web - 1, lowest, levels[6])
         cpu, free = (web + 6, web + 1) if "tainted" in smaller else (32, web + 4)
         tainted = host(cpu, random.randint(cpu // 2, cpu - web), free, [(4, cheap)], top)
-        busy = host(2 * small, random.randint(11, 20), web + 2, victims(3, are_two=on_busy), top)
+        busy = host(2 * small, random.randint(11, 20), web + 2, busy_pods, top)
         used = 2 * big - random.randint(0, 16)
-        large = host(2 * big, used, web + 3, victims(2, are_two=not on_busy), top)
-        return Site(
-            web_cpu=web,
-            urgent_cpu=web + 5,
-            priority=top,
-            idle=idle,
-            tainted=tainted._replace(is_tainted=True),
-            busy=busy,
-            large=large,
-        )
+        large = host(2 * big, used, web + 3, large_pods, top)
     return Site(
-        web,
-        web + 5,
-        top,
-        idle=host(16, random.randint(2, 5), web - 1, lowest, levels[6]),
-        tainted=host(16, random.randint(6, 9), web + 4, [(2, 0)], top)._replace(is_tainted=True),
-        busy=host(small, small - web + 1, web + 2, victims(3, are_two=on_busy), top),
-        large=host(big, random.randint(14, 18), web + 3, victims(2, are_two=not on_busy), top),
+        web_cpu=web,
+        urgent_cpu=web + 5,
+        priority=top,
+        idle=idle,
+        tainted=tainted._replace(is_tainted=True),
+        busy=busy,
+        large=large,
     )
 
 
@@ -177,18 +177,18 @@ def _shapes(site: Site) -> Iterator[Shape]:
     for row, host in enumerate(site.hosts):
         y = 24 + ROW * row
         yield Line(f"rule/{row}", 4, y, 586, y, stroke="grey", width=1)
-        lines = [
-            Words(f"{host.name}: {plural(host.cpu, 'core')}", f"{host.name}：可分配 {host.cpu} 核"),
-            Words(f"{cores(host.used).en} in actual use", f"实际使用 {host.used} 核"),
-        ]
+        capacity = Words(
+            f"{host.name}: {plural(host.cpu, 'core')}", f"{host.name}：可分配 {host.cpu} 核"
+        )
+        usage = Words(f"{cores(host.used).en} in actual use", f"实际使用 {host.used} 核")
+        lines = [capacity, usage]
         if host.is_tainted:
             lines.append(Words(f"taint {TAINT}", f"污点 {TAINT}"))
         yield from heading(host.name, 4, y + ROW / 2, lines)
         for place, pod in enumerate(host.pods):
-            lines = [
-                Words(f"{pod.name}: {cores(pod.cpu).en}", f"{pod.name}：{pod.cpu} 核"),
-                Words(f"priority {pod.priority}", f"优先级 {pod.priority}"),
-            ]
+            request = Words(f"{pod.name}: {cores(pod.cpu).en}", f"{pod.name}：{pod.cpu} 核")
+            priority = Words(f"priority {pod.priority}", f"优先级 {pod.priority}")
+            lines = [request, priority]
             yield from box(f"pod/{pod.name}", LEFT + CARD * place, y + 10, CARD - 6, lines)
 
 

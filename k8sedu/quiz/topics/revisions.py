@@ -86,12 +86,13 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
     history = _history(random, is_legacy=is_legacy)
     run = _run(history)
+    ask_compaction = _legacy_compaction if is_legacy else _compaction
     # Compaction comes last, because it removes records that the other questions read.
     questions = (
         _final_revision(random, history, run),
         _past_read(random, history, run),
         _recreated_key(history, run),
-        (_legacy_compaction if is_legacy else _compaction)(random, history, run),
+        ask_compaction(random, history, run),
     )
     return Variant(
         situation=_situation(history),
@@ -113,8 +114,7 @@ def _history(random: Random, *, is_legacy: bool) -> History:
     first.insert(deleted, Request("delete", recreated))
     repeats = (same, same, last) if is_legacy else (same, same)
     second = [Request("put", repeated, value) for value in repeats]
-    turns = random.sample([first] * len(first) + [second] * len(second), len(first) + len(second))
-    requests = [queue.pop(0) for queue in turns]
+    requests = _interleave_requests(random, first, second)
     # These two come early, so that they matter for the questions about the past, too.
     for idle in (Request("get", requests[0].key), Request("delete", missing)):
         requests.insert(random.randint(1, 3), idle)
@@ -129,6 +129,14 @@ def _history(random: Random, *, is_legacy: bool) -> History:
         recreated=recreated,
         repeated=repeated,
     )
+
+
+def _interleave_requests(
+    random: Random, first: list[Request], second: list[Request]
+) -> list[Request]:
+    """Merge two lists at random, keeping the order within each."""
+    turns = [iter(first)] * len(first) + [iter(second)] * len(second)
+    return [next(source) for source in random.sample(turns, len(turns))]
 
 
 def _run(history: History) -> Run:
@@ -147,17 +155,20 @@ def _run(history: History) -> Run:
 
 
 def _situation(history: History) -> Words:
-    return Words(
+    english = (
         f"An etcd store is at revision {history.start}, and none of the three keys in the figure"
         f" exists. A client then sends the {plural(len(history.requests), 'request')} in the"
         " figure, one after another (`del` is short for delete). No request fails, and no other"
         f" client writes. Between requests {history.election} and {history.election + 1}, the"
-        " cluster elects a new leader. The history is not compacted unless a question says so.",
+        " cluster elects a new leader. The history is not compacted unless a question says so."
+    )
+    chinese = (
         f"一个 etcd 存储当前的修订版本（revision）是 {history.start}，图中的三个键都不存在。"
         f"客户端依次发出图中的 {len(history.requests)} 个请求（`del` 表示删除）。"
         f"没有请求失败，也没有其他客户端写入。在请求 {history.election} 和请求"
-        f" {history.election + 1} 之间，集群选出了新的领导者。除非题目另有说明，历史记录不会被压缩。",
+        f" {history.election + 1} 之间，集群选出了新的领导者。除非题目另有说明，历史记录不会被压缩。"
     )
+    return Words(english, chinese)
 
 
 def _description(history: History) -> Words:
@@ -207,19 +218,18 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
     election = Words(
         "An election increases the term, not the revision.", "选举增加的是任期，而不是修订版本。"
     )
+    total = f"{history.start} + {count} = {last}"
     changes = Words(
-        f"All {count - 1} puts and the delete of `{history.recreated}` change the store:"
-        f" {history.start} + {count} = {last}.",
-        f"{count - 1} 次 put 和对 `{history.recreated}` 的删除都修改了存储："
-        f"{history.start} + {count} = {last}。",
+        f"All {count - 1} puts and the delete of `{history.recreated}` change the store: {total}.",
+        f"{count - 1} 次 put 和对 `{history.recreated}` 的删除都修改了存储：{total}。",
     )
-    mistakes = {
-        last - 2: sentences(same, tombstone),
-        last - 1: same,
+    too_low = {last - 2: sentences(same, tombstone), last - 1: same}
+    too_high = {
         last + 1: sentences(election, idle),
         last + 2: idle,
         last + 3: sentences(idle, election),
     }
+    mistakes = too_low | too_high
     trap = history.start + len(history.requests)
     mistakes[trap] = idle
     text = Words(

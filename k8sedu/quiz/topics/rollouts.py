@@ -68,7 +68,7 @@ class Rollout(NamedTuple):
         return f"{self.name}:{revision}"
 
     def sizes(self, *, ready: int) -> Sizes:
-        """Return the sizes at which the controller waits while so many new Pods are available."""
+        """Return the sizes at which the controller waits while `ready` new Pods are available."""
         limits = {
             "maxSurge": f"{self.surge_percent}%",
             "maxUnavailable": f"{self.unavailable_percent}%",
@@ -80,40 +80,49 @@ class Rollout(NamedTuple):
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a Deployment that is about to be updated, with four questions."""
     facts = _rollout(random, is_legacy=is_legacy)
+    manifest = (
+        f"replicas: {facts.replicas}\nstrategy:\n  rollingUpdate:"
+        f" {{maxSurge: {facts.surge_percent}%, maxUnavailable: {facts.unavailable_percent}%}}"
+    )
+    questions = (
+        _limits(facts, random),
+        _progress(facts, random),
+        _stall(facts, random),
+        _rollback(facts, random),
+    )
+    return Variant(
+        situation=_describe_situation(facts),
+        listing=manifest,
+        figure=figure_of(_shapes(facts), 132),
+        description=_description(facts),
+        questions=questions,
+        facts=facts,
+    )
+
+
+def _describe_situation(facts: Rollout) -> Words:
     name = facts.name
     count = facts.replicas
     old = facts.image(facts.history[-1])
     new = facts.image(facts.newest)
-    return Variant(
-        situation=Words(
-            f"The Deployment `{name}` has the settings below, and all {count} of its `{old}` Pods"
-            f" are available. The figure shows its ReplicaSets. You now change the image to"
-            f" `{new}`. The nodes have enough room. Do not count terminating Pods.",
-            f"Deployment `{name}` 的设置如下，它的 {count} 个 `{old}` Pod 全部可用。图中是它的各个"
-            f" ReplicaSet。现在你把镜像改为 `{new}`。节点的资源充足，正在终止的 Pod 不计在内。",
-        ),
-        listing=(
-            f"replicas: {count}\nstrategy:\n  rollingUpdate: {{maxSurge: {facts.surge_percent}%,"
-            f" maxUnavailable: {facts.unavailable_percent}%}}"
-        ),
-        figure=figure_of(_shapes(facts), 132),
-        description=_description(facts),
-        questions=(
-            _limits(facts, random),
-            _progress(facts, random),
-            _stall(facts, random),
-            _rollback(facts, random),
-        ),
-        facts=facts,
+    return Words(
+        f"The Deployment `{name}` has the settings below, and all {count} of its `{old}` Pods"
+        f" are available. The figure shows its ReplicaSets. You now change the image to"
+        f" `{new}`. The nodes have enough room. Do not count terminating Pods.",
+        f"Deployment `{name}` 的设置如下，它的 {count} 个 `{old}` Pod 全部可用。图中是它的各个"
+        f" ReplicaSet。现在你把镜像改为 `{new}`。节点的资源充足，正在终止的 Pod 不计在内。",
     )
 
 
 def _rollout(random: Random, *, is_legacy: bool) -> Rollout:
     replicas = random.randint(9, 18)
     surge, unavailable = random.sample(PERCENTS, 2)
-    if not (replicas * surge % 100 and replicas * unavailable % 100):
+    # The fractional parts of both limits, in hundredths of a Pod.
+    surge_fraction = replicas * surge % 100
+    unavailable_fraction = replicas * unavailable % 100
+    if not (surge_fraction and unavailable_fraction):
         raise UnsuitableError("a limit needs no rounding")
-    if not is_legacy and not replicas * surge % 100 < 50 < replicas * unavailable % 100:
+    if not is_legacy and not surge_fraction < 50 < unavailable_fraction:
         raise UnsuitableError("rounding to the nearest number would work")
     # Earlier rollbacks leave gaps in a history, but never directly below the current revision.
     current = random.randint(3, 7)
@@ -208,12 +217,12 @@ def _progress(facts: Rollout, random: Random) -> Question:
     down = _unavailable(facts)
     old = facts.sizes(ready=ready).old
     least = count - facts.bounds.unavailable
-    right = number_choice(
-        old,
-        f"{down.en}, so {plural(least, 'Pod')} must be available: the {ready} new ones and {old}"
-        " old ones.",
-        f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。",
+    english = (
+        f"{down.en}, so {plural(least, 'Pod')} must be available: the {ready} new ones"
+        f" and {old} old ones."
     )
+    chinese = f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。"
+    right = number_choice(old, english, chinese)
     text = Words(
         f"Suppose that {ready} new Pods are available, and the other new Pods are still starting."
         " The controller has scaled as far as it may. How many old Pods remain?",
@@ -258,16 +267,18 @@ def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
 
 def _stall(facts: Rollout, random: Random) -> Question:
     image = facts.image(facts.newest)
-    (old, new) = facts.sizes(ready=0)
+    old, new = facts.sizes(ready=0)
     up = _surge(facts)
     down = _unavailable(facts)
-    right = number_choice(
-        new,
-        f"{down.en}, so {old} old Pods stay. {up.en}, so {plural(old + new, 'Pod')} may exist. The"
-        f" update stalls with {new} new ones.",
-        f"{down.zh}，所以留下 {old} 个旧 Pod。{up.zh}，所以最多可以有 {old + new} 个 Pod。"
-        f"上线停滞在 {new} 个新 Pod。",
+    english = (
+        f"{down.en}, so {old} old Pods stay. {up.en}, so"
+        f" {plural(old + new, 'Pod')} may exist. The update stalls with {new} new ones."
     )
+    chinese = (
+        f"{down.zh}，所以留下 {old} 个旧 Pod。{up.zh}，所以最多可以有 {old + new} 个 Pod。"
+        f"上线停滞在 {new} 个新 Pod。"
+    )
+    right = number_choice(new, english, chinese)
     text = Words(
         f"Suppose that no `{image}` Pod ever becomes ready. How many `{image}` Pods exist an hour"
         " after the update began?",
@@ -279,7 +290,8 @@ def _stall(facts: Rollout, random: Random) -> Question:
 
 
 def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
-    (surge, unavailable), down = facts.bounds, _unavailable(facts)
+    surge, unavailable = facts.bounds
+    down = _unavailable(facts)
     yield number_choice(
         0,
         "A Deployment never rolls back automatically. It only reports `ProgressDeadlineExceeded`.",
@@ -314,13 +326,15 @@ def _rollback(facts: Rollout, random: Random) -> Question:
     restored = facts.restored
     before = (*facts.history, facts.newest)
     after = _history_after(before, restored)
-    right = _listed(
-        after,
+    english = (
         f"The update is revision {facts.newest}. The rollback reuses the ReplicaSet of revision"
-        f" {restored} and renumbers it {after[-1]}, so {restored} disappears from the history.",
-        f"这次更新是修订版本 {facts.newest}。回滚复用修订版本 {restored} 的 ReplicaSet，"
-        f"并把它重新编号为 {after[-1]}，所以历史中不再有 {restored}。",
+        f" {restored} and renumbers it {after[-1]}, so {restored} disappears from the history."
     )
+    chinese = (
+        f"这次更新是修订版本 {facts.newest}。回滚复用修订版本 {restored} 的 ReplicaSet，"
+        f"并把它重新编号为 {after[-1]}，所以历史中不再有 {restored}。"
+    )
+    right = _listed(after, english, chinese)
     text = Words(
         "Suppose that the update succeeds, and you then run `kubectl rollout undo` with"
         f" `--to-revision={restored}`. Which revisions does `kubectl rollout history` list?",
@@ -345,7 +359,8 @@ def _history_after(before: tuple[int, ...], restored: int) -> tuple[int, ...]:
 
 
 def _wrong_rollback(before: tuple[int, ...], restored: int) -> Iterator[Choice]:
-    following = before[-1] + 1
+    *older, newest = before
+    following = newest + 1
     yield _listed(
         before,
         f"Revision numbers never decrease. A rollback is a rollout, so it gets number {following}.",
@@ -362,9 +377,9 @@ def _wrong_rollback(before: tuple[int, ...], restored: int) -> Iterator[Choice]:
         "回滚不会清除之后的修订版本，它们的 ReplicaSet 仍然保留，只是没有 Pod。",
     )
     yield _listed(
-        (*before[:-1], following),
-        f"Revision {before[-1]} stays in the history. It is revision {restored} that is renumbered.",
-        f"修订版本 {before[-1]} 仍在历史中，被重新编号的是修订版本 {restored}。",
+        (*older, following),
+        f"Revision {newest} stays in the history. It is revision {restored} that is renumbered.",
+        f"修订版本 {newest} 仍在历史中，被重新编号的是修订版本 {restored}。",
     )
 
 
@@ -389,7 +404,7 @@ def _shapes(facts: Rollout) -> Iterator[Shape]:
         yield Line(f"{name}/rule", 4, y - 16.5, FIGURE_WIDTH - 4, y - 16.5, stroke="grey", width=1)
         yield body_text(name, 12, y, str(revision), size=14)
         yield body_text(f"{name}/image", 100, y, facts.image(revision), size=14)
-        count = facts.replicas * (revision == facts.history[-1])
+        count = facts.replicas if revision == facts.history[-1] else 0
         yield body_text(f"{name}/count", 184, y, str(count), size=14)
         for pod in range(count):
             left = 214 + 20.5 * pod
@@ -398,14 +413,20 @@ def _shapes(facts: Rollout) -> Iterator[Shape]:
 
 
 def _description(facts: Rollout) -> Words:
-    first, second, current = facts.history
-    images = [facts.image(revision) for revision in facts.history]
-    return Words(
-        f"Three ReplicaSets. Revision {first} ({images[0]}) and revision {second} ({images[1]})"
-        f" have no Pods. Revision {current} ({images[2]}) has {facts.replicas} available Pods.",
-        f"三个 ReplicaSet。修订版本 {first}（{images[0]}）和修订版本 {second}（{images[1]}）没有"
-        f" Pod，修订版本 {current}（{images[2]}）有 {facts.replicas} 个可用的 Pod。",
+    revisions_with_images = [(revision, facts.image(revision)) for revision in facts.history]
+    first, second, current = (
+        Words(f"{revision} ({image})", f"{revision}（{image}）")
+        for revision, image in revisions_with_images
     )
+    english = (
+        f"Three ReplicaSets. Revision {first.en} and revision {second.en} have no Pods."
+        f" Revision {current.en} has {facts.replicas} available Pods."
+    )
+    chinese = (
+        f"三个 ReplicaSet。修订版本 {first.zh}和修订版本 {second.zh}没有 Pod，"
+        f"修订版本 {current.zh}有 {facts.replicas} 个可用的 Pod。"
+    )
+    return Words(english, chinese)
 
 
 TOPIC = Topic("rollouts", Words("Rolling updates", "滚动更新"), draw)

@@ -55,16 +55,17 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     chosen = next((pod for pod in network.plain if pod.ip == destination), None)
     if chosen is None:
         raise UnsuitableError("the connection went to the Pod with the extra label")
+    questions = (
+        _endpoints(network, _shares(kernel, walk)),
+        _addresses(random, network, chosen, walk, is_legacy=is_legacy),
+        _requests(random, network, chosen, kernel),
+        _probability(random, network),
+    )
     return Variant(
         situation=SITUATION,
         figure=figure(network),
         description=description(network),
-        questions=(
-            _endpoints(network, _shares(kernel, walk)),
-            _addresses(random, network, chosen, walk, is_legacy=is_legacy),
-            _requests(random, network, chosen, kernel),
-            _probability(random, network),
-        ),
+        questions=questions,
         facts=network,
     )
 
@@ -81,7 +82,7 @@ def _from_client(network: Network) -> Packet:
 
 
 def _choosing_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
-    """Return the address and the probability of each endpoint's rule in the chain that chose."""
+    """Return the address and the probability of each endpoint's rule in the Service's chain."""
     tables = kernel.ruleset()
     found = []
     chain = next(name for name in walk.chains if name.startswith("KUBE-SVC-"))
@@ -95,7 +96,8 @@ def _choosing_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
 
 
 def _argument(rule: str, option: str) -> str:
-    return rule.partition(f" {option} ")[2].partition(" ")[0]
+    _, _, after_option = rule.partition(f" {option} ")
+    return after_option.partition(" ")[0]
 
 
 def _shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
@@ -162,11 +164,11 @@ def _addresses(
         _packet(arrived.source, untranslated, translated),
         _packet(source, untranslated, both),
     ]
+    service_address = f"{service.ip}:{service.port}"
     text = Words(
-        f"The Pod `client` connects to {service.ip}:{service.port}, and the rules choose"
-        f" {chosen.name}. Which source and destination do the packets have when they reach"
-        f" {chosen.name}?",
-        f"Pod `client` 连接 {service.ip}:{service.port}，规则选中了 {chosen.name}。"
+        f"The Pod `client` connects to {service_address}, and the rules choose {chosen.name}."
+        f" Which source and destination do the packets have when they reach {chosen.name}?",
+        f"Pod `client` 连接 {service_address}，规则选中了 {chosen.name}。"
         f"数据包到达 {chosen.name} 时，源地址和目的地址分别是什么？",
     )
     return question("addresses", text, right=_packet(arrived.source, target, both), wrong=wrong)
@@ -187,52 +189,61 @@ def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables
     outside = Packet(OUTSIDE, 40_000, node_ip(home), port, in_interface="eth0")
     shares = _shares(kernel, kernel.route(outside, rng=random))
     expected = int(stayed + fresh * shares[chosen.ip])
-    text = Words(
-        f"`client` sends {kept} requests over one connection to the Service, for which the rules"
-        f" choose {chosen.name}. A host outside the cluster sends {fresh} requests to"
-        f" {node_ip(home)}:{port}, each over a new connection. How many requests does {chosen.name}"
-        " receive in total, on average?",
-        f"`client` 通过同一个连接向 Service 发送 {kept} 个请求，规则为这个连接选中了 {chosen.name}。"
-        f"集群外的一台主机向 {node_ip(home)}:{port} 发送 {fresh} 个请求，每个请求都新建一个连接。"
-        f"{chosen.name} 平均一共会收到多少个请求？",
-    )
-    total = f"{kept} + {fresh}/{len(shares)} = {expected}"
+    text = _phrase_request_question(chosen.name, f"{node_ip(home)}:{port}", kept, fresh)
+    endpoints = len(shares)
+    total = f"{kept} + {fresh}/{endpoints} = {expected}"
     rule = Words(
         f"A connection stays with its Pod, and {home} spreads new connections evenly over all"
-        f" {plural(len(shares), 'ready endpoint')}: {total}.",
-        f"一个连接始终到达同一个 Pod，而 {home} 把新连接均匀地分给全部 {len(shares)} 个就绪的端点：{total}。",
+        f" {plural(endpoints, 'ready endpoint')}: {total}.",
+        f"一个连接始终到达同一个 Pod，而 {home} 把新连接均匀地分给全部 {endpoints} 个就绪的端点：{total}。",
     )
-    mistakes = _wrong_totals(network, kept=kept, fresh=fresh, endpoints=len(shares))
+    mistakes = _wrong_totals(network, internal=kept, external=fresh, endpoints=endpoints)
     wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes.items()]
     right = Choice(str(expected), rule, expected)
     return number_question(random, "requests", text, right=right, wrong=wrong)
 
 
-def _wrong_totals(network: Network, *, kept: int, fresh: int, endpoints: int) -> dict[int, Words]:
+def _phrase_request_question(pod: str, address: str, internal: int, external: int) -> Words:
+    english = (
+        f"`client` sends {internal} requests over one connection to the Service, for which the"
+        f" rules choose {pod}. A host outside the cluster sends {external} requests to {address},"
+        f" each over a new connection. How many requests does {pod} receive in total, on average?"
+    )
+    chinese = (
+        f"`client` 通过同一个连接向 Service 发送 {internal} 个请求，规则为这个连接选中了 {pod}。"
+        f"集群外的一台主机向 {address} 发送 {external} 个请求，每个请求都新建一个连接。"
+        f"{pod} 平均一共会收到多少个请求？"
+    )
+    return Words(english, chinese)
+
+
+def _wrong_totals(
+    network: Network, *, internal: int, external: int, endpoints: int
+) -> dict[int, Words]:
     home = network.client.node
     unready = network.unready.name
     extra = network.extra.name
-    return {
-        (kept + fresh) // endpoints: Words(
-            "A Service balances connections, not requests.", "Service 均衡的是连接，而不是请求。"
-        ),
-        kept: Words(
-            f"{home} has no ready endpoint of its own, but it forwards to other nodes.",
-            f"{home} 上没有就绪的端点，但它会转发到其他节点。",
-        ),
-        kept + fresh // (endpoints + 1): Words(
-            f"Neither {unready} nor {network.partial.name} gets a share.",
-            f"{unready} 和 {network.partial.name} 都分不到连接。",
-        ),
-        kept + fresh // (endpoints - 1): Words(
-            f"{extra} gets a share, too, despite its additional label.",
-            f"{extra} 虽然多一个标签，同样会分到连接。",
-        ),
-        kept + fresh: Words(
-            "Without session affinity, each connection of a host gets its own random choice.",
-            "没有会话亲和性时，同一台主机的每个连接都单独随机选择。",
-        ),
-    }
+    mistakes: dict[int, Words] = {}
+    mistakes[(internal + external) // endpoints] = Words(
+        "A Service balances connections, not requests.", "Service 均衡的是连接，而不是请求。"
+    )
+    mistakes[internal] = Words(
+        f"{home} has no ready endpoint of its own, but it forwards to other nodes.",
+        f"{home} 上没有就绪的端点，但它会转发到其他节点。",
+    )
+    mistakes[internal + external // (endpoints + 1)] = Words(
+        f"Neither {unready} nor {network.partial.name} gets a share.",
+        f"{unready} 和 {network.partial.name} 都分不到连接。",
+    )
+    mistakes[internal + external // (endpoints - 1)] = Words(
+        f"{extra} gets a share, too, despite its additional label.",
+        f"{extra} 虽然多一个标签，同样会分到连接。",
+    )
+    mistakes[internal + external] = Words(
+        "Without session affinity, each connection of a host gets its own random choice.",
+        "没有会话亲和性时，同一台主机的每个连接都单独随机选择。",
+    )
+    return mistakes
 
 
 def _probability(random: Random, network: Network) -> Question:
@@ -244,7 +255,7 @@ def _probability(random: Random, network: Network) -> Question:
     ]
     kernel = _kernel(cluster_of(network.service, pods), network.client.node)
     walk = kernel.route(_from_client(network), rng=random)
-    probability = _choosing_rules(kernel, walk)[number - 1][1]
+    _, probability = _choosing_rules(kernel, walk)[number - 1]
     left = count - number + 1
     rule = Words(
         f"A connection that reaches rule {number} has {plural(left, 'endpoint')} left, so the rule"
@@ -268,26 +279,25 @@ def _probability(random: Random, network: Network) -> Question:
 
 def _wrong_probabilities(count: int, number: int) -> dict[Fraction, Words]:
     left = count - number + 1
-    return {
-        Fraction(1, left + 1): Words(
-            f"That is the probability in rule {number - 1}.", f"这是第 {number - 1} 条规则的概率。"
-        ),
-        Fraction(1, left - 1): Words(
-            f"That is the probability in rule {number + 1}.", f"这是第 {number + 1} 条规则的概率。"
-        ),
-        Fraction(number, count): Words(
-            f"That is the share of the first {number} rules together.",
-            f"这是前 {number} 条规则合计分到的比例。",
-        ),
-        Fraction(left, count): Words(
-            f"That is the share of connections that reach rule {number}.",
-            f"这是能到达第 {number} 条规则的连接所占的比例。",
-        ),
-        Fraction(1, count): Words(
-            "That is each endpoint's share of all connections.",
-            "这是每个端点在全部连接中所占的比例。",
-        ),
-    }
+    mistakes: dict[Fraction, Words] = {}
+    mistakes[Fraction(1, left + 1)] = Words(
+        f"That is the probability in rule {number - 1}.", f"这是第 {number - 1} 条规则的概率。"
+    )
+    mistakes[Fraction(1, left - 1)] = Words(
+        f"That is the probability in rule {number + 1}.", f"这是第 {number + 1} 条规则的概率。"
+    )
+    mistakes[Fraction(number, count)] = Words(
+        f"That is the share of the first {number} rules together.",
+        f"这是前 {number} 条规则合计分到的比例。",
+    )
+    mistakes[Fraction(left, count)] = Words(
+        f"That is the share of connections that reach rule {number}.",
+        f"这是能到达第 {number} 条规则的连接所占的比例。",
+    )
+    mistakes[Fraction(1, count)] = Words(
+        "That is each endpoint's share of all connections.", "这是每个端点在全部连接中所占的比例。"
+    )
+    return mistakes
 
 
 TOPIC = Topic("services", Words("Service routing", "Service 路由"), draw)

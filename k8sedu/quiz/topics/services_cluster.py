@@ -80,6 +80,7 @@ def random_network(random: Random) -> Network:
     """Return a cluster with random names, labels, addresses and ports."""
     service = _random_service(random)
     home, one, two = random.sample(NODES, 3)
+    # The nodes of the four ready endpoints, and then those of the two other Pods.
     nodes = [*random.sample([one, one, two, two], 4), *random.sample([home, one], 2)]
     # The Pods are named in the order of the figure, which says nothing about their roles.
     order = sorted(random.sample(range(6), 6), key=nodes.__getitem__)
@@ -91,26 +92,26 @@ def random_network(random: Random) -> Network:
         Member(f"p{order.index(place) + 1}", node, addresses[place], service.selector)
         for place, node in enumerate(nodes)
     )
+    extra_labels = service.selector | {"v": str(random.randint(2, 9))}
+    partial_labels = service.selector | {"env": random.choice(("dev", "test"))}
     return Network(
         service,
         plain=tuple(plain),
-        extra=extra._replace(labels=service.selector | {"v": str(random.randint(2, 9))}),
+        extra=extra._replace(labels=extra_labels),
         unready=unready._replace(is_ready=False),
-        partial=partial._replace(labels=service.selector | {"env": random.choice(("dev", "test"))}),
+        partial=partial._replace(labels=partial_labels),
         client=Member("client", home, addresses[-1], {}),
     )
 
 
 def _random_service(random: Random) -> Front:
     name = random.choice(("api", "blog", "cart", "chat", "shop", "wiki"))
-    return Front(
-        name,
-        selector={"app": name, "env": "prod"},
-        ip=f"10.96.0.{random.randint(20, 99)}",
-        port=random.choice((80, 81, 88, 90)),
-        target_port=random.choice((3000, 5000, 8000, 8080, 9090)),
-        node_port=random.randint(30_000, 32_767),
-    )
+    selector = {"app": name, "env": "prod"}
+    ip = f"10.96.0.{random.randint(20, 99)}"
+    port = random.choice((80, 81, 88, 90))
+    target_port = random.choice((3000, 5000, 8000, 8080, 9090))
+    node_port = random.randint(30_000, 32_767)
+    return Front(name, selector, ip, port, target_port, node_port)
 
 
 def cluster_of(service: Front, pods: Iterable[Member]) -> ProxyCluster:
@@ -138,13 +139,10 @@ def _node(name: str) -> Node:
 
 def _pod(member: Member) -> Pod:
     ready = {"type": "Ready", "status": str(member.is_ready)}
-    return Pod.of(
-        {
-            "metadata": {"name": member.name, "labels": member.labels},
-            "spec": {"nodeName": member.node, "containers": [{"name": "main"}]},
-            "status": {"phase": "Running", "podIP": member.ip, "conditions": [ready]},
-        }
-    )
+    metadata = {"name": member.name, "labels": member.labels}
+    spec = {"nodeName": member.node, "containers": [{"name": "main"}]}
+    status = {"phase": "Running", "podIP": member.ip, "conditions": [ready]}
+    return Pod.of({"metadata": metadata, "spec": spec, "status": status})
 
 
 def _written(labels: dict[str, str]) -> str:
@@ -158,13 +156,12 @@ def _state(pod: Member) -> Words:
 def _service_lines(service: Front) -> list[Words]:
     selector = _written(service.selector)
     ports = f"port {service.port}, targetPort {service.target_port}, nodePort {service.node_port}"
-    return [
-        Words(
-            f"Service {service.name}, selector {selector}",
-            f"Service {service.name}，选择算符 {selector}",
-        ),
-        Words(f"cluster IP {service.ip}, {ports}", f"集群 IP {service.ip}，{ports}"),
-    ]
+    title = Words(
+        f"Service {service.name}, selector {selector}",
+        f"Service {service.name}，选择算符 {selector}",
+    )
+    address = Words(f"cluster IP {service.ip}, {ports}", f"集群 IP {service.ip}，{ports}")
+    return [title, address]
 
 
 def figure(network: Network) -> Scene:
@@ -204,7 +201,6 @@ def description(network: Network) -> Words:
 def _described(pod: Member) -> Words:
     labels = _written(pod.labels)
     state = _state(pod)
-    return Words(
-        f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})",
-        f"{pod.name}（{state.zh}；{pod.ip}；{labels or '没有标签'}）",
-    )
+    english = f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})"
+    chinese = f"{pod.name}（{state.zh}；{pod.ip}；{labels or '没有标签'}）"
+    return Words(english, chinese)

@@ -79,20 +79,22 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         )
         for each in sale.transactions
     }
+    listing = "\n".join(
+        f"{each.name}  if   {each.conditions}\n    then {each.then}\n    else {each.otherwise}"
+        for each in sale.transactions
+    )
+    questions = (
+        _successes(sale, responses),
+        _values(random, sale, store),
+        _final_revision(random, sale, store, responses),
+        _shared_revision(sale, store, responses),
+    )
     return Variant(
         situation=_situation(sale),
-        listing="\n".join(
-            f"{each.name}  if   {each.conditions}\n    then {each.then}\n    else {each.otherwise}"
-            for each in sale.transactions
-        ),
+        listing=listing,
         figure=figure_of(_shapes(sale), 3 * ROW + 6),
         description=sentences(_described(sale.status), _described(sale.tickets)),
-        questions=(
-            _successes(sale, responses),
-            _values(random, sale, store),
-            _final_revision(random, sale, store, responses),
-            _shared_revision(sale, store, responses),
-        ),
+        questions=questions,
         facts=sale,
     )
 
@@ -127,24 +129,27 @@ def _sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     conditions = [f"value /status = {old}", f"mod /status = {seen}"]
     random.shuffle(conditions)
     branches = (f"put /status {then}", f"put /status {otherwise}")
+    first_seller = _seller(min(one, two), tickets, early)
+    second_seller = _seller(max(one, two), tickets, late)
+    take_lock = f"put /lock c{lock} and put /job c{lock}"
+    lock_txn = Transaction(f"T{lock}", "mod /lock = 0", take_lock, "get /lock")
+    update_txn = Transaction(f"T{update}", " and ".join(conditions), *branches)
     sale = Sale(
         store.revision,
         tickets,
         status,
         sold=(early, late),
         states=(then, otherwise),
-        first=_seller(min(one, two), tickets, early),
-        second=_seller(max(one, two), tickets, late),
-        lock=Transaction(
-            f"T{lock}", "mod /lock = 0", f"put /lock c{lock} and put /job c{lock}", "get /lock"
-        ),
-        update=Transaction(f"T{update}", " and ".join(conditions), *branches),
+        first=first_seller,
+        second=second_seller,
+        lock=lock_txn,
+        update=update_txn,
     )
     return sale if is_legacy else _with_five_sellers(random, sale, waiting)
 
 
 def _with_five_sellers(random: Random, sale: Sale, waiting: int) -> Sale:
-    """Replace the sellers. Any but the last may win, and `waiting` losers write in `else`."""
+    """Replace the sellers. Any but the last may win, and some of the losers write in `else`."""
     numbers = [n for n in range(1, 8) if f"T{n}" not in (sale.lock.name, sale.update.name)]
     first = numbers.pop(random.randrange(4))
     second = random.choice([number for number in numbers if number > first])
@@ -181,19 +186,22 @@ def _situation(sale: Sale) -> Words:
 def _legacy_situation(sale: Sale) -> Words:
     first = sale.first.name
     second = sale.second.name
-    (early, late) = sale.sold
-    return Words(
+    early, late = sale.sold
+    english = (
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; `/buyer`,"
         " `/job` and `/lock` do not exist. Four clients each send one transaction, and etcd applies"
         f" them in the order T1 to T4. {first} and {second} come from two sellers who both read"
         f" the number of tickets left beforehand, and want to sell {early} and {late} of them,"
         " respectively. No client sends anything else. In a condition, `mod` is the key's"
-        " `mod_revision`.",
+        " `mod_revision`."
+    )
+    chinese = (
         f"一个 etcd 存储当前的修订版本（revision）是 {sale.start}。图中是其中的两个键；"
         "`/buyer`、`/job` 和 `/lock` 都不存在。四个客户端各发出一个事务，etcd 按 T1 到 T4 的顺序执行。"
         f"{first} 和 {second} 来自两个售票员，他们事先都读取了余票数，分别要卖出 {early} 张和"
-        f" {late} 张票。此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
+        f" {late} 张票。此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。"
     )
+    return Words(english, chinese)
 
 
 def _described(record: KeyValue) -> Words:
@@ -283,6 +291,7 @@ def _values(random: Random, sale: Sale, store: Store) -> Question:
     others = [sale.states[0], sale.status.value.decode()]
     if sale.outdated:
         # Both wrong values come from a branch that does not run, before or after the one that does.
+        # A seller's branch begins with the command "put /tickets COUNT".
         counts = {int(each.then.split()[2]): _stale(sale) for each in sale.outdated}
         others = [each for each in sale.states if each != state]
     count = random.choice(list(counts))
@@ -320,13 +329,18 @@ def _final_revision(
         f"{writing[0]} fails, but its `else` branch writes, which creates a revision, too.",
         f"{writing[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个修订版本。",
     )
-    # In this order: all in one revision, then one for each success, transaction, put or operation.
+    # The revisions that result from counting the wrong thing.
+    all_in_one = sale.start + 1
+    per_success = last - len(writing)
+    per_transaction = last + len(readers)
+    per_put = last + 2
+    per_operation = per_put + len(readers)
     mistakes = {
-        sale.start + 1: each,
-        last - len(writing): failed,
-        last + len(readers): reads,
-        last + 2: sentences(each, reads) if len(readers) == 2 else each,
-        last + 2 + len(readers): sentences(each, reads),
+        all_in_one: each,
+        per_success: failed,
+        per_transaction: reads,
+        per_put: sentences(each, reads) if per_put == per_transaction else each,
+        per_operation: sentences(each, reads),
     }
     text = Words(
         f"What is the store's revision after all {sale.total.en} transactions?",
@@ -334,8 +348,9 @@ def _final_revision(
     )
     right = Choice(str(last), sentences(each, reads), last)
     wrong = [Choice(str(revision), why, revision) for revision, why in mistakes.items()]
-    trap = last + len(readers)
-    return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=trap)
+    return number_question(
+        random, "final-revision", text, right=right, wrong=wrong, trap=per_transaction
+    )
 
 
 def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
