@@ -18,19 +18,19 @@ def in_former_words(variant: Variant, topic: Topic) -> Variant:
     """Return a variant of a single topic as those releases worded it."""
     if topic.name not in ABOUT_ETCD:
         return variant
-    questions = tuple(map(_former_question, variant.questions))
-    return replace(variant, situation=_former_text(variant.situation), questions=questions)
+    questions = tuple(map(_reword_question, variant.questions))
+    return replace(variant, situation=_reword_text(variant.situation), questions=questions)
 
 
-def _former_question(asked: Question) -> Question:
-    choices = tuple(map(_former_choice, asked.choices))
-    return replace(asked, text=_former_text(asked.text), choices=choices)
+def _reword_question(question: Question) -> Question:
+    choices = tuple(map(_reword_choice, question.choices))
+    return replace(question, text=_reword_text(question.text), choices=choices)
 
 
-def _former_choice(choice: Choice) -> Choice:
-    text = _former_text(choice.text) if isinstance(choice.text, Words) else choice.text
-    return replace(choice, text=text, reason=_former_text(choice.reason))
+def _reword_choice(choice: Choice) -> Choice:
+    text = _reword_text(choice.text) if isinstance(choice.text, Words) else choice.text
+    return replace(choice, text=text, reason=_reword_text(choice.reason))
 
 
-def _former_text(text: Words) -> Words:
+def _reword_text(text: Words) -> Words:
     return text._replace(zh=text.zh.replace("修订版本", "版本号"))

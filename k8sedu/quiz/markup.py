@@ -28,10 +28,10 @@ def paragraphs(text: str) -> str:
     >>> paragraphs("Is `a<b`?\nYes.")
     '<p>Is <code>a&lt;b</code>?</p><p>Yes.</p>'
     """
-    return "".join(f"<p>{_inline(line)}</p>" for line in text.splitlines())
+    return "".join(f"<p>{_render_inline_code(line)}</p>" for line in text.splitlines())
 
 
-def _inline(line: str) -> str:
+def _render_inline_code(line: str) -> str:
     parts = enumerate(escape(line, quote=False).split("`"))
     return "".join(f"<code>{part}</code>" if index % 2 else part for index, part in parts)
 
@@ -54,11 +54,11 @@ def question_html(edition: Edition, entry: Entry, source: str) -> str:
 def png(figure: Scene, language: str) -> bytes:
     """Return a figure on white, so that it can be read on a dark page, too."""
     pixels = round(figure.width * ZOOM), round(figure.height * ZOOM)
-    drawn = picture(flat(figure.shapes, Pen(0, "light", language)), pixels, ZOOM)
-    whole = Image.alpha_composite(Image.new("RGBA", pixels, "white"), drawn).convert("RGB")
+    transparent = picture(flat(figure.shapes, Pen(0, "light", language)), pixels, ZOOM)
+    opaque = Image.alpha_composite(Image.new("RGBA", pixels, "white"), transparent).convert("RGB")
     file = io.BytesIO()
     # Median cut weighs colors by their area, so pale fills stay distinct.
-    whole.quantize(COLORS, Image.Quantize.MEDIANCUT).save(file, "PNG")
+    opaque.quantize(COLORS, Image.Quantize.MEDIANCUT).save(file, "PNG")
     return file.getvalue()
 
 

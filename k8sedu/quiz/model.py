@@ -131,14 +131,14 @@ def question(kind: str, text: Words, *, right: Choice, wrong: Iterable[Choice]) 
     >>> [choice.text for choice in asked.choices], asked.letter
     (['2', '3', '1', '4'], 'A')
     """
-    kept = [Choice(right.text, right.reason, right.value, is_right=True)]
+    choices = [Choice(right.text, right.reason, right.value, is_right=True)]
     for choice in wrong:
-        if not any(_reads_alike(choice, other) for other in kept):
-            kept.append(choice)
-        if len(kept) == CHOICES:
-            return Question(kind, text, tuple(kept))
+        if not any(_has_same_text(choice, other) for other in choices):
+            choices.append(choice)
+        if len(choices) == CHOICES:
+            return Question(kind, text, tuple(choices))
     raise UnsuitableError(
-        f"the question {kind!r} has {plural(len(kept), 'choice')}, expected {CHOICES}"
+        f"the question {kind!r} has {plural(len(choices), 'choice')}, expected {CHOICES}"
     )
 
 
@@ -161,9 +161,11 @@ def around(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choic
     needed = CHOICES - 1
     if len(below) + len(above) < needed:
         raise UnsuitableError(f"fewer than {needed} values differ from {right.value}")
-    smaller = random.randint(max(0, needed - len(above)), min(needed, len(below)))
-    return random.sample(below, smaller) + random.sample(above, needed - smaller)
+    below_count = random.randint(max(0, needed - len(above)), min(needed, len(below)))
+    return random.sample(below, below_count) + random.sample(above, needed - below_count)
 
 
-def _reads_alike(one: Choice, other: Choice) -> bool:
-    return any(in_language(one.text, code) == in_language(other.text, code) for code in LANGUAGES)
+def _has_same_text(choice: Choice, other: Choice) -> bool:
+    return any(
+        in_language(choice.text, code) == in_language(other.text, code) for code in LANGUAGES
+    )

@@ -30,9 +30,9 @@ def write(edition: Edition) -> bytes:
         # Without a context such as $course$, the path suits the question banks of every version.
         path = "/".join(part.replace("/", "//") for part in (edition.title, name))
         add(add(root, "question", type="category"), "category/text", path)
-        for entry, own_figures in zip(entries, figures, strict=True):
+        for entry, variant_figures in zip(entries, figures, strict=True):
             title = f"{edition.title} · {name} · {_variant_name(edition, entry)}"
-            root.append(_question(edition, entry, title, own_figures[entry.section]))
+            root.append(_build_question(edition, entry, title, variant_figures[entry.section]))
     return document(root)
 
 
@@ -42,7 +42,7 @@ def _variant_name(edition: Edition, entry: Entry) -> str:
     return edition.says(VARIANT, str(entry.number).zfill(digits))
 
 
-def _question(edition: Edition, entry: Entry, title: str, figure: bytes) -> ET.Element:
+def _build_question(edition: Edition, entry: Entry, title: str, figure: bytes) -> ET.Element:
     element = ET.Element("question", type="multichoice")
     add(element, "name/text", title)
     text = add(element, "questiontext", format="html")

@@ -25,14 +25,14 @@ INCORRECT = "general_incorrect_fb"
 
 def write(edition: Edition) -> bytes:
     """Return the ZIP file that Canvas imports."""
-    name = _identifier(edition)
+    name = _make_identifier(edition)
     figures = {
         _figure_path(edition, number, index): png(section.figure, edition.language)
         for number, variant in enumerate(edition.variants, 1)
         for index, section in enumerate(variant.sections)
     }
     manifest = document(_manifest(name, figures))
-    assessment = document(_assessment(edition))
+    assessment = document(_build_assessment(edition))
     settings = document(_settings(edition))
     members = {
         "imsmanifest.xml": manifest,
@@ -49,13 +49,13 @@ def write(edition: Edition) -> bytes:
     return file.getvalue()
 
 
-def _identifier(edition: Edition) -> str:
+def _make_identifier(edition: Edition) -> str:
     return f"k8sedu_{edition.code}_{edition.language}"
 
 
 def _figure_path(edition: Edition, number: int, section: int) -> str:
     name = f"{number}-{section}" if section else number
-    return f"{_identifier(edition)}_figures/{name}.png"
+    return f"{_make_identifier(edition)}_figures/{name}.png"
 
 
 def _manifest(name: str, figures: Iterable[str]) -> ET.Element:
@@ -69,10 +69,12 @@ def _manifest(name: str, figures: Iterable[str]) -> ET.Element:
     quiz = add(resources, "resource", identifier=name, type="imsqti_xmlv1p2")
     add(quiz, "file", href=f"{name}/{name}.xml")
     add(quiz, "dependency", identifierref=f"{name}_settings")
-    settings = "associatedcontent/imscc_xmlv1p1/learning-application-resource"
-    others = [("settings", settings, f"{name}/assessment_meta.xml")]
-    others += [(f"figure_{number}", "webcontent", path) for number, path in enumerate(figures, 1)]
-    for suffix, kind, path in others:
+    settings_type = "associatedcontent/imscc_xmlv1p1/learning-application-resource"
+    attachments = [("settings", settings_type, f"{name}/assessment_meta.xml")]
+    attachments += [
+        (f"figure_{number}", "webcontent", path) for number, path in enumerate(figures, 1)
+    ]
+    for suffix, kind, path in attachments:
         resource = add(resources, "resource", identifier=f"{name}_{suffix}", type=kind, href=path)
         add(resource, "file", href=path)
     return root
@@ -83,7 +85,7 @@ def _settings(edition: Edition) -> ET.Element:
     could pass them on.
     """
     namespace = "http://canvas.instructure.com/xsd/cccv1p0"
-    root = ET.Element("quiz", identifier=_identifier(edition), xmlns=namespace)
+    root = ET.Element("quiz", identifier=_make_identifier(edition), xmlns=namespace)
     settings = {
         "title": edition.title,
         "shuffle_answers": "true",
@@ -99,8 +101,8 @@ def _settings(edition: Edition) -> ET.Element:
     return root
 
 
-def _assessment(edition: Edition) -> ET.Element:
-    name = _identifier(edition)
+def _build_assessment(edition: Edition) -> ET.Element:
+    name = _make_identifier(edition)
     root = ET.Element("questestinterop", xmlns="http://www.imsglobal.org/xsd/ims_qtiasiv1p2")
     assessment = add(root, "assessment", ident=name, title=edition.title)
     _add_fields(add(assessment, "qtimetadata"), cc_maxattempts="1")
@@ -112,8 +114,8 @@ def _assessment(edition: Edition) -> ET.Element:
         add(selection, "selection_number", "1")
         add(selection, "selection_extension/points_per_item", "1")
         for entry in entries:
-            own_title = f"{title} · {edition.says(VARIANT, entry.number)}"
-            item = add(group, "item", ident=f"{name}_{number}_{entry.number}", title=own_title)
+            item_title = f"{title} · {edition.says(VARIANT, entry.number)}"
+            item = add(group, "item", ident=f"{name}_{number}_{entry.number}", title=item_title)
             _fill_item(item, edition, entry)
     return root
 
@@ -130,18 +132,20 @@ def _fill_item(item: ET.Element, edition: Edition, entry: Entry) -> None:
     source = f"%24IMS-CC-FILEBASE%24/{_figure_path(edition, entry.number, entry.section)}"
     _add_html(presentation, question_html(edition, entry, source))
     response = add(presentation, "response_lid", ident=RESPONSE, rcardinality="Single")
-    shown = add(response, "render_choice")
+    choice_list = add(response, "render_choice")
     for label, choice in choices.items():
-        _add_html(add(shown, "response_label", ident=label), paragraphs(edition.says(choice.text)))
+        _add_html(
+            add(choice_list, "response_label", ident=label), paragraphs(edition.says(choice.text))
+        )
     right = next(label for label, choice in choices.items() if choice.is_right)
-    item.append(_scoring(choices, right))
+    item.append(_build_scoring_rules(choices, right))
     replies = {f"{label}_fb": edition.feedback(choice) for label, choice in choices.items()}
     replies[INCORRECT] = edition.says(entry.question.right.reason)
     for name, text in replies.items():
         _add_html(add(add(item, "itemfeedback", ident=name), "flow_mat"), paragraphs(text))
 
 
-def _scoring(labels: Iterable[str], right: str) -> ET.Element:
+def _build_scoring_rules(labels: Iterable[str], right: str) -> ET.Element:
     """Return the rules that a platform applies in order: feedback, then the score."""
     rules = ET.Element("resprocessing")
     add(rules, "outcomes/decvar", maxvalue="100", minvalue="0", varname="SCORE", vartype="Decimal")

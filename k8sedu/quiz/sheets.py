@@ -68,14 +68,17 @@ def write(edition: Edition, paper: str) -> bytes:
     """Return the students' sheets. Each topic of each variant begins on a new page."""
     size = size_of(paper)
     title = edition.says(edition.topic.title)
-    for letters in SIZES:
-        sheets = [_pages(edition, one, letters, _height(size)) for one in edition.variants]
+    for font_size in SIZES:
+        sheets = [
+            _paginate_variant(edition, variant, font_size, _content_height(size))
+            for variant in edition.variants
+        ]
         if all(len(pages) == len(edition.variants[0].sections) for pages in sheets):
             break
     framed: list[Block] = []
     for number, (variant, pages) in enumerate(zip(edition.variants, sheets, strict=True), 1):
         heading = (title, edition.says(VARIANT, number))
-        framed += _framed(edition, pages, heading, size, edition.sheet_code(variant))
+        framed += _frame_pages(edition, pages, heading, size, edition.sheet_code(variant))
     return pdf(framed, size, edition.title, SUBJECT.format(len(edition.variants)))
 
 
@@ -85,21 +88,23 @@ def write_key(edition: Edition, paper: str) -> bytes:
     title = edition.says(KEY, edition.says(edition.topic.title))
     origin = edition.says(ORIGIN, __version__, edition.seed, edition.generator)
     blocks = [paragraph(origin, ROOM, KEY_SIZE), Block(8)]
-    blocks += _letters(edition)
+    blocks += _typeset_answer_table(edition)
     for number, variant in enumerate(edition.variants, 1):
         heading = paragraph(edition.says(VARIANT, number), ROOM, 11, "bold").moved(0, 14)
-        first, *others = (_explained(edition, *each) for each in enumerate(variant.questions, 1))
+        first, *others = (
+            _typeset_explanation(edition, *numbered) for numbered in enumerate(variant.questions, 1)
+        )
         blocks += [stacked((heading, first)), *others]
-    pages = paginated(blocks, _height(size))
-    framed = _framed(edition, pages, (title, ""), size, edition.code)
+    pages = paginated(blocks, _content_height(size))
+    framed = _frame_pages(edition, pages, (title, ""), size, edition.code)
     return pdf(framed, size, title, SUBJECT.format(len(edition.variants)))
 
 
-def _height(size: tuple[float, float]) -> float:
+def _content_height(size: tuple[float, float]) -> float:
     return size[1] - 2 * MARGIN - HEADER - FOOTER
 
 
-def _framed(
+def _frame_pages(
     edition: Edition,
     pages: Sequence[Block],
     heading: tuple[str, str],
@@ -109,15 +114,15 @@ def _framed(
     """Yield pages with their header and footer, in their place on the paper."""
     paper_width, paper_height = size
     footer_y = paper_height - 2 * MARGIN - 10
-    header = stacked((_sides(*heading, 14, "bold"), Block(3), rule(ROOM)))
+    header = stacked((_typeset_left_and_right(*heading, 14, "bold"), Block(3), rule(ROOM)))
     for number, page in enumerate(pages, 1):
-        count = edition.says(PAGE, number, len(pages))
-        footer = _sides(edition.says(SET, code), count, 8, "plain")
-        whole = overlaid(header, page.moved(0, HEADER), footer.moved(0, footer_y))
-        yield whole.moved((paper_width - ROOM) / 2, MARGIN)
+        page_label = edition.says(PAGE, number, len(pages))
+        footer = _typeset_left_and_right(edition.says(SET, code), page_label, 8, "plain")
+        full_page = overlaid(header, page.moved(0, HEADER), footer.moved(0, footer_y))
+        yield full_page.moved((paper_width - ROOM) / 2, MARGIN)
 
 
-def _sides(left: str, right: str, size: float, face: Face) -> Block:
+def _typeset_left_and_right(left: str, right: str, size: float, face: Face) -> Block:
     at_right = paragraph(right, ROOM, size, face).moved(ROOM - width(right, size, face), 0)
     return overlaid(paragraph(left, ROOM, size, face), at_right)
 
@@ -125,19 +130,23 @@ def _sides(left: str, right: str, size: float, face: Face) -> Block:
 # -- a sheet ---------------------------------------------------------------------------------------
 
 
-def _pages(edition: Edition, variant: Variant, size: float, height: float) -> list[Block]:
+def _paginate_variant(
+    edition: Edition, variant: Variant, size: float, height: float
+) -> list[Block]:
     """Return a variant's pages. The questions are numbered across all topics."""
     pages: list[Block] = []
-    first = 1
+    first_number = 1
     for section in variant.sections:
-        pages += paginated(_sheet(edition, section, size, first), height)
-        first += len(section.questions)
+        pages += paginated(_typeset_section(edition, section, size, first_number), height)
+        first_number += len(section.questions)
     return pages
 
 
-def _sheet(edition: Edition, variant: Variant, size: float, first: int) -> Iterator[Block]:
-    name = _blank(edition.says(NAME), 290, size)
-    student_id = _blank(edition.says(STUDENT), 195, size).moved(305, 0)
+def _typeset_section(
+    edition: Edition, variant: Variant, size: float, first_number: int
+) -> Iterator[Block]:
+    name = _typeset_blank_field(edition.says(NAME), 290, size)
+    student_id = _typeset_blank_field(edition.says(STUDENT), 195, size).moved(305, 0)
     yield overlaid(name, student_id).moved(0, 8)
     yield paragraph(edition.says(ADVICE), ROOM, size).moved(0, size)
     for text in edition.says(variant.situation).splitlines():
@@ -149,32 +158,34 @@ def _sheet(edition: Edition, variant: Variant, size: float, first: int) -> Itera
     marks = tuple(flat(figure.shapes, Pen(0, "light", edition.language)))
     drawing = Drawing((ROOM - zoom * figure.width) / 2, 0, marks, zoom)
     yield Block(zoom * figure.height, (drawing,)).moved(0, 0.8 * size)
-    for number, asked in enumerate(variant.questions, first):
-        prompt = _item(f"{number}.", edition.says(asked.text), ROOM, size)
-        choices = _choices([edition.says(choice.text) for choice in asked.choices], size)
+    for number, question in enumerate(variant.questions, first_number):
+        prompt = _typeset_item(f"{number}.", edition.says(question.text), ROOM, size)
+        choices = _typeset_choices([edition.says(choice.text) for choice in question.choices], size)
         yield stacked((prompt, choices.moved(INDENT, 0))).moved(0, 1.1 * size)
 
 
-def _blank(label: str, room: float, size: float) -> Block:
+def _typeset_blank_field(label: str, total_width: float, size: float) -> Block:
     """Return a label with a line to write on."""
     start = width(label, size) + 6
-    return overlaid(paragraph(label, room, size), rule(room - start).moved(start, 1.3 * size))
+    return overlaid(
+        paragraph(label, total_width, size), rule(total_width - start).moved(start, 1.3 * size)
+    )
 
 
-def _item(label: str, text: str, room: float, size: float) -> Block:
-    body = stacked(paragraph(line, room - INDENT, size) for line in text.splitlines())
+def _typeset_item(label: str, text: str, total_width: float, size: float) -> Block:
+    body = stacked(paragraph(line, total_width - INDENT, size) for line in text.splitlines())
     overhang = 0.7 * size * (len(label) - 2) if label.endswith(".") else 0  # aligns 9. and 10.
     return overlaid(
         paragraph(label, INDENT, size, "bold").moved(-overhang, 0), body.moved(INDENT, 0)
     )
 
 
-def _choices(texts: Sequence[str], size: float) -> Block:
+def _typeset_choices(texts: Sequence[str], size: float) -> Block:
     """Return the choices with a box each, in as many columns as their length allows."""
-    room = ROOM - INDENT
-    box = 1.4 * size
-    needed = box + INDENT + max(width(text, size) for text in texts) + 12
-    columns = next((count for count in (4, 2) if count * needed <= room), 1)
+    total_width = ROOM - INDENT
+    box_width = 1.4 * size
+    cell_width = box_width + INDENT + max(width(text, size) for text in texts) + 12
+    columns = next((count for count in (4, 2) if count * cell_width <= total_width), 1)
     square = Mark(
         id="box",
         kind="rect",
@@ -186,40 +197,44 @@ def _choices(texts: Sequence[str], size: float) -> Block:
     checkbox = Block(0, (Drawing(0, 0.27 * size, (square,)),))
     cells = []
     for index, text in enumerate(texts):
-        choice = _item(ascii_uppercase[index], text, room / columns - box, size)
-        x = index % columns * room / columns
-        cells.append(overlaid(checkbox, choice.moved(box, 0)).moved(x, 0.3 * size))
-    return stacked(overlaid(*cells[at : at + columns]) for at in range(0, len(cells), columns))
+        choice = _typeset_item(
+            ascii_uppercase[index], text, total_width / columns - box_width, size
+        )
+        x = index % columns * total_width / columns
+        cells.append(overlaid(checkbox, choice.moved(box_width, 0)).moved(x, 0.3 * size))
+    return stacked(
+        overlaid(*cells[start : start + columns]) for start in range(0, len(cells), columns)
+    )
 
 
 # -- the key ---------------------------------------------------------------------------------------
 
 
-def _letters(edition: Edition) -> Iterator[Block]:
+def _typeset_answer_table(edition: Edition) -> Iterator[Block]:
     """Yield the rows of the table for grading, with up to three variants in each."""
     columns = max(1, 4 - len(edition.variants[0].sections))
-    room = ROOM / columns
+    cell_width = ROOM / columns
     cells = []
     for number, variant in enumerate(edition.variants, 1):
         name = paragraph(edition.says(VARIANT, number), ROOM, 10)
-        letters = listing("   ".join(map(_right_letters, variant.sections)), room - 86, 11)
+        letters = listing("   ".join(map(_right_letters, variant.sections)), cell_width - 86, 11)
         code = paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8)
         cell = overlaid(name, letters.moved(72, -1), code.moved(0, 14))
-        cells.append(cell.moved((number - 1) % columns * room, 6))
-    return (overlaid(*cells[at : at + columns]) for at in range(0, len(cells), columns))
+        cells.append(cell.moved((number - 1) % columns * cell_width, 6))
+    return (overlaid(*cells[start : start + columns]) for start in range(0, len(cells), columns))
 
 
 def _right_letters(section: Variant) -> str:
-    return " ".join(asked.letter for asked in section.questions)
+    return " ".join(question.letter for question in section.questions)
 
 
-def _explained(edition: Edition, number: int, asked: Question) -> Block:
+def _typeset_explanation(edition: Edition, number: int, question: Question) -> Block:
     """Return a question with the reason for each choice, the right one first."""
-    blocks = [_item(f"{number}.", edition.says(asked.text), ROOM, KEY_SIZE)]
-    lettered = zip(ascii_uppercase, asked.choices, strict=False)
-    for letter, choice in sorted(lettered, key=lambda each: not each[1].is_right):
+    blocks = [_typeset_item(f"{number}.", edition.says(question.text), ROOM, KEY_SIZE)]
+    lettered = zip(ascii_uppercase, question.choices, strict=False)
+    for letter, choice in sorted(lettered, key=lambda pair: not pair[1].is_right):
         reply = edition.feedback(choice) if choice.is_right else edition.says(choice.reason)
         text = f"{edition.says(choice.text)} — {reply}"
         label = f"✓{letter}" if choice.is_right else f"✗{letter}"
-        blocks.append(_item(label, text, ROOM - INDENT, KEY_SIZE).moved(INDENT, 1))
+        blocks.append(_typeset_item(label, text, ROOM - INDENT, KEY_SIZE).moved(INDENT, 1))
     return stacked(blocks).moved(0, 4)

@@ -73,10 +73,10 @@ class Block(NamedTuple):
 
 def stacked(blocks: Iterable[Block]) -> Block:
     """Return blocks below each other, as one."""
-    whole = Block(0)
+    stack = Block(0)
     for block in blocks:
-        whole = overlaid(whole, block.moved(0, whole.height))
-    return whole
+        stack = overlaid(stack, block.moved(0, stack.height))
+    return stack
 
 
 def overlaid(*blocks: Block) -> Block:
@@ -104,7 +104,11 @@ def width(text: str, size: float, face: Face = "plain") -> float:
     >>> round(width("`get /a`", 10))
     36
     """
-    return size * sum(_ems(piece, own) for word in _words(text, face) for piece, own in word)
+    return size * sum(
+        _width_in_ems(piece, piece_face)
+        for word in _split_words(text, face)
+        for piece, piece_face in word
+    )
 
 
 def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Block:
@@ -115,37 +119,37 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
     ['Run ', 'get /a', ' for ', '3 s.']
     """
     lines: list[list[tuple[str, Face]]] = [[]]
-    used = 0.0
-    for word in _words(text, face):
-        needed = size * sum(_ems(*piece) for piece in word)
+    line_width = 0.0
+    for word in _split_words(text, face):
+        word_width = size * sum(_width_in_ems(*piece) for piece in word)
         first_piece, _ = word[0]
-        if used and used + needed > room and not first_piece.isspace():
+        if line_width and line_width + word_width > room and not first_piece.isspace():
             lines.append([])
-            used = 0
+            line_width = 0
         lines[-1] += word
-        used += needed
-    block = stacked(_line(pieces, size) for pieces in lines)
+        line_width += word_width
+    block = stacked(_typeset_line(pieces, size) for pieces in lines)
     code = [part for part in block.parts if isinstance(part, Span) and part.face == "code"]
-    return overlaid(Block(0, tuple(map(_shade, code))), block)
+    return overlaid(Block(0, tuple(map(_draw_code_background, code))), block)
 
 
-def _shade(code: Span) -> Drawing:
+def _draw_code_background(code: Span) -> Drawing:
     """Return a gray background, without which a name such as `urgent` reads as a plain word."""
-    size = (code.size * _ems(code.text, "code") + 1, 1.2 * code.size)
-    ground = Mark(
+    size = (code.size * _width_in_ems(code.text, "code") + 1, 1.2 * code.size)
+    background = Mark(
         id="ground", kind="rect", x=0, y=0, numbers=size, style=Style(fill="#E8E8E8", size=1.5)
     )
-    return Drawing(code.x - 0.5, code.y - 0.92 * code.size, (ground,))
+    return Drawing(code.x - 0.5, code.y - 0.92 * code.size, (background,))
 
 
 def listing(text: str, room: float, size: float) -> Block:
     """Return code line by line, in smaller letters if the longest line needs them."""
     lines = text.splitlines()
-    size = min(size, room / max(_ems(line, "code") for line in lines))
-    return stacked(_line([(line, "code")], size) for line in lines)
+    size = min(size, room / max(_width_in_ems(line, "code") for line in lines))
+    return stacked(_typeset_line([(line, "code")], size) for line in lines)
 
 
-def _words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
+def _split_words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
     """Yield each unbreakable word as pieces of text with their faces."""
     is_code = False
     for word in WORD.findall(text):
@@ -159,25 +163,25 @@ def _words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
             yield pieces
 
 
-def _line(pieces: Sequence[tuple[str, Face]], size: float) -> Block:
+def _typeset_line(pieces: Sequence[tuple[str, Face]], size: float) -> Block:
     spans = []
     x = 0.0
     for face, group in groupby(pieces, key=lambda piece: piece[1]):
         texts = [text for text, _ in group]
         if "".join(texts).strip():
             spans.append(Span(x, y=1.05 * size, text="".join(texts), face=face, size=size))
-        x += size * sum(_ems(text, face) for text in texts)
+        x += size * sum(_width_in_ems(text, face) for text in texts)
     return Block(LEADING * size, tuple(spans))
 
 
 @lru_cache(maxsize=8192)
-def _ems(text: str, face: Face) -> float:
+def _width_in_ems(text: str, face: Face) -> float:
     if face != "code":
-        return width_of((_run(text, face),), 1)
+        return width_of((_make_text_run(text, face),), 1)
     return sum(1 if unicodedata.east_asian_width(char) in "WF" else MONOSPACE_EM for char in text)
 
 
-def _run(text: str, face: Face) -> Run:
+def _make_text_run(text: str, face: Face) -> Run:
     return Run(text, 700 if face == "bold" else 400)
 
 
@@ -220,15 +224,15 @@ class _Page(Artist):
         """Draw the parts in reading order."""
         for part in self._block.parts:
             if isinstance(part, Span):
-                self._write(renderer, part)
+                self._draw_span(renderer, part)
             else:
                 canvas = Canvas(renderer, self._height, zoom=part.zoom, real_text=True)
                 canvas.draw(
                     mark.moved(part.x / part.zoom, part.y / part.zoom) for mark in part.marks
                 )
 
-    def _write(self, renderer: RendererBase, span: Span) -> None:
-        font = font_of(_run(span.text, span.face), span.size).copy()
+    def _draw_span(self, renderer: RendererBase, span: Span) -> None:
+        font = font_of(_make_text_run(span.text, span.face), span.size).copy()
         if span.face == "code":
             font.set_family([MONOSPACE, *font.get_family()])
         renderer.draw_text(renderer.new_gc(), span.x, self._height - span.y, span.text, font, 0)

@@ -74,7 +74,7 @@ def combine_topics(topics: Sequence[Topic]) -> Topic:
 
 
 def _combine_variants(*parts: Variant) -> Variant:
-    questions = tuple(asked for part in parts for asked in part.questions)
+    questions = tuple(question for part in parts for question in part.questions)
     return replace(parts[0], questions=questions, parts=parts)
 
 
@@ -85,8 +85,8 @@ def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterato
         QuizError: the topic has no further situation.
     """
     if topic.parts:
-        each = (variants_of(part, seed, generator=generator) for part in topic.parts)
-        yield from map(_combine_variants, *each)
+        streams = (variants_of(part, seed, generator=generator) for part in topic.parts)
+        yield from map(_combine_variants, *streams)
         return
     draw: Callable[..., Variant] = topic.draw
     if generator == LEGACY and "is_legacy" in signature(draw).parameters:
@@ -95,16 +95,18 @@ def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterato
     random = stream(seed, "balance", topic.name)
     balances: dict[str, Balance] = defaultdict(lambda: Balance(random))
     for number in count():
-        variant = _new_variant(topic, seed, number, seen, generator)
+        variant = _draw_unseen_variant(topic, seed, number, seen, generator)
         questions = variant.questions
         if generator != LEGACY:
-            questions = tuple(balances[asked.kind].pick_choices(asked) for asked in questions)
-        questions = tuple(_arranged(asked, topic, seed, number) for asked in questions)
+            questions = tuple(
+                balances[question.kind].pick_choices(question) for question in questions
+            )
+        questions = tuple(_order_choices(question, topic, seed, number) for question in questions)
         variant = replace(variant, questions=questions)
         yield in_former_words(variant, topic) if generator == LEGACY else variant
 
 
-def _new_variant(
+def _draw_unseen_variant(
     topic: Topic, seed: int, number: int, seen: set[object], generator: int
 ) -> Variant:
     random = stream(seed, "quiz", topic.name, number)
@@ -113,23 +115,29 @@ def _new_variant(
             variant = topic.draw(random)
         except UnsuitableError:
             continue
-        lucky = (one.value == q.right.value for q in variant.questions for one in q.mistakes)
-        if generator != LEGACY and any(lucky):
+        coincidences = (
+            mistake.value == question.right.value
+            for question in variant.questions
+            for mistake in question.mistakes
+        )
+        if generator != LEGACY and any(coincidences):
             continue  # a misconception would earn a point
-        shown = (variant.situation, variant.listing, variant.description)
-        if shown not in seen:
-            seen.add(shown)
+        visible_texts = (variant.situation, variant.listing, variant.description)
+        if visible_texts not in seen:
+            seen.add(visible_texts)
             return variant
     raise QuizError(
         f"the topic {topic.name!r} has only {plural(number, 'different variant')}; ask for fewer"
     )
 
 
-def _arranged(asked: Question, topic: Topic, seed: int, number: int) -> Question:
+def _order_choices(question: Question, topic: Topic, seed: int, number: int) -> Question:
     """Order the choices. In each block of four variants, each letter is right once."""
-    block, place = divmod(number, CHOICES)
-    letters = stream(seed, "letters", topic.name, asked.kind, block).sample(range(CHOICES), CHOICES)
-    choices = [choice for choice in asked.choices if not choice.is_right]
-    stream(seed, "choices", topic.name, asked.kind, number).shuffle(choices)
-    choices.insert(letters[place], asked.right)
-    return replace(asked, choices=tuple(choices))
+    block, position = divmod(number, CHOICES)
+    letters = stream(seed, "letters", topic.name, question.kind, block).sample(
+        range(CHOICES), CHOICES
+    )
+    choices = [choice for choice in question.choices if not choice.is_right]
+    stream(seed, "choices", topic.name, question.kind, number).shuffle(choices)
+    choices.insert(letters[position], question.right)
+    return replace(question, choices=tuple(choices))

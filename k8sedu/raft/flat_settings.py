@@ -37,7 +37,7 @@ def change_config(
     Raises:
         SimulationError: a time is not a whole number of ticks, or the heartbeat is too slow.
     """
-    changes: dict[str, Any] = {name: on for name, on in switches.items() if on is not None}
+    changes: dict[str, Any] = {name: value for name, value in switches.items() if value is not None}
     config = config._replace(**changes)
     if election_timeout_ms is None and heartbeat_ms is None:
         return config
@@ -45,8 +45,8 @@ def change_config(
         config = config._replace(heartbeat_ticks=_to_ticks("heartbeat_ms", heartbeat_ms, tick_us))
     if election_timeout_ms is not None:
         name = "election_timeout_ms"
-        given = election_timeout_ms
-        ends_ms = given if isinstance(given, tuple) else (given, 2 * given)
+        timeout_ms = election_timeout_ms
+        ends_ms = timeout_ms if isinstance(timeout_ms, tuple) else (timeout_ms, 2 * timeout_ms)
         low, high = (_to_ticks(name, end_ms, tick_us) for end_ms in ends_ms)
         config = config._replace(election_ticks_min=low, election_ticks_max=high)
     expect(
@@ -63,7 +63,9 @@ def change_network(network: Network, **settings: Any) -> Network:
     Raises:
         NetworkError: a value is not valid.
     """
-    return replace(network, **{name: new for name, new in settings.items() if new is not None})
+    return replace(
+        network, **{name: value for name, value in settings.items() if value is not None}
+    )
 
 
 def _to_ticks(name: str, time_ms: float, tick_us: int) -> int:

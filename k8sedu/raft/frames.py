@@ -109,9 +109,9 @@ def node_frame(
 ) -> Frozen:
     """Build the frame of a server, with the fields of `NodeFrame` in that order."""
     membership = node.membership
-    leads = node.role == "leader"
-    next_index, match_index, progress = beliefs(node, *NO_BELIEFS) if leads else NO_BELIEFS
-    has_votes = node.votes and not leads and node.role != "follower"
+    is_leader = node.role == "leader"
+    next_index, match_index, progress = beliefs(node, *NO_BELIEFS) if is_leader else NO_BELIEFS
+    has_votes = node.votes and not is_leader and node.role != "follower"
     return Frozen(
         {
             "id": node.id,
@@ -151,10 +151,10 @@ def beliefs(
     next_index = {}
     match_index = {}
     states = {}
-    for name, other in node.progress.items():
-        next_index[name] = other.next_index
-        match_index[name] = other.match_index
-        states[name] = other.state
+    for name, progress in node.progress.items():
+        next_index[name] = progress.next_index
+        match_index[name] = progress.match_index
+        states[name] = progress.state
     return (
         last_next if next_index == last_next else Frozen(next_index),
         last_match if match_index == last_match else Frozen(match_index),

@@ -85,8 +85,8 @@ class Laboratory(Explorer):
             SimulationError: the run is not a result of `raft.simulate`.
         """
         RERUNS.parameters_of(trace)
-        self.history = History(_drawn(trace, title), _film)
-        super().__init__(self.history.run.document, self._happen, is_story=title is not None)
+        self.history = History(_make_lab_run(trace, title), _build_film)
+        super().__init__(self.history.run.document, self._handle_event, is_story=title is not None)
 
     @property
     def trace(self) -> Trace:
@@ -107,36 +107,40 @@ class Laboratory(Explorer):
         """Return a period of the run, with its version for slides."""
         return self._play_period("election", start_us, end_us)
 
-    def _happen(self, event: Event) -> Document:
+    def _handle_event(self, event: Event) -> Document:
         """Carry out a user's event, and return the new film."""
         if event.control == UNDO.id:
             self.history.undo()
             return self.history.run.document
         if event.control == "scene":
-            return self._open(str(event.value))
+            return self._open_scenario(str(event.value))
         if event.control in SETTINGS:
-            return self._set(event.control, event.value)
-        return self._fork(event)
+            return self._change_setting(event.control, event.value)
+        return self._fork_with_action(event)
 
-    def _open(self, name: str) -> Document:
+    def _open_scenario(self, name: str) -> Document:
         """Play a predefined scenario, or the reader's own run, from the beginning."""
         old = self.history.done
-        lost = 0
+        dropped_count = 0
         if name == "free":
-            self.history.change(_drawn(old.trace, None)._replace(given=old.given))
+            self.history.change(_make_lab_run(old.trace, None)._replace(given=old.given))
         else:
-            self.history.change(_drawn(*scene(name)))
-            lost = sum(fault not in old.given for fault in old.trace.parameters.faults)
-        return replace(self.history.run.document, start=0, plays=True, notice=dropped(lost))
+            self.history.change(_make_lab_run(*scene(name)))
+            dropped_count = sum(fault not in old.given for fault in old.trace.parameters.faults)
+        return replace(
+            self.history.run.document, start=0, plays=True, notice=dropped(dropped_count)
+        )
 
-    def _set(self, control: str, value: Any) -> Document:
+    def _change_setting(self, control: str, value: Any) -> Document:
         """Repeat the run with another setting."""
         old = self.trace
         trace = again(old, **SETTINGS[control](old, value))
         if control == "longer":
-            self._continue(trace, old.duration_us)
+            self._replace_future(trace, old.duration_us)
             return self.history.run.document
-        self.history.change(_drawn(trace, self.title)._replace(given=self.history.done.given))
+        self.history.change(
+            _make_lab_run(trace, self.title)._replace(given=self.history.done.given)
+        )
         if control != "timeouts":
             return self.history.run.document
         # The timeouts matter when a leader is missing, so the last such moment plays again.
@@ -144,38 +148,40 @@ class Laboratory(Explorer):
         cause = max(causes, key=lambda step: step.index, default=trace[0])
         return self.history.run.playing(consequence(trace, cause.time_us), start=cause)
 
-    def _fork(self, event: Event) -> Document:
+    def _fork_with_action(self, event: Event) -> Document:
         """Fork the run with the faults that the user's action adds, and play on to its result."""
         old = self.trace
         action = event.action or event.control or ""
         if action not in FAULTS:
             raise ActionError(f"unknown action {action!r}, expected one of {', '.join(FAULTS)}.")
         target = (event.shape or "").rpartition("/")[2]
-        added = FAULTS[action](old, target, event.time_us / 1000, event.value)
-        now_us = added[0].at_us if added else event.time_us
-        here = old.at(now_us)._replace(time_us=now_us)
+        new_faults = FAULTS[action](old, target, event.time_us / 1000, event.value)
+        now_us = new_faults[0].at_us if new_faults else event.time_us
+        fork_step = old.at(now_us)._replace(time_us=now_us)
         duration_ms = max(old.parameters.duration_us / 1000, now_us / 1000 + FUTURE_MS)
-        trace = fork(old, here, added, duration_ms=duration_ms)
-        self._continue(trace, min(now_us, event.time_us))
-        lost = len(old.parameters.faults) + len(added) - len(trace.parameters.faults)
-        return replace(self.history.run.playing(consequence(trace, now_us)), notice=dropped(lost))
+        trace = fork(old, fork_step, new_faults, duration_ms=duration_ms)
+        self._replace_future(trace, min(now_us, event.time_us))
+        dropped_count = len(old.parameters.faults) + len(new_faults) - len(trace.parameters.faults)
+        return replace(
+            self.history.run.playing(consequence(trace, now_us)), notice=dropped(dropped_count)
+        )
 
-    def _continue(self, trace: Trace, fork_us: int) -> None:
+    def _replace_future(self, trace: Trace, fork_us: int) -> None:
         live = self.history.run.after(trace, fork_us)
         self.history.change(self.history.done._replace(trace=trace, live=live))
 
 
-def _drawn(trace: Trace, title: Words | None) -> Titled:
+def _make_lab_run(trace: Trace, title: Words | None) -> Titled:
     live = LiveFilm.of(trace, title or Words("Raft lab", "Raft 实验"))
     return Titled(trace, title, live, tuple(trace.parameters.faults))
 
 
-def _film(run: Titled) -> LiveFilm:
+def _build_film(run: Titled) -> LiveFilm:
     """Return the film of a run with the lab's menus and controls."""
     assert run.live is not None
-    beside = controls(run.trace.parameters, _scene_titles(), loss=last_loss(run.trace))
+    lab_controls = controls(run.trace.parameters, _scene_titles(), loss=last_loss(run.trace))
     source = scenario_of(run.trace).format()
-    document = replace(run.live.document, menus=MENUS, controls=beside, source=source)
+    document = replace(run.live.document, menus=MENUS, controls=lab_controls, source=source)
     return run.live._replace(document=document)
 
 
@@ -230,10 +236,12 @@ def scenes() -> dict[str, Traversable]:
 
 def scene(name: str) -> tuple[Trace, Words]:
     """Return a predefined scene as a run with its title."""
-    ready = scenes()
-    if name not in ready:
-        raise SceneNameError(f"unknown scene {name!r}, expected one of {', '.join(ready)}.")
-    scenario = read_scene(ready[name])
+    scenario_files = scenes()
+    if name not in scenario_files:
+        raise SceneNameError(
+            f"unknown scene {name!r}, expected one of {', '.join(scenario_files)}."
+        )
+    scenario = read_scene(scenario_files[name])
     return run_scenario(scenario), scenario.title
 
 
@@ -267,11 +275,11 @@ def last_loss(trace: Trace) -> float:
 
 def next_request(trace: Trace) -> str:
     """Return a new command: x=1, x=2, …"""
-    asked = sum(1 for line in trace.parameters.faults if " request " in line)
-    return f"x={asked + 1}"
+    request_count = sum(1 for line in trace.parameters.faults if " request " in line)
+    return f"x={request_count + 1}"
 
 
-def _membership(
+def _change_membership(
     trace: Trace,
     now_ms: float,
     *,
@@ -301,20 +309,22 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
     """Return the crash of the leader. During an election, that is the crash of its winner, once it
     has sent heartbeats. The lab pauses at a win, and a crash right then would hide the new leader.
     """
-    if leading := leaders(frame_of(trace.at_ms(now_ms))):
+    if current_leaders := leaders(frame_of(trace.at_ms(now_ms))):
         now_us = round(now_ms * 1000)
         is_new = any(step.kind == "become_leader" for step in trace.between(now_us, now_us + 1))
-        return [make.crash(leading[-1], at_ms=round(now_ms) + REIGN_MS if is_new else now_ms)]
-    won = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
-    if won is None:
+        return [
+            make.crash(current_leaders[-1], at_ms=round(now_ms) + REIGN_MS if is_new else now_ms)
+        ]
+    next_win = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
+    if next_win is None:
         raise ActionError(
             Words(
                 "there is no leader to stop; restart servers or heal the network first.",
                 "没有可停止的领导者，请先重启服务器或恢复网络。",
             ).in_()
         )
-    at_us = min(won.time_us + heartbeat_us(trace) * 3 // 2, trace.duration_us)
-    return [make.crash(won.actor, at_ms=at_us // 1000 + 1)]
+    at_us = min(next_win.time_us + heartbeat_us(trace) * 3 // 2, trace.duration_us)
+    return [make.crash(next_win.actor, at_ms=at_us // 1000 + 1)]
 
 
 def _restart_all(trace: Trace, now_ms: float) -> list[Fault]:
@@ -327,15 +337,15 @@ def _restart_all(trace: Trace, now_ms: float) -> list[Fault]:
     return [make.restart(name, at_ms=now_ms) for name in stopped]
 
 
-def _reconnect(trace: Trace, node: str, now_ms: float) -> list[Fault]:
+def _reconnect_server(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     """Return the faults that bring a server back to the largest side; other sides stay cut off."""
     frame = frame_of(trace.at_ms(now_ms))
-    apart = cut_off(frame) - {node}
+    still_isolated = cut_off(frame) - {node}
     sides = sides_of(frame)
-    remaining_sides = ([name for name in side if name in apart] for side in sides)
-    others = [side for side in remaining_sides if side]
-    again_cut = [make.partition(others, at_ms=now_ms)] if others and len(sides) > 1 else []
-    return [make.heal(at_ms=now_ms), *again_cut]
+    remaining_sides = ([name for name in side if name in still_isolated] for side in sides)
+    groups = [side for side in remaining_sides if side]
+    new_partition = [make.partition(groups, at_ms=now_ms)] if groups and len(sides) > 1 else []
+    return [make.heal(at_ms=now_ms), *new_partition]
 
 
 Wish = Callable[[Trace, str, float, Any], list[Fault]]
@@ -344,7 +354,7 @@ FAULTS: dict[str, Wish] = {
     "stop": lambda _, node, now, __: [make.crash(node, at_ms=now)],
     "stop_leader": lambda trace, _, now, __: _stop_leader(trace, now),
     "restart_all": lambda trace, _, now, __: _restart_all(trace, now),
-    "reconnect": lambda trace, node, now, __: _reconnect(trace, node, now),
+    "reconnect": lambda trace, node, now, __: _reconnect_server(trace, node, now),
     "restart": lambda _, node, now, __: [make.restart(node, at_ms=now)],
     "pause": lambda _, node, now, __: [make.pause(node, at_ms=now)],
     "resume": lambda _, node, now, __: [make.resume(node, at_ms=now)],
@@ -355,9 +365,9 @@ FAULTS: dict[str, Wish] = {
     ],
     "snapshot": lambda _, node, now, __: [make.snapshot(node, at_ms=now)],
     "transfer": lambda _, node, now, __: [make.transfer(node, at_ms=now)],
-    "join": lambda trace, node, now, __: _membership(trace, now, add=(node,)),
-    "learn": lambda trace, node, now, __: _membership(trace, now, learn=(node,)),
-    "leave": lambda trace, node, now, __: _membership(trace, now, remove=node),
+    "join": lambda trace, node, now, __: _change_membership(trace, now, add=(node,)),
+    "learn": lambda trace, node, now, __: _change_membership(trace, now, learn=(node,)),
+    "leave": lambda trace, node, now, __: _change_membership(trace, now, remove=node),
     "drop": lambda _, message, now, __: [make.drop(int(message), at_ms=now)],
     "delay": lambda _, message, now, __: [
         make.delay_message(int(message), by_ms=DELAY_MS, at_ms=now)
@@ -392,15 +402,15 @@ def again(trace: Trace, **changes: Any) -> Trace:
     return rerun(trace, **{"logs": logs, "faults": faults, **changes})
 
 
-def _config(trace: Trace, **changes: Any) -> dict[str, Config]:
+def _change_config(trace: Trace, **changes: Any) -> dict[str, Config]:
     return {"config": Parameters.thaw(trace.parameters).config._replace(**changes)}
 
 
-def _timeout(trace: Trace, shortest: float) -> dict[str, Config]:
+def _set_min_timeout(trace: Trace, shortest: float) -> dict[str, Config]:
     config = Parameters.thaw(trace.parameters).config
     spread = config.election_ticks_max - config.election_ticks_min
     low = int(shortest)
-    return _config(
+    return _change_config(
         trace,
         election_ticks_min=low,
         election_ticks_max=low + spread,
@@ -408,14 +418,14 @@ def _timeout(trace: Trace, shortest: float) -> dict[str, Config]:
     )
 
 
-def _spread(trace: Trace, width: float) -> dict[str, Config]:
-    return _config(
+def _set_timeout_spread(trace: Trace, width: float) -> dict[str, Config]:
+    return _change_config(
         trace,
         election_ticks_max=Parameters.thaw(trace.parameters).config.election_ticks_min + int(width),
     )
 
 
-def _timeouts(trace: Trace, value: Any) -> dict[str, Config]:
+def _set_timeout_range(trace: Trace, value: Any) -> dict[str, Config]:
     """Return the configuration with a range of timeouts, given as "150 300" in milliseconds."""
     ends = value if isinstance(value, list | tuple) else str(value).split()
     try:
@@ -424,12 +434,12 @@ def _timeouts(trace: Trace, value: Any) -> dict[str, Config]:
         raise ActionError(
             f"got the timeouts {value!r}, expected two times such as '150 300'."
         ) from None
-    return _config(
+    return _change_config(
         trace, election_ticks_min=low, election_ticks_max=high, heartbeat_ticks=max(low // 2, 1)
     )
 
 
-def _delay(trace: Trace, longest_ms: float) -> dict[str, Any]:
+def _set_max_delay(trace: Trace, longest_ms: float) -> dict[str, Any]:
     network = Parameters.thaw(trace.parameters).network
     return {"network": replace(network, delay_ms=(min(0.5, longest_ms), longest_ms))}
 
@@ -439,13 +449,13 @@ SETTINGS: dict[str, Callable[[Trace, Any], dict[str, Any]]] = {
     "spares": lambda _, value: {"spares": int(value)},
     "seed": lambda trace, _: {"seed": trace.seed + 1},
     "longer": lambda trace, _: {"duration_us": trace.parameters.duration_us + FUTURE_MS * 1000},
-    "delay": _delay,
-    "timeouts": _timeouts,
+    "delay": _set_max_delay,
+    "timeouts": _set_timeout_range,
     # Stored sessions of earlier releases set the two ends of the range separately.
-    "timeout": _timeout,
-    "range": _spread,
-    "pre_vote": lambda trace, value: _config(trace, pre_vote=bool(value)),
-    "check_quorum": lambda trace, value: _config(trace, check_quorum=bool(value)),
+    "timeout": _set_min_timeout,
+    "range": _set_timeout_spread,
+    "pre_vote": lambda trace, value: _change_config(trace, pre_vote=bool(value)),
+    "check_quorum": lambda trace, value: _change_config(trace, check_quorum=bool(value)),
     "clients": lambda _, value: {"clients": Clients(2 if value else 0)},
 }
 """Controls that restart the run → the settings they change."""

@@ -139,10 +139,10 @@ class Parameters(NamedTuple):
     @property
     def names(self) -> tuple[str, ...]:
         """The servers n1 to nN, or those of the situation: first the members, then the others."""
-        own = [name for name, _ in self.situation]
-        numbered = (f"n{number}" for number in count(len(own) + 1))
-        others = (name for name in numbered if name not in own)
-        return (*own, *islice(others, max(self.size + self.spares - len(own), 0)))
+        members = [name for name, _ in self.situation]
+        numbered = (f"n{number}" for number in count(len(members) + 1))
+        others = (name for name in numbered if name not in members)
+        return (*members, *islice(others, max(self.size + self.spares - len(members), 0)))
 
     @property
     def voters(self) -> tuple[str, ...]:
@@ -152,11 +152,11 @@ class Parameters(NamedTuple):
     @property
     def given(self) -> tuple[Given, ...]:
         """The state in which each server starts."""
-        known = {name: Given(name, terms) for name, terms in self.logs}
+        states = {name: Given(name, terms) for name, terms in self.logs}
         if self.situation:
             members = Situation(dict(self.situation), rules=self.rules).servers
-            known = {server.name: server for server in members}
-        return tuple(known.get(name) or Given(name) for name in self.names)
+            states = {server.name: server for server in members}
+        return tuple(states.get(name) or Given(name) for name in self.names)
 
     def checked(self) -> Parameters:
         """Return these parameters if they are valid.
@@ -166,16 +166,18 @@ class Parameters(NamedTuple):
             ImpossibleLogsError: no run of Raft leads to the given logs.
             FaultError: an unknown node, or a fault after the end.
         """
-        plain = READER.read_group(self)
-        check_limits(plain)
-        check_size(plain, SERVERS.most, "servers")
-        plain._check_start()
-        plain.config.checked()
-        plain.clients.checked()
-        check_faults(plain.faults, nodes=(*plain.names, *ROLES), duration_us=plain.duration_us)
-        for fault in plain.faults:
+        parameters = READER.read_group(self)
+        check_limits(parameters)
+        check_size(parameters, SERVERS.most, "servers")
+        parameters._check_start()
+        parameters.config.checked()
+        parameters.clients.checked()
+        check_faults(
+            parameters.faults, nodes=(*parameters.names, *ROLES), duration_us=parameters.duration_us
+        )
+        for fault in parameters.faults:
             check_command(fault)
-        return plain
+        return parameters
 
     def _check_start(self) -> None:
         for name, terms in self.logs:
@@ -249,7 +251,7 @@ def gather(
     faults: OneOrMoreFaults,
     clients: Any,
     disk_ms: float | Sequence[float],
-    **rest: Any,
+    **settings: Any,
 ) -> P:
     """Convert arguments to exact, checked parameters; a number of clients means clients with
     default settings.
@@ -257,20 +259,20 @@ def gather(
     Raises:
         SimulationError: a value has the wrong type, or is not valid.
     """
-    usual: Any = kind()
-    duration_ms = usual.duration_us / 1000 if duration_ms is None else duration_ms
+    defaults: Any = kind()
+    duration_ms = defaults.duration_us / 1000 if duration_ms is None else duration_ms
     low_ms, high_ms = span(number(), is_pair=True)("disk_ms", disk_ms)
     if not isinstance(clients, tuple):
-        clients = type(usual.clients)(whole(-math.inf)("clients", clients))
-    clients = instance(type(usual.clients))("clients", clients)
+        clients = type(defaults.clients)(whole(-math.inf)("clients", clients))
+    clients = instance(type(defaults.clients))("clients", clients)
     for name in ("count", "writers", "watchers", "keepers", "counters", "guests", "operators"):
         if isinstance(count := getattr(clients, name, 0), float):
             clients = clients._replace(**{name: whole()(name, count)})
     duration_us = exact_us(duration_ms, "duration_ms")
     planned_faults = read_faults(faults, system)
     disk_us = (exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms"))
-    other_values = {name: read_value(name, value) for name, value in rest.items()}
-    parameters: P = usual._replace(
+    other_values = {name: read_value(name, value) for name, value in settings.items()}
+    parameters: P = defaults._replace(
         duration_us=duration_us,
         faults=planned_faults,
         clients=clients,
@@ -322,8 +324,8 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = Non
         busy_clients = (
             clients.count if isinstance(clients, Clients) else clients.writers + clients.counters
         )
-    patience_ms = clients.retry_ms if isinstance(clients, Clients) else clients.timeout_ms
-    requests = busy_clients * parameters.duration_us / 1000 / (clients.think_ms_max + patience_ms)
+    timeout_ms = clients.retry_ms if isinstance(clients, Clients) else clients.timeout_ms
+    requests = busy_clients * parameters.duration_us / 1000 / (clients.think_ms_max + timeout_ms)
     # the leader's own step, and for each follower, the message and its reply
     steps = round((heartbeats + requests) * (1 + 2 * followers))
     if steps > limit.most:
@@ -347,22 +349,24 @@ def frozen(parameters: Any, system: str) -> dict[str, Any]:
         (sender, receiver, delay_ms)
         for (sender, receiver), delay_ms in sorted(network.slow_links.items())
     )
-    values = _stored(parameters, NEWER_SETTINGS.get(system, ()))
-    values["faults"] = tuple(_formatted(system, fault) for fault in parameters.faults)
-    values["clients"] = Frozen(_stored(parameters.clients, NEWER_SETTINGS["clients"]))
+    values = _select_stored_settings(parameters, NEWER_SETTINGS.get(system, ()))
+    values["faults"] = tuple(_format_fault(system, fault) for fault in parameters.faults)
+    values["clients"] = Frozen(
+        _select_stored_settings(parameters.clients, NEWER_SETTINGS["clients"])
+    )
     values["network"] = Frozen({name: getattr(network, name) for name in NETWORK}, slow_links=links)
-    values["config"] = Frozen(_stored(parameters.config, NEWER_SETTINGS["config"]))
+    values["config"] = Frozen(_select_stored_settings(parameters.config, NEWER_SETTINGS["config"]))
     values["rules"] = parameters.rules.off
     return values
 
 
-def _stored(settings: Any, newer: Sequence[str]) -> dict[str, Any]:
+def _select_stored_settings(settings: Any, newer: Sequence[str]) -> dict[str, Any]:
     """Return the settings to store in a trace: all but the `newer` ones that have their default."""
-    usual = type(settings)()._asdict()
+    defaults = type(settings)()._asdict()
     return {
         name: value
         for name, value in settings._asdict().items()
-        if name not in newer or value != usual[name]
+        if name not in newer or value != defaults[name]
     }
 
 
@@ -391,15 +395,15 @@ build on Raft.
 
 def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     """Convert plain values to parameters."""
-    usual: Any = kind()
+    defaults: Any = kind()
     network = dict(plain["network"])
     clients = plain["clients"]
     links = {
         (sender, receiver): delay_ms for sender, receiver, delay_ms in network.pop("slow_links")
     }
-    clients_class = type(usual.clients)
+    clients_class = type(defaults.clients)
     values = dict(plain)
-    values["faults"] = read_faults(map(partial(_parsed, system), plain["faults"]), system)
+    values["faults"] = read_faults(map(partial(_parse_fault, system), plain["faults"]), system)
     values["clients"] = clients_class(**{**clients, "keys": tuple(clients["keys"])})
     values["network"] = Network(**network, slow_links=links)
     values["config"] = Config(**plain["config"])
@@ -409,13 +413,13 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
 
 
 @lru_cache(maxsize=4_096)
-def _parsed(system: str, line: str) -> Fault:
+def _parse_fault(system: str, line: str) -> Fault:
     """Return the fault in a line. A lab reads all lines of its run again for each action."""
     return read_faults((line,), system)[0]
 
 
 @lru_cache(maxsize=4_096)
-def _formatted(system: str, fault: Fault) -> str:
+def _format_fault(system: str, fault: Fault) -> str:
     return fault.format(system)
 
 

@@ -75,37 +75,39 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
             f"the scenario {scenario.name!r} is for the system {scenario.system!r}, expected"
             f" {system!r}."
         )
-    given = dict(scenario.parameters)
-    usual = kind()
-    unknown = next((name for name in given if name not in settings(kind)), None)
+    values = dict(scenario.parameters)
+    defaults = kind()
+    unknown = next((name for name in values if name not in settings(kind)), None)
     if unknown is not None:
         raise SimulationError(
             f"the scenario {scenario.name!r} sets {unknown!r}, expected one of"
             f" {', '.join(settings(kind))}."
         )
     try:
-        parameters = gather(kind, system, faults=scenario.faults, **_arguments(given, usual))
-        return parameters, int(given.get("seed", 0))
+        parameters = gather(
+            kind, system, faults=scenario.faults, **_build_arguments(values, defaults)
+        )
+        return parameters, int(values.get("seed", 0))
     except TypeError as error:
         raise SimulationError(
             f"the scenario {scenario.name!r} has a setting of the wrong type: {error}."
         ) from None
 
 
-def _arguments(given: Mapping[str, Any], usual: Any) -> dict[str, Any]:
+def _build_arguments(values: Mapping[str, Any], defaults: Any) -> dict[str, Any]:
     """Convert the settings in a scenario to arguments for `gather`."""
-    clients = given.get("clients", 0)
+    clients = values.get("clients", 0)
     links = {
         tuple(link.split("-", 1)): delay_ms
-        for link, delay_ms in given.get("slow_links", {}).items()
+        for link, delay_ms in values.get("slow_links", {}).items()
     }
-    arguments = _pick_settings(given, plain_settings(type(usual))) | _start(given)
-    arguments["duration_ms"] = given.get("duration_ms", usual.duration_us / 1000)
-    arguments["clients"] = clients if isinstance(clients, int) else _clients(clients, usual)
-    arguments["disk_ms"] = given.get("disk_ms", 0)
-    arguments["network"] = Network(**_pick_settings(given, NETWORK), slow_links=links)
-    arguments["config"] = usual.config._replace(**_pick_settings(given, Config._fields))
-    arguments["rules"] = Rules(_several(given.get("without", ())))
+    arguments = _pick_settings(values, plain_settings(type(defaults))) | _read_initial_state(values)
+    arguments["duration_ms"] = values.get("duration_ms", defaults.duration_us / 1000)
+    arguments["clients"] = clients if isinstance(clients, int) else _read_clients(clients, defaults)
+    arguments["disk_ms"] = values.get("disk_ms", 0)
+    arguments["network"] = Network(**_pick_settings(values, NETWORK), slow_links=links)
+    arguments["config"] = defaults.config._replace(**_pick_settings(values, Config._fields))
+    arguments["rules"] = Rules(_as_tuple(values.get("without", ())))
     return arguments
 
 
@@ -113,27 +115,31 @@ def _pick_settings(values: Mapping[str, Any], names: tuple[str, ...]) -> dict[st
     return {name: values[name] for name in names if name in values}
 
 
-def _start(given: Mapping[str, Any]) -> dict[str, Any]:
+def _read_initial_state(values: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments for given logs or a situation, which also sets the size."""
-    start: dict[str, Any] = {}
+    arguments: dict[str, Any] = {}
     for group in ("logs", "situation"):
-        if not isinstance(given.get(group, {}), Mapping):
+        if not isinstance(values.get(group, {}), Mapping):
             raise TypeError(f"{group} needs the name of a server, as in '{group}.n1 1, 1, 2'")
-    if "logs" in given:
-        start["logs"] = tuple((name, _several(terms)) for name, terms in given["logs"].items())
-    if "situation" in given:
-        lines = given["situation"].items()
-        start["situation"] = tuple((n, ", ".join(map(str, _several(line)))) for n, line in lines)
-        start["size"] = given.get("size", len(lines))
-    return start
+    if "logs" in values:
+        arguments["logs"] = tuple(
+            (name, _as_tuple(terms)) for name, terms in values["logs"].items()
+        )
+    if "situation" in values:
+        lines = values["situation"].items()
+        arguments["situation"] = tuple(
+            (name, ", ".join(map(str, _as_tuple(line)))) for name, line in lines
+        )
+        arguments["size"] = values.get("size", len(lines))
+    return arguments
 
 
-def _clients(given: Mapping[str, Any], usual: Any) -> Any:
-    kind = type(usual.clients)
-    return kind(**{**given, "keys": _several(given.get("keys", kind().keys))})
+def _read_clients(values: Mapping[str, Any], defaults: Any) -> Any:
+    clients_class = type(defaults.clients)
+    return clients_class(**{**values, "keys": _as_tuple(values.get("keys", clients_class().keys))})
 
 
-def _several(value: Any) -> tuple[Any, ...]:
+def _as_tuple(value: Any) -> tuple[Any, ...]:
     """Return a tuple, even for a single value, which a scenario contains without a comma."""
     return tuple(value) if isinstance(value, tuple | list) else (value,)
 
@@ -142,19 +148,19 @@ def write_settings(parameters: Any, system: str, *, seed: int, name: str = "scen
     """Return the scenario for these parameters and this seed; `read_settings` converts it back to
     the same values.
     """
-    usual = type(parameters)()
+    defaults = type(parameters)()
     settings: dict[str, Any] = {
         "size": parameters.size,
         "seed": seed,
-        "duration_ms": _ms(parameters.duration_us),
+        "duration_ms": _to_ms(parameters.duration_us),
     }
-    names_after_size = plain_settings(type(usual))[1:]
-    settings |= _differing(parameters, usual, names_after_size)
+    names_after_size = plain_settings(type(defaults))[1:]
+    settings |= _find_non_defaults(parameters, defaults, names_after_size)
     if any(parameters.disk_us):
-        settings["disk_ms"] = tuple(map(_ms, parameters.disk_us))
-    settings |= _differing(parameters.network, usual.network, NETWORK)
-    settings |= _differing(parameters.config, usual.config, Config._fields)
-    clients = _said_of_clients(parameters.clients, usual.clients)
+        settings["disk_ms"] = tuple(map(_to_ms, parameters.disk_us))
+    settings |= _find_non_defaults(parameters.network, defaults.network, NETWORK)
+    settings |= _find_non_defaults(parameters.config, defaults.config, Config._fields)
+    clients = _collect_client_settings(parameters.clients, defaults.clients)
     links = {"-".join(link): delay_ms for link, delay_ms in parameters.network.slow_links.items()}
     groups = {
         "without": parameters.rules.off,
@@ -171,27 +177,33 @@ def write_settings(parameters: Any, system: str, *, seed: int, name: str = "scen
     return Scenario(system, Frozen(settings), parameters.faults, name=name)
 
 
-def _said_of_clients(clients: Any, usual: Any) -> dict[str, Any]:
+def _collect_client_settings(clients: Any, run_defaults: Any) -> dict[str, Any]:
     """Return the settings of clients that differ from the defaults. If there are any, include the
     number of clients even if it is the default.
     """
-    fresh = type(usual)()
+    class_defaults = type(run_defaults)()
     # A run has no clients by default, but `Clients()` has one. So the fields in which these two
     # defaults differ are the numbers of clients.
-    number = {
+    counts = {
         name: getattr(clients, name)
         for name in clients._fields
-        if getattr(fresh, name) != getattr(usual, name)
+        if getattr(class_defaults, name) != getattr(run_defaults, name)
     }
-    return {} if clients == usual else {**number, **_differing(clients, fresh, clients._fields)}
+    return (
+        {}
+        if clients == run_defaults
+        else {**counts, **_find_non_defaults(clients, class_defaults, clients._fields)}
+    )
 
 
-def _differing(value: Any, usual: Any, names: tuple[str, ...]) -> dict[str, Any]:
+def _find_non_defaults(value: Any, defaults: Any, names: tuple[str, ...]) -> dict[str, Any]:
     return {
-        name: getattr(value, name) for name in names if getattr(value, name) != getattr(usual, name)
+        name: getattr(value, name)
+        for name in names
+        if getattr(value, name) != getattr(defaults, name)
     }
 
 
-def _ms(time_us: int) -> float:
+def _to_ms(time_us: int) -> float:
     """Convert to milliseconds, as an integer if possible."""
     return time_us // 1000 if time_us % 1000 == 0 else time_us / 1000

@@ -62,18 +62,18 @@ class Scaling(NamedTuple):
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return an autoscaler at noon and in the evening, with four questions."""
-    facts = _legacy_scaling(random) if is_legacy else _scaling(random)
-    noon = _proposal(facts, facts.usage)
+    facts = _generate_legacy_scaling(random) if is_legacy else _generate_scaling(random)
+    noon = _compute_proposal(facts, facts.usage)
     questions = (
-        _utilization(facts, noon, random),
-        _scale_up(facts, noon, random),
-        _tolerance(facts, random),
-        _window(facts, random),
+        _ask_utilization(facts, noon, random),
+        _ask_scale_up(facts, noon, random),
+        _ask_tolerance(facts, random),
+        _ask_stabilization_window(facts, random),
     )
     return Variant(
         situation=_describe_situation(facts),
-        figure=figure_of(_shapes(facts), 158),
-        description=_description(facts),
+        figure=figure_of(_draw_figure(facts), 158),
+        description=_describe_figure(facts),
         questions=questions,
         facts=facts,
     )
@@ -97,62 +97,83 @@ def _describe_situation(facts: Scaling) -> Words:
     return Words(english, chinese)
 
 
-def _scaling(random: Random) -> Scaling:
+def _generate_scaling(random: Random) -> Scaling:
     target = random.randrange(45, 86, 10)  # with 40 or 50, the answer 44% or 55% would stand out
     request = random.choice((200, 400, 500))
     percent = random.randint(53, 155)
-    spread = random.sample((-50, -40, -30, -20, -10, 10, 20, 30, 40, 50), 5)
+    deviations = random.sample((-50, -40, -30, -20, -10, 10, 20, 30, 40, 50), 5)
     # The last Pod cancels the deviations of the others, so that the average is exactly `percent`.
-    usage = tuple(request * percent // 100 + each for each in (*spread, -sum(spread)))
-    needed = len(usage) * percent / target
-    if not (7 < needed < 11 and 0 < needed % 1 < 0.5 and 0 < abs(sum(spread)) <= 50):
+    usage = tuple(
+        request * percent // 100 + deviation for deviation in (*deviations, -sum(deviations))
+    )
+    exact_replicas = len(usage) * percent / target
+    if not (
+        7 < exact_replicas < 11 and 0 < exact_replicas % 1 < 0.5 and 0 < abs(sum(deviations)) <= 50
+    ):
         raise UnsuitableError("rounding to the nearest count would work, or a Pod stands out")
     limit = request * random.randint(3, 8) // 2
-    most = random.randint(24, 30)
-    least = random.randint(2, 3)
-    return Scaling(least, most, target, request, limit, usage, recommended=_evening(random, most))
+    max_replicas = random.randint(24, 30)
+    min_replicas = random.randint(2, 3)
+    return Scaling(
+        min_replicas,
+        max_replicas,
+        target,
+        request,
+        limit,
+        usage,
+        recommended=_generate_recommendations(random, max_replicas),
+    )
 
 
-def _evening(random: Random, most: int) -> tuple[int, ...]:
+def _generate_recommendations(random: Random, max_replicas: int) -> tuple[int, ...]:
     """Return a count for each minute. The peak in the window has no fixed rank or position."""
-    counts = sorted(random.sample(range(4, most), EVENING_MINUTES), reverse=True)
-    higher = random.randint(1, 4)  # these end by 18:04, clearly before the window
-    peak, *lower = counts[higher:]
+    counts = sorted(random.sample(range(4, max_replicas), EVENING_MINUTES), reverse=True)
+    early_count = random.randint(1, 4)  # these end by 18:04, clearly before the window
+    peak, *lower = counts[early_count:]
     random.shuffle(lower)
-    lower.insert(random.randint(5, 8) - higher, peak)
-    return (*counts[:higher], *lower)
+    lower.insert(random.randint(5, 8) - early_count, peak)
+    return (*counts[:early_count], *lower)
 
 
-def _legacy_scaling(random: Random) -> Scaling:
+def _generate_legacy_scaling(random: Random) -> Scaling:
     target = random.randrange(40, 81, 10)
     request = random.choice((200, 400, 500))
     percent = random.randrange(60, 151, 10)
-    needed = PODS * percent / target
-    if needed.is_integer() or not PODS + 1 < needed < 2 * PODS - 1:
+    exact_replicas = PODS * percent / target
+    if exact_replicas.is_integer() or not PODS + 1 < exact_replicas < 2 * PODS - 1:
         raise UnsuitableError("the scale-up needs no rounding, or is too small or too large")
-    near, far = random.sample((10, 20, 30, 40, 50), 2)
-    spread = random.sample((-far, -near, 0, near, far), PODS)
-    usage = tuple(request * percent // 100 + difference for difference in spread)
-    least = random.randint(2, 3)
-    most = random.randint(15, 20)
-    last, low, high, older, oldest = sorted(random.sample(range(least + 1, most), 5))
+    small, large = random.sample((10, 20, 30, 40, 50), 2)
+    deviations = random.sample((-large, -small, 0, small, large), PODS)
+    usage = tuple(request * percent // 100 + difference for difference in deviations)
+    min_replicas = random.randint(2, 3)
+    max_replicas = random.randint(15, 20)
+    last, low, high, older, oldest = sorted(random.sample(range(min_replicas + 1, max_replicas), 5))
     recommended = (oldest, older, *random.sample((low, high), 2), last)
     return Scaling(
-        least, most, target, request, limit=2 * request, usage=usage, recommended=recommended
+        min_replicas,
+        max_replicas,
+        target,
+        request,
+        limit=2 * request,
+        usage=usage,
+        recommended=recommended,
     )
 
 
 # -- the model -------------------------------------------------------------------------------------
 
 
-def _proposal(facts: Scaling, usage: Sequence[int]) -> Proposal:
+def _compute_proposal(facts: Scaling, usage: Sequence[int]) -> Proposal:
     """Return what the autoscaler computes for Pods that have long been ready."""
     spec = {
         "containers": [{"name": "app", "resources": {"requests": {"cpu": f"{facts.request}m"}}}]
     }
     ready = {"type": "Ready", "status": "True", "lastTransitionTime": to_text(0)}
     status = {"phase": "Running", "startTime": to_text(0), "conditions": [ready]}
-    samples = {f"pod-{number}": Sample(used, NOW_MS, SYNC_MS) for number, used in enumerate(usage)}
+    samples = {
+        f"pod-{number}": Sample(millicores, NOW_MS, SYNC_MS)
+        for number, millicores in enumerate(usage)
+    }
     pods = tuple(
         Pod.of({"metadata": {"name": name}, "spec": spec, "status": status}) for name in samples
     )
@@ -163,8 +184,8 @@ def _proposal(facts: Scaling, usage: Sequence[int]) -> Proposal:
 def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int]) -> int:
     """Return the replica count after one sync for each recommendation."""
     memory = Memory()
-    for sync, wanted in enumerate(recommendations):
-        desired = DesiredReplicas(replicas, wanted, facts.least, facts.most)
+    for sync, recommendation in enumerate(recommendations):
+        desired = DesiredReplicas(replicas, recommendation, facts.least, facts.most)
         result, memory = allowed(desired, None, memory, now_ms=sync * SYNC_MS)
         replicas = result.replicas
     return replicas
@@ -173,15 +194,15 @@ def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int
 # -- questions -------------------------------------------------------------------------------------
 
 
-def _percent(value: float, en: str, zh: str) -> Choice:
+def _percent_choice(value: float, en: str, zh: str) -> Choice:
     return Choice(f"{int(value)}%", Words(en, zh), int(value))
 
 
-def _utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
+def _ask_utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
     assert noon.utilization is not None
     mean = noon.value
     request = facts.request
-    right = _percent(
+    right = _percent_choice(
         noon.utilization,
         f"The Pods use `{mean}m` on average, which is {noon.utilization}% of the request of"
         f" `{request}m`.",
@@ -195,43 +216,43 @@ def _utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
 
 def _wrong_utilization(facts: Scaling, mean: int) -> Iterator[Choice]:
     request = facts.request
-    yield _percent(
+    yield _percent_choice(
         100 * mean / facts.limit,
         f"Utilization is relative to the request of `{request}m`, not to the limit.",
         f"利用率是相对于请求 `{request}m` 而言的，与限制无关。",
     )
-    yield _percent(
+    yield _percent_choice(
         mean / 10,
         f"Utilization is relative to the request of `{request}m`, not to a whole core.",
         f"利用率是相对于请求 `{request}m` 而言的，而不是相对于一个核。",
     )
-    yield _percent(
+    yield _percent_choice(
         100 * max(facts.usage) / request,
         "That is the busiest Pod. The HPA uses the average of all Pods.",
         "这是最忙的那个 Pod 的利用率，而 HPA 用的是所有 Pod 的平均值。",
     )
-    yield _percent(
+    yield _percent_choice(
         100 * min(facts.usage) / request,
         "That is the least busy Pod. The HPA uses the average of all Pods.",
         "这是最闲的那个 Pod 的利用率，而 HPA 用的是所有 Pod 的平均值。",
     )
-    yield _percent(
+    yield _percent_choice(
         100 * sum(facts.usage) / request,
         "That is the sum over all Pods. The HPA uses their average.",
         "这是所有 Pod 的利用率之和，而 HPA 用的是平均值。",
     )
-    yield _percent(
+    yield _percent_choice(
         10_000 * mean / (request * facts.target),
         "That is the usage relative to the target. Utilization is relative to the request.",
         "这是用量与目标之比，而利用率是用量与请求之比。",
     )
 
 
-def _scale_up(facts: Scaling, noon: Proposal, random: Random) -> Question:
+def _ask_scale_up(facts: Scaling, noon: Proposal, random: Random) -> Question:
     assert noon.utilization is not None
     replicas = _replicas_after(facts, facts.pods, [noon.replicas])
-    exact = facts.pods * noon.utilization
-    formula = f"{facts.pods} × {noon.utilization} / {facts.target} ≈ {exact / facts.target:.2f}"
+    total = facts.pods * noon.utilization
+    formula = f"{facts.pods} × {noon.utilization} / {facts.target} ≈ {total / facts.target:.2f}"
     right = number_choice(
         replicas,
         f"The utilization is {noon.utilization}%. The HPA computes {formula} and rounds up.",
@@ -276,12 +297,15 @@ def _wrong_scale_up(facts: Scaling, replicas: int, formula: str) -> Iterator[Cho
     )
 
 
-def _tolerance(facts: Scaling, random: Random) -> Question:
+def _ask_tolerance(facts: Scaling, random: Random) -> Question:
     target = facts.target
     # One Pod has the same ratio as several equal ones.
     usages = ((percent, [facts.request * percent // 100]) for percent in count(target))
-    highest = next(percent for percent, usage in usages if _proposal(facts, usage).replicas > 1) - 1
-    right = _percent(
+    highest = (
+        next(percent for percent, usage in usages if _compute_proposal(facts, usage).replicas > 1)
+        - 1
+    )
+    right = _percent_choice(
         highest,
         f"The HPA ignores a ratio of utilization to target of up to 1.1: {target}% × 1.1 ="
         f" {target * 1.1:g}%.",
@@ -299,42 +323,42 @@ def _tolerance(facts: Scaling, random: Random) -> Question:
 
 def _wrong_tolerance(facts: Scaling) -> Iterator[Choice]:
     target = facts.target
-    yield _percent(
+    yield _percent_choice(
         target,
         "By default, the HPA ignores deviations of up to 10% from the target.",
         "默认情况下，与目标的偏差不超过 10% 时，HPA 不做调整。",
     )
-    yield _percent(
+    yield _percent_choice(
         target + 10,
         "The tolerance is 10% of the target, not 10 percentage points.",
         "容差是目标值的 10%，而不是 10 个百分点。",
     )
-    yield _percent(
+    yield _percent_choice(
         target * 9 // 10,
         "That is the lower end of the tolerance. The HPA never adds Pods below the target.",
         "这是容差范围的下端。利用率低于目标时，HPA 不会增加 Pod。",
     )
-    yield _percent(
+    yield _percent_choice(
         target - 10,
         "The HPA reacts to load and cannot anticipate it. It never adds Pods below the target.",
         "HPA 只能对负载做出反应，无法预判。利用率低于目标时，它不会增加 Pod。",
     )
-    yield _percent(
+    yield _percent_choice(
         100,
         "The HPA compares the utilization with the target. It does not wait for 100%.",
         "HPA 比较的是利用率与目标值，不会等到 100%。",
     )
-    yield _percent(
+    yield _percent_choice(
         target * (facts.pods + 1) // facts.pods,
         "The HPA does not wait for enough load to fill another Pod, because it rounds up.",
         "HPA 会向上取整，所以不会等到多出的负载足够占满一个 Pod。",
     )
 
 
-def _window(facts: Scaling, random: Random) -> Question:
+def _ask_stabilization_window(facts: Scaling, random: Random) -> Question:
     syncs = facts.step_minutes * 60_000 // SYNC_MS
-    each_sync = [wanted for wanted in facts.recommended for _ in range(syncs)]
-    replicas = _replicas_after(facts, facts.recommended[0], [*each_sync, facts.recommended[-1]])
+    per_sync = [recommendation for recommendation in facts.recommended for _ in range(syncs)]
+    replicas = _replicas_after(facts, facts.recommended[0], [*per_sync, facts.recommended[-1]])
     right = number_choice(
         replicas,
         "When scaling down, the HPA uses the highest count that it has computed in the"
@@ -387,28 +411,30 @@ def _wrong_window(facts: Scaling) -> Iterator[Choice]:
 # -- the figure ------------------------------------------------------------------------------------
 
 
-def _shapes(facts: Scaling) -> Iterator[Shape]:
+def _draw_figure(facts: Scaling) -> Iterator[Shape]:
     noon = Words("Noon: CPU usage of each Pod", "中午：各个 Pod 的 CPU 用量")
     evening = Words("Evening: computed replica count", "傍晚：HPA 算出的副本数")
     yield body_text("noon", 6, 13, noon, weight=700)
     yield body_text("evening", 312, 13, evening, weight=700)
-    for number, used in enumerate(facts.usage):
+    for number, millicores in enumerate(facts.usage):
         x = 32 + 265 // facts.pods * number
         name = f"pod/{number}"
-        yield from _bar(name, x, used / max(facts.usage), f"{used}m", width=36, role="blue")
+        yield from _draw_bar(
+            name, x, millicores / max(facts.usage), f"{millicores}m", width=36, role="blue"
+        )
         yield Label(f"{name}/name", x, FLOOR + 14, f"Pod {number + 1}")
     width = 24 * facts.step_minutes
-    for step, wanted in enumerate(facts.recommended):
-        share = wanted / facts.recommended[0]
+    for step, replicas in enumerate(facts.recommended):
+        share = replicas / facts.recommended[0]
         x = 326 + width // 2 + width * step
-        yield from _bar(f"step/{step}", x, share, str(wanted), width=width, role="orange")
+        yield from _draw_bar(f"step/{step}", x, share, str(replicas), width=width, role="orange")
     for step in range(EVENING_MINUTES // STEP_MINUTES + 1):
-        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _clock(STEP_MINUTES * step))
+        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _format_clock(STEP_MINUTES * step))
     yield Line("noon/axis", 6, FLOOR, 270, FLOOR, stroke="ink", width=1)
     yield Line("evening/axis", 312, FLOOR, 580, FLOOR, stroke="ink", width=1)
 
 
-def _bar(
+def _draw_bar(
     name: str, x: float, share: float, text: str, *, width: float, role: str
 ) -> Iterator[Shape]:
     top = FLOOR - TALLEST * share
@@ -416,16 +442,18 @@ def _bar(
     yield Label(f"{name}/value", x, top - 11, text)
 
 
-def _clock(minute: int) -> str:
+def _format_clock(minute: int) -> str:
     return f"18:{minute:02}"
 
 
-def _description(facts: Scaling) -> Words:
-    usage = [f"{used}m" for used in facts.usage]
-    times = [_clock(minute) for minute in range(0, EVENING_MINUTES + 1, facts.step_minutes)]
-    spans = [(times[step], times[step + 1], each) for step, each in enumerate(facts.recommended)]
-    en = ", ".join(f"{wanted} from {start} to {end}" for start, end, wanted in spans)
-    zh = "，".join(f"{start} 到 {end} 是 {wanted}" for start, end, wanted in spans)
+def _describe_figure(facts: Scaling) -> Words:
+    usage = [f"{millicores}m" for millicores in facts.usage]
+    times = [_format_clock(minute) for minute in range(0, EVENING_MINUTES + 1, facts.step_minutes)]
+    spans = [
+        (times[step], times[step + 1], replicas) for step, replicas in enumerate(facts.recommended)
+    ]
+    en = ", ".join(f"{replicas} from {start} to {end}" for start, end, replicas in spans)
+    zh = "，".join(f"{start} 到 {end} 是 {replicas}" for start, end, replicas in spans)
     return Words(
         f"Two bar charts. CPU usage of the Pods at noon: {', '.join(usage)}. Replica count that the"
         f" HPA computes in the evening: {en}.",

@@ -21,8 +21,8 @@ def count_question(
 ) -> Question:
     """Return a question whose choices are numbers. For `trap`, see `add_distractors`."""
     mistakes = list(wrong)
-    asked = question(kind, text, right=right, wrong=around(random, right, mistakes))
-    return add_distractors(asked, mistakes, trap=trap)
+    draft = question(kind, text, right=right, wrong=around(random, right, mistakes))
+    return add_distractors(draft, mistakes, trap=trap)
 
 
 def number_question(
@@ -53,8 +53,8 @@ def number_choice(value: int, en: str, zh: str) -> Choice:
 
 def pair_choice(one: int, other: int | str, reason: Words) -> Choice:
     """Return a choice with two values. A word is set as code."""
-    shown = f"`{other}`" if isinstance(other, str) else other
-    return Choice(Words(f"{one} and {shown}", f"{one} 和 {shown}"), reason, (one, other))
+    other_text = f"`{other}`" if isinstance(other, str) else other
+    return Choice(Words(f"{one} and {other_text}", f"{one} 和 {other_text}"), reason, (one, other))
 
 
 def names_choice(names: Iterable[str], reason: Words) -> Choice:
@@ -75,7 +75,7 @@ def listed(names: Iterable[str]) -> Words:
     >>> listed("abc"), listed("a").en
     (Words(en='a, b and c', zh='a、b 和 c'), 'a')
     """
-    *first, last = names
-    if not first:
+    *leading, last = names
+    if not leading:
         return Words(last, last)
-    return Words(f"{', '.join(first)} and {last}", f"{'、'.join(first)} 和 {last}")
+    return Words(f"{', '.join(leading)} and {last}", f"{'、'.join(leading)} 和 {last}")

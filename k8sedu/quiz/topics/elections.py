@@ -30,11 +30,11 @@ RULE = Words(
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return five logs with four questions about them."""
-    logs = _logs(random, is_legacy=is_legacy)
-    named = dict(zip(NAMES, logs, strict=True))
+    logs = _generate_logs(random, is_legacy=is_legacy)
+    logs_by_name = dict(zip(NAMES, logs, strict=True))
     term = max(map(max, logs))
-    exam = Situation(named, term=term)
-    listed = [f"{name}: {' '.join(map(str, log))}" for name, log in named.items()]
+    exam = Situation(logs_by_name, term=term)
+    log_lines = [f"{name}: {' '.join(map(str, log))}" for name, log in logs_by_name.items()]
     situation = say(
         "The figure shows the logs of a Raft cluster with five servers. All five are running"
         " and in term {t}. There is no leader, and no messages are in flight.",
@@ -42,92 +42,109 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         "现在没有领导者，也没有在途的消息。",
         t=term,
     )
-    figure = situation_figure(Situation(named)).scene
+    figure = situation_figure(Situation(logs_by_name)).scene
     description = Words(
-        f"The terms of each server's entries, starting at index 1. {'; '.join(listed)}.",
-        f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(listed)}。",
+        f"The terms of each server's entries, starting at index 1. {'; '.join(log_lines)}.",
+        f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(log_lines)}。",
     )
     questions = (
-        _votes(exam, random, is_legacy=is_legacy),
-        _electable(exam, random),
-        _survival(exam, random),
-        _deleted(exam, random),
+        _ask_votes(exam, random, is_legacy=is_legacy),
+        _ask_electable(exam, random),
+        _ask_survival(exam, random),
+        _ask_deleted_entries(exam, random),
     )
     return Variant(
         situation=situation,
         figure=figure,
         description=description,
         questions=questions,
-        facts=named,
+        facts=logs_by_name,
     )
 
 
-def _logs(random: Random, *, is_legacy: bool) -> list[Terms]:
+def _generate_logs(random: Random, *, is_legacy: bool) -> list[Terms]:
     """Return the logs after three leaders, in a random order.
 
     The first leader writes many entries, and sends a few to one follower. The second is elected
     without them, and reaches no server. Then that follower is elected, and reaches some servers.
     """
-    start, first, second, third = accumulate(random.choice((1, 1, 2)) for _ in range(4))
-    common = (1, *[start] * random.randint(1, 3 if is_legacy else 4))
-    sent = random.randint(1, 2 if is_legacy else 4)
-    spread = common + (first,) * sent
+    initial_term, first_term, second_term, third_term = accumulate(
+        random.choice((1, 1, 2)) for _ in range(4)
+    )
+    common = (1, *[initial_term] * random.randint(1, 3 if is_legacy else 4))
+    sent_count = random.randint(1, 2 if is_legacy else 4)
+    replicated = common + (first_term,) * sent_count
     if is_legacy:
-        rival = random.randint(1, 3)
-        fewer, more = sorted(random.sample((1, 2, 3), 2))
-        unsent = more + random.randint(1, 2)
+        second_count = random.randint(1, 3)
+        follower_count, third_count = sorted(random.sample((1, 2, 3), 2))
+        unsent_count = third_count + random.randint(1, 2)
     else:
         # None, one or both of the earlier leaders have a longer log than the last one.
-        longer = random.sample((first, second), random.randint(0, 2))
-        fewer = 1
-        more = random.randint(3, 5)
-        unsent = more + random.randint(1, 3) if first in longer else random.randrange(2, more)
-        rival = sent + more + 1 if second in longer else random.randrange(1, sent + more)
-    first_leader = spread + (first,) * unsent
-    second_leader = common + (second,) * rival
-    third_leader = spread + (third,) * more
-    follower = spread + (third,) * fewer
-    straggler = spread[: random.randint(len(common) - 1, len(spread))]
+        longer_terms = random.sample((first_term, second_term), random.randint(0, 2))
+        follower_count = 1
+        third_count = random.randint(3, 5)
+        unsent_count = (
+            third_count + random.randint(1, 3)
+            if first_term in longer_terms
+            else random.randrange(2, third_count)
+        )
+        second_count = (
+            sent_count + third_count + 1
+            if second_term in longer_terms
+            else random.randrange(1, sent_count + third_count)
+        )
+    first_leader = replicated + (first_term,) * unsent_count
+    second_leader = common + (second_term,) * second_count
+    third_leader = replicated + (third_term,) * third_count
+    follower = replicated + (third_term,) * follower_count
+    straggler = replicated[: random.randint(len(common) - 1, len(replicated))]
     logs = [first_leader, second_leader, third_leader, follower, straggler]
     return random.sample(logs, len(logs))
 
 
-def _those(names: Iterable[str], reason: Words) -> Choice:
-    chosen = tuple(sorted(names))
-    return Choice(joined(chosen) if chosen else Words("None", "没有"), reason, chosen)
+def _servers_choice(names: Iterable[str], reason: Words) -> Choice:
+    ordered = tuple(sorted(names))
+    return Choice(joined(ordered) if ordered else Words("None", "没有"), reason, ordered)
 
 
-def _where(servers: Iterable[Given], test: Callable[[Terms], bool]) -> list[str]:
+def _select_by_log(servers: Iterable[Given], test: Callable[[Terms], bool]) -> list[str]:
     return [server.name for server in servers if test(server.log)]
 
 
-def _ranked(exam: Situation) -> list[Given]:
+def _sort_by_recency(exam: Situation) -> list[Given]:
     """Return the servers from the least to the most up-to-date log."""
     return sorted(exam.servers, key=lambda server: recency(server.log))
 
 
-def _with_other_servers(asked: Question, wrong: list[Choice], names: Iterable[str]) -> Question:
+def _add_server_distractors(draft: Question, wrong: list[Choice], names: Iterable[str]) -> Question:
     """Add other sets of as many servers, so that its size does not reveal the right one."""
-    groups = combinations(names, len(asked.right.value))
-    return add_distractors(asked, wrong, (_those(group, asked.right.reason) for group in groups))
+    groups = combinations(names, len(draft.right.value))
+    return add_distractors(
+        draft, wrong, (_servers_choice(group, draft.right.reason) for group in groups)
+    )
 
 
-def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
+def _ask_votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
     # For any other candidate, comparing only the last terms would give the right answer.
-    candidate = random.choice(_ranked(exam)[2:4]) if is_legacy else _ranked(exam)[3]
+    candidate = (
+        random.choice(_sort_by_recency(exam)[2:4]) if is_legacy else _sort_by_recency(exam)[3]
+    )
     ballot = exam.ballots[candidate.name]
     others = [server for server in exam.servers if server is not candidate]
     mistakes = _list_wrong_voting_rules(candidate.log, random)
-    wrong = [_those(_where(others, test), sentences(why, RULE)) for test, why in mistakes]
+    wrong = [
+        _servers_choice(_select_by_log(others, test), sentences(why, RULE))
+        for test, why in mistakes
+    ]
     text = say(
         "{n} times out first and asks for votes. Which other servers vote for it?",
         "{n} 最先超时并请求投票。其他服务器中，哪些会投票给它？",
         n=candidate.name,
     )
     why = sentences(say("{n} is the candidate.", "候选人是 {n}。", n=candidate.name), ballot.reason)
-    right = _those((name for name in ballot.granted if name != candidate.name), why)
-    asked = question("votes", text, right=right, wrong=wrong)
-    return _with_other_servers(asked, wrong, (server.name for server in others))
+    right = _servers_choice((name for name in ballot.granted if name != candidate.name), why)
+    draft = question("votes", text, right=right, wrong=wrong)
+    return _add_server_distractors(draft, wrong, (server.name for server in others))
 
 
 def _list_wrong_voting_rules(
@@ -158,12 +175,12 @@ def _list_wrong_voting_rules(
     return mistakes
 
 
-def _electable(exam: Situation, random: Random) -> Question:
-    ranked = _ranked(exam)
-    stored = on_a_majority(exam.servers)
+def _ask_electable(exam: Situation, random: Random) -> Question:
+    ranked = _sort_by_recency(exam)
+    majority_log = on_a_majority(exam.servers)
     longest = sorted(ranked, key=lambda server: len(server.log))[2:]
     weakest = exam.ballots[ranked[2].name]
-    enough = say(
+    majority_suffices = say(
         "A candidate needs only a majority: {n} wins with the votes of {v}.",
         "候选人只需要多数派的选票：{n} 凭 {v} 的选票就能当选。",
         n=weakest.candidate,
@@ -182,38 +199,46 @@ def _electable(exam: Situation, random: Random) -> Question:
         "候选人不必拥有多数派存下的每个条目；投票者只比较日志的末尾。",
     )
     by_length = sentences(Words("A long log is not enough.", "日志长还不够。"), RULE)
-    rarer = [_those((server.name for server in ranked[-best:]), enough) for best in (1, 2)]
-    rarer.append(_those(NAMES, too_old))
-    random.shuffle(rarer)
+    rarer_mistakes = [
+        _servers_choice((server.name for server in ranked[-count:]), majority_suffices)
+        for count in (1, 2)
+    ]
+    rarer_mistakes.append(_servers_choice(NAMES, too_old))
+    random.shuffle(rarer_mistakes)
     text = Words(
         "Which servers could win the next election, with suitable timing?",
         "只要时机合适，哪些服务器有可能赢得下一次选举？",
     )
-    right = _those(exam.electable, sentences(RULE, enough))
+    right = _servers_choice(exam.electable, sentences(RULE, majority_suffices))
     wrong = [
-        _those([server.name for server in longest], by_length),
-        _those(_where(ranked, lambda log: holds(log, stored)), sentences(not_needed, enough)),
-        *rarer,
+        _servers_choice([server.name for server in longest], by_length),
+        _servers_choice(
+            _select_by_log(ranked, lambda log: holds(log, majority_log)),
+            sentences(not_needed, majority_suffices),
+        ),
+        *rarer_mistakes,
     ]
-    return _with_other_servers(question("electable", text, right=right, wrong=wrong), wrong, NAMES)
+    return _add_server_distractors(
+        question("electable", text, right=right, wrong=wrong), wrong, NAMES
+    )
 
 
-def _survival(exam: Situation, random: Random) -> Question:
-    last = max(fate.index for fate in exam.fates if fate.status in ("committed", "safe"))
-    stored = on_a_majority(exam.servers)
-    trap = exam.fate(index=last + 1, term=stored[last])
+def _ask_survival(exam: Situation, random: Random) -> Question:
+    last_safe = max(fate.index for fate in exam.fates if fate.status in ("committed", "safe"))
+    majority_log = on_a_majority(exam.servers)
+    trap = exam.fate(index=last_safe + 1, term=majority_log[last_safe])
     why = sentences(
         say(
             "Every server that can become leader has entries 1 to {i}. Entry {j} of term {t} may be"
             " overwritten.",
             "所有可能当选的服务器都有条目 1 至 {i}。条目 {j}（任期 {t}）则可能被覆盖。",
-            i=last,
+            i=last_safe,
             j=trap.index,
             t=trap.term,
         ),
         trap.reason,
     )
-    counted = Words(
+    old_term = Words(
         "Being on a majority does not protect an entry from an earlier term.",
         "旧任期的条目即使存到了多数派，也未必安全。",
     )
@@ -222,8 +247,10 @@ def _survival(exam: Situation, random: Random) -> Question:
         "即使不知道提交索引，条目也可能是安全的。",
     )
     too_high = Words("Being in a log does not make an entry safe.", "写入了日志的条目未必安全。")
-    ends = sorted({len(server.log) for server in exam.servers if len(server.log) > len(stored)})
-    lower = [Choice(str(index), sentences(too_low, why), index) for index in range(last)]
+    ends = sorted(
+        {len(server.log) for server in exam.servers if len(server.log) > len(majority_log)}
+    )
+    lower = [Choice(str(index), sentences(too_low, why), index) for index in range(last_safe)]
     higher = [Choice(str(index), sentences(too_high, why), index) for index in ends]
     below = random.sample(lower, random.randint(0, 2))
     text = Words(
@@ -231,27 +258,27 @@ def _survival(exam: Situation, random: Random) -> Question:
         " certain to be in the log of every future leader?",
         "服务器随时可能崩溃和重启。必定会出现在今后每个领导者日志中的条目，索引最大是多少？",
     )
-    majority = Choice(str(len(stored)), sentences(counted, why), len(stored))
+    majority = Choice(str(len(majority_log)), sentences(old_term, why), len(majority_log))
     wrong = [majority, *below, *higher, *lower]
-    asked = question("survival", text, right=Choice(str(last), why, last), wrong=wrong)
-    return add_distractors(asked, wrong)
+    draft = question("survival", text, right=Choice(str(last_safe), why, last_safe), wrong=wrong)
+    return add_distractors(draft, wrong)
 
 
-def _deleted(exam: Situation, random: Random) -> Question:
-    _, follower, *_, leader = _ranked(exam)
+def _ask_deleted_entries(exam: Situation, random: Random) -> Question:
+    _, follower, *_, leader = _sort_by_recency(exam)
     surplus = max(len(follower.log) - len(leader.log), 0)
     group = Group(NAMES, logs={server.name: server.log for server in exam.servers})
     group.elect(leader.name)
     group.stabilize()
     length = len(follower.log)
-    kept = len(shared(follower.log, group.terms(follower.name)))
+    matching = len(shared(follower.log, group.terms(follower.name)))
     why = say(
         "{l} becomes the leader. {f} agrees with it up to index {i}, and deletes everything after"
         " that.",
         "当选的是 {l}。{f} 的日志到索引 {i} 为止与它一致，之后的条目全部删除。",
         l=leader.name,
         f=follower.name,
-        i=kept,
+        i=matching,
     )
     deletes_none = Words("Only a leader never deletes entries.", "只有领导者才从不删除条目。")
     only_trims = Words(
@@ -265,10 +292,10 @@ def _deleted(exam: Situation, random: Random) -> Question:
         (0, deletes_none),
         (surplus, only_trims),
         (length, deletes_all),
-        (length - kept + 1, one_too_many),
+        (length - matching + 1, one_too_many),
         (1, only_conflict),
     ]
-    right = Choice(str(length - kept), why, length - kept)
+    right = Choice(str(length - matching), why, length - matching)
     wrong = [Choice(str(count), sentences(reply, why), count) for count, reply in mistakes]
     text = say(
         "The server with the most up-to-date log becomes leader and replicates a new entry to all"

@@ -67,33 +67,33 @@ class Timeline(NamedTuple):
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    timeline = _timeline(random, is_legacy=is_legacy)
+    timeline = _generate_timeline(random, is_legacy=is_legacy)
     if not is_legacy:
-        used = random.sample(range(5), random.randint(1, 4))
-        keys = tuple(random.randint(1, 3) if lease in used else 0 for lease in range(5))
+        leases_with_keys = random.sample(range(5), random.randint(1, 4))
+        keys = tuple(random.randint(1, 3) if lease in leases_with_keys else 0 for lease in range(5))
         timeline = timeline._replace(other_keys=keys)
-    expired_s, revision = _run(timeline)
+    expired_s, revision = _simulate_leases(timeline)
     questions = (
-        _expiry(random, timeline.isolated, expired_s[1]),
-        _new_leader(random, timeline, expired_s[2]),
-        _overlap(random, timeline, expired_s[1]),
-        _final_revision(random, timeline, revision),
+        _ask_expiry(random, timeline.isolated, expired_s[1]),
+        _ask_expiry_after_failover(random, timeline, expired_s[2]),
+        _ask_lock_overlap(random, timeline, expired_s[1]),
+        _ask_final_revision(random, timeline, revision),
     )
     return Variant(
-        situation=_situation(timeline),
-        figure=figure_of(_shapes(timeline), AXIS + 46),
-        description=_description(timeline),
+        situation=_describe_situation(timeline),
+        figure=figure_of(_draw_figure(timeline), AXIS + 46),
+        description=_describe_figure(timeline),
         questions=questions,
         facts=timeline,
     )
 
 
-def _timeline(random: Random, *, is_legacy: bool) -> Timeline:
+def _generate_timeline(random: Random, *, is_legacy: bool) -> Timeline:
     keys = random.choice((2, 3))
     ttl_s = random.randint(7, 10)
-    isolated = _holder(random, ttl_s, keys, [random.randint(2, 4) for _ in range(2)])
+    isolated = _generate_holder(random, ttl_s, keys, [random.randint(2, 4) for _ in range(2)])
     ttl_s = random.randint(11, 16)
-    crashed = _holder(random, ttl_s, 5 - keys, [random.randint(3, 6) for _ in range(3)])
+    crashed = _generate_holder(random, ttl_s, 5 - keys, [random.randint(3, 6) for _ in range(3)])
     crash_s = isolated.deadline_s + (random.randint(2, 4) if is_legacy else random.randint(1, 5))
     elected_s = crash_s + random.randint(2, 3)
     if not crashed.silent_s < crash_s < crashed.deadline_s - 1:
@@ -109,11 +109,11 @@ def _timeline(random: Random, *, is_legacy: bool) -> Timeline:
     )
 
 
-def _holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
+def _generate_holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
     return Holder(ttl_s, keys, tuple(accumulate(gaps_s)), sum(gaps_s) + random.randint(2, 3))
 
 
-def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
+def _simulate_leases(timeline: Timeline) -> tuple[dict[int, int], int]:
     """Return the second in which each lease expires, and the final revision."""
     server = Server()
     holders = {1: timeline.isolated, 2: timeline.crashed}
@@ -139,22 +139,22 @@ def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
     return expired_s, server.store.revision
 
 
-def _situation(timeline: Timeline) -> Words:
-    one = timeline.isolated
-    two = timeline.crashed
+def _describe_situation(timeline: Timeline) -> Words:
+    c1 = timeline.isolated
+    c2 = timeline.crashed
     english = (
-        f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {one.ttl_s} s) to client c1 and"
-        f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach"
-        f" {plural(one.keys, 'key')} to lease 1 and {plural(two.keys, 'key')} to lease 2. The"
+        f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {c1.ttl_s} s) to client c1 and"
+        f" lease 2 (TTL {c2.ttl_s} s) to client c2. The clients immediately attach"
+        f" {plural(c1.keys, 'key')} to lease 1 and {plural(c2.keys, 'key')} to lease 2. The"
         f" store is then at revision {timeline.start}, and no client writes again. The figure"
         " shows every KeepAlive that renews a lease, and every failure.\nIgnore all network and"
         " processing delays. Lease checkpoints are off, as they are by default. A new leader adds"
         f" one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives a lease."
     )
     chinese = (
-        f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {one.ttl_s} 秒），"
-        f"向客户端 c2 发放租约 2（TTL 为 {two.ttl_s} 秒）。客户端随即把 {one.keys} 个键绑定到租约 1，"
-        f"把 {two.keys} 个键绑定到租约 2。此时存储的修订版本（revision）是 {timeline.start}，"
+        f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {c1.ttl_s} 秒），"
+        f"向客户端 c2 发放租约 2（TTL 为 {c2.ttl_s} 秒）。客户端随即把 {c1.keys} 个键绑定到租约 1，"
+        f"把 {c2.keys} 个键绑定到租约 2。此时存储的修订版本（revision）是 {timeline.start}，"
         "之后没有客户端再写入。图中画出了所有成功续约的 KeepAlive 和所有故障。\n"
         "忽略网络和处理延迟。租约检查点保持默认的关闭状态。"
         f"新领导者会在它给租约的时间上再加一个选举超时（{ELECTION_TIMEOUT_S} 秒）。"
@@ -162,83 +162,85 @@ def _situation(timeline: Timeline) -> Words:
     return Words(english, chinese)
 
 
-def _description(timeline: Timeline) -> Words:
-    one = timeline.isolated
-    two = timeline.crashed
-    first, second = (listed(map(str, holder.renewals_s)) for holder in (one, two))
+def _describe_figure(timeline: Timeline) -> Words:
+    c1 = timeline.isolated
+    c2 = timeline.crashed
+    c1_times, c2_times = (listed(map(str, holder.renewals_s)) for holder in (c1, c2))
     english = (
-        f"c1 renews lease 1 at {first.en} s, and is cut off from etcd from {one.silent_s} to"
-        f" {timeline.healed_s} s. c2 renews lease 2 at {second.en} s, and crashes at {two.silent_s}"
+        f"c1 renews lease 1 at {c1_times.en} s, and is cut off from etcd from {c1.silent_s} to"
+        f" {timeline.healed_s} s. c2 renews lease 2 at {c2_times.en} s, and crashes at {c2.silent_s}"
         f" s. The leader crashes at {timeline.crash_s} s, and a new leader takes over at"
         f" {timeline.elected_s} s."
     )
     chinese = (
-        f"c1 在第 {first.zh} 秒为租约 1 续约，从第 {one.silent_s} 秒到第 {timeline.healed_s} 秒与 etcd"
-        f" 断开。c2 在第 {second.zh} 秒为租约 2 续约，在第 {two.silent_s} 秒崩溃。"
+        f"c1 在第 {c1_times.zh} 秒为租约 1 续约，从第 {c1.silent_s} 秒到第 {timeline.healed_s} 秒与 etcd"
+        f" 断开。c2 在第 {c2_times.zh} 秒为租约 2 续约，在第 {c2.silent_s} 秒崩溃。"
         f"领导者在第 {timeline.crash_s} 秒崩溃，新领导者在第 {timeline.elected_s} 秒接任。"
     )
     return Words(english, chinese)
 
 
-def _x(time_s: int) -> float:
+def _x_at(time_s: int) -> float:
     return LEFT + PX_PER_S * time_s
 
 
-def _shapes(timeline: Timeline) -> Iterator[Shape]:
-    one = timeline.isolated
-    two = timeline.crashed
-    for number, holder in enumerate((one, two), 1):
+def _draw_figure(timeline: Timeline) -> Iterator[Shape]:
+    c1 = timeline.isolated
+    c2 = timeline.crashed
+    for number, holder in enumerate((c1, c2), 1):
         y = LANES[number - 1]
         names = [
             Words(f"client c{number}", f"客户端 c{number}"),
             Words(f"lease {number}", f"租约 {number}"),
         ]
         yield from heading(f"client/{number}", 4, y, names)
-        yield Line(f"alive/{number}", _x(0), y, _x(holder.silent_s), y, stroke="muted")
+        yield Line(f"alive/{number}", _x_at(0), y, _x_at(holder.silent_s), y, stroke="muted")
         for time_s in holder.renewals_s:
-            yield Circle(f"renewal/{number}/{time_s}", _x(time_s), y, 5, fill="text:green")
-        yield from _times(f"c{number}", y, *holder.renewals_s, holder.silent_s)
+            yield Circle(f"renewal/{number}/{time_s}", _x_at(time_s), y, 5, fill="text:green")
+        yield from _draw_time_labels(f"c{number}", y, *holder.renewals_s, holder.silent_s)
     cut_off = Words("cut off from etcd", "与 etcd 断开")
     c1_y, c2_y, leader_y = LANES
-    yield from _span("partition", c1_y, one.silent_s, timeline.healed_s, cut_off)
-    yield Line("healed", _x(timeline.healed_s), c1_y, _x(AXIS_S), c1_y, stroke="muted")
-    yield from _times("c1", c1_y, timeline.healed_s)
-    yield Icon("crash/c2", _x(two.silent_s), c2_y, "cross", size=20)
+    yield from _draw_interval("partition", c1_y, c1.silent_s, timeline.healed_s, cut_off)
+    yield Line("healed", _x_at(timeline.healed_s), c1_y, _x_at(AXIS_S), c1_y, stroke="muted")
+    yield from _draw_time_labels("c1", c1_y, timeline.healed_s)
+    yield Icon("crash/c2", _x_at(c2.silent_s), c2_y, "cross", size=20)
     yield from heading("leader", 4, leader_y, [Words("etcd leader", "etcd 领导者")])
-    yield from _span("leader/old", leader_y, 0, timeline.crash_s, "n1")
-    yield from _span("leader/new", leader_y, timeline.elected_s, AXIS_S, "n2")
-    yield Icon("crash/leader", _x(timeline.crash_s), leader_y, "cross", size=20)
-    yield from _times("leader", leader_y, timeline.crash_s, timeline.elected_s)
-    yield from _axis()
+    yield from _draw_interval("leader/old", leader_y, 0, timeline.crash_s, "n1")
+    yield from _draw_interval("leader/new", leader_y, timeline.elected_s, AXIS_S, "n2")
+    yield Icon("crash/leader", _x_at(timeline.crash_s), leader_y, "cross", size=20)
+    yield from _draw_time_labels("leader", leader_y, timeline.crash_s, timeline.elected_s)
+    yield from _draw_axis()
 
 
-def _times(lane: str, y: float, *times_s: int) -> Iterator[Shape]:
+def _draw_time_labels(lane: str, y: float, *times_s: int) -> Iterator[Shape]:
     for time_s in times_s:
-        yield Label(f"time/{lane}/{time_s}", _x(time_s), y - 21, str(time_s), weight=700)
+        yield Label(f"time/{lane}/{time_s}", _x_at(time_s), y - 21, str(time_s), weight=700)
 
 
-def _span(name: str, y: float, from_s: int, to_s: int, text: Text) -> Iterator[Shape]:
+def _draw_interval(name: str, y: float, from_s: int, to_s: int, text: Text) -> Iterator[Shape]:
     is_failure = name == "partition"
     yield Rect(
         name,
-        _x(from_s),
+        _x_at(from_s),
         y - 10,
-        _x(to_s) - _x(from_s),
+        _x_at(to_s) - _x_at(from_s),
         20,
         fill="wash:vermillion" if is_failure else "wash:blue",
         stroke="muted",
         width=1,
         dashed=is_failure,
     )
-    yield Label(f"{name}/text", (_x(from_s) + _x(to_s)) / 2, y, text)
+    yield Label(f"{name}/text", (_x_at(from_s) + _x_at(to_s)) / 2, y, text)
 
 
-def _axis() -> Iterator[Shape]:
-    yield Line("axis", _x(0), AXIS - 8, _x(AXIS_S) + 18, AXIS - 8, stroke="muted", arrow=True)
+def _draw_axis() -> Iterator[Shape]:
+    yield Line("axis", _x_at(0), AXIS - 8, _x_at(AXIS_S) + 18, AXIS - 8, stroke="muted", arrow=True)
     yield body_text("axis/name", 4, AXIS + 8, Words("time in s", "时间（秒）"))
     for time_s in range(0, AXIS_S + 1, 5):
-        yield Line(f"tick/{time_s}", _x(time_s), AXIS - 8, _x(time_s), AXIS - 3, stroke="muted")
-        yield Label(f"tick/{time_s}/text", _x(time_s), AXIS + 8, str(time_s))
+        yield Line(
+            f"tick/{time_s}", _x_at(time_s), AXIS - 8, _x_at(time_s), AXIS - 3, stroke="muted"
+        )
+        yield Label(f"tick/{time_s}/text", _x_at(time_s), AXIS + 8, str(time_s))
     y = AXIS + 34
     yield Circle("legend/dot", LEFT, y, 5, fill="text:green")
     yield body_text("legend/renewal", LEFT + 12, y, "KeepAlive")
@@ -246,11 +248,11 @@ def _axis() -> Iterator[Shape]:
     yield body_text("legend/crash", LEFT + 124, y, Words("crash", "崩溃"))
 
 
-def _at(time_s: int, reason: Words) -> Choice:
+def _time_choice(time_s: int, reason: Words) -> Choice:
     return Choice(Words(f"at {time_s} s", f"第 {time_s} 秒"), reason, time_s)
 
 
-def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
+def _ask_expiry(random: Random, holder: Holder, expired_s: int) -> Question:
     ttl_s = holder.ttl_s
     last_s = holder.renewals_s[-1]
     total = f"{last_s} + {ttl_s} = {expired_s}"
@@ -272,13 +274,13 @@ def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
         (ttl_s * (1 + len(holder.renewals_s)), added),
     ]
     text = Words("When does etcd delete the keys of lease 1?", "etcd 在什么时候删除租约 1 的键？")
-    wrong = [_at(time_s, sentences(why, rule)) for time_s, why in mistakes]
+    wrong = [_time_choice(time_s, sentences(why, rule)) for time_s, why in mistakes]
     trap = holder.silent_s + ttl_s
-    right = _at(expired_s, rule)
+    right = _time_choice(expired_s, rule)
     return number_question(random, "expiry", text, right=right, wrong=wrong, trap=trap)
 
 
-def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
+def _ask_expiry_after_failover(random: Random, timeline: Timeline, expired_s: int) -> Question:
     holder = timeline.crashed
     elected_s = timeline.elected_s
     left_s = holder.deadline_s - timeline.crash_s
@@ -302,18 +304,18 @@ def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
         (expired_s + left_s, forgotten),
     ]
     text = Words("When does etcd delete the keys of lease 2?", "etcd 在什么时候删除租约 2 的键？")
-    wrong = [_at(time_s, sentences(why, rule)) for time_s, why in mistakes]
+    wrong = [_time_choice(time_s, sentences(why, rule)) for time_s, why in mistakes]
     wrong.append(Choice(Words("never", "永不删除"), sentences(stored, rule), math.inf))
     trap = holder.deadline_s
-    right = _at(expired_s, rule)
+    right = _time_choice(expired_s, rule)
     return number_question(random, "new-leader", text, right=right, wrong=wrong, trap=trap)
 
 
-def _lasting(seconds: int, reason: Words) -> Choice:
+def _duration_choice(seconds: int, reason: Words) -> Choice:
     return Choice(Words(f"{seconds} s", f"{seconds} 秒"), reason, seconds)
 
 
-def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
+def _ask_lock_overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
     healed_s = timeline.healed_s
     rule = Words(
         f"The lock changes hands when lease 1 expires at {expired_s} s, but no message reaches c1"
@@ -324,7 +326,7 @@ def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
         "The lock has one holder in etcd, but a client knows only what etcd last told it.",
         "在 etcd 里锁只有一个持有者，但客户端只知道 etcd 最后告诉它的情况。",
     )
-    wrong = [_lasting(0, sentences(one_key, rule)), *_wrong_overlaps(timeline, rule)]
+    wrong = [_duration_choice(0, sentences(one_key, rule)), *_wrong_overlaps(timeline, rule)]
     text = Words(
         "Suppose that one key of lease 1 is a lock, which another client acquires and keeps as soon"
         " as the key is deleted. c1 believes that it holds the lock until it hears otherwise from"
@@ -332,7 +334,7 @@ def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
         "假设租约 1 的某个键是一把锁，这个键一被删除，另一个客户端就获得锁并一直持有。"
         "c1 在收到 etcd 的通知之前，始终认为自己持有锁。两个客户端同时认为自己持有锁的时间有多长？",
     )
-    right = _lasting(healed_s - expired_s, rule)
+    right = _duration_choice(healed_s - expired_s, rule)
     return number_question(random, "lock-overlap", text, right=right, wrong=wrong)
 
 
@@ -347,14 +349,14 @@ def _wrong_overlaps(timeline: Timeline, rule: Words) -> Iterator[Choice]:
         (holder.ttl_s, Words("one TTL after the grant", "发放后再过一个 TTL")),
     )
     for from_s, event in starts:
-        counted = Words(
+        reason = Words(
             f"That counts from {from_s} s, {event.en}.",
             f"这是从第 {from_s} 秒（{event.zh}）算起的结果。",
         )
-        yield _lasting(timeline.healed_s - from_s, sentences(counted, rule))
+        yield _duration_choice(timeline.healed_s - from_s, sentences(reason, rule))
 
 
-def _final_revision(random: Random, timeline: Timeline, revision: int) -> Question:
+def _ask_final_revision(random: Random, timeline: Timeline, revision: int) -> Question:
     start = timeline.start
     holders = (timeline.isolated, timeline.crashed)
     by_key = start + sum(holder.keys for holder in holders) + sum(timeline.other_keys)
@@ -385,7 +387,7 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
         revision + renewals: counts_renewals,
     }
     if timeline.other_keys:
-        text = sentences(_other_leases(timeline), text)
+        text = sentences(_describe_other_leases(timeline), text)
         total = f"{start} + {revision - start} = {revision}"
         rule = Words(
             f"All leases expire. Each one that has keys deletes them in one revision: {total}.",
@@ -398,7 +400,7 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
     return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=by_key)
 
 
-def _other_leases(timeline: Timeline) -> Words:
+def _describe_other_leases(timeline: Timeline) -> Words:
     keys = listed(map(str, timeline.other_keys))
     return Words(
         f"Suppose that at revision {timeline.start}, five more leases (TTL {OTHER_TTL_S} s) already"

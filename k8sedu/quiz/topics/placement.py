@@ -40,18 +40,22 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
     site = random_site(random, is_legacy=is_legacy)
     cluster = cluster_of(site.hosts)
-    decision = Framework(_profile(), cluster).schedule(builders.pod("web", cpu=str(site.web_cpu)))
+    decision = Framework(_build_profile(), cluster).schedule(
+        builders.pod("web", cpu=str(site.web_cpu))
+    )
     urgent = builders.pod("urgent", cpu=str(site.urgent_cpu), priority=site.priority)
-    preemption = find_victims(urgent, cluster, _profile())
-    candidates = {each.node: each.candidate for each in preemption.searches if each.candidate}
+    preemption = find_victims(urgent, cluster, _build_profile())
+    candidates = {
+        search.node: search.candidate for search in preemption.searches if search.candidate
+    }
     questions = (
-        _feasible(site, decision),
-        _chosen(site, decision),
-        _nominated(site, preemption, candidates),
-        _victims(random, site, candidates[site.idle.name]),
+        _ask_feasible_nodes(site, decision),
+        _ask_chosen_node(site, decision),
+        _ask_nominated_node(site, preemption, candidates),
+        _ask_victims(random, site, candidates[site.idle.name]),
     )
     return Variant(
-        situation=_situation(site),
+        situation=_describe_situation(site),
         figure=figure(site),
         description=description(site),
         questions=questions,
@@ -60,14 +64,14 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
 
 
 @cache
-def _profile() -> Profile:
+def _build_profile() -> Profile:
     """Return the default profile, scoring by CPU alone. Its other plugins tie on these nodes."""
     strategy = {"type": "LeastAllocated", "resources": [{"name": "cpu", "weight": 1}]}
     profile = default_profile().without("NodeResourcesBalancedAllocation")
     return profile.with_args("NodeResourcesFit", {"scoringStrategy": strategy})
 
 
-def _situation(site: Site) -> Words:
+def _describe_situation(site: Site) -> Words:
     english = (
         "The figure shows four Kubernetes nodes with their allocatable cores. Two new Pods have no"
         f" tolerations: `web` requests {cores(site.web_cpu).en} and has priority 0, and `urgent`"
@@ -87,14 +91,14 @@ def _situation(site: Site) -> Words:
     return Words(english, chinese)
 
 
-def _repelled(site: Site, pod: str) -> Words:
+def _explain_taint(site: Site, pod: str) -> Words:
     name = site.tainted.name
     return Words(
         f"`{pod}` does not tolerate the taint of {name}.", f"`{pod}` 不能容忍 {name} 的污点。"
     )
 
 
-def _requested(site: Site) -> Words:
+def _explain_requests(site: Site) -> Words:
     idle = site.idle
     busy = site.busy
     english = (
@@ -108,21 +112,23 @@ def _requested(site: Site) -> Words:
     return Words(english, chinese)
 
 
-def _feasible(site: Site, decision: Decision) -> Question:
+def _ask_feasible_nodes(site: Site, decision: Decision) -> Question:
     by_use = {host.name for host in site.hosts if host.cpu - host.used >= site.web_cpu}
     by_request = {host.name for host in site.hosts if host.free >= site.web_cpu}
-    requested = _requested(site)
-    repelled = _repelled(site, "web")
-    both = sentences(requested, repelled)
+    request_reason = _explain_requests(site)
+    taint_reason = _explain_taint(site, "web")
+    both_reasons = sentences(request_reason, taint_reason)
     wrong = [
-        names_choice(by_use - {site.tainted.name}, requested),
-        names_choice(by_request, repelled),
-        names_choice(by_use, both),
+        names_choice(by_use - {site.tainted.name}, request_reason),
+        names_choice(by_request, taint_reason),
+        names_choice(by_use, both_reasons),
     ]
     text = Words("Which nodes pass the filters for `web`?", "对 `web` 而言，哪些节点能通过过滤？")
-    asked = question("feasible", text, right=names_choice(decision.feasible, both), wrong=wrong)
+    draft = question(
+        "feasible", text, right=names_choice(decision.feasible, both_reasons), wrong=wrong
+    )
     pairs = combinations((host.name for host in site.hosts), 2)
-    return add_distractors(asked, wrong, (names_choice(pair, both) for pair in pairs))
+    return add_distractors(draft, wrong, (names_choice(pair, both_reasons) for pair in pairs))
 
 
 def _node_question(kind: str, text: Words, answer: str, reasons: dict[str, Words]) -> Question:
@@ -130,7 +136,7 @@ def _node_question(kind: str, text: Words, answer: str, reasons: dict[str, Words
     return question(kind, text, right=choices.pop(answer), wrong=choices.values())
 
 
-def _chosen(site: Site, decision: Decision) -> Question:
+def _ask_chosen_node(site: Site, decision: Decision) -> Question:
     shares = listed(
         f"{host.free - site.web_cpu}/{host.cpu} ({host.name})" for host in (site.busy, site.large)
     )
@@ -146,15 +152,19 @@ def _chosen(site: Site, decision: Decision) -> Question:
     reasons = {
         site.busy.name: scores,
         site.large.name: sentences(absolute, scores),
-        site.idle.name: _requested(site),
-        site.tainted.name: _repelled(site, "web"),
+        site.idle.name: _explain_requests(site),
+        site.tainted.name: _explain_taint(site, "web"),
     }
     text = Words("On which node is `web` scheduled?", "`web` 会被调度到哪个节点？")
     return _node_question("chosen", text, decision.node, reasons)
 
 
-def _nominated(site: Site, preemption: Preemption, candidates: dict[str, Candidate]) -> Question:
-    highest = {name: max(map(priority_of, each.victims)) for name, each in candidates.items()}
+def _ask_nominated_node(
+    site: Site, preemption: Preemption, candidates: dict[str, Candidate]
+) -> Question:
+    highest = {
+        name: max(map(priority_of, candidate.victims)) for name, candidate in candidates.items()
+    }
     winner = preemption.nominated_node
     overview = listed(f"{priority} ({name})" for name, priority in sorted(highest.items()))
     rule = Words(
@@ -167,11 +177,11 @@ def _nominated(site: Site, preemption: Preemption, candidates: dict[str, Candida
         f"Evicting only the lowest-priority Pod on {worst} would not free enough cores.",
         f"只驱逐 {worst} 上优先级最低的 Pod，腾出的核不够。",
     )
-    stays = Words("Evicting Pods does not remove a taint.", "驱逐 Pod 并不能去掉污点。")
+    taint_stays = Words("Evicting Pods does not remove a taint.", "驱逐 Pod 并不能去掉污点。")
     reasons = {host.name: sentences(FEWEST, rule) for host in (site.busy, site.large, site.idle)}
-    reasons[site.tainted.name] = sentences(_repelled(site, "urgent"), stays)
+    reasons[site.tainted.name] = sentences(_explain_taint(site, "urgent"), taint_stays)
     reasons[worst] = sentences(too_small, rule)
-    reasons[winner] = sentences(rule, _repelled(site, "urgent"))
+    reasons[winner] = sentences(rule, _explain_taint(site, "urgent"))
     text = Words(
         "`urgent` fits on no node. On which node does the scheduler preempt Pods to make room?",
         "`urgent` 在任何节点上都放不下。调度器会在哪个节点上通过抢占腾出空间？",
@@ -179,15 +189,15 @@ def _nominated(site: Site, preemption: Preemption, candidates: dict[str, Candida
     return _node_question("nominated", text, winner, reasons)
 
 
-def _names(pods: Iterable[Running]) -> list[str]:
+def _quote_names(pods: Iterable[Running]) -> list[str]:
     return [f"`{pod.name}`" for pod in pods]
 
 
-def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
+def _ask_victims(random: Random, site: Site, candidate: Candidate) -> Question:
     host = site.idle
     evicted = {pod.name for pod in candidate.victims}
-    rising = sorted(host.pods, key=lambda pod: pod.priority)
-    spared = listed(_names(pod for pod in reversed(rising) if pod.name not in evicted))
+    by_priority = sorted(host.pods, key=lambda pod: pod.priority)
+    spared = listed(_quote_names(pod for pod in reversed(by_priority) if pod.name not in evicted))
     rule = Words(
         "The scheduler removes all lower-priority Pods, then puts them back from the highest priority"
         f" down, keeping each one that leaves {plural(site.urgent_cpu, 'core')} for `urgent`. That"
@@ -195,8 +205,8 @@ def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
         "调度器先在试算中移除所有优先级更低的 Pod，再按优先级从高到低逐个放回，"
         f"只要还能给 `urgent` 留下 {site.urgent_cpu} 核就保留。这样保留下来的是 {spared.zh}。",
     )
-    mistakes = _wrong_victims(host, rising, site.urgent_cpu - host.free)
-    wrong = [names_choice(_names(pods), sentences(why, rule)) for pods, why in mistakes]
+    mistakes = _wrong_victims(host, by_priority, site.urgent_cpu - host.free)
+    wrong = [names_choice(_quote_names(pods), sentences(why, rule)) for pods, why in mistakes]
     shuffled = list(wrong)
     random.shuffle(shuffled)
     text = Words(
@@ -204,28 +214,30 @@ def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
         " evicted?",
         f"假设 `urgent` 的 `nodeSelector` 只匹配 {host.name}，哪些 Pod 会被驱逐？",
     )
-    right = names_choice(_names(pod for pod in rising if pod.name in evicted), rule)
-    slips = (names_choice(names, rule) for names in combinations(_names(rising), len(evicted)))
+    right = names_choice(_quote_names(pod for pod in by_priority if pod.name in evicted), rule)
+    slips = (
+        names_choice(names, rule) for names in combinations(_quote_names(by_priority), len(evicted))
+    )
     return add_distractors(question("victims", text, right=right, wrong=shuffled), wrong, slips)
 
 
 def _wrong_victims(
-    host: Host, rising: list[Running], lacking: int
+    host: Host, by_priority: list[Running], lacking: int
 ) -> list[tuple[list[Running], Words]]:
     """Return the victims that misconceptions lead to, from Pods in ascending order of priority."""
-    enough = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in rising))
-    freed = rising[0].cpu + rising[1].cpu
-    needless = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")
-    short = Words(
+    greedy_count = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in by_priority))
+    freed = by_priority[0].cpu + by_priority[1].cpu
+    too_many = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")
+    too_few = Words(
         f"That frees {plural(freed, 'core')}, but `urgent` needs {lacking} more than {host.name}"
         " has left.",
         f"这样只能腾出 {freed} 核，而 `urgent` 在 {host.name} 上还缺 {lacking} 核。",
     )
     return [
-        (rising[:enough], needless),
-        (rising, needless),
-        ([max(rising, key=lambda pod: pod.cpu)], FEWEST),
-        (rising[:2], short),
+        (by_priority[:greedy_count], too_many),
+        (by_priority, too_many),
+        ([max(by_priority, key=lambda pod: pod.cpu)], FEWEST),
+        (by_priority[:2], too_few),
     ]
 
 

@@ -80,60 +80,70 @@ class Site(NamedTuple):
 
 def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     """Return a cluster with random names, requests and priorities."""
-    web = random.randint(1, 3)
-    top = random.randrange(200, 700, 100)
-    levels = sorted(random.sample(range(10, 200, 10), 7))
-    crowd = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
-    if not is_legacy and crowd in PAIRS and random.choice((True, False)):
+    web_cpu = random.randint(1, 3)
+    top_priority = random.randrange(200, 700, 100)
+    priorities = sorted(random.sample(range(10, 200, 10), 7))
+    requests = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
+    if not is_legacy and requests in PAIRS and random.choice((True, False)):
         # The idle node trades priorities with the other node with two victims, and so wins.
-        levels = [levels[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
+        priorities = [priorities[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
     # None, one or both of these priorities are below all those on the node that wins.
-    middle = levels[2] - 5
-    lows = ((5, 0), (5, middle), (middle, middle))
-    spared, cheap = (top + 100, 0) if is_legacy else random.choice(lows)
-    lowest = list(zip(crowd, (levels[5], levels[2], levels[0]), strict=True))
-    small = random.choice((10, 12))
-    big = random.choice((24, 32))
+    middle = priorities[2] - 5
+    low_pairs = ((5, 0), (5, middle), (middle, middle))
+    spared_priority, tainted_priority = (
+        (top_priority + 100, 0) if is_legacy else random.choice(low_pairs)
+    )
+    idle_pods = list(zip(requests, (priorities[5], priorities[2], priorities[0]), strict=True))
+    busy_cpu = random.choice((10, 12))
+    large_cpu = random.choice((24, 32))
     names = iter(random.sample(list(POD_NAMES), 4))
 
     # Until it has a name, a Pod is a pair of its request and its priority.
-    def host(cpu: int, used: int, free: int, pods: list[tuple[int, int]], rest: int) -> Host:
+    def make_host(
+        cpu: int, used: int, free: int, pods: list[tuple[int, int]], filler_priority: int
+    ) -> Host:
         """Add a filler Pod that leaves `free` cores, and name the Pods."""
         name = next(names)
-        filler_cpu = cpu - free - sum(each for each, _ in pods)
-        pods = [*pods, (filler_cpu, rest)]
+        filler_cpu = cpu - free - sum(request for request, _ in pods)
+        pods = [*pods, (filler_cpu, filler_priority)]
         random.shuffle(pods)
-        named = (Running(POD_NAMES[name][place], *pod) for place, pod in enumerate(pods))
-        return Host(name, cpu, used, tuple(named))
+        running = (Running(POD_NAMES[name][index], *pod) for index, pod in enumerate(pods))
+        return Host(name, cpu, used, tuple(running))
 
-    def victims(lacking: int, *, are_two: bool) -> list[tuple[int, int]]:
+    def make_victims(lacking: int, *, are_two: bool) -> list[tuple[int, int]]:
         """Return two Pods, of which both or only the first must be evicted."""
         if are_two:
-            return [(lacking - 1, levels[1]), (1, levels[3])]
-        return [(lacking, levels[4]), (1, spared)]
+            return [(lacking - 1, priorities[1]), (1, priorities[3])]
+        return [(lacking, priorities[4]), (1, spared_priority)]
 
-    on_busy = random.choice((True, False))
-    busy_pods = victims(3, are_two=on_busy)
-    large_pods = victims(2, are_two=not on_busy)
+    busy_has_two = random.choice((True, False))
+    busy_pods = make_victims(3, are_two=busy_has_two)
+    large_pods = make_victims(2, are_two=not busy_has_two)
     if is_legacy:
-        idle = host(16, random.randint(2, 5), web - 1, lowest, levels[6])
-        tainted = host(16, random.randint(6, 9), web + 4, [(2, 0)], top)
-        busy = host(small, small - web + 1, web + 2, busy_pods, top)
-        large = host(big, random.randint(14, 18), web + 3, large_pods, top)
+        idle = make_host(16, random.randint(2, 5), web_cpu - 1, idle_pods, priorities[6])
+        tainted = make_host(16, random.randint(6, 9), web_cpu + 4, [(2, 0)], top_priority)
+        busy = make_host(busy_cpu, busy_cpu - web_cpu + 1, web_cpu + 2, busy_pods, top_priority)
+        large = make_host(large_cpu, random.randint(14, 18), web_cpu + 3, large_pods, top_priority)
     else:
-        # The busy node gets `web`, so none, one or two of the other nodes are smaller.
+        # The busy node gets `web_cpu`, so none, one or two of the other nodes are smaller.
         smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
         cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
-        idle = host(cpu, random.randint(2, cpu // 3), web - 1, lowest, levels[6])
-        cpu, free = (web + 6, web + 1) if "tainted" in smaller else (32, web + 4)
-        tainted = host(cpu, random.randint(cpu // 2, cpu - web), free, [(4, cheap)], top)
-        busy = host(2 * small, random.randint(11, 20), web + 2, busy_pods, top)
-        used = 2 * big - random.randint(0, 16)
-        large = host(2 * big, used, web + 3, large_pods, top)
+        idle = make_host(cpu, random.randint(2, cpu // 3), web_cpu - 1, idle_pods, priorities[6])
+        cpu, free = (web_cpu + 6, web_cpu + 1) if "tainted" in smaller else (32, web_cpu + 4)
+        tainted = make_host(
+            cpu,
+            random.randint(cpu // 2, cpu - web_cpu),
+            free,
+            [(4, tainted_priority)],
+            top_priority,
+        )
+        busy = make_host(2 * busy_cpu, random.randint(11, 20), web_cpu + 2, busy_pods, top_priority)
+        used = 2 * large_cpu - random.randint(0, 16)
+        large = make_host(2 * large_cpu, used, web_cpu + 3, large_pods, top_priority)
     return Site(
-        web_cpu=web,
-        urgent_cpu=web + 5,
-        priority=top,
+        web_cpu=web_cpu,
+        urgent_cpu=web_cpu + 5,
+        priority=top_priority,
         idle=idle,
         tainted=tainted._replace(is_tainted=True),
         busy=busy,
@@ -167,10 +177,10 @@ def cores(count: int) -> Words:
 
 def figure(site: Site) -> Scene:
     """Return a row for each node, with a box for each Pod."""
-    return figure_of(_shapes(site), 26 + 4 * ROW)
+    return figure_of(_draw_figure(site), 26 + 4 * ROW)
 
 
-def _shapes(site: Site) -> Iterator[Shape]:
+def _draw_figure(site: Site) -> Iterator[Shape]:
     yield body_text("nodes", 4, 12, Words("node", "节点"))
     title = Words("running Pods, with their CPU requests", "运行中的 Pod 及其 CPU 请求")
     yield body_text("pods", LEFT, 12, title)
@@ -185,11 +195,11 @@ def _shapes(site: Site) -> Iterator[Shape]:
         if host.is_tainted:
             lines.append(Words(f"taint {TAINT}", f"污点 {TAINT}"))
         yield from heading(host.name, 4, y + ROW / 2, lines)
-        for place, pod in enumerate(host.pods):
+        for column, pod in enumerate(host.pods):
             request = Words(f"{pod.name}: {cores(pod.cpu).en}", f"{pod.name}：{pod.cpu} 核")
             priority = Words(f"priority {pod.priority}", f"优先级 {pod.priority}")
             lines = [request, priority]
-            yield from box(f"pod/{pod.name}", LEFT + CARD * place, y + 10, CARD - 6, lines)
+            yield from box(f"pod/{pod.name}", LEFT + CARD * column, y + 10, CARD - 6, lines)
 
 
 def description(site: Site) -> Words:

@@ -76,51 +76,53 @@ class Run(NamedTuple):
         Raises:
             UnsuitableError: the key did not exist then.
         """
-        found = self.store.get(key, revision=revision)
-        if found is None:
+        record = self.store.get(key, revision=revision)
+        if record is None:
             raise UnsuitableError(f"{key} does not exist at revision {revision}")
-        return found
+        return record
 
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    history = _history(random, is_legacy=is_legacy)
-    run = _run(history)
-    ask_compaction = _legacy_compaction if is_legacy else _compaction
+    history = _generate_history(random, is_legacy=is_legacy)
+    run = _apply_requests(history)
+    ask_compaction = _ask_legacy_compaction if is_legacy else _ask_compaction
     # Compaction comes last, because it removes records that the other questions read.
     questions = (
-        _final_revision(random, history, run),
-        _past_read(random, history, run),
-        _recreated_key(history, run),
+        _ask_final_revision(random, history, run),
+        _ask_past_read(random, history, run),
+        _ask_recreated_key(history, run),
         ask_compaction(random, history, run),
     )
     return Variant(
-        situation=_situation(history),
-        figure=figure_of(_shapes(history), TOP + 3 * LANE),
-        description=_description(history),
+        situation=_describe_situation(history),
+        figure=figure_of(_draw_figure(history), TOP + 3 * LANE),
+        description=_describe_figure(history),
         questions=questions,
         facts=history,
     )
 
 
-def _history(random: Random, *, is_legacy: bool) -> History:
+def _generate_history(random: Random, *, is_legacy: bool) -> History:
     recreated, repeated, missing = random.sample(KEYS, 3)
     # Short histories are drawn more often, because fewer of them suit the other questions.
-    puts = 5 if is_legacy else random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
-    *values, same, last = random.sample(VALUES, puts + 2)
+    put_count = 5 if is_legacy else random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
+    *values, same_value, last_value = random.sample(VALUES, put_count + 2)
     # In alphabetical order, `balance` also evens out the right value's position in time.
-    first = [Request("put", recreated, one) for one in (values if is_legacy else sorted(values))]
-    deleted = random.choice((2, 3) if is_legacy else range(1, puts))
-    first.insert(deleted, Request("delete", recreated))
-    repeats = (same, same, last) if is_legacy else (same, same)
-    second = [Request("put", repeated, value) for value in repeats]
-    requests = _interleave_requests(random, first, second)
+    on_recreated = [
+        Request("put", recreated, value) for value in (values if is_legacy else sorted(values))
+    ]
+    delete_index = random.choice((2, 3) if is_legacy else range(1, put_count))
+    on_recreated.insert(delete_index, Request("delete", recreated))
+    repeats = (same_value, same_value, last_value) if is_legacy else (same_value, same_value)
+    on_repeated = [Request("put", repeated, value) for value in repeats]
+    requests = _interleave_requests(random, on_recreated, on_repeated)
     # These two come early, so that they matter for the questions about the past, too.
-    for idle in (Request("get", requests[0].key), Request("delete", missing)):
-        requests.insert(random.randint(1, 3), idle)
+    for no_op in (Request("get", requests[0].key), Request("delete", missing)):
+        requests.insert(random.randint(1, 3), no_op)
     while not is_legacy and len(requests) < REQUESTS:
-        idle = Request("get", random.choice((recreated, repeated, missing)))
-        requests.insert(random.randint(1, len(requests)), idle)
+        no_op = Request("get", random.choice((recreated, repeated, missing)))
+        requests.insert(random.randint(1, len(requests)), no_op)
     start = random.randint(20, 80)
     return History(
         start,
@@ -139,13 +141,13 @@ def _interleave_requests(
     return [next(source) for source in random.sample(turns, len(turns))]
 
 
-def _run(history: History) -> Run:
+def _apply_requests(history: History) -> Run:
     server = Server()
     writes = {}
     while server.store.revision < history.start:
         server.store.put("/other")
-    for done, request in enumerate(history.requests):
-        if done == history.election:
+    for index, request in enumerate(history.requests):
+        if index == history.election:
             server.apply(server.consistent_index + 1, server.term + 1, None, now_ms=0)
         before = server.store.revision
         after = server.do(parse(str(request)), now_ms=0).header.revision
@@ -154,7 +156,7 @@ def _run(history: History) -> Run:
     return Run(server.store, writes)
 
 
-def _situation(history: History) -> Words:
+def _describe_situation(history: History) -> Words:
     english = (
         f"An etcd store is at revision {history.start}, and none of the three keys in the figure"
         f" exists. A client then sends the {plural(len(history.requests), 'request')} in the"
@@ -171,39 +173,39 @@ def _situation(history: History) -> Words:
     return Words(english, chinese)
 
 
-def _description(history: History) -> Words:
+def _describe_figure(history: History) -> Words:
     requests = [f"({number}) {request}" for number, request in enumerate(history.requests, 1)]
     return Words(
         f"The requests in order: {', '.join(requests)}.", f"请求依次为：{'，'.join(requests)}。"
     )
 
 
-def _shapes(history: History) -> Iterator[Shape]:
+def _draw_figure(history: History) -> Iterator[Shape]:
     keys = sorted({request.key for request in history.requests})
-    column = min(COLUMN, 520 // len(history.requests))
+    column_width = min(COLUMN, 520 // len(history.requests))
     yield body_text("order", 4, TOP - 14, Words("request", "请求"))
     for lane, key in enumerate(keys):
         y = TOP + LANE * lane + 21
         yield from heading(f"key/{lane}", 4, y, [key])
-        yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + column * len(history.requests), y)
-    for place, request in enumerate(history.requests):
-        x = LEFT + column * place
+        yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + column_width * len(history.requests), y)
+    for index, request in enumerate(history.requests):
+        x = LEFT + column_width * index
         y = TOP + LANE * keys.index(request.key)
-        yield Label(f"number/{place}", x + column / 2, TOP - 14, str(place + 1))
+        yield Label(f"number/{index}", x + column_width / 2, TOP - 14, str(index + 1))
         if request.verb == "put":
-            yield from box(f"request/{place}", x + 3, y, column - 6, ["put", request.value])
+            yield from box(f"request/{index}", x + 3, y, column_width - 6, ["put", request.value])
         else:
             verb = request.verb.replace("delete", "del")
-            yield from box(f"request/{place}", x + 3, y + 8.5, column - 6, [verb])
-    x = LEFT + column * history.election
+            yield from box(f"request/{index}", x + 3, y + 8.5, column_width - 6, [verb])
+    x = LEFT + column_width * history.election
     yield Line("election", x, 22, x, TOP + 3 * LANE - 4, stroke="ink", dashed=True)
     yield Label("election/name", x, 11, Words("new leader", "新的领导者"))
 
 
-def _final_revision(random: Random, history: History, run: Run) -> Question:
+def _ask_final_revision(random: Random, history: History, run: Run) -> Question:
     last = run.store.revision
     count = len(run.writes)
-    same = Words(
+    same_value = Words(
         f"etcd does not compare values, so the second put of `{history.repeated}` counts, too.",
         f"etcd 不比较新旧值，所以对 `{history.repeated}` 的第二次 put 也算一次修改。",
     )
@@ -211,7 +213,7 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
         f"The delete of `{history.recreated}` writes a tombstone, which takes a revision.",
         f"删除 `{history.recreated}` 会写入一个墓碑，同样占用一个修订版本。",
     )
-    idle = Words(
+    no_op = Words(
         "A read creates no revision, and neither does a delete that finds no key.",
         "读请求不产生修订版本，没有删掉任何键的删除请求也不产生。",
     )
@@ -223,75 +225,79 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
         f"All {count - 1} puts and the delete of `{history.recreated}` change the store: {total}.",
         f"{count - 1} 次 put 和对 `{history.recreated}` 的删除都修改了存储：{total}。",
     )
-    too_low = {last - 2: sentences(same, tombstone), last - 1: same}
+    too_low = {last - 2: sentences(same_value, tombstone), last - 1: same_value}
     too_high = {
-        last + 1: sentences(election, idle),
-        last + 2: idle,
-        last + 3: sentences(idle, election),
+        last + 1: sentences(election, no_op),
+        last + 2: no_op,
+        last + 3: sentences(no_op, election),
     }
     mistakes = too_low | too_high
     trap = history.start + len(history.requests)
-    mistakes[trap] = idle
+    mistakes[trap] = no_op
     text = Words(
         "What is the store's revision after the last request?",
         "最后一个请求完成后，存储的修订版本是多少？",
     )
-    right = Choice(str(last), sentences(changes, idle, election), last)
+    right = Choice(str(last), sentences(changes, no_op, election), last)
     wrong = [Choice(str(number), reason, number) for number, reason in mistakes.items()]
     return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=trap)
 
 
-def _past_read(random: Random, history: History, run: Run) -> Question:
+def _ask_past_read(random: Random, history: History, run: Run) -> Question:
     key = history.recreated
-    other = history.repeated
-    at = random.choice(run.revisions(other))
-    found = run.record(key, at)
-    value = found.value.decode()
-    puts = {each: run.writes[each].value for each in run.revisions(key) if run.writes[each].value}
-    later = [revision for revision in puts if revision > at]
+    other_key = history.repeated
+    target = random.choice(run.revisions(other_key))
+    record = run.record(key, target)
+    value = record.value.decode()
+    puts = {
+        revision: run.writes[revision].value
+        for revision in run.revisions(key)
+        if run.writes[revision].value
+    }
+    later = [revision for revision in puts if revision > target]
     if not later:
         raise UnsuitableError("the read of the past returns the current value")
     rule = Words(
-        f"A read returns the key's newest change up to revision {at}, which is the put of `{value}`"
-        f" at revision {found.mod_revision}.",
-        f"读请求返回这个键在修订版本 {at} 及之前的最后一次修改，即修订版本 {found.mod_revision}"
+        f"A read returns the key's newest change up to revision {target}, which is the put of `{value}`"
+        f" at revision {record.mod_revision}.",
+        f"读请求返回这个键在修订版本 {target} 及之前的最后一次修改，即修订版本 {record.mod_revision}"
         f" 写入的 `{value}`。",
     )
     untouched = Words(
-        f"Revision {at} changed `{other}`, but a revision identifies a state of the whole store.",
-        f"修订版本 {at} 修改的是 `{other}`，但一个修订版本对应的是整个存储的状态。",
+        f"Revision {target} changed `{other_key}`, but a revision identifies a state of the whole store.",
+        f"修订版本 {target} 修改的是 `{other_key}`，但一个修订版本对应的是整个存储的状态。",
     )
     # The current value comes first, then the values that a miscount leads to.
-    others = [later[-1], *sorted(puts, key=lambda revision: abs(revision - at))]
+    others = [later[-1], *sorted(puts, key=lambda revision: abs(revision - target))]
     wrong = [Choice(Words("no key", "键不存在"), sentences(untouched, rule))]
-    wrong += [_other_value(puts[revision], revision, rule) for revision in others]
+    wrong += [_wrong_value_choice(puts[revision], revision, rule) for revision in others]
     text = Words(
-        f"After the last request, the client reads `{key}` at revision {at}. What does it get?",
-        f"最后一个请求完成后，客户端读取 `{key}` 在修订版本 {at} 时的值，会得到什么？",
+        f"After the last request, the client reads `{key}` at revision {target}. What does it get?",
+        f"最后一个请求完成后，客户端读取 `{key}` 在修订版本 {target} 时的值，会得到什么？",
     )
-    asked = question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
-    return add_distractors(asked, [one for one in wrong if one.value != value])
+    draft = question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
+    return add_distractors(draft, [choice for choice in wrong if choice.value != value])
 
 
-def _other_value(value: str, revision: int, rule: Words) -> Choice:
+def _wrong_value_choice(value: str, revision: int, rule: Words) -> Choice:
     written = Words(
         f"This value was written at revision {revision}.", f"这个值是在修订版本 {revision} 写入的。"
     )
     return Choice(f"`{value}`", sentences(written, rule), value)
 
 
-def _recreated_key(history: History, run: Run) -> Question:
+def _ask_recreated_key(history: History, run: Run) -> Question:
     key = history.recreated
-    found = run.record(key)
+    record = run.record(key)
     changes = run.revisions(key)
-    created = found.create_revision
-    version = found.version
+    created = record.create_revision
+    version = record.version
     puts = len(changes) - 1
-    again = Words(
+    creation_reason = Words(
         f"`{key}` was deleted, and the put at revision {created} created it again.",
         f"`{key}` 曾被删除，修订版本 {created} 的 put 重新创建了它。",
     )
-    counted = Words(
+    version_reason = Words(
         f"`version` counts only the {plural(version, 'put')} since the deletion.",
         f"`version` 只统计删除之后的 {version} 次 put。",
     )
@@ -300,83 +306,87 @@ def _recreated_key(history: History, run: Run) -> Question:
         f"最后一个请求完成后，`{key}` 的 `create_revision` 和 `version` 分别是多少？",
     )
     wrong = [
-        pair_choice(changes[0], puts, sentences(again, counted)),
-        pair_choice(changes[0], version, again),
-        pair_choice(created, puts, counted),
+        pair_choice(changes[0], puts, sentences(creation_reason, version_reason)),
+        pair_choice(changes[0], version, creation_reason),
+        pair_choice(created, puts, version_reason),
     ]
-    right = pair_choice(created, version, sentences(again, counted))
-    near = product(range(created - 1, created + 3), range(max(version - 2, 0), version + 2))
-    slips = (pair_choice(*pair, right.reason) for pair in near)
+    right = pair_choice(created, version, sentences(creation_reason, version_reason))
+    nearby_pairs = product(range(created - 1, created + 3), range(max(version - 2, 0), version + 2))
+    slips = (pair_choice(*pair, right.reason) for pair in nearby_pairs)
     return add_distractors(question("recreated-key", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _compaction(random: Random, history: History, run: Run) -> Question:
+def _ask_compaction(random: Random, history: History, run: Run) -> Question:
     puts = [revision for revision, request in run.writes.items() if request.value]
-    at = random.choice(puts[2:-1])
-    run.store.compact(at)
-    reads = product((history.recreated, history.repeated), range(at, run.store.revision + 1))
+    cutoff = random.choice(puts[2:-1])
+    run.store.compact(cutoff)
+    reads = product((history.recreated, history.repeated), range(cutoff, run.store.revision + 1))
     records = (run.store.get(key, revision=revision) for key, revision in reads)
-    kept = sorted({record.mod_revision for record in records if record is not None})
-    numbers = listed(map(str, kept))
+    readable = sorted({record.mod_revision for record in records if record is not None})
+    numbers = listed(map(str, readable))
     rule = Words(
-        f"Compaction keeps what reads at revision {at} or later need: the puts at {numbers.en}.",
-        f"压缩会保留读取修订版本 {at} 及之后的状态所需的记录，即修订版本 {numbers.zh} 的 put。",
+        f"Compaction keeps what reads at revision {cutoff} or later need: the puts at {numbers.en}.",
+        f"压缩会保留读取修订版本 {cutoff} 及之后的状态所需的记录，即修订版本 {numbers.zh} 的 put。",
     )
     older = Words("An older record stays if it was still current.", "当时仍然有效的旧记录会保留。")
     newer = Words("Compaction keeps more than the latest values.", "压缩并非只保留最新的值。")
-    gone = Words("Compaction discards superseded records.", "压缩会丢弃已被取代的记录。")
-    mistakes = [(sum(revision >= at for revision in puts), older), (2, newer), (len(puts), gone)]
+    discarded = Words("Compaction discards superseded records.", "压缩会丢弃已被取代的记录。")
+    mistakes = [
+        (sum(revision >= cutoff for revision in puts), older),
+        (2, newer),
+        (len(puts), discarded),
+    ]
     text = Words(
         "Each put creates a record. After the last request, the client compacts the history at"
-        f" revision {at}. How many of these records can still be read, at one revision or another?",
-        f"每次 put 都产生一条记录。最后一个请求完成后，客户端在修订版本 {at} 处压缩历史。"
+        f" revision {cutoff}. How many of these records can still be read, at one revision or another?",
+        f"每次 put 都产生一条记录。最后一个请求完成后，客户端在修订版本 {cutoff} 处压缩历史。"
         "这些记录中，还有多少条能在某个修订版本下读到？",
     )
     wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes]
-    right = Choice(str(len(kept)), rule, len(kept))
-    wrong.append(Choice(str(len(kept) + 1), sentences(gone, rule), len(kept) + 1))
+    right = Choice(str(len(readable)), rule, len(readable))
+    wrong.append(Choice(str(len(readable) + 1), sentences(discarded, rule), len(readable) + 1))
     return count_question(random, "compaction", text, right, wrong)
 
 
-def _legacy_compaction(random: Random, history: History, run: Run) -> Question:
+def _ask_legacy_compaction(random: Random, history: History, run: Run) -> Question:
     key = history.repeated
     _, written, rewritten = run.revisions(key)
     if rewritten - written < 2:
         raise UnsuitableError(f"no revision lies between the last two puts of {key}")
-    at = random.randrange(written + 1, rewritten)
-    run.store.compact(at)
+    cutoff = random.randrange(written + 1, rewritten)
+    run.store.compact(cutoff)
     oldest = run.store.compact_revision
     value = run.record(key, oldest).value.decode()
     newer = run.record(key).value.decode()
-    kept = Words(
-        f"Compaction keeps what a read at revision {at} needs, including the put of `{value}` at"
+    still_readable = Words(
+        f"Compaction keeps what a read at revision {cutoff} needs, including the put of `{value}` at"
         f" revision {written}.",
-        f"压缩会保留读取修订版本 {at} 所需的记录，包括修订版本 {written} 写入的 `{value}`。",
+        f"压缩会保留读取修订版本 {cutoff} 所需的记录，包括修订版本 {written} 写入的 `{value}`。",
     )
     refused = Words(
-        f"etcd rejects every read before revision {at}, even if the record still exists.",
-        f"即使记录还在，etcd 也会拒绝读取 {at} 之前的任何修订版本。",
+        f"etcd rejects every read before revision {cutoff}, even if the record still exists.",
+        f"即使记录还在，etcd 也会拒绝读取 {cutoff} 之前的任何修订版本。",
     )
     too_new = Words(
         f"`{newer}` was not written until revision {rewritten}.",
         f"`{newer}` 到修订版本 {rewritten} 才写入。",
     )
     text = Words(
-        f"After the last request, the client compacts the history at revision {at}. What is now the"
+        f"After the last request, the client compacts the history at revision {cutoff}. What is now the"
         f" oldest revision at which a read of `{key}` returns a value, and what is that value?",
-        f"最后一个请求完成后，客户端在修订版本 {at} 处压缩历史。"
+        f"最后一个请求完成后，客户端在修订版本 {cutoff} 处压缩历史。"
         f"此后读取 `{key}` 时，能读到值的最早修订版本是多少？读到的值是什么？",
     )
     wrong = [
-        _reading(written, value, refused),
-        _reading(rewritten, newer, kept),
-        _reading(at, newer, sentences(too_new, kept)),
+        _read_result_choice(written, value, refused),
+        _read_result_choice(rewritten, newer, still_readable),
+        _read_result_choice(cutoff, newer, sentences(too_new, still_readable)),
     ]
-    right = _reading(oldest, value, sentences(kept, refused))
+    right = _read_result_choice(oldest, value, sentences(still_readable, refused))
     return question("compaction", text, right=right, wrong=wrong)
 
 
-def _reading(revision: int, value: str, reason: Words) -> Choice:
+def _read_result_choice(revision: int, value: str, reason: Words) -> Choice:
     text = Words(f"revision {revision}, `{value}`", f"修订版本 {revision}，`{value}`")
     return Choice(text, reason, (revision, value))
 

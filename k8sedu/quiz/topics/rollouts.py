@@ -79,22 +79,22 @@ class Rollout(NamedTuple):
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a Deployment that is about to be updated, with four questions."""
-    facts = _rollout(random, is_legacy=is_legacy)
+    facts = _generate_rollout(random, is_legacy=is_legacy)
     manifest = (
         f"replicas: {facts.replicas}\nstrategy:\n  rollingUpdate:"
         f" {{maxSurge: {facts.surge_percent}%, maxUnavailable: {facts.unavailable_percent}%}}"
     )
     questions = (
-        _limits(facts, random),
-        _progress(facts, random),
-        _stall(facts, random),
-        _rollback(facts, random),
+        _ask_limits(facts, random),
+        _ask_progress(facts, random),
+        _ask_stall(facts, random),
+        _ask_rollback(facts, random),
     )
     return Variant(
         situation=_describe_situation(facts),
         listing=manifest,
-        figure=figure_of(_shapes(facts), 132),
-        description=_description(facts),
+        figure=figure_of(_draw_figure(facts), 132),
+        description=_describe_figure(facts),
         questions=questions,
         facts=facts,
     )
@@ -114,7 +114,7 @@ def _describe_situation(facts: Rollout) -> Words:
     )
 
 
-def _rollout(random: Random, *, is_legacy: bool) -> Rollout:
+def _generate_rollout(random: Random, *, is_legacy: bool) -> Rollout:
     replicas = random.randint(9, 18)
     surge, unavailable = random.sample(PERCENTS, 2)
     # The fractional parts of both limits, in hundredths of a Pod.
@@ -147,7 +147,7 @@ def _rollout(random: Random, *, is_legacy: bool) -> Rollout:
 # -- questions -------------------------------------------------------------------------------------
 
 
-def _surge(facts: Rollout) -> Words:
+def _explain_surge(facts: Rollout) -> Words:
     share = f"{facts.replicas * facts.surge_percent / 100:g}"
     return Words(
         f"`maxSurge` is {share}, rounded up to {facts.bounds.surge}",
@@ -155,7 +155,7 @@ def _surge(facts: Rollout) -> Words:
     )
 
 
-def _unavailable(facts: Rollout) -> Words:
+def _explain_unavailable(facts: Rollout) -> Words:
     share = f"{facts.replicas * facts.unavailable_percent / 100:g}"
     return Words(
         f"`maxUnavailable` is {share}, rounded down to {facts.bounds.unavailable}",
@@ -163,65 +163,71 @@ def _unavailable(facts: Rollout) -> Words:
     )
 
 
-def _limits(facts: Rollout, random: Random) -> Question:
+def _ask_limits(facts: Rollout, random: Random) -> Question:
     """Ask for both limits. The trap rounds both the wrong way."""
     count = facts.replicas
-    up = _surge(facts)
-    down = _unavailable(facts)
-    waiting = facts.sizes(ready=0)
-    most = sum(waiting)
-    least = waiting.old
+    round_up = _explain_surge(facts)
+    round_down = _explain_unavailable(facts)
+    sizes = facts.sizes(ready=0)
+    max_pods = sum(sizes)
+    min_ready = sizes.old
     too_many = number_choice(
-        most + facts.bounds.unavailable,
-        f"Only `maxSurge` allows extra Pods, so the limit is {most}.",
-        f"只有 `maxSurge` 允许额外的 Pod，所以上限是 {most}。",
+        max_pods + facts.bounds.unavailable,
+        f"Only `maxSurge` allows extra Pods, so the limit is {max_pods}.",
+        f"只有 `maxSurge` 允许额外的 Pod，所以上限是 {max_pods}。",
     )
     too_safe = number_choice(
         count,
-        f"A rolling update may reduce capacity: {down.en}.",
-        f"滚动更新期间可用的 Pod 可以减少：{down.zh}。",
+        f"A rolling update may reduce capacity: {round_down.en}.",
+        f"滚动更新期间可用的 Pod 可以减少：{round_down.zh}。",
     )
-    upper = random.choice([number_choice(most - 1, f"{up.en}.", f"{up.zh}。"), too_many])
-    lower = random.choice([number_choice(least - 1, f"{down.en}.", f"{down.zh}。"), too_safe])
-    both = Words(f"{upper.reason.en} {lower.reason.en}", upper.reason.zh + lower.reason.zh)
+    upper = random.choice(
+        [number_choice(max_pods - 1, f"{round_up.en}.", f"{round_up.zh}。"), too_many]
+    )
+    lower = random.choice(
+        [number_choice(min_ready - 1, f"{round_down.en}.", f"{round_down.zh}。"), too_safe]
+    )
+    both_reasons = Words(f"{upper.reason.en} {lower.reason.en}", upper.reason.zh + lower.reason.zh)
     why = Words(
-        f"{up.en}, and {down.en}. Both are relative to the {count} desired replicas.",
-        f"{up.zh}；{down.zh}。两者都以期望的 {count} 个副本为基准。",
+        f"{round_up.en}, and {round_down.en}. Both are relative to the {count} desired replicas.",
+        f"{round_up.zh}；{round_down.zh}。两者都以期望的 {count} 个副本为基准。",
     )
     text = Words(
         "Which limits does the Deployment controller enforce during the update?",
         "更新期间，Deployment 控制器遵守的上限和下限是什么？",
     )
     wrong = [
-        _pair(upper.value, least, upper.reason),
-        _pair(most, lower.value, lower.reason),
-        _pair(upper.value, lower.value, both),
+        _limits_choice(upper.value, min_ready, upper.reason),
+        _limits_choice(max_pods, lower.value, lower.reason),
+        _limits_choice(upper.value, lower.value, both_reasons),
     ]
-    asked = question("limits", text, right=_pair(most, least, why), wrong=wrong)
-    near = product(range(most - 2, most + 3), range(least - 2, least + 3))
-    slips = (_pair(high, low, why) for high, low in near if low <= count <= high)
-    return add_distractors(asked, [_pair(most - 1, least - 1, why), *wrong], slips)
+    draft = question("limits", text, right=_limits_choice(max_pods, min_ready, why), wrong=wrong)
+    nearby_pairs = product(range(max_pods - 2, max_pods + 3), range(min_ready - 2, min_ready + 3))
+    slips = (_limits_choice(high, low, why) for high, low in nearby_pairs if low <= count <= high)
+    return add_distractors(draft, [_limits_choice(max_pods - 1, min_ready - 1, why), *wrong], slips)
 
 
-def _pair(most: int, least: int, reason: Words) -> Choice:
+def _limits_choice(max_pods: int, min_ready: int, reason: Words) -> Choice:
     text = Words(
-        f"at most {plural(most, 'Pod')}, at least {least} available",
-        f"最多 {most} 个 Pod，至少 {least} 个可用",
+        f"at most {plural(max_pods, 'Pod')}, at least {min_ready} available",
+        f"最多 {max_pods} 个 Pod，至少 {min_ready} 个可用",
     )
-    return Choice(text, reason, (most, least))
+    return Choice(text, reason, (max_pods, min_ready))
 
 
-def _progress(facts: Rollout, random: Random) -> Question:
+def _ask_progress(facts: Rollout, random: Random) -> Question:
     count = facts.replicas
     ready = facts.ready
-    down = _unavailable(facts)
+    round_down = _explain_unavailable(facts)
     old = facts.sizes(ready=ready).old
-    least = count - facts.bounds.unavailable
+    min_ready = count - facts.bounds.unavailable
     english = (
-        f"{down.en}, so {plural(least, 'Pod')} must be available: the {ready} new ones"
+        f"{round_down.en}, so {plural(min_ready, 'Pod')} must be available: the {ready} new ones"
         f" and {old} old ones."
     )
-    chinese = f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。"
+    chinese = (
+        f"{round_down.zh}，所以必须有 {min_ready} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。"
+    )
     right = number_choice(old, english, chinese)
     text = Words(
         f"Suppose that {ready} new Pods are available, and the other new Pods are still starting."
@@ -235,11 +241,11 @@ def _progress(facts: Rollout, random: Random) -> Question:
 def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
     count = facts.replicas
     ready = facts.ready
-    down = _unavailable(facts)
+    rule = _explain_unavailable(facts)
     yield number_choice(
         count - ready,
-        f"Old Pods are not replaced one for one. Fewer than {count} may be available: {down.en}.",
-        f"新旧 Pod 并不是一换一，可用的 Pod 可以少于 {count} 个：{down.zh}。",
+        f"Old Pods are not replaced one for one. Fewer than {count} may be available: {rule.en}.",
+        f"新旧 Pod 并不是一换一，可用的 Pod 可以少于 {count} 个：{rule.zh}。",
     )
     yield number_choice(
         old + ready,
@@ -251,31 +257,31 @@ def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
         "The old ReplicaSet shrinks step by step. It does not wait until all new Pods are ready.",
         "旧的 ReplicaSet 会逐步缩容，不会等到新 Pod 全部就绪。",
     )
-    yield number_choice(old - 1, f"That is one too few: {down.en}.", f"少了一个：{down.zh}。")
+    yield number_choice(old - 1, f"That is one too few: {rule.en}.", f"少了一个：{rule.zh}。")
     yield number_choice(
         0,
         "Only the strategy `Recreate` removes all old Pods before the new ones are ready.",
         "只有 `Recreate` 策略才会在新 Pod 就绪之前移除全部旧 Pod。",
     )
-    if (left := old + ready - facts.sizes(ready=0).new) > 0:
+    if (remaining := old + ready - facts.sizes(ready=0).new) > 0:
         yield number_choice(
-            left,
+            remaining,
             "A Pod that is still starting is not available, so it cannot replace an old Pod yet.",
             "还在启动的 Pod 不可用，所以还不能顶替旧 Pod。",
         )
 
 
-def _stall(facts: Rollout, random: Random) -> Question:
+def _ask_stall(facts: Rollout, random: Random) -> Question:
     image = facts.image(facts.newest)
     old, new = facts.sizes(ready=0)
-    up = _surge(facts)
-    down = _unavailable(facts)
+    round_up = _explain_surge(facts)
+    round_down = _explain_unavailable(facts)
     english = (
-        f"{down.en}, so {old} old Pods stay. {up.en}, so"
+        f"{round_down.en}, so {old} old Pods stay. {round_up.en}, so"
         f" {plural(old + new, 'Pod')} may exist. The update stalls with {new} new ones."
     )
     chinese = (
-        f"{down.zh}，所以留下 {old} 个旧 Pod。{up.zh}，所以最多可以有 {old + new} 个 Pod。"
+        f"{round_down.zh}，所以留下 {old} 个旧 Pod。{round_up.zh}，所以最多可以有 {old + new} 个 Pod。"
         f"上线停滞在 {new} 个新 Pod。"
     )
     right = number_choice(new, english, chinese)
@@ -291,7 +297,7 @@ def _stall(facts: Rollout, random: Random) -> Question:
 
 def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
     surge, unavailable = facts.bounds
-    down = _unavailable(facts)
+    rule = _explain_unavailable(facts)
     yield number_choice(
         0,
         "A Deployment never rolls back automatically. It only reports `ProgressDeadlineExceeded`.",
@@ -300,13 +306,13 @@ def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
     yield number_choice(
         surge,
         f"`maxSurge` allows that many at first, but removing old Pods makes room for more:"
-        f" {down.en}.",
-        f"起初 `maxSurge` 只允许这么多，但移除旧 Pod 之后又腾出了位置：{down.zh}。",
+        f" {rule.en}.",
+        f"起初 `maxSurge` 只允许这么多，但移除旧 Pod 之后又腾出了位置：{rule.zh}。",
     )
     yield number_choice(
         unavailable,
-        f"That only replaces the removed Pods. Extra Pods are allowed, too: {_surge(facts).en}.",
-        f"这只是顶替已移除的旧 Pod 的数量，此外还允许有额外的 Pod：{_surge(facts).zh}。",
+        f"That only replaces the removed Pods. Extra Pods are allowed, too: {_explain_surge(facts).en}.",
+        f"这只是顶替已移除的旧 Pod 的数量，此外还允许有额外的 Pod：{_explain_surge(facts).zh}。",
     )
     yield number_choice(
         facts.replicas,
@@ -319,10 +325,10 @@ def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
         "这是新旧 Pod 总数的上限。",
     )
     new = surge + unavailable
-    yield number_choice(new + 1, f"That is one too many: {down.en}.", f"多了一个：{down.zh}。")
+    yield number_choice(new + 1, f"That is one too many: {rule.en}.", f"多了一个：{rule.zh}。")
 
 
-def _rollback(facts: Rollout, random: Random) -> Question:
+def _ask_rollback(facts: Rollout, random: Random) -> Question:
     restored = facts.restored
     before = (*facts.history, facts.newest)
     after = _history_after(before, restored)
@@ -334,7 +340,7 @@ def _rollback(facts: Rollout, random: Random) -> Question:
         f"这次更新是修订版本 {facts.newest}。回滚复用修订版本 {restored} 的 ReplicaSet，"
         f"并把它重新编号为 {after[-1]}，所以历史中不再有 {restored}。"
     )
-    right = _listed(after, english, chinese)
+    right = _history_choice(after, english, chinese)
     text = Words(
         "Suppose that the update succeeds, and you then run `kubectl rollout undo` with"
         f" `--to-revision={restored}`. Which revisions does `kubectl rollout history` list?",
@@ -342,10 +348,12 @@ def _rollback(facts: Rollout, random: Random) -> Question:
         "`kubectl rollout history` 会列出哪些修订版本？",
     )
     wrong = list(_wrong_rollback(before, restored))
-    asked = question("rollback", text, right=right, wrong=random.sample(wrong, 3))
-    every = (*before, after[-1])
-    slips = (_listed(kept, *right.reason) for kept in combinations(every, len(after)))
-    return add_distractors(asked, wrong, slips, trap=every)
+    draft = question("rollback", text, right=right, wrong=random.sample(wrong, 3))
+    all_revisions = (*before, after[-1])
+    slips = (
+        _history_choice(subset, *right.reason) for subset in combinations(all_revisions, len(after))
+    )
+    return add_distractors(draft, wrong, slips, trap=all_revisions)
 
 
 def _history_after(before: tuple[int, ...], restored: int) -> tuple[int, ...]:
@@ -361,36 +369,36 @@ def _history_after(before: tuple[int, ...], restored: int) -> tuple[int, ...]:
 def _wrong_rollback(before: tuple[int, ...], restored: int) -> Iterator[Choice]:
     *older, newest = before
     following = newest + 1
-    yield _listed(
+    yield _history_choice(
         before,
         f"Revision numbers never decrease. A rollback is a rollout, so it gets number {following}.",
         f"修订版本号不会减小。回滚也是一次上线，所以会得到编号 {following}。",
     )
-    yield _listed(
+    yield _history_choice(
         (*before, following),
         f"A rollback does not create a ReplicaSet. It renumbers that of revision {restored}.",
         f"回滚不会创建 ReplicaSet，而是把修订版本 {restored} 的 ReplicaSet 重新编号。",
     )
-    yield _listed(
+    yield _history_choice(
         tuple(number for number in before if number <= restored),
         "A rollback does not erase later revisions. Their ReplicaSets stay, without Pods.",
         "回滚不会清除之后的修订版本，它们的 ReplicaSet 仍然保留，只是没有 Pod。",
     )
-    yield _listed(
+    yield _history_choice(
         (*older, following),
         f"Revision {newest} stays in the history. It is revision {restored} that is renumbered.",
         f"修订版本 {newest} 仍在历史中，被重新编号的是修订版本 {restored}。",
     )
 
 
-def _listed(numbers: tuple[int, ...], en: str, zh: str) -> Choice:
+def _history_choice(numbers: tuple[int, ...], en: str, zh: str) -> Choice:
     return Choice(", ".join(map(str, numbers)), Words(en, zh), numbers)
 
 
 # -- the figure ------------------------------------------------------------------------------------
 
 
-def _shapes(facts: Rollout) -> Iterator[Shape]:
+def _draw_figure(facts: Rollout) -> Iterator[Shape]:
     columns = {
         "revision": (12, Words("revision", "修订版本")),
         "image": (100, Words("image", "镜像")),
@@ -412,7 +420,7 @@ def _shapes(facts: Rollout) -> Iterator[Shape]:
             yield Icon(f"pod/{pod}/ready", left + 9, y, "check", size=11)
 
 
-def _description(facts: Rollout) -> Words:
+def _describe_figure(facts: Rollout) -> Words:
     revisions_with_images = [(revision, facts.image(revision)) for revision in facts.history]
     first, second, current = (
         Words(f"{revision} ({image})", f"{revision}（{image}）")

@@ -48,18 +48,18 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         port, target = random.sample((3000, 5000, 8000, 8080, 9090), 2)
         service = network.service._replace(ip=ip, port=port, target_port=target)
         network = network._replace(service=service)
-    kernel = _kernel(cluster_of(network.service, network.pods), network.client.node)
-    walk = kernel.route(_from_client(network), rng=random)
+    kernel = _build_iptables(cluster_of(network.service, network.pods), network.client.node)
+    walk = kernel.route(_make_client_packet(network), rng=random)
     # Two questions name the chosen Pod. It must be one whose role no other question asks about.
     destination = walk.arrived.destination if walk.arrived else None
-    chosen = next((pod for pod in network.plain if pod.ip == destination), None)
-    if chosen is None:
+    backend = next((pod for pod in network.plain if pod.ip == destination), None)
+    if backend is None:
         raise UnsuitableError("the connection went to the Pod with the extra label")
     questions = (
-        _endpoints(network, _shares(kernel, walk)),
-        _addresses(random, network, chosen, walk, is_legacy=is_legacy),
-        _requests(random, network, chosen, kernel),
-        _probability(random, network),
+        _ask_endpoints(network, _compute_shares(kernel, walk)),
+        _ask_addresses(random, network, backend, walk, is_legacy=is_legacy),
+        _ask_request_count(random, network, backend, kernel),
+        _ask_probability(random, network),
     )
     return Variant(
         situation=SITUATION,
@@ -70,45 +70,45 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     )
 
 
-def _kernel(cluster: ProxyCluster, node: str) -> Iptables:
+def _build_iptables(cluster: ProxyCluster, node: str) -> Iptables:
     kernel = cluster.node(node).mode("iptables")
     assert isinstance(kernel, Iptables)
     return kernel
 
 
-def _from_client(network: Network) -> Packet:
+def _make_client_packet(network: Network) -> Packet:
     service = network.service
     return Packet(network.client.ip, 40_000, service.ip, service.port, in_interface="cbr0")
 
 
-def _choosing_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
+def _list_endpoint_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
     """Return the address and the probability of each endpoint's rule in the Service's chain."""
     tables = kernel.ruleset()
-    found = []
+    endpoint_rules = []
     chain = next(name for name in walk.chains if name.startswith("KUBE-SVC-"))
     for rule in tables.rules("nat", chain) or ():
         if rule.target.startswith("KUBE-SEP-"):
             translation = (tables.rules("nat", rule.target) or ())[-1]
-            address = _argument(translation.text, "--to-destination").partition(":")[0]
-            probability = Fraction(_argument(rule.text, "--probability") or 1)
-            found.append((address, probability.limit_denominator(100)))
-    return found
+            address = _read_option(translation.text, "--to-destination").partition(":")[0]
+            probability = Fraction(_read_option(rule.text, "--probability") or 1)
+            endpoint_rules.append((address, probability.limit_denominator(100)))
+    return endpoint_rules
 
 
-def _argument(rule: str, option: str) -> str:
+def _read_option(rule: str, option: str) -> str:
     _, _, after_option = rule.partition(f" {option} ")
     return after_option.partition(" ")[0]
 
 
-def _shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
+def _compute_shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
     """Return each address's share of the new connections that take the same way as this walk."""
     shares: dict[str, Fraction] = {}
-    for address, probability in _choosing_rules(kernel, walk):
+    for address, probability in _list_endpoint_rules(kernel, walk):
         shares[address] = (1 - sum(shares.values())) * probability
     return shares
 
 
-def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
+def _ask_endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
     served = {pod.name for pod in network.pods if pod.ip in shares}
     unready = network.unready.name
     partial = network.partial.name
@@ -117,30 +117,30 @@ def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
         f"{unready} matches the selector, but a Pod that is not Ready gets no new connections.",
         f"{unready} 与选择算符匹配，但未就绪的 Pod 不会收到新连接。",
     )
-    half = Words(
+    missing_label = Words(
         f"A Pod needs every label of the selector, and {partial} lacks `env=prod`.",
         f"Pod 必须具有选择算符中的全部标签，而 {partial} 没有 `env=prod`。",
     )
-    more = Words(
+    extra_label = Words(
         f"The additional label of {extra} does not matter.", f"{extra} 多出的标签不影响匹配。"
     )
     wrong = [
         names_choice(served | {unready}, not_ready),
-        names_choice(served | {partial}, half),
-        names_choice((served | {unready}) - {extra}, sentences(not_ready, more)),
+        names_choice(served | {partial}, missing_label),
+        names_choice((served | {unready}) - {extra}, sentences(not_ready, extra_label)),
     ]
     text = Words(
         "Which Pods can receive a new connection to the Service?",
         "发往这个 Service 的新连接可能到达哪些 Pod？",
     )
-    right = names_choice(served, sentences(not_ready, half, more))
+    right = names_choice(served, sentences(not_ready, missing_label, extra_label))
     groups = (group for size in range(4) for group in combinations((extra, unready, partial), size))
     slips = (names_choice((served - {extra}).union(group), right.reason) for group in groups)
     return add_distractors(question("endpoints", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _addresses(
-    random: Random, network: Network, chosen: Member, walk: Walk, *, is_legacy: bool
+def _ask_addresses(
+    random: Random, network: Network, backend: Member, walk: Walk, *, is_legacy: bool
 ) -> Question:
     service = network.service
     client = network.client
@@ -155,49 +155,57 @@ def _addresses(
         f"DNAT replaces the destination with the Pod's address and the `targetPort`, {target}.",
         f"DNAT 把目的地址换成 Pod 的地址和 `targetPort`，即 {target}。",
     )
-    both = sentences(translated, source_kept)
+    both_reasons = sentences(translated, source_kept)
     source = random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
-    address = random.choice((service.ip, chosen.ip)) if is_legacy else chosen.ip
+    address = random.choice((service.ip, backend.ip)) if is_legacy else backend.ip
     untranslated = f"{address}:{service.port}"
     wrong = [
-        _packet(source, target, source_kept),
-        _packet(arrived.source, untranslated, translated),
-        _packet(source, untranslated, both),
+        _packet_choice(source, target, source_kept),
+        _packet_choice(arrived.source, untranslated, translated),
+        _packet_choice(source, untranslated, both_reasons),
     ]
     service_address = f"{service.ip}:{service.port}"
     text = Words(
-        f"The Pod `client` connects to {service_address}, and the rules choose {chosen.name}."
-        f" Which source and destination do the packets have when they reach {chosen.name}?",
-        f"Pod `client` 连接 {service_address}，规则选中了 {chosen.name}。"
-        f"数据包到达 {chosen.name} 时，源地址和目的地址分别是什么？",
+        f"The Pod `client` connects to {service_address}, and the rules choose {backend.name}."
+        f" Which source and destination do the packets have when they reach {backend.name}?",
+        f"Pod `client` 连接 {service_address}，规则选中了 {backend.name}。"
+        f"数据包到达 {backend.name} 时，源地址和目的地址分别是什么？",
     )
-    return question("addresses", text, right=_packet(arrived.source, target, both), wrong=wrong)
+    return question(
+        "addresses", text, right=_packet_choice(arrived.source, target, both_reasons), wrong=wrong
+    )
 
 
-def _packet(source: str, destination: str, reason: Words) -> Choice:
+def _packet_choice(source: str, destination: str, reason: Words) -> Choice:
     return Choice(f"{source} → {destination}", reason, (source, destination))
 
 
-def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables) -> Question:
-    home = network.client.node
+def _ask_request_count(
+    random: Random, network: Network, backend: Member, kernel: Iptables
+) -> Question:
+    node = network.client.node
     port = network.service.node_port
-    kept = random.randrange(20, 100, 4)
-    fresh = random.randrange(120, 660, 60)
+    internal = random.randrange(20, 100, 4)
+    external = random.randrange(120, 660, 60)
     # conntrack treats all later packets of a connection alike, so one of them stands for all.
-    later = kernel.route(_from_client(network), rng=random)
-    stayed = kept if later.is_known and later.endpoint.startswith(f"{chosen.ip}:") else 0
-    outside = Packet(OUTSIDE, 40_000, node_ip(home), port, in_interface="eth0")
-    shares = _shares(kernel, kernel.route(outside, rng=random))
-    expected = int(stayed + fresh * shares[chosen.ip])
-    text = _phrase_request_question(chosen.name, f"{node_ip(home)}:{port}", kept, fresh)
-    endpoints = len(shares)
-    total = f"{kept} + {fresh}/{endpoints} = {expected}"
-    rule = Words(
-        f"A connection stays with its Pod, and {home} spreads new connections evenly over all"
-        f" {plural(endpoints, 'ready endpoint')}: {total}.",
-        f"一个连接始终到达同一个 Pod，而 {home} 把新连接均匀地分给全部 {endpoints} 个就绪的端点：{total}。",
+    repeat_walk = kernel.route(_make_client_packet(network), rng=random)
+    pinned = (
+        internal
+        if repeat_walk.is_known and repeat_walk.endpoint.startswith(f"{backend.ip}:")
+        else 0
     )
-    mistakes = _wrong_totals(network, internal=kept, external=fresh, endpoints=endpoints)
+    outside = Packet(OUTSIDE, 40_000, node_ip(node), port, in_interface="eth0")
+    shares = _compute_shares(kernel, kernel.route(outside, rng=random))
+    expected = int(pinned + external * shares[backend.ip])
+    text = _phrase_request_question(backend.name, f"{node_ip(node)}:{port}", internal, external)
+    endpoints = len(shares)
+    total = f"{internal} + {external}/{endpoints} = {expected}"
+    rule = Words(
+        f"A connection stays with its Pod, and {node} spreads new connections evenly over all"
+        f" {plural(endpoints, 'ready endpoint')}: {total}.",
+        f"一个连接始终到达同一个 Pod，而 {node} 把新连接均匀地分给全部 {endpoints} 个就绪的端点：{total}。",
+    )
+    mistakes = _wrong_totals(network, internal=internal, external=external, endpoints=endpoints)
     wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes.items()]
     right = Choice(str(expected), rule, expected)
     return number_question(random, "requests", text, right=right, wrong=wrong)
@@ -220,7 +228,7 @@ def _phrase_request_question(pod: str, address: str, internal: int, external: in
 def _wrong_totals(
     network: Network, *, internal: int, external: int, endpoints: int
 ) -> dict[int, Words]:
-    home = network.client.node
+    node = network.client.node
     unready = network.unready.name
     extra = network.extra.name
     mistakes: dict[int, Words] = {}
@@ -228,8 +236,8 @@ def _wrong_totals(
         "A Service balances connections, not requests.", "Service 均衡的是连接，而不是请求。"
     )
     mistakes[internal] = Words(
-        f"{home} has no ready endpoint of its own, but it forwards to other nodes.",
-        f"{home} 上没有就绪的端点，但它会转发到其他节点。",
+        f"{node} has no ready endpoint of its own, but it forwards to other nodes.",
+        f"{node} 上没有就绪的端点，但它会转发到其他节点。",
     )
     mistakes[internal + external // (endpoints + 1)] = Words(
         f"Neither {unready} nor {network.partial.name} gets a share.",
@@ -246,21 +254,22 @@ def _wrong_totals(
     return mistakes
 
 
-def _probability(random: Random, network: Network) -> Question:
+def _ask_probability(random: Random, network: Network) -> Question:
     count = random.randint(6, 12)
     number = random.randint(3, count - 2)
-    model = network.plain[0]
+    template = network.plain[0]
     pods = [
-        model._replace(name=f"p{n}", ip=f"10.244.{model.node[1]}.{100 + n}") for n in range(count)
+        template._replace(name=f"p{n}", ip=f"10.244.{template.node[1]}.{100 + n}")
+        for n in range(count)
     ]
-    kernel = _kernel(cluster_of(network.service, pods), network.client.node)
-    walk = kernel.route(_from_client(network), rng=random)
-    _, probability = _choosing_rules(kernel, walk)[number - 1]
-    left = count - number + 1
+    kernel = _build_iptables(cluster_of(network.service, pods), network.client.node)
+    walk = kernel.route(_make_client_packet(network), rng=random)
+    _, probability = _list_endpoint_rules(kernel, walk)[number - 1]
+    untried = count - number + 1
     rule = Words(
-        f"A connection that reaches rule {number} has {plural(left, 'endpoint')} left, so the rule"
+        f"A connection that reaches rule {number} has {plural(untried, 'endpoint')} left, so the rule"
         f" must match with probability {probability}.",
-        f"到达第 {number} 条规则的连接还有 {left} 个端点可选，所以这条规则的概率必须是 {probability}。",
+        f"到达第 {number} 条规则的连接还有 {untried} 个端点可选，所以这条规则的概率必须是 {probability}。",
     )
     text = Words(
         f"Suppose that the Service grows to {count} ready endpoints. Its iptables chain has one rule"
@@ -272,25 +281,25 @@ def _probability(random: Random, network: Network) -> Question:
     mistakes = _wrong_probabilities(count, number)
     wrong = [Choice(str(odds), sentences(why, rule), float(odds)) for odds, why in mistakes.items()]
     right = Choice(str(probability), rule, float(probability))
-    asked = number_question(random, "probability", text, right=right, wrong=wrong)
-    slips = (Choice(f"1/{n}", rule, 1 / n) for n in range(max(left - 2, 2), left + 4))
-    return add_distractors(asked, wrong, slips, trap=1 / count)
+    draft = number_question(random, "probability", text, right=right, wrong=wrong)
+    slips = (Choice(f"1/{n}", rule, 1 / n) for n in range(max(untried - 2, 2), untried + 4))
+    return add_distractors(draft, wrong, slips, trap=1 / count)
 
 
 def _wrong_probabilities(count: int, number: int) -> dict[Fraction, Words]:
-    left = count - number + 1
+    untried = count - number + 1
     mistakes: dict[Fraction, Words] = {}
-    mistakes[Fraction(1, left + 1)] = Words(
+    mistakes[Fraction(1, untried + 1)] = Words(
         f"That is the probability in rule {number - 1}.", f"这是第 {number - 1} 条规则的概率。"
     )
-    mistakes[Fraction(1, left - 1)] = Words(
+    mistakes[Fraction(1, untried - 1)] = Words(
         f"That is the probability in rule {number + 1}.", f"这是第 {number + 1} 条规则的概率。"
     )
     mistakes[Fraction(number, count)] = Words(
         f"That is the share of the first {number} rules together.",
         f"这是前 {number} 条规则合计分到的比例。",
     )
-    mistakes[Fraction(left, count)] = Words(
+    mistakes[Fraction(untried, count)] = Words(
         f"That is the share of connections that reach rule {number}.",
         f"这是能到达第 {number} 条规则的连接所占的比例。",
     )

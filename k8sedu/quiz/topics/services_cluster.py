@@ -79,18 +79,21 @@ def node_ip(node: str) -> str:
 def random_network(random: Random) -> Network:
     """Return a cluster with random names, labels, addresses and ports."""
     service = _random_service(random)
-    home, one, two = random.sample(NODES, 3)
+    client_node, node_a, node_b = random.sample(NODES, 3)
     # The nodes of the four ready endpoints, and then those of the two other Pods.
-    nodes = [*random.sample([one, one, two, two], 4), *random.sample([home, one], 2)]
+    nodes = [
+        *random.sample([node_a, node_a, node_b, node_b], 4),
+        *random.sample([client_node, node_a], 2),
+    ]
     # The Pods are named in the order of the figure, which says nothing about their roles.
     order = sorted(random.sample(range(6), 6), key=nodes.__getitem__)
     hosts = random.sample(range(2, 100), 7)
     addresses = [
-        f"10.244.{node[1]}.{host}" for node, host in zip([*nodes, home], hosts, strict=True)
+        f"10.244.{node[1]}.{host}" for node, host in zip([*nodes, client_node], hosts, strict=True)
     ]
     *plain, extra, unready, partial = (
-        Member(f"p{order.index(place) + 1}", node, addresses[place], service.selector)
-        for place, node in enumerate(nodes)
+        Member(f"p{order.index(index) + 1}", node, addresses[index], service.selector)
+        for index, node in enumerate(nodes)
     )
     extra_labels = service.selector | {"v": str(random.randint(2, 9))}
     partial_labels = service.selector | {"env": random.choice(("dev", "test"))}
@@ -100,7 +103,7 @@ def random_network(random: Random) -> Network:
         extra=extra._replace(labels=extra_labels),
         unready=unready._replace(is_ready=False),
         partial=partial._replace(labels=partial_labels),
-        client=Member("client", home, addresses[-1], {}),
+        client=Member("client", client_node, addresses[-1], {}),
     )
 
 
@@ -123,11 +126,11 @@ def cluster_of(service: Front, pods: Iterable[Member]) -> ProxyCluster:
         "selector": service.selector,
         "ports": [port],
     }
-    front = Service.of({"metadata": {"name": service.name}, "spec": spec})
-    return ProxyCluster([*map(_node, NODES), *map(_pod, pods), front])
+    api_service = Service.of({"metadata": {"name": service.name}, "spec": spec})
+    return ProxyCluster([*map(_build_node, NODES), *map(_build_pod, pods), api_service])
 
 
-def _node(name: str) -> Node:
+def _build_node(name: str) -> Node:
     return Node.of(
         {
             "metadata": {"name": name},
@@ -137,24 +140,24 @@ def _node(name: str) -> Node:
     )
 
 
-def _pod(member: Member) -> Pod:
-    ready = {"type": "Ready", "status": str(member.is_ready)}
-    metadata = {"name": member.name, "labels": member.labels}
-    spec = {"nodeName": member.node, "containers": [{"name": "main"}]}
-    status = {"phase": "Running", "podIP": member.ip, "conditions": [ready]}
+def _build_pod(pod: Member) -> Pod:
+    ready = {"type": "Ready", "status": str(pod.is_ready)}
+    metadata = {"name": pod.name, "labels": pod.labels}
+    spec = {"nodeName": pod.node, "containers": [{"name": "main"}]}
+    status = {"phase": "Running", "podIP": pod.ip, "conditions": [ready]}
     return Pod.of({"metadata": metadata, "spec": spec, "status": status})
 
 
-def _written(labels: dict[str, str]) -> str:
+def _format_labels(labels: dict[str, str]) -> str:
     return ", ".join(f"{key}={value}" for key, value in labels.items())
 
 
-def _state(pod: Member) -> Words:
+def _describe_readiness(pod: Member) -> Words:
     return Words("Ready", "已就绪") if pod.is_ready else Words("not Ready", "未就绪")
 
 
 def _service_lines(service: Front) -> list[Words]:
-    selector = _written(service.selector)
+    selector = _format_labels(service.selector)
     ports = f"port {service.port}, targetPort {service.target_port}, nodePort {service.node_port}"
     title = Words(
         f"Service {service.name}, selector {selector}",
@@ -166,10 +169,10 @@ def _service_lines(service: Front) -> list[Words]:
 
 def figure(network: Network) -> Scene:
     """Return the Service above a column for each node."""
-    return figure_of(_shapes(network), TOP + 32 + 3 * CARD)
+    return figure_of(_draw_figure(network), TOP + 32 + 3 * CARD)
 
 
-def _shapes(network: Network) -> Iterator[Shape]:
+def _draw_figure(network: Network) -> Iterator[Shape]:
     yield from box("service", 3, 3, 584, _service_lines(network.service))
     for column, node in enumerate(NODES):
         x = 3 + (COLUMN + 1) * column
@@ -177,9 +180,9 @@ def _shapes(network: Network) -> Iterator[Shape]:
         title = Words(f"node {node}, {node_ip(node)}", f"节点 {node}，{node_ip(node)}")
         yield Label(f"{node}/name", x + COLUMN / 2 - 3, TOP + 15, title, weight=700)
         for row, pod in enumerate(pod for pod in network.pods if pod.node == node):
-            state = _state(pod)
+            state = _describe_readiness(pod)
             title = Words(f"{pod.name}, {state.en}", f"{pod.name}，{state.zh}")
-            labels = _written(pod.labels) or Words("no labels", "没有标签")
+            labels = _format_labels(pod.labels) or Words("no labels", "没有标签")
             lines: list[Text] = [title, pod.ip, labels]
             y = TOP + 29 + CARD * row
             yield from box(pod.name, x + 5, y, COLUMN - 16, lines, is_dashed=not pod.is_ready)
@@ -187,20 +190,20 @@ def _shapes(network: Network) -> Iterator[Shape]:
 
 def description(network: Network) -> Words:
     """Return everything that the figure shows, in words."""
-    first, second = _service_lines(network.service)
-    english = [f"{first.en}; {second.en}."]
-    chinese = [f"{first.zh}；{second.zh}。"]
+    title, address = _service_lines(network.service)
+    english = [f"{title.en}; {address.en}."]
+    chinese = [f"{title.zh}；{address.zh}。"]
     for node in NODES:
         pods = [pod for pod in network.pods if pod.node == node]
-        here = [_described(pod) for pod in pods]
-        english.append(f"Node {node}, {node_ip(node)}: {', '.join(pod.en for pod in here)}.")
-        chinese.append(f"节点 {node}，{node_ip(node)}：{'、'.join(pod.zh for pod in here)}。")
+        texts = [_describe_pod(pod) for pod in pods]
+        english.append(f"Node {node}, {node_ip(node)}: {', '.join(pod.en for pod in texts)}.")
+        chinese.append(f"节点 {node}，{node_ip(node)}：{'、'.join(pod.zh for pod in texts)}。")
     return Words(" ".join(english), "".join(chinese))
 
 
-def _described(pod: Member) -> Words:
-    labels = _written(pod.labels)
-    state = _state(pod)
+def _describe_pod(pod: Member) -> Words:
+    labels = _format_labels(pod.labels)
+    state = _describe_readiness(pod)
     english = f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})"
     chinese = f"{pod.name}（{state.zh}；{pod.ip}；{labels or '没有标签'}）"
     return Words(english, chinese)

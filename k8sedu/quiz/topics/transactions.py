@@ -71,66 +71,66 @@ class Sale(NamedTuple):
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    store = _store(random)
-    sale = _sale(random, store, is_legacy=is_legacy)
+    store = _generate_store(random)
+    sale = _generate_sale(random, store, is_legacy=is_legacy)
     responses = {
-        each.name: store.txn(
-            parse(f"txn if {each.conditions} then {each.then} else {each.otherwise}")
-        )
-        for each in sale.transactions
+        txn.name: store.txn(parse(f"txn if {txn.conditions} then {txn.then} else {txn.otherwise}"))
+        for txn in sale.transactions
     }
     listing = "\n".join(
-        f"{each.name}  if   {each.conditions}\n    then {each.then}\n    else {each.otherwise}"
-        for each in sale.transactions
+        f"{txn.name}  if   {txn.conditions}\n    then {txn.then}\n    else {txn.otherwise}"
+        for txn in sale.transactions
     )
     questions = (
-        _successes(sale, responses),
-        _values(random, sale, store),
-        _final_revision(random, sale, store, responses),
-        _shared_revision(sale, store, responses),
+        _ask_successes(sale, responses),
+        _ask_final_values(random, sale, store),
+        _ask_final_revision(random, sale, store, responses),
+        _ask_shared_revision(sale, store, responses),
     )
     return Variant(
-        situation=_situation(sale),
+        situation=_describe_situation(sale),
         listing=listing,
-        figure=figure_of(_shapes(sale), 3 * ROW + 6),
-        description=sentences(_described(sale.status), _described(sale.tickets)),
+        figure=figure_of(_draw_figure(sale), 3 * ROW + 6),
+        description=sentences(_describe_record(sale.status), _describe_record(sale.tickets)),
         questions=questions,
         facts=sale,
     )
 
 
-def _store(random: Random) -> Store:
+def _generate_store(random: Random) -> Store:
     """Return a store in which both keys were written several times, though not last."""
     puts = [("/tickets", str(random.randint(30, 90)))] * random.randint(2, 6)
     puts += [("/status", random.choice(STATES))] * random.randint(2, 6)
-    other = [("/other", "")]
-    puts += other * random.randint(5, 50)
+    filler = [("/other", "")]
+    puts += filler * random.randint(5, 50)
     random.shuffle(puts)
     store = Store()
-    for key, value in other * 10 + puts + other * 2:
+    for key, value in filler * 10 + puts + filler * 2:
         store.put(key, value)
     return store
 
 
-def _record(store: Store, key: str) -> KeyValue:
+def _read_key(store: Store, key: str) -> KeyValue:
     return store.range(key).kvs[0]
 
 
-def _sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
-    tickets = _record(store, "/tickets")
-    status = _record(store, "/status")
-    one, two, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
-    early, late = random.sample(range(1, 10), 2)
-    old = status.value.decode()
-    then, otherwise = random.sample([state for state in STATES if state != old], 2)
-    waiting = 0 if is_legacy else random.randint(0, 3)
+def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
+    tickets = _read_key(store, "/tickets")
+    status = _read_key(store, "/status")
+    seller_a, seller_b, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
+    first_sold, second_sold = random.sample(range(1, 10), 2)
+    old_state = status.value.decode()
+    then, otherwise = random.sample([state for state in STATES if state != old_state], 2)
+    else_writers = 0 if is_legacy else random.randint(0, 3)
     # Some `else` branch must write, so the update may succeed only if a seller's does.
-    seen = status.mod_revision if waiting and random.randrange(3) else status.create_revision
-    conditions = [f"value /status = {old}", f"mod /status = {seen}"]
+    expected_revision = (
+        status.mod_revision if else_writers and random.randrange(3) else status.create_revision
+    )
+    conditions = [f"value /status = {old_state}", f"mod /status = {expected_revision}"]
     random.shuffle(conditions)
     branches = (f"put /status {then}", f"put /status {otherwise}")
-    first_seller = _seller(min(one, two), tickets, early)
-    second_seller = _seller(max(one, two), tickets, late)
+    first_seller = _make_seller_txn(min(seller_a, seller_b), tickets, first_sold)
+    second_seller = _make_seller_txn(max(seller_a, seller_b), tickets, second_sold)
     take_lock = f"put /lock c{lock} and put /job c{lock}"
     lock_txn = Transaction(f"T{lock}", "mod /lock = 0", take_lock, "get /lock")
     update_txn = Transaction(f"T{update}", " and ".join(conditions), *branches)
@@ -138,42 +138,42 @@ def _sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
         store.revision,
         tickets,
         status,
-        sold=(early, late),
+        sold=(first_sold, second_sold),
         states=(then, otherwise),
         first=first_seller,
         second=second_seller,
         lock=lock_txn,
         update=update_txn,
     )
-    return sale if is_legacy else _with_five_sellers(random, sale, waiting)
+    return sale if is_legacy else _expand_to_five_sellers(random, sale, else_writers)
 
 
-def _with_five_sellers(random: Random, sale: Sale, waiting: int) -> Sale:
+def _expand_to_five_sellers(random: Random, sale: Sale, else_writers: int) -> Sale:
     """Replace the sellers. Any but the last may win, and some of the losers write in `else`."""
     numbers = [n for n in range(1, 8) if f"T{n}" not in (sale.lock.name, sale.update.name)]
     first = numbers.pop(random.randrange(4))
     second = random.choice([number for number in numbers if number > first])
-    writers = random.sample(numbers, waiting)
+    writers = random.sample(numbers, else_writers)
     numbers.remove(second)
     sold = [*sale.sold, *random.sample([n for n in range(1, 10) if n not in sale.sold], 3)]
     older = sale.tickets._replace(mod_revision=sale.tickets.create_revision)
     sellers = []
     for number, count in zip((first, second, *numbers), sold, strict=True):
         tickets = older if number in numbers else sale.tickets
-        name, seen, then, read = _seller(number, tickets, count)
+        name, condition, then, read = _make_seller_txn(number, tickets, count)
         otherwise = f"put /wait c{number}" if number in writers else read
-        sellers.append(Transaction(name, f"mod /status > 0 and {seen}", then, otherwise))
+        sellers.append(Transaction(name, f"mod /status > 0 and {condition}", then, otherwise))
     return sale._replace(first=sellers[0], second=sellers[1], outdated=tuple(sellers[2:]))
 
 
-def _seller(number: int, tickets: KeyValue, sold: int) -> Transaction:
+def _make_seller_txn(number: int, tickets: KeyValue, sold: int) -> Transaction:
     then = f"put /tickets {int(tickets.value) - sold} and put /buyer c{number}"
     return Transaction(f"T{number}", f"mod /tickets = {tickets.mod_revision}", then, "get /tickets")
 
 
-def _situation(sale: Sale) -> Words:
+def _describe_situation(sale: Sale) -> Words:
     if not sale.outdated:
-        return _legacy_situation(sale)
+        return _describe_legacy_situation(sale)
     return Words(
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; the other keys"
         " below do not exist. etcd applies the transactions in the order T1 to T7, and gets no"
@@ -183,7 +183,7 @@ def _situation(sale: Sale) -> Words:
     )
 
 
-def _legacy_situation(sale: Sale) -> Words:
+def _describe_legacy_situation(sale: Sale) -> Words:
     first = sale.first.name
     second = sale.second.name
     early, late = sale.sold
@@ -204,7 +204,7 @@ def _legacy_situation(sale: Sale) -> Words:
     return Words(english, chinese)
 
 
-def _described(record: KeyValue) -> Words:
+def _describe_record(record: KeyValue) -> Words:
     key = record.key.decode()
     value = record.value.decode()
     fields = listed(f"{field} {getattr(record, field)}" for field in FIELDS)
@@ -213,7 +213,7 @@ def _described(record: KeyValue) -> Words:
     )
 
 
-def _shapes(sale: Sale) -> Iterator[Shape]:
+def _draw_figure(sale: Sale) -> Iterator[Shape]:
     yield Rect("head", 4, 3, 582, ROW, fill="wash:blue")
     names: list[Text] = [Words("key", "键"), Words("value", "值"), *FIELDS]
     for column, name in enumerate(names):
@@ -226,7 +226,7 @@ def _shapes(sale: Sale) -> Iterator[Shape]:
         yield Line(f"rule/{rule}", 4, 3 + ROW * rule, 586, 3 + ROW * rule, stroke="muted", width=1)
 
 
-def _stale(sale: Sale) -> Words:
+def _explain_conflict(sale: Sale) -> Words:
     first = sale.first.name
     second = sale.second.name
     seen = sale.tickets.mod_revision
@@ -238,123 +238,123 @@ def _stale(sale: Sale) -> Words:
     )
     if not sale.outdated:
         return overtaken
-    names = listed(each.name for each in sale.outdated)
+    names = listed(txn.name for txn in sale.outdated)
     older = say("{n} expect an older revision and fail.", "{n} 比较旧修订版本，都会失败。", n=names)
     return sentences(overtaken, older)
 
 
-def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
+def _ask_successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
     second = sale.second.name
     lock = sale.lock.name
-    asked = [each.name for each in sale.transactions if each != sale.update]
-    succeeded = {name for name in asked if responses[name].succeeded}
+    names = [txn.name for txn in sale.transactions if txn != sale.update]
+    succeeded = {name for name in names if responses[name].succeeded}
     missing = Words(
         f"The `mod_revision` of a key that does not exist is 0, so {lock} succeeds.",
         f"不存在的键，其 `mod_revision` 是 0，所以 {lock} 成功。",
     )
-    both = sentences(_stale(sale), missing)
+    both_reasons = sentences(_explain_conflict(sale), missing)
     text = Words(
-        f"Which of {listed(asked).en} succeed, that is, run their `then` branch?",
-        f"{listed(asked).zh} 中，哪些事务会成功，即执行 `then` 分支？",
+        f"Which of {listed(names).en} succeed, that is, run their `then` branch?",
+        f"{listed(names).zh} 中，哪些事务会成功，即执行 `then` 分支？",
     )
     wrong = [
-        names_choice(succeeded | {second}, _stale(sale)),
+        names_choice(succeeded | {second}, _explain_conflict(sale)),
         names_choice(succeeded - {lock}, missing),
-        names_choice((succeeded | {second}) - {lock}, both),
+        names_choice((succeeded | {second}) - {lock}, both_reasons),
     ]
-    right = names_choice(succeeded, both)
-    slips = (names_choice(pair, both) for pair in combinations(asked, 2))
+    right = names_choice(succeeded, both_reasons)
+    slips = (names_choice(pair, both_reasons) for pair in combinations(names, 2))
     return add_distractors(question("successes", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _values(random: Random, sale: Sale, store: Store) -> Question:
-    left = int(_record(store, "/tickets").value)
-    state = _record(store, "/status").value.decode()
+def _ask_final_values(random: Random, sale: Sale, store: Store) -> Question:
+    tickets_left = int(_read_key(store, "/tickets").value)
+    state = _read_key(store, "/status").value.decode()
     second = sale.second.name
     update = sale.update.name
     no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
-    counts = {
-        int(sale.tickets.value) - sale.sold[1]: _stale(sale),
-        left - sale.sold[1]: sentences(_stale(sale), no_retry),
+    wrong_counts = {
+        int(sale.tickets.value) - sale.sold[1]: _explain_conflict(sale),
+        tickets_left - sale.sold[1]: sentences(_explain_conflict(sale), no_retry),
     }
-    branch = Words(
+    branch_reason = Words(
         f"All conditions of {update} must hold, but the `mod_revision` of `/status` is"
         f" {sale.status.mod_revision}, so its `else` branch runs and writes `{state}`.",
         f"{update} 的条件必须全部成立，但 `/status` 的 `mod_revision` 是"
         f" {sale.status.mod_revision}，所以执行的是 `else` 分支，写入 `{state}`。",
     )
     if state == sale.states[0]:
-        branch = Words(
+        branch_reason = Words(
             f"Both conditions of {update} hold, so its `then` branch writes `{state}`.",
             f"{update} 的两个条件都成立，所以执行 `then` 分支，写入 `{state}`。",
         )
-    others = [sale.states[0], sale.status.value.decode()]
+    wrong_states = [sale.states[0], sale.status.value.decode()]
     if sale.outdated:
         # Both wrong values come from a branch that does not run, before or after the one that does.
         # A seller's branch begins with the command "put /tickets COUNT".
-        counts = {int(each.then.split()[2]): _stale(sale) for each in sale.outdated}
-        others = [each for each in sale.states if each != state]
-    count = random.choice(list(counts))
-    other = random.choice(others)
+        wrong_counts = {int(txn.then.split()[2]): _explain_conflict(sale) for txn in sale.outdated}
+        wrong_states = [candidate for candidate in sale.states if candidate != state]
+    wrong_count = random.choice(list(wrong_counts))
+    wrong_state = random.choice(wrong_states)
     text = Words(
         f"What are the values of `/tickets` and `/status` after all {sale.total.en} transactions?",
         f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
     )
     wrong = [
-        pair_choice(count, state, counts[count]),
-        pair_choice(left, other, branch),
-        pair_choice(count, other, sentences(counts[count], branch)),
+        pair_choice(wrong_count, state, wrong_counts[wrong_count]),
+        pair_choice(tickets_left, wrong_state, branch_reason),
+        pair_choice(wrong_count, wrong_state, sentences(wrong_counts[wrong_count], branch_reason)),
     ]
-    right = pair_choice(left, state, sentences(_stale(sale), branch))
+    right = pair_choice(tickets_left, state, sentences(_explain_conflict(sale), branch_reason))
     return question("values", text, right=right, wrong=wrong)
 
 
-def _final_revision(
+def _ask_final_revision(
     random: Random, sale: Sale, store: Store, responses: dict[str, TxnResponse]
 ) -> Question:
     last = store.revision
-    losers = [one for one in sale.transactions if not responses[one.name].succeeded]
-    readers = [one.name for one in losers if one.otherwise.startswith("get")]
-    writing = [one.name for one in losers if one.name not in readers]
+    losers = [txn for txn in sale.transactions if not responses[txn.name].succeeded]
+    readers = [txn.name for txn in losers if txn.otherwise.startswith("get")]
+    else_writers = [txn.name for txn in losers if txn.name not in readers]
     writers = listed(name for name in responses if name not in readers)
-    each = Words(
+    write_rule = Words(
         f"{writers.en} write, and each creates one revision, however many keys it changes.",
         f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个修订版本。",
     )
-    reads = Words(
+    read_rule = Words(
         f"{readers[0]} fails and only reads, which creates no revision.",
         f"{readers[0]} 失败后只执行读取，不产生修订版本。",
     )
-    failed = Words(
-        f"{writing[0]} fails, but its `else` branch writes, which creates a revision, too.",
-        f"{writing[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个修订版本。",
+    else_rule = Words(
+        f"{else_writers[0]} fails, but its `else` branch writes, which creates a revision, too.",
+        f"{else_writers[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个修订版本。",
     )
     # The revisions that result from counting the wrong thing.
     all_in_one = sale.start + 1
-    per_success = last - len(writing)
+    per_success = last - len(else_writers)
     per_transaction = last + len(readers)
     per_put = last + 2
     per_operation = per_put + len(readers)
     mistakes = {
-        all_in_one: each,
-        per_success: failed,
-        per_transaction: reads,
-        per_put: sentences(each, reads) if per_put == per_transaction else each,
-        per_operation: sentences(each, reads),
+        all_in_one: write_rule,
+        per_success: else_rule,
+        per_transaction: read_rule,
+        per_put: sentences(write_rule, read_rule) if per_put == per_transaction else write_rule,
+        per_operation: sentences(write_rule, read_rule),
     }
     text = Words(
         f"What is the store's revision after all {sale.total.en} transactions?",
         f"{sale.total.zh}个事务都执行完后，存储的修订版本是多少？",
     )
-    right = Choice(str(last), sentences(each, reads), last)
+    right = Choice(str(last), sentences(write_rule, read_rule), last)
     wrong = [Choice(str(revision), why, revision) for revision, why in mistakes.items()]
     return number_question(
         random, "final-revision", text, right=right, wrong=wrong, trap=per_transaction
     )
 
 
-def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
-    tickets, buyer = (_record(store, key).mod_revision for key in ("/tickets", "/buyer"))
+def _ask_shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
+    tickets, buyer = (_read_key(store, key).mod_revision for key in ("/tickets", "/buyer"))
     first = sale.first.name
     second = sale.second.name
     atomic = Words(
@@ -362,7 +362,7 @@ def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]
         f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets}。",
     )
     overwritten = responses[second].header.revision + 1
-    lost = sentences(_stale(sale), atomic)
+    conflict = sentences(_explain_conflict(sale), atomic)
     text = Words(
         f"What are the `mod_revision` values of `/tickets` and `/buyer` after all"
         f" {sale.total.en} transactions?",
@@ -370,14 +370,16 @@ def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]
     )
     wrong = [
         pair_choice(tickets, tickets + 1, atomic),
-        pair_choice(overwritten, overwritten, lost),
-        pair_choice(overwritten, overwritten + 1, lost),
+        pair_choice(overwritten, overwritten, conflict),
+        pair_choice(overwritten, overwritten + 1, conflict),
     ]
-    asked = question(
+    draft = question(
         "shared-revision", text, right=pair_choice(tickets, buyer, atomic), wrong=wrong
     )
-    near = product(range(tickets - 2, tickets + 3), (0, 1))
-    return add_distractors(asked, wrong, (pair_choice(at, at + gap, lost) for at, gap in near))
+    nearby = product(range(tickets - 2, tickets + 3), (0, 1))
+    return add_distractors(
+        draft, wrong, (pair_choice(revision, revision + gap, conflict) for revision, gap in nearby)
+    )
 
 
 TOPIC = Topic("transactions", Words("Transactions", "事务"), draw)
