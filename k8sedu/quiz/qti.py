@@ -31,9 +31,9 @@ def write(edition: Edition) -> bytes:
         for number, variant in enumerate(edition.variants, 1)
         for index, section in enumerate(variant.sections)
     }
-    manifest = document(_manifest(name, figures))
+    manifest = document(_build_manifest(name, figures))
     assessment = document(_build_assessment(edition))
-    settings = document(_settings(edition))
+    settings = document(_build_settings(edition))
     members = {
         "imsmanifest.xml": manifest,
         f"{name}/{name}.xml": assessment,
@@ -58,7 +58,7 @@ def _figure_path(edition: Edition, number: int, section: int) -> str:
     return f"{_make_identifier(edition)}_figures/{name}.png"
 
 
-def _manifest(name: str, figures: Iterable[str]) -> ET.Element:
+def _build_manifest(name: str, figures: Iterable[str]) -> ET.Element:
     namespace = "http://www.imsglobal.org/xsd/imsccv1p1/imscp_v1p1"
     root = ET.Element("manifest", identifier=f"{name}_manifest", xmlns=namespace)
     metadata = add(root, "metadata")
@@ -80,7 +80,7 @@ def _manifest(name: str, figures: Iterable[str]) -> ET.Element:
     return root
 
 
-def _settings(edition: Edition) -> ET.Element:
+def _build_settings(edition: Edition) -> ET.Element:
     """Return the settings of an exam: unpublished, one attempt, and no results for students, who
     could pass them on.
     """

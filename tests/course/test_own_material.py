@@ -113,7 +113,7 @@ def test_a_lesson_joins_the_site(tmp_path: Path) -> None:
     path.with_suffix(".ipynb").unlink()
     course = site.selected([str(path)])
     assert '<a href="week-1.html">Quorums</a>' in site.contents(course, "zh")
-    (task,) = site._tasks(
+    (task,) = site._plan_tasks(
         tmp_path, tmp_path, course, "zh", measured=False, python="", host=site.NOWHERE
     )
     assert site.carry_out(task).remarks == []

@@ -57,7 +57,7 @@ def take(name: str, language: str) -> Notebook:
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         path = Path(folder, language, f"{name}.ipynb")
         path.parent.mkdir()
-        path.write_text(generate._json(cells, {}), encoding="utf-8")
+        path.write_text(generate._serialize_notebook(cells, {}), encoding="utf-8")
         return execute(path, language=language)
 
 

@@ -141,6 +141,12 @@ def read_line(line: str) -> Message:
     snapshot = None
     if part["last"]:
         snapshot = Snapshot(index=int(part["last"]), term=int(part["last_term"]), voters=())
+    entries = tuple(
+        Entry(int(term), int(index), _ENTRY_KINDS[kind], data)
+        for term, index, kind, data in _ENTRY.findall(part["entries"] or "")
+    )
+    commit = int(part["commit"] or 0)
+    reject_hint = int(part["hint"] or 0)
     return Message(
         _KINDS[part["kind"]],
         part["sender"],
@@ -148,13 +154,10 @@ def read_line(line: str) -> Message:
         term=int(part["term"]),
         log_term=int(part["log_term"]),
         index=int(part["index"]),
-        entries=tuple(
-            Entry(int(term), int(index), _ENTRY_KINDS[kind], data)
-            for term, index, kind, data in _ENTRY.findall(part["entries"] or "")
-        ),
-        commit=int(part["commit"] or 0),
+        entries=entries,
+        commit=commit,
         reject=part["hint"] is not None,
-        reject_hint=int(part["hint"] or 0),
+        reject_hint=reject_hint,
         snapshot=snapshot,
         context=part["context"] or "",
     )

@@ -147,7 +147,7 @@ def test_python_for_laboratories_is_written_once(
             (folder / name).write_text("", encoding="utf-8")
 
     monkeypatch.setattr(bundle, "write_python", write_python)
-    monkeypatch.setattr(site, "_write_starts", lambda *_, **__: [])
+    monkeypatch.setattr(site, "_write_start_pages", lambda *_, **__: [])
     for _ in range(2):
         python = site.write_python(tmp_path)
         site.build(tmp_path, tmp_path, course=[], python=python)
@@ -276,7 +276,7 @@ def test_all_pages_share_one_python(language: str, place: str) -> None:
     """If laboratories are enabled, the lessons of both languages use the same file at the top of
     the site.
     """
-    tasks = site._tasks(
+    tasks = site._plan_tasks(
         Path("home"),
         Path("site"),
         COURSE,
@@ -379,5 +379,5 @@ def test_several_processes_do_the_same(tmp_path: Path, monkeypatch: pytest.Monke
         yield Pool()
 
     monkeypatch.setattr(site, "pool", pool)
-    assert list(site._carried_out([1, 2, 3], 2)) == [nothing] * 3  # type: ignore[list-item]  # tasks are only counted here
+    assert list(site._run_tasks([1, 2, 3], 2)) == [nothing] * 3  # type: ignore[list-item]  # tasks are only counted here
     assert used == [2]
