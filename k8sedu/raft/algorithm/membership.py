@@ -117,7 +117,7 @@ class Membership(NamedTuple):
             return self._enter_joint(change)
         if self.is_joint:
             raise MembershipError("can't apply simple config change in joint config")
-        return self._with_operations(change)
+        return self._apply_operations(change)
 
     @classmethod
     def from_snapshot(cls, snapshot: Snapshot) -> Membership:
@@ -149,14 +149,14 @@ class Membership(NamedTuple):
             raise MembershipError("can't make a zero-voter config joint")
         # A user who asks for a joint configuration explicitly also decides when to leave it.
         joint = self._replace(outgoing=self.voters, auto_leave=not change.joint)
-        return joint._with_operations(change)
+        return joint._apply_operations(change)
 
     def _leave_joint(self) -> Membership:
         if not self.is_joint:
             raise MembershipError("can't leave a non-joint config")
         return Membership(voters=self.voters, learners=self.learners + self.learners_next)
 
-    def _with_operations(self, change: Change) -> Membership:
+    def _apply_operations(self, change: Change) -> Membership:
         operations = {
             "add": Membership._add_voter,
             "learner": Membership._add_learner,
