@@ -27,11 +27,10 @@ def _check_address(_context: click.Context, _option: click.Parameter, address: s
 def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
     """Claim each file that a build may replace or delete. Shared files are named by their hash."""
     from k8sedu.outputs import kinds
-    from k8sedu.publishing.website import build as site
-    from k8sedu.publishing.website import build_cache, hosting
+    from k8sedu.publishing.website import build_cache, hosting, outline
     from k8sedu.web.live import bundle
 
-    names = dict.fromkeys(site.pages_of(site.entries()), kinds.PAGE)
+    names = dict.fromkeys(outline.pages_of(outline.entries()), kinds.PAGE)
     if is_live:
         names |= dict.fromkeys((bundle.NAME, bundle.KUBE), kinds.PYTHON)
     # Compressed copies are deleted or replaced with their pages.
@@ -86,8 +85,9 @@ def command(
 
     from k8sedu.course import lessons
     from k8sedu.publishing.website import build as site
+    from k8sedu.publishing.website import outline
 
-    course = site.selected(",".join(only).split(",")) if only else None
+    course = outline.selected(",".join(only).split(",")) if only else None
     _claim_files(
         output, is_live=bool(live or pyodide), has_preview=bool(address) and not unmeasured
     )

@@ -188,7 +188,7 @@ def _find_notebooks(argument: str, language: str | None) -> list[Path]:
     """Return a file or a built-in deck, or else the lessons that `site --only` would select."""
     from k8sedu.course.lesson_list import UnknownLessonError
     from k8sedu.markup.notebook import NotebookError
-    from k8sedu.publishing.website.build import selected
+    from k8sedu.publishing.website.outline import selected
     from k8sedu.slides import catalogue
 
     try:

@@ -9,6 +9,7 @@ import pytest
 
 from browser.chromium import Watched
 from k8sedu.publishing.website import build as site
+from k8sedu.publishing.website import outline
 from k8sedu.publishing.website.hosting import NOWHERE
 
 pytestmark = pytest.mark.needs("chromium")
@@ -19,7 +20,7 @@ def test_a_stranger_stops_the_leader_on_the_first_screen(
     watch: Callable[..., Watched], tmp_path: Path, size: tuple[int, int]
 ) -> None:
     """The film runs, the button is in view, and a press has its effect without a network."""
-    start = site.contents(site.entries(), "en", is_live=True)
+    start = site.contents(outline.entries(), "en", is_live=True)
     site.publish(start, tmp_path, "index.html", about="", host=NOWHERE)
     width, height = size
     watched = watch(width=width, height=height, offline=True)

@@ -13,6 +13,7 @@ from k8sedu.course.steps.forms import form_of, html, with_values
 from k8sedu.markup.embedding import of_file
 from k8sedu.publishing import generate, own_lessons
 from k8sedu.publishing.website import build as site
+from k8sedu.publishing.website import outline
 
 SOURCE = r"""<!-- text title -->
 # Quorums
@@ -102,16 +103,16 @@ def test_the_author_learns_what_is_not_shown(tmp_path: Path) -> None:
 def test_a_lesson_cannot_replace_a_page_of_the_site(tmp_path: Path) -> None:
     """It follows the course's lessons, under a name of its own."""
     path = write_lesson(tmp_path / "week/a.md").path
-    assert site.selected([str(path), "all"])[:-1] == site.entries()
+    assert outline.selected([str(path), "all"])[:-1] == outline.entries()
     with pytest.raises(source.SourceError, match="already has a page called Index"):
-        site.selected([str(path.rename(path.with_stem("Index")))])
+        outline.selected([str(path.rename(path.with_stem("Index")))])
 
 
 def test_a_lesson_joins_the_site(tmp_path: Path) -> None:
     """It needs no notebook and no translation, and a changed picture outdates its page."""
     path = write_lesson(tmp_path / "week/week 1.md").path
     path.with_suffix(".ipynb").unlink()
-    course = site.selected([str(path)])
+    course = outline.selected([str(path)])
     assert '<a href="week-1.html">Quorums</a>' in site.contents(course, "zh")
     (task,) = site._plan_tasks(
         tmp_path, tmp_path, course, "zh", measured=False, python="", host=site.NOWHERE

@@ -19,7 +19,7 @@ from k8sedu.course import source
 from k8sedu.course.source import Source
 from k8sedu.errors import K8sEduError
 from k8sedu.publishing import previews
-from k8sedu.publishing.website.build import selected
+from k8sedu.publishing.website.outline import selected
 
 
 def report(title: str, problems: Sequence[str] = ()) -> int:

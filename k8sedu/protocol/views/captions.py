@@ -405,8 +405,8 @@ def _list_changes(row: Row) -> Iterator[Words]:
 
 
 def _list_calls(step: Step) -> Iterator[Words]:
-    for _, what, text in step.detail.get("calls", ()):
-        if what == "called":
+    for _, call_kind, text in step.detail.get("calls", ()):
+        if call_kind == "called":
             yield say("starts the request {x}", "发起请求 {x}", x=text)
         else:
             yield say("returns {x}", "返回 {x}", x=text)

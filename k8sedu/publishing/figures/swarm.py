@@ -43,11 +43,9 @@ def lonely() -> Trace:
 def paused(language: str) -> str:
     """Draw the service with half of its tasks updated."""
     film = views.update_film(bad_update())
-    frame = next(
-        frame
-        for frame in film.frames
-        if frame.kind == "update_status" and "paused" in str(frame.scene.caption)
-    )
+    updates = bad_update().where("update_status")
+    pause = next(step for step in updates if step.detail.status == "paused")
+    frame = next(frame for frame in film.frames if frame.reached == pause.index + 1)
     return still(frame.scene, title=film.title, language=language)
 
 

@@ -20,34 +20,39 @@ Left out: a search function, because the contents fit on one screen.
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from html import escape
-from pathlib import Path, PurePath
+from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.course import glossary, reference_pages, source
 from k8sedu.course.lesson_cells import source_of
-from k8sedu.course.lesson_list import LESSONS, Lesson, UnknownLessonError
+from k8sedu.course.lesson_list import Lesson
 from k8sedu.course.notes import CHAPTERS
 from k8sedu.course.notes.page import TITLE as NOTES
 from k8sedu.course.notes.page import page as notes
-from k8sedu.course.syllabus import CORE, CORE_LESSONS, ELECTIVES, PARTS, PATHS, Stage
+from k8sedu.course.syllabus import CORE, ELECTIVES, PATHS, Stage
 from k8sedu.host.files import write_whole
 from k8sedu.host.processes import pool
 from k8sedu.language import LANGUAGES, Words
-from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.markup.prose import html_of
 from k8sedu.outputs.fingerprints import digest, tools
 from k8sedu.publishing import generate
-from k8sedu.publishing.website import front, hosting, online, redirects
+from k8sedu.publishing.website import front, hosting, online
 from k8sedu.publishing.website.build_cache import Record, key_of
 from k8sedu.publishing.website.hosting import NOWHERE, Host
+from k8sedu.publishing.website.outline import (
+    Entry,
+    build_redirects,
+    entries,
+    folder_of,
+    place,
+    selected,
+)
 from k8sedu.publishing.website.shared_files import apart
 from k8sedu.slides.build import Order, made
-from k8sedu.slides.catalogue import LECTURES
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.web.live import bundle
 from k8sedu.web.pages.execution import execute
@@ -71,105 +76,6 @@ EACH_HOUR = Words(
 EACH_LESSON = Words(
     "Every lesson has slides: the link is at its top.", "每一课都有幻灯片，链接在页面顶部。"
 )
-
-
-class Entry(NamedTuple):
-    """One notebook of the site."""
-
-    number: str
-    name: str
-    title: Words
-    file: str | None
-    """The path below the folder of the lessons; None for a planned lesson."""
-
-    is_lecture: bool = False
-    about: Words = Words("", "")
-    """A description for search engines; by default the title."""
-    own_source: Path | None = None
-    """The source of a lecturer's own lesson."""
-
-
-def entries() -> list[Entry]:
-    """Return the lectures and the lessons in the order of the course."""
-    lessons = [
-        Entry(
-            str(lesson.number),
-            lesson.file.removesuffix(".ipynb"),
-            lesson.title,
-            lesson.file,
-            about=lesson.asks,
-        )
-        for lesson in LESSONS
-        if lesson.ready
-    ]
-    return [
-        *lessons,
-        *(
-            Entry("", f"lecture_{lecture.name}", lecture.title, lecture.file, is_lecture=True)
-            for lecture in LECTURES
-        ),
-    ]
-
-
-def selected(words: Iterable[str]) -> list[Entry]:
-    """Return a selection of the course, in the order of the course.
-
-    Args:
-        words: `core`, parts (`etcd`), lessons by number (`7`), range (`1-3`) or name (`lease`),
-            lectures (`lecture_raft`), `all`, and your own lessons (`votes.md`), which come last.
-
-    >>> [entry.name for entry in selected(["lecture_raft", "lease", "1-2"])]
-    ['01_raft_election', '02_raft_log', '10_lease', 'lecture_raft']
-
-    Raises:
-        UnknownLessonError: a word selects nothing.
-    """
-    course = entries()
-    names: set[str] = set()
-    for word in dict.fromkeys(map(str.strip, words)):
-        if word.endswith(".md"):
-            course.append(_read_own_lesson(Path(word), course))
-            names.add(course[-1].name)
-        else:
-            names.update(_resolve_selector(word, course))
-    return [entry for entry in course if entry.name in names]
-
-
-def _read_own_lesson(path: Path, course: Sequence[Entry]) -> Entry:
-    lesson = source.read(path)
-    name = re.sub(r"[^\w.-]", "-", lesson.name)  # safe in an address
-    if name.lower() in {Path(page).stem.lower() for page in pages_of(course)}:
-        raise source.SourceError(f"the site already has a page called {name}; rename {path}")
-    titles = [lesson.sections[0].heading(language) or name for language in lesson.languages]
-    return Entry(
-        path.name, name, Words(titles[0], titles[-1]), f"{lesson.name}.ipynb", own_source=path
-    )
-
-
-def _resolve_selector(word: str, course: Sequence[Entry]) -> list[str]:
-    """Return the names of the entries that one word selects."""
-    lessons = {Path(lesson.file).stem: lesson for lesson in LESSONS if lesson.ready}
-    names_by_selector = {entry.name: [entry.name] for entry in course}
-    names_by_selector["all"] = list(names_by_selector)
-    names_by_selector["core"] = [Path(lesson.file).stem for lesson in (LESSONS[0], *CORE_LESSONS)]
-    for name, lesson in lessons.items():
-        for key in filter(None, (lesson.name, lesson.part)):
-            names_by_selector.setdefault(key, []).append(name)
-    if names := names_by_selector.get(PurePath(word).stem):
-        return names
-    highest = LESSONS[-1].number
-    if numbers := re.fullmatch(r"([0-9]{1,3})(?:[-–]([0-9]{1,3}))?", word):
-        first = int(numbers[1])
-        last = int(numbers[2] or numbers[1])
-        names = [name for name, lesson in lessons.items() if first <= lesson.number <= last]
-        if names and last <= highest:
-            return names
-    hint = "" if numbers else did_you_mean(word, names_by_selector)
-    expected = (
-        f", expected a number from 0 to {highest}, a range such as 1-3, a name such as lease or"
-        f" lecture_raft, core, all, a file such as votes.md, or a part: {', '.join(part.name for part in PARTS)}"
-    )
-    raise UnknownLessonError(f"the course has no lesson {word!r}{hint or expected}")
 
 
 class Task(NamedTuple):
@@ -268,30 +174,9 @@ def build(
     return [remark for page in remarks.values() for remark in page or ()]
 
 
-def pages_of(course: Sequence[Entry]) -> list[str]:
-    """Return the paths of the pages that `build` writes."""
-    ready = [entry for entry in course if entry.file]
-    stems = ["index", "notes", "glossary"]
-    stems += [Path(file).stem for file in reference_pages.FILES]
-    stems += [entry.name for entry in ready if not entry.is_lecture]
-    stems += [f"slides/{entry.name}" for entry in ready]
-    pages = [f"{folder_of(language)}{stem}.html" for language in LANGUAGES for stem in stems]
-    return [*pages, *_build_redirects(course)]
-
-
-def _build_redirects(course: Sequence[Entry]) -> dict[str, str]:
-    """Return each former path of a lesson on the site → the page that leads to the lesson."""
-    names = {entry.name for entry in course if entry.file}
-    return {
-        folder_of(language) + path: page
-        for language in LANGUAGES
-        for path, page in redirects.pages(names, language).items()
-    }
-
-
 def _write_redirects(folder: Path, course: Sequence[Entry], record: Record) -> list[str]:
     """Write the pages at the former addresses of lessons, and return their paths."""
-    pages = _build_redirects(course)
+    pages = build_redirects(course)
     key = key_of(Path(), list(pages))
     if record.remarks(FORMER, key) is None:
         for path, page in pages.items():
@@ -354,20 +239,6 @@ def publish(page: str, site: Path, path: str, *, about: str, host: Host) -> list
     (site / path).parent.mkdir(parents=True, exist_ok=True)
     write_whole(site / path, page)
     return [path, *paths]
-
-
-def folder_of(language: str) -> str:
-    """Return the prefix of all paths in a language.
-
-    >>> folder_of("zh"), folder_of("en")
-    ('zh/', '')
-    """
-    return "" if place(language) == "." else f"{place(language)}/"
-
-
-def place(language: str) -> str:
-    """Return the folder of a language: English in the top folder, Chinese in `zh`."""
-    return "zh" if language == "zh" else "."
 
 
 def _run_tasks(tasks: Sequence[Task], jobs: int | None) -> Iterable[Written]:

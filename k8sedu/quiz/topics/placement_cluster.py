@@ -82,11 +82,7 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     """Return a cluster with random names, requests and priorities."""
     web_cpu = random.randint(1, 3)
     top_priority = random.randrange(200, 700, 100)
-    priorities = sorted(random.sample(range(10, 200, 10), 7))
-    requests = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
-    if not is_legacy and requests in PAIRS and random.choice((True, False)):
-        # The idle node trades priorities with the other node with two victims, and so wins.
-        priorities = [priorities[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
+    priorities, requests = _sample_victims(random, is_legacy=is_legacy)
     # None, one or both of these priorities are below all those on the node that wins.
     middle = priorities[2] - 5
     low_pairs = ((5, 0), (5, middle), (middle, middle))
@@ -125,7 +121,7 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         busy = make_host(busy_cpu, busy_cpu - web_cpu + 1, web_cpu + 2, busy_pods, top_priority)
         large = make_host(large_cpu, random.randint(14, 18), web_cpu + 3, large_pods, top_priority)
     else:
-        # The busy node gets `web_cpu`, so none, one or two of the other nodes are smaller.
+        # The busy node gets `web`, so none, one or two of the other nodes are smaller.
         smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
         cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
         idle = make_host(cpu, random.randint(2, cpu // 3), web_cpu - 1, idle_pods, priorities[6])
@@ -149,6 +145,20 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         busy=busy,
         large=large,
     )
+
+
+def _sample_victims(random: Random, *, is_legacy: bool) -> tuple[list[int], tuple[int, ...]]:
+    """Return seven priorities, and the requests of the idle node's three lowest Pods.
+
+    The idle node gets the priorities at indexes 0, 2, 5 and 6, the node with two victims those at
+    1 and 3, and the node with a single victim the one at 4.
+    """
+    priorities = sorted(random.sample(range(10, 200, 10), 7))
+    requests = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
+    if not is_legacy and requests in PAIRS and random.choice((True, False)):
+        # The idle node trades priorities with the other node with two victims, and so wins.
+        priorities = [priorities[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
+    return priorities, requests
 
 
 def cluster_of(hosts: Iterable[Host]) -> Cluster:

@@ -18,9 +18,9 @@ from k8sedu.markup.browser import PATIENCE_MS, chromium
 from k8sedu.markup.notebook import NotebookError
 from k8sedu.outputs.kinds import PAGE
 from k8sedu.publishing.website import build as site
-from k8sedu.publishing.website import online
-from k8sedu.publishing.website.build import Entry
+from k8sedu.publishing.website import online, outline
 from k8sedu.publishing.website.hosting import NOWHERE
+from k8sedu.publishing.website.outline import Entry
 from k8sedu.web.live import bundle
 
 COURSE = [
@@ -206,7 +206,7 @@ def build_and_visit(tmp_path: Path) -> None:
         address=address,
         told=lambda done, _: finished.append(done),
     )
-    assert finished == [2 * sum(1 for entry in site.entries() if entry.file)]
+    assert finished == [2 * sum(1 for entry in outline.entries() if entry.file)]
 
 
 def test_both_languages_are_complete(built: Path) -> None:
@@ -300,7 +300,7 @@ def test_former_addresses_lead_to_the_new_pages(tmp_path: Path, browser: Any) ->
         course = [Entry(name[:2], name, Words("Write", "写"), f"{name}.ipynb")]
         site.build(home, folder, course=course, jobs=1, measured=False, address="https://a.example")
     written = {path.relative_to(folder).as_posix() for path in folder.rglob("*.html")}
-    assert written == set(site.pages_of(course))
+    assert written == set(outline.pages_of(course))
     assert "34_" not in (folder / "sitemap.xml").read_text(encoding="utf-8")
     assert PAGE.has_form((folder / "34_write_raft.html").read_bytes())
     with browser.new_page() as page:
@@ -311,7 +311,7 @@ def test_former_addresses_lead_to_the_new_pages(tmp_path: Path, browser: Any) ->
 
 def test_a_selection_has_no_broken_link(tmp_path: Path) -> None:
     """A link to a lesson that is left out becomes text; the contents list only the selection."""
-    course = site.selected(["lease", "1"])
+    course = outline.selected(["lease", "1"])
     for entry in course:
         for part in ("", "zh"):
             words = "# A\n\n[left out](./02_raft_log.ipynb) [there](./10_lease.ipynb)"
@@ -329,18 +329,20 @@ def test_a_selection_has_no_broken_link(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("words", "following"), [("0-53", "07"), ("core", "07"), ("1-7", "02")])
 def test_the_arrows_follow_the_core_path(words: str, following: str) -> None:
     """A site that has only a part of that path follows the numbers."""
-    around = site.surroundings(site.selected(["1"])[0], site.selected([words]), "en", {})
+    around = site.surroundings(outline.selected(["1"])[0], outline.selected([words]), "en", {})
     assert re.findall(r'href="(\d+)[^<]*→', around.bottom) == [following]
 
 
 def test_the_core_path_begins_with_the_journey() -> None:
     """A site of the core path has the map, too."""
-    assert 'href="00_map.html#shop"' in site.contents(site.selected(["core"]), "en", is_live=False)
+    assert 'href="00_map.html#shop"' in site.contents(
+        outline.selected(["core"]), "en", is_live=False
+    )
 
 
 def test_a_part_selects_its_lessons() -> None:
     """A lesson that is selected twice is built once."""
-    assert site.selected(["etcd", "10_lease.ipynb"]) == site.selected(["7-12"])
+    assert outline.selected(["etcd", "10_lease.ipynb"]) == outline.selected(["7-12"])
 
 
 @pytest.mark.parametrize(
@@ -349,12 +351,12 @@ def test_a_part_selects_its_lessons() -> None:
 def test_an_unknown_lesson_is_an_error(word: str, end: str) -> None:
     """The error suggests a name, or says what a selection looks like."""
     with pytest.raises(LookupError, match=f"no lesson '{word}'.*{end}"):
-        site.selected([word])
+        outline.selected([word])
 
 
 def test_the_real_course_is_the_syllabus() -> None:
     """The site's contents are the lessons in the syllabus and the finished lectures."""
-    entries = site.entries()
+    entries = outline.entries()
     assert [entry.title for entry in entries if not entry.is_lecture] == [
         lesson.title for lesson in LESSONS if lesson.ready
     ]

@@ -99,8 +99,10 @@ def test_an_unknown_service_is_refused() -> None:
 def test_connections_to_both_addresses_are_counted(walks: dict[str, Walk]) -> None:
     """Each Pod shows how many connections reached it from inside, and how many from outside."""
     node = services.cluster().node("node-1")
-    inside = services._asked(node, "10.244.1.2", ("10.96.12.7", 80), 20, seed=1)
-    outside = services._asked(node, "203.0.113.9", (node.settings.node_ip, 30080), 10, seed=2)
+    inside = services._route_connections(node, "10.244.1.2", ("10.96.12.7", 80), 20, seed=1)
+    outside = services._route_connections(
+        node, "203.0.113.9", (node.settings.node_ip, 30080), 10, seed=2
+    )
     texts = said(Frame(0, "", "", balancing_scene(inside, outside, node)))
     for origin, own in (("client", inside), ("outside", outside)):
         assert texts[f"{origin}/sent"] == f"{len(own)} sent"
