@@ -41,18 +41,21 @@ def decode(film: Mapping[str, Json]) -> Document:
     decoder = _Decoder(film)
     text = decoder.text
     lecture = film.get("lecture")
+    marks = tuple(Mark(time_us, icon, text(label)) for time_us, icon, label in film["marks"])
+    jumps = tuple(Jump(text(label), tuple(steps)) for label, steps, *_ in film["jumps"])
+    lecture_film = decode(lecture | {"defaults": film["defaults"]}) if lecture else None
     return Document(
         title=text(film["title"]),
         frames=tuple(decoder.frames()),
-        marks=tuple(Mark(time_us, icon, text(label)) for time_us, icon, label in film["marks"]),
-        jumps=tuple(Jump(text(label), tuple(steps)) for label, steps, *_ in film["jumps"]),
+        marks=marks,
+        jumps=jumps,
         pace=film["pace"],
         is_walkthrough="is_walkthrough" in film,
         slowdown=film["slowdown"],
         end_us=film["end_us"],
         language=film["language"],
         theme=film["theme"],
-        lecture=decode(lecture | {"defaults": film["defaults"]}) if lecture else None,
+        lecture=lecture_film,
     )
 
 
@@ -61,7 +64,7 @@ class _Decoder:
 
     def __init__(self, film: Mapping[str, Json]) -> None:
         self.film = film
-        self.written: dict[int, dict[str, Json]] = {}
+        self.encoded_shapes: dict[int, dict[str, Json]] = {}
         self.shapes: dict[int, Shape] = {}
         """The current shapes by row; a group is still empty here."""
         self.description: Description = ()
@@ -74,10 +77,11 @@ class _Decoder:
         return Words(*self.film["words"][value]) if isinstance(value, int) else value
 
     def frames(self) -> Iterator[Frame]:
+        """Yield the frames. The module `encoding` explains the one-letter keys of a step."""
         said: dict[str, Json] = {}
         for step in self.film["frames"]:
             for row in step.get("x", ()):
-                del self.written[row], self.shapes[row]
+                del self.encoded_shapes[row], self.shapes[row]
             for row, change in step.get("s", {}).items():
                 self._change(int(row), change)
             if "e" in step or "r" in step:  # the first frame of a patch inherits no rows
@@ -94,14 +98,16 @@ class _Decoder:
             )
 
     def _change(self, row: int, change: dict[str, Json]) -> None:
-        old = self.film["defaults"][change["kind"]] if "kind" in change else self.written[row]
+        # Only a shape that is encoded in full has a kind.
+        is_new = "kind" in change
+        old = self.film["defaults"][change["kind"]] if is_new else self.encoded_shapes[row]
         now = old | change
         if isinstance(changed := change.get("details"), dict):
             now["details"] = [
                 [label, changed.get(str(number), value)]
                 for number, (label, value) in enumerate(old["details"])
             ]
-        self.written[row] = now
+        self.encoded_shapes[row] = now
         fields = {name: self._field(name, now[name]) for name in now.keys() - NOT_FIELDS}
         if now["kind"] == "group":
             fields["shapes"] = ()
@@ -119,9 +125,10 @@ class _Decoder:
 
     def _scene(self, said: Mapping[str, Json]) -> Scene:
         inside: defaultdict[int | str, list[int]] = defaultdict(list)
-        for row in sorted(self.written):
-            written = self.written[row]
-            inside[written.get("parent", "card" if written.get("card") else "stage")].append(row)
+        for row in sorted(self.encoded_shapes):
+            written = self.encoded_shapes[row]
+            root = "card" if written.get("card") else "stage"
+            inside[written.get("parent", root)].append(row)
 
         def contents(home: int | str) -> Iterator[Shape]:
             for row in inside[home]:
@@ -131,6 +138,8 @@ class _Decoder:
                 yield shape
 
         width, height, card_width, card_height = self.film["paper"]
+        axis = TimeAxis(*said["w"]) if said.get("w") else None
+        viewport = Box(*said["v"]) if said.get("v") else None
         return Scene(
             shapes=tuple(contents("stage")),
             card=tuple(contents("card")),
@@ -143,9 +152,9 @@ class _Decoder:
             height=height,
             card_width=card_width,
             card_height=card_height,
-            axis=TimeAxis(*said["w"]) if said.get("w") else None,
+            axis=axis,
             stages=tuple(map(self.text, said.get("n", ()))),
             stage=said.get("i", 0),
-            viewport=Box(*said["v"]) if said.get("v") else None,
+            viewport=viewport,
             description=self.description,
         )

@@ -48,14 +48,16 @@ def page_of(film: Document, player: str, *, title: bool = True, caption: bool = 
     if film.theme == "auto":
         dark = f"[data-plays] body {{ background: {PAPER['dark']['paper']} }}"
         paper += f"\n@media (prefers-color-scheme: dark) {{ {dark} }}"
-    hidden = " data-untitled" * (not title) + " data-uncaptioned" * (not caption)
-    return (
-        f'<!doctype html>\n<html lang="{language_tag(code)}"{hidden}>\n'
+    hidden = "" if title else " data-untitled"
+    if not caption:
+        hidden += " data-uncaptioned"
+    head = (
         '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width">'
         f"<title>{escape(name)}</title>\n<style>\n{STYLE}\n{paper}\n</style>\n"
-        f"<script>{frame_script()}</script></head>\n<body>\n{player}\n"
-        f'<div class="k8sedu-still">{picture}</div>\n</body>\n</html>\n'
+        f"<script>{frame_script()}</script></head>"
     )
+    body = f'<body>\n{player}\n<div class="k8sedu-still">{picture}</div>\n</body>'
+    return f'<!doctype html>\n<html lang="{language_tag(code)}"{hidden}>\n{head}\n{body}\n</html>\n'
 
 
 def page_part(

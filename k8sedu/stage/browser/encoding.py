@@ -7,7 +7,8 @@ a string in two languages as a row of a table. `js/film.js` decodes it.
 Shapes are identified by numbers, the positions of their ids in `ids`. This is also their drawing
 order, which agrees with the order in each scene, including shapes that appear later.
 
-Left out: decoding in Python. Create the document again from its trace instead.
+The keys of a frame are t (time), k (kind), a (actor), c (caption), e (description), p (panels),
+s (new and changed shapes), x (removed shapes), r (reset), and those of `Encoder.sayings`.
 """
 
 from __future__ import annotations
@@ -190,24 +191,8 @@ class Encoder:
             "until": document.until,
             "notice": self.text(document.notice),
             "lasts_s": document.lasts_s,
-            "bands": [
-                [*band[:2], self.text(band.text), canonical(band.role), band.faint]
-                for band in document.bands
-            ],
-            "marks": [
-                [mark.time_us, self.icon(mark.icon), self.text(mark.label)]
-                for mark in document.marks
-            ],
-            "jumps": [
-                [self.text(jump.label), list(jump.steps), self.text(jump.short or jump.label)]
-                for jump in document.jumps
-            ],
-            "legend": [self.legend(entry._asdict()) for entry in document.legend],
-            "menus": {
-                name: [[action.name, self.text(action.label)] for action in menu]
-                for name, menu in document.menus.items()
-            },
-            "controls": [self.control(control) for control in document.controls],
+            **self._encode_timeline(document),
+            **self._encode_interface(document),
             "frames": steps,
             "has_phone": document.phone is not None,
         }
@@ -229,6 +214,29 @@ class Encoder:
             "panels": [_panel(panel) for panel in self.panels],
         }
 
+    def _encode_timeline(self, document: Document) -> dict[str, Json]:
+        bands = [
+            [*band[:2], self.text(band.text), canonical(band.role), band.faint]
+            for band in document.bands
+        ]
+        marks = [
+            [mark.time_us, self.icon(mark.icon), self.text(mark.label)] for mark in document.marks
+        ]
+        jumps = [
+            [self.text(jump.label), list(jump.steps), self.text(jump.short or jump.label)]
+            for jump in document.jumps
+        ]
+        return {"bands": bands, "marks": marks, "jumps": jumps}
+
+    def _encode_interface(self, document: Document) -> dict[str, Json]:
+        legend = [self.legend(entry._asdict()) for entry in document.legend]
+        menus = {
+            name: [[action.name, self.text(action.label)] for action in menu]
+            for name, menu in document.menus.items()
+        }
+        controls = [self.control(control) for control in document.controls]
+        return {"legend": legend, "menus": menus, "controls": controls}
+
     def text(self, text: Text | None) -> Json:
         """Return a plain string unchanged, a pair as its row number, and a countdown as its time,
         row number and, if it is not ms, unit.
@@ -240,11 +248,8 @@ class Encoder:
                 return text.en
             return self.words.setdefault(text, self.after.words + len(self.words))
         if isinstance(text, Countdown):
-            return [
-                text.due_us,
-                self.text(text.form),
-                *([text.unit_us] if text.unit_us != 1_000 else []),
-            ]
+            unit = [text.unit_us] if text.unit_us != 1_000 else []
+            return [text.due_us, self.text(text.form), *unit]
         return text
 
     def icon(self, name: str) -> str:
@@ -281,6 +286,7 @@ class Encoder:
         panels: tuple[Panel, ...] = ()
         around = None
         for frame in frames:
+            # Scenes share their unchanged shapes, so comparing identities finds the changes.
             now = _by_identity(frame.scene)
             left = [self._parts[key] for key in filterfalse(now.__contains__, shown)]
             added = [self.flat(key, now[key]) for key in filterfalse(shown.__contains__, now)]
@@ -395,6 +401,7 @@ class Encoder:
         names, usual, read = _layout_of(kind)
         values = read(shape)
         written: dict[str, Json] = {"kind": kind}
+        # Most fields hold the default object itself, and `compress` skips them quickly.
         for place in compress(count(), map(is_not, values, usual)):
             value = values[place]
             if value == usual[place]:
@@ -431,13 +438,14 @@ class Encoder:
 
 def _with_controls(short: Document, whole: Document) -> Document:
     """Return the short film with the controls of the whole one, so that a laboratory also works on
-    a telephone and in full screen.
+    a phone and in full screen.
     """
     if not whole.controls:
         return short
-    start = (
-        None if whole.start is None else short.step_at(whole.frames[: whole.start + 1][-1].time_us)
-    )
+    start = None
+    if whole.start is not None:
+        start_frame = whole.frames[: whole.start + 1][-1]  # the last frame, if start is beyond it
+        start = short.step_at(start_frame.time_us)
     return replace(
         short, controls=whole.controls, source=whole.source, start=start, plays=whole.plays
     )
@@ -446,12 +454,15 @@ def _with_controls(short: Document, whole: Document) -> Document:
 def _panel(panel: Panel) -> list[Json]:
     """Return an encoded panel without the default values at its end."""
     boxes = [box and [short(number) for number in box] for box in (panel.source, panel.target)]
-    return [*boxes, list(panel.ids), panel.lines][: 4 if panel.lines > 1 else 2 + bool(panel.ids)]
+    if panel.lines > 1:
+        return [*boxes, list(panel.ids), panel.lines]
+    return [*boxes, list(panel.ids)] if panel.ids else boxes
 
 
 def _handle(handle: Handle) -> list[Json]:
     stops = [[short(x), value] for x, value in handle.stops]
-    return [handle.shape, handle.control, stops, handle.value, *filter(None, [handle.unit])]
+    unit = [handle.unit] if handle.unit else []
+    return [handle.shape, handle.control, stops, handle.value, *unit]
 
 
 def _by_identity(scene: Scene) -> dict[int, Shape]:
@@ -486,7 +497,8 @@ def arranged(scenes: Iterable[Scene]) -> list[str]:
             part = parts[place]
             for shape in walk((part,)) if type(part) is Group else (part,):
                 if shape.id not in following:
-                    following[shape.id], following[before] = following[before], shape.id
+                    following[shape.id] = following[before]
+                    following[before] = shape.id
                 before = shape.id
             seen[id(part)] = part, before or ""
     order: list[str] = []
@@ -540,7 +552,7 @@ class _Layout(NamedTuple):
     """The encoded fields of a kind of shape: their names and defaults, and how to read them."""
 
     names: tuple[str, ...]
-    usual: tuple[Json, ...]
+    defaults: tuple[Json, ...]
     read: Callable[[Shape], tuple[Json, ...]]
 
 

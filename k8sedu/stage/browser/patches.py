@@ -84,25 +84,24 @@ def next_film(
     return Encoded(film, json, before.sizes[:kept] + encoder.sizes, phone), patch
 
 
-def _stops(last_kept: list[int], film: Document, kept: int) -> list[list[int]]:
-    """Return the timing from the last kept frame on, whose way to the next frame has changed."""
-    first = kept - 1
+def _stops(last_kept: list[int], film: Document, kept_count: int) -> list[list[int]]:
+    """Return the timing from the last kept frame on, whose transition to the next has changed."""
+    first = kept_count - 1
     frames = film.frames[first:]
     jumps = tuple(
         jump._replace(steps=tuple(step - first for step in jump.steps if step >= first))
         for jump in film.jumps
     )
     timing = stops(replace(film, frames=frames, jumps=jumps, phone=None))
-    return [[last_kept[0], timing[0].move_ms], *(list(stop) for stop in timing[1:])]
+    read_ms = last_kept[0]
+    return [[read_ms, timing[0].move_ms], *(list(stop) for stop in timing[1:])]
 
 
 def _patched(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Json]:
     kept = patch["kept"]
     rest = patch["rest"]
-    return {
-        **rest,
-        **{name: json[name][: patch["tables"][name]] + rest[name] for name in TABLES},
-        "frames": json["frames"][:kept] + rest["frames"],
-        "stops": json["stops"][: kept - 1] + rest["stops"],
-        "icons": json["icons"] | rest["icons"],
-    }
+    tables = {name: json[name][: patch["tables"][name]] + rest[name] for name in TABLES}
+    frames = json["frames"][:kept] + rest["frames"]
+    timing = json["stops"][: kept - 1] + rest["stops"]
+    icons = json["icons"] | rest["icons"]
+    return {**rest, **tables, "frames": frames, "stops": timing, "icons": icons}

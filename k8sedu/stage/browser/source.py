@@ -18,25 +18,44 @@ from importlib.resources import files
 from k8sedu.stage.scenes.theme import PALETTE, PAPER, Theme, colour, grey_of, roles
 
 MODULES = (
-    *(
-        "film",
-        "clock",
-        "extent",
-        "squeeze",
-        "headline",
-        "paint",
-        "words",
-        "parts",
-        "boxes",
-        "closeups",
-        "details",
-        "description",
-    ),
-    *("chapters", "scrubber", "transport", "curtain", "pointing", "handles", "fields", "terminal"),
+    "film",
+    "clock",
+    "extent",
+    "squeeze",
+    "headline",
+    "paint",
+    "words",
+    "parts",
+    "boxes",
+    "closeups",
+    "details",
+    "description",
+    "chapters",
+    "scrubber",
+    "transport",
+    "curtain",
+    "pointing",
+    "handles",
+    "fields",
+    "terminal",
     "cardparts",
     "keysteps",
-    *("task", "column", "patches", "kernel", "keys", "camera", "fold", "slim", "panels"),
-    *("telephone", "zoom", "layout", "spotlight", "together", "arrival", "player"),
+    "task",
+    "column",
+    "patches",
+    "kernel",
+    "keys",
+    "camera",
+    "fold",
+    "slim",
+    "panels",
+    "telephone",
+    "zoom",
+    "layout",
+    "spotlight",
+    "together",
+    "arrival",
+    "player",
 )
 LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
 WIDGET_PARTS = ("stall", "stretches")
@@ -136,13 +155,14 @@ def _variables(theme: Theme) -> str:
         for role in roles()
         if role.removeprefix("tint:") in PALETTE
     )
-    return (
-        f'.player[data-theme="{theme}"]{{{";".join(lines)}}}.player[data-theme="{theme}"]'
-        f" .dim{{{';'.join(dim)}}}"
-    )
+    selector = f'.player[data-theme="{theme}"]'
+    colors = ";".join(lines)
+    grays = ";".join(dim)
+    return f"{selector}{{{colors}}}{selector} .dim{{{grays}}}"
 
 
 def _slim(text: str) -> str:
+    """Remove comments, indentation and blank lines."""
     untyped = re.sub(r"/\*\*\s.*?\*/", "", text, flags=re.DOTALL)
     lines = (LAST_COMMENT.sub("", line).strip() for line in untyped.splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("//"))

@@ -34,9 +34,10 @@ def encode_key_steps(film: Document, *, with_phone: bool) -> Encoded:
         start=None if film.start is None else steps.index(film.start),
     )
     reads_ms, moves_ms = zip(*estimate_stops(film), strict=True)
+    times_us = [film.time_of(step) for step in range(len(film.frames))]
     outline = {
         "key_steps": steps,
-        "times": [film.time_of(step) for step in range(len(film.frames))],
+        "times": times_us,
         "reads": reads_ms,
         "moves": moves_ms,
         "jumps": [[both(jump.label), jump.steps] for jump in film.jumps],

@@ -25,7 +25,9 @@ SPACES = (
     ' xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main"'
     ' xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"'
 )
-SANS, CODE, CHINESE = "Arial", "Consolas", "Microsoft YaHei"
+SANS = "Arial"
+CODE = "Consolas"
+CHINESE = "Microsoft YaHei"
 """Fonts that PowerPoint has on Windows and macOS."""
 NATURAL_LEADING = 1.2
 """The distance between PowerPoint's lines at single spacing, in font sizes."""
@@ -223,11 +225,10 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
         f' bIns="{above}" anchor="{text.anchor}"><a:noAutofit/></a:bodyPr><a:lstStyle/>'
         f"{paragraphs}</p:txBody>"
     )
-    return (
-        f"<p:sp><p:nvSpPr>{who}{role}</p:nvSpPr><p:spPr><a:xfrm>{placed(text.box)}</a:xfrm>"
-        f'{rectangle(text.box, text.radius)}{solid(text.fill)}<a:ln w="{emu(1.5)}">'
-        f"{solid(text.stroke)}</a:ln></p:spPr>{body if paragraphs else ''}</p:sp>"
-    )
+    geometry = f"<a:xfrm>{placed(text.box)}</a:xfrm>{rectangle(text.box, text.radius)}"
+    outline = f'<a:ln w="{emu(1.5)}">{solid(text.stroke)}</a:ln>'
+    properties = f"<p:spPr>{geometry}{solid(text.fill)}{outline}</p:spPr>"
+    return f"<p:sp><p:nvSpPr>{who}{role}</p:nvSpPr>{properties}{body if paragraphs else ''}</p:sp>"
 
 
 def _fill_placeholder(number: int, text: TextBox, own: Placeholder, link: Link) -> str:
@@ -267,11 +268,9 @@ def _placeholder_shape(who: str, own: Placeholder, place: str, body: str) -> str
 def _paragraph(paragraph: Paragraph, link: Link, opacity: float = 1, *, size: float = 16) -> str:
     runs = "".join(_run(run, link, opacity) for run in paragraph.runs)
     last = paragraph.runs[-1].size if paragraph.runs else size
-    return (
-        f'<a:p><a:pPr{_indents(paragraph)} lvl="{min(paragraph.level, 8)}"'
-        f' algn="{paragraph.align}">{_spacing(paragraph)}{_marker(paragraph)}</a:pPr>'
-        f'{runs}<a:endParaRPr sz="{_points(last)}"/></a:p>'
-    )
+    attributes = f'{_indents(paragraph)} lvl="{min(paragraph.level, 8)}" algn="{paragraph.align}"'
+    properties = f"<a:pPr{attributes}>{_spacing(paragraph)}{_marker(paragraph)}</a:pPr>"
+    return f'<a:p>{properties}{runs}<a:endParaRPr sz="{_points(last)}"/></a:p>'
 
 
 def _indents(paragraph: Paragraph) -> str:
@@ -305,33 +304,57 @@ def _points(size: float) -> int:
 
 def _run(run: Run, link: Link, opacity: float, own: Placeholder | None = None) -> str:
     """Return a run. In a placeholder, it names only what differs from plain text."""
-    ink = "" if own else '<a:solidFill><a:schemeClr val="tx1"/></a:solidFill>'
-    marked = f'<a:highlight><a:srgbClr val="{(run.highlight or "#")[1:]}"/></a:highlight>'
-    has_own_size = own is not None and abs(run.size - own.size) < 0.5
-    style = "".join(
-        (
-            f'<a:rPr lang="{"zh-CN" if HAN.search(run.text) else "en-US"}"',
-            "" if has_own_size else f' sz="{_points(run.size)}"',
-            f' b="{run.is_bold:d}"' if run.is_bold or not own else "",
-            f' i="{run.is_italic:d}"' if run.is_italic or not own else "",
-            ' u="sng"' if run.is_underlined else "",
-            ' cap="none" spc="0"' if run.is_code or not own else "",
-            ' strike="sngStrike"' if run.is_struck else "",
-            f' baseline="{run.shift * 30_000}"' if run.shift else "",
-            ' noProof="1">' if run.is_code else ">",
-            solid(run.color, opacity) if run.color else ink,
-            marked if run.highlight else "",
-            # A program that lacks the font looks for one of the same pitch.
-            f'<a:latin typeface="{CODE}" pitchFamily="49"/>' if run.is_code else "",
-            "" if run.is_code or own else f'<a:latin typeface="{escape(run.font)}"/>',
-            f'<a:ea typeface="{CHINESE}"/>' if run.font == SANS and not own else "",
-            f'<a:hlinkClick r:id="{link(run.link)}"/>' if run.link else "",
-            "</a:rPr>",
-        )
-    )
+    attributes = _write_run_attributes(run, own)
+    children = _write_run_colors(run, opacity, own) + _write_run_fonts(run, own)
+    if run.link:
+        children += f'<a:hlinkClick r:id="{link(run.link)}"/>'
+    style = f"<a:rPr{attributes}>{children}</a:rPr>"
     lines = (escape(writable(line)) for line in run.text.split("\n"))
     parts = (f"<a:r>{style}<a:t>{line}</a:t></a:r>" if line else "" for line in lines)
     return f"<a:br>{style}</a:br>".join(parts)
+
+
+def _write_run_attributes(run: Run, placeholder: Placeholder | None) -> str:
+    language = "zh-CN" if HAN.search(run.text) else "en-US"
+    attributes = f' lang="{language}"'
+    inherits_size = placeholder is not None and abs(run.size - placeholder.size) < 0.5
+    if not inherits_size:
+        attributes += f' sz="{_points(run.size)}"'
+    if run.is_bold or not placeholder:
+        attributes += f' b="{run.is_bold:d}"'
+    if run.is_italic or not placeholder:
+        attributes += f' i="{run.is_italic:d}"'
+    if run.is_underlined:
+        attributes += ' u="sng"'
+    if run.is_code or not placeholder:
+        attributes += ' cap="none" spc="0"'
+    if run.is_struck:
+        attributes += ' strike="sngStrike"'
+    if run.shift:
+        attributes += f' baseline="{run.shift * 30_000}"'
+    if run.is_code:
+        attributes += ' noProof="1"'
+    return attributes
+
+
+def _write_run_colors(run: Run, opacity: float, placeholder: Placeholder | None) -> str:
+    default_fill = "" if placeholder else '<a:solidFill><a:schemeClr val="tx1"/></a:solidFill>'
+    colors = solid(run.color, opacity) if run.color else default_fill
+    if run.highlight:
+        colors += f'<a:highlight><a:srgbClr val="{run.highlight[1:]}"/></a:highlight>'
+    return colors
+
+
+def _write_run_fonts(run: Run, placeholder: Placeholder | None) -> str:
+    fonts = ""
+    if run.is_code:
+        # A program that lacks the font looks for one of the same pitch.
+        fonts = f'<a:latin typeface="{CODE}" pitchFamily="49"/>'
+    elif not placeholder:
+        fonts = f'<a:latin typeface="{escape(run.font)}"/>'
+    if run.font == SANS and not placeholder:
+        fonts += f'<a:ea typeface="{CHINESE}"/>'
+    return fonts
 
 
 def table(number: int, content: Table, link: Link) -> str:
@@ -348,14 +371,16 @@ def table(number: int, content: Table, link: Link) -> str:
                 is_first = (row, column) == (rows.start, columns.start)
                 grid[row][column] = _cell(cell if is_first else None, spans, link)
     widths = "".join(f'<a:gridCol w="{emu(right - left)}"/>' for left, right in pairwise(xs))
+    heights = [emu(bottom - top) for top, bottom in pairwise(ys)]
     body = "".join(
-        f'<a:tr h="{emu(bottom - top)}">{"".join(cells)}</a:tr>'
-        for (top, bottom), cells in zip(pairwise(ys), grid, strict=True)
+        f'<a:tr h="{height}">{"".join(cells)}</a:tr>'
+        for height, cells in zip(heights, grid, strict=True)
     )
+    bounds = Box(xs[0], ys[0], xs[-1] - xs[0], ys[-1] - ys[0])
     return (
         f"<p:graphicFrame><p:nvGraphicFramePr>{identity(number, content.name)}"
         "<p:cNvGraphicFramePr/><p:nvPr/></p:nvGraphicFramePr>"
-        f"<p:xfrm>{placed(Box(xs[0], ys[0], xs[-1] - xs[0], ys[-1] - ys[0]))}</p:xfrm><a:graphic>"
+        f"<p:xfrm>{placed(bounds)}</p:xfrm><a:graphic>"
         '<a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/table"><a:tbl>'
         f'<a:tblPr firstRow="{content.has_header:d}"><a:tableStyleId>{PLAIN_TABLE}</a:tableStyleId>'
         f"</a:tblPr><a:tblGrid>{widths}</a:tblGrid>{body}</a:tbl></a:graphicData></a:graphic>"
@@ -370,20 +395,19 @@ def _edges(spans: Sequence[tuple[float, float]]) -> list[float]:
 
 
 def _spanned(edges: Sequence[float], start: float, length: float) -> range:
+    """Return the indexes of the rows or columns that a cell covers."""
     first = edges.index(round(start))
-    return range(first, max(first + 1, sum(edge < start + length - 1 for edge in edges[:-1])))
+    stop = sum(edge < start + length - 1 for edge in edges[:-1])
+    return range(first, max(first + 1, stop))
 
 
 def _spans(row: int, column: int, rows: int, columns: int) -> str:
     """Return the attributes of one place in a cell that spans several rows or columns."""
-    return "".join(
-        (
-            f' rowSpan="{rows}"' if rows > 1 and not row else "",
-            f' gridSpan="{columns}"' if columns > 1 and not column else "",
-            ' hMerge="1"' if column else "",
-            ' vMerge="1"' if row else "",
-        )
-    )
+    row_span = f' rowSpan="{rows}"' if rows > 1 and not row else ""
+    column_span = f' gridSpan="{columns}"' if columns > 1 and not column else ""
+    merge_left = ' hMerge="1"' if column else ""
+    merge_up = ' vMerge="1"' if row else ""
+    return row_span + column_span + merge_left + merge_up
 
 
 def _cell(cell: Cell | None, spans: str, link: Link) -> str:
@@ -392,9 +416,9 @@ def _cell(cell: Cell | None, spans: str, link: Link) -> str:
     # No margin where the text ends, so that a slightly larger font does not stretch the row.
     right = 0 if cell.paragraph.align == "l" else side
     rule = f'<a:lnB w="{emu(1)}">{solid(cell.rule)}</a:lnB>' if cell.rule else ""
+    paragraph = _paragraph(cell.paragraph, link, size=cell.size)
+    margins = f'marL="{side}" marR="{right}" marT="{above}" marB="0"'
     return (
-        f"<a:tc{spans}><a:txBody><a:bodyPr/><a:lstStyle/>"
-        f"{_paragraph(cell.paragraph, link, size=cell.size)}</a:txBody>"
-        f'<a:tcPr marL="{side}" marR="{right}" marT="{above}" marB="0">{rule}'
-        f"{solid(cell.fill)}</a:tcPr></a:tc>"
+        f"<a:tc{spans}><a:txBody><a:bodyPr/><a:lstStyle/>{paragraph}</a:txBody>"
+        f"<a:tcPr {margins}>{rule}{solid(cell.fill)}</a:tcPr></a:tc>"
     )

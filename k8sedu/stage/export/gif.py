@@ -24,7 +24,8 @@ PER_SECOND = 20
 """A GIF counts in hundredths of a second, so this must divide 100."""
 UNCHANGED = 255
 """The transparent index, through which the picture before shows."""
-MOST_OF_MARKS, MOST_OF_AREAS = 112, 48
+MOST_OF_MARKS = 112
+MOST_OF_AREAS = 48
 """How many colors are exact. The others are for smooth edges and for shapes that fade."""
 SAMPLES = 8
 TRAILER = b";"
@@ -42,6 +43,7 @@ def _blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
     palette = _Palette(pages)
     before = None
     for marks, ticks in playback.shots(PER_SECOND):
+        # View the four bytes of each RGBA pixel as one integer.
         colours = np.asarray(picture(marks, size, zoom)).view("<u4")[..., 0]
         changed = np.ones(colours.shape, bool) if before is None else colours != before
         left, top, right, bottom = Image.fromarray(changed).getbbox() or (0, 0, 1, 1)
@@ -60,7 +62,8 @@ def _blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
 def _samples(pages: Pages) -> Image.Image:
     """Return small pictures of some pages, one above the other."""
     size = pixels_of((pages.width, pages.height), WIDTH // 2)
-    steps = pages.steps[:: -(len(pages) // SAMPLES + 1)]
+    stride = len(pages) // SAMPLES + 1
+    steps = pages.steps[::-stride]  # backward, so that the last page is always included
     pictures = [picture(pages.marks(step), size, size[0] / pages.width) for step in steps]
     return Image.fromarray(np.vstack([np.asarray(each) for each in pictures])).convert("RGB")
 
@@ -93,6 +96,7 @@ class _Palette:
         pixels = (colours[changed] & 0xFFFFFF).astype("<u4")
         new = np.unique(pixels[self._index_of[pixels] == UNCHANGED])
         channels = new.view(np.uint8).reshape(-1, 4)[:, :3].astype(np.int32)
+        # |a - b|² = a² - 2ab + b², and the pixel's own square does not affect which is nearest.
         distances = (self._table**2).sum(axis=1) - 2 * channels @ self._table.T
         self._index_of[new] = distances.argmin(axis=1)
         indices = np.full(colours.shape, UNCHANGED, np.uint8)

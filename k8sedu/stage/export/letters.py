@@ -59,7 +59,7 @@ def letters_of(run: Run) -> Letters:
     True
     """
     font = font_of(run, EM)
-    text = "".join(max(letter, " ") for letter in run.text)
+    text = "".join(max(letter, " ") for letter in run.text)  # control characters become spaces
     directions = (way for way in map(unicodedata.bidirectional, text) if way in ("L", "R", "AL"))
     if next(directions, "L") != "L":
         # The line must run from left to right, or the bar would come before Arabic or Hebrew.

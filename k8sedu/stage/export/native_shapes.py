@@ -74,11 +74,12 @@ def shape(number: int, drawn: Drawn) -> str:
     if not outline_of(mark).d:
         return ""
     box, geometry, flips = _geometry(drawn)
+    fill = _paint(mark.style.fill, mark.opacity)
+    outline = _line(mark.style, mark.opacity, drawn.scale)
     return (
         f"<p:sp><p:nvSpPr>{identity(number, drawn.name, is_decoration=True)}<p:cNvSpPr/>"
         f"<p:nvPr/></p:nvSpPr><p:spPr><a:xfrm{flips}>{placed(box)}</a:xfrm>{geometry}"
-        f"{_paint(mark.style.fill, mark.opacity)}{_line(mark.style, mark.opacity, drawn.scale)}"
-        "</p:spPr></p:sp>"
+        f"{fill}{outline}</p:spPr></p:sp>"
     )
 
 
@@ -108,7 +109,8 @@ def _geometry(drawn: Drawn) -> _Geometry:
             box = drawn.box(0, 0, *mark.numbers)
             return _Geometry(box, rectangle(box, mark.style.size * drawn.scale))
         case "circle" | "arc":
-            radius, sweep = (*mark.numbers, 1)[:2]
+            radius = mark.numbers[0]
+            sweep = mark.numbers[1] if len(mark.numbers) > 1 else 1  # a circle is a full turn
             box = drawn.box(-radius, -radius, 2 * radius, 2 * radius)
             end = (TOP + round(360 * DEGREE * sweep)) % (360 * DEGREE)
             arc = preset("arc", adj1=TOP, adj2=end)
@@ -116,9 +118,9 @@ def _geometry(drawn: Drawn) -> _Geometry:
         case "line":
             x1, y1, x2, y2 = mark.numbers
             box = drawn.box(min(x1, x2), min(y1, y2), abs(x2 - x1), abs(y2 - y1))
-            return _Geometry(
-                box, preset("line"), ' flipH="1"' * (x2 < x1) + ' flipV="1"' * (y2 < y1)
-            )
+            horizontal_flip = ' flipH="1"' if x2 < x1 else ""
+            vertical_flip = ' flipV="1"' if y2 < y1 else ""
+            return _Geometry(box, preset("line"), horizontal_flip + vertical_flip)
     return _freeform(drawn)
 
 
@@ -128,17 +130,16 @@ def _freeform(drawn: Drawn) -> _Geometry:
         (COMMANDS[name], [(scale * (x + shift), scale * (y + shift)) for x, y in points])
         for name, points in segments(d)
     ]
-    xs, ys = zip(*[point for _, points in parts for point in points] or [(0, 0)], strict=True)
+    all_points = [point for _, points in parts for point in points] or [(0, 0)]
+    xs, ys = zip(*all_points, strict=True)
     left = min(xs)
     top = min(ys)
     width = max(max(xs) - left, 0.1)
     height = max(max(ys) - top, 0.1)
-    commands = "".join(
-        f"<a:{name}>"
-        + "".join(f'<a:pt x="{emu(x - left)}" y="{emu(y - top)}"/>' for x, y in points)
-        + f"</a:{name}>"
-        for name, points in parts
-    )
+    commands = ""
+    for name, points in parts:
+        points_xml = "".join(f'<a:pt x="{emu(x - left)}" y="{emu(y - top)}"/>' for x, y in points)
+        commands += f"<a:{name}>{points_xml}</a:{name}>"
     return _Geometry(
         drawn.box(left, top, width, height),
         '<a:custGeom><a:avLst/><a:gdLst/><a:ahLst/><a:cxnLst/><a:rect l="0" t="0" r="r" b="b"/>'

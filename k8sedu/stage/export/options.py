@@ -134,11 +134,12 @@ def read_spans(steps: Any) -> list[tuple[int, int]]:
         return [(steps[0], steps[-1])] if _is_span(steps) else []
     spans = []
     for part in re.split("[,，]", steps):
-        match = re.fullmatch(r"([0-9]{1,9})?(-([0-9]{1,9})?)?", part.strip())
-        if match is None or not (match[1] or match[3]):
+        match = re.fullmatch(r"(?P<first>[0-9]{1,9})?(?P<to>-(?P<last>[0-9]{1,9})?)?", part.strip())
+        if match is None or not (match["first"] or match["last"]):
             return []
-        first = int(match[1] or 0)
-        spans.append((first, int(match[3] or -1) if match[2] else first))
+        first = int(match["first"] or 0)
+        last = int(match["last"] or -1) if match["to"] else first
+        spans.append((first, last))
     return spans
 
 
@@ -155,7 +156,7 @@ def options_of(choices: Choices) -> Options:
     return Options(**choices)
 
 
-def _expect(name: str, value: Any, expected: str, is_valid: bool) -> None:  # noqa: FBT001 - reads as a sentence
+def _expect(name: str, value: Any, expected: str, is_valid: bool) -> None:  # noqa: FBT001 - a check
     if not is_valid:
         raise ExportError(f"{name} is {value!r:.60}, expected {expected}")
 

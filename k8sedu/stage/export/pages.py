@@ -76,11 +76,13 @@ class Pages:
         self.paper = colour("paper", self.theme)
         scene = self.document.frames[self.first].scene
         zoom = 1.8 if scene.width > LARGE_PAPER else 1.0
-        self._margin, self._title_size, self._caption_size = 16 * zoom, 18 * zoom, 16 * zoom
+        self._margin = 16 * zoom
+        self._title_size = 18 * zoom
+        self._caption_size = 16 * zoom
         if self.document.is_walkthrough:
             self._caption_size = SENTENCE_SIZE * zoom
-        self._inner = full_width(scene)
-        self.width = self._inner + 2 * self._margin
+        self._inner_width = full_width(scene)
+        self.width = self._inner_width + 2 * self._margin
         title_rows = max(len(self._title_lines(step)) for step in self.steps)
         caption_rows = max(len(self._caption_lines(step)) for step in self.steps)
         self._top = self._margin + self._room(title_rows, self._title_size)
@@ -169,7 +171,8 @@ class Pages:
         above = paper._replace(id="#above", numbers=(self.width, self._top))
         below = paper._replace(id="#below", y=self._bottom)
         picture = (mark for mark in rest if not mark.id.startswith("#"))
-        return paper, *picture, above, below, *(mark for mark in rest if mark.id.startswith("#"))
+        texts = (mark for mark in rest if mark.id.startswith("#"))
+        return paper, *picture, above, below, *texts
 
     def plain_marks(self, step: int, time_us: float | None = None) -> tuple[Mark, ...]:
         """Return `marks` before their zoom."""
@@ -187,6 +190,7 @@ class Pages:
         return tuple(_unique(mark for mark in marks if mark.kind != "text" or mark.text.strip()))
 
     def _told(self, step: int) -> int:
+        """Return the page whose title and caption a frame shows."""
         if self.document.is_walkthrough:  # a sentence appears with the motion that leads to it
             return self.steps[bisect_left(self.steps, step)]
         return self.steps[max(bisect_right(self.steps, step) - 1, 0)]
@@ -208,13 +212,13 @@ class Pages:
 
     def _title_lines(self, step: int) -> list[str]:
         text = self._title(step) if self.options.title else ""
-        return wrap(text, self._inner / BOLD, self._title_size) if text else []
+        return wrap(text, self._inner_width / BOLD, self._title_size) if text else []
 
     def _caption_lines(self, step: int) -> list[str]:
         text = self._caption(step) if self.options.caption else ""
         bold = "".join(part for part, is_strong in strong_parts(text) if is_strong)
         wider = (BOLD - 1) * text_width(bold, self._caption_size)
-        room = max(self._inner - wider, self._inner / BOLD)
+        room = max(self._inner_width - wider, self._inner_width / BOLD)
         return balanced(wrap(text, room, self._caption_size)) if text else []
 
     def _picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
@@ -243,8 +247,11 @@ class Pages:
         clock = pen if self.document.pace == "time" else pen._replace(time_us=0)
         beside = beside_title(scene, clock)
         small = 0.75 * size
-        if headline and widest(headline[0], size, weight=600) + widest(beside, small) < self._inner:
-            at = left + self._inner, self._margin + size
+        if (
+            headline
+            and widest(headline[0], size, weight=600) + widest(beside, small) < self._inner_width
+        ):
+            at = left + self._inner_width, self._margin + size
             yield text_mark("#beside", at, beside, pen.colour("muted"), size=small, anchor="end")
         size = self._caption_size
         for row, line in enumerate(self._caption_lines(told)):

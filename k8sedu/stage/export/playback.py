@@ -52,7 +52,8 @@ class Playback:
 
     def __init__(self, pages: Pages) -> None:
         """Compute when each frame starts."""
-        self._pages, document = pages, pages.document
+        self._pages = pages
+        document = pages.document
         self._stops = list(_stops(pages))
         self._starts = [0, *accumulate(map(sum, self._stops))]
         self.length_ms = self._starts[-1]
@@ -100,26 +101,30 @@ class Playback:
         pages = self._pages
         frames = self._pages.document.frames
         glides = _Glides(self._glide_ms)
-        place = self.locate(0)
-        goal = pages.plain_marks(*place)
-        lens = _Lens(pages.zoom_at(place[0]))
+        step, time_us = self.locate(0)
+        goal = pages.plain_marks(step, time_us)
+        lens = _Lens(pages.zoom_at(step))
         for now_ms in times:
-            before = place
-            place = self.locate(now_ms)
-            if place != before:
-                goal = pages.plain_marks(*place)
-            if len({frames[step].scene.axis for step, _ in (place, before)} - {None}) > 1:
-                glides.stop()  # another window of time: nothing in it has moved there
-            elif place[0] != before[0]:
+            old_step = step
+            old_time_us = time_us
+            step, time_us = self.locate(now_ms)
+            if step != old_step or time_us != old_time_us:
+                goal = pages.plain_marks(step, time_us)
+            axes = {frames[step].scene.axis, frames[old_step].scene.axis} - {None}
+            if len(axes) > 1:
+                glides.stop()  # the axis shows another period, so no shape has really moved
+            elif step != old_step:
                 # The old frame at the new time, because a message in flight has not jumped.
-                glides.start(pages.plain_marks(before[0], place[1]), goal, now_ms)
-            marks = glides.shown(goal, now_ms)
-            zoom = lens.follow(pages.zoom_at(place[0]), now_ms)
-            yield marks if zoom == lens.goal else pages.cover_margins(marks), zoom
+                glides.start(pages.plain_marks(old_step, time_us), goal, now_ms)
+            marks = glides.interpolate(goal, now_ms)
+            zoom = lens.follow(pages.zoom_at(step), now_ms)
+            if zoom != lens.goal:
+                marks = pages.cover_margins(marks)
+            yield marks, zoom
 
 
 class _Lens:
-    """The zoom on its way to that of the current frame."""
+    """A zoom that gradually approaches that of the current frame."""
 
     def __init__(self, zoom: Zoom) -> None:
         self.goal = self._start = self._now = zoom
@@ -165,7 +170,8 @@ class _Glides:
 
     def start(self, old: tuple[Mark, ...], new: tuple[Mark, ...], now_ms: float) -> None:
         """Let every mark that differs between two frames glide from where it is shown now."""
-        before, after = ({mark.id: mark for mark in marks} for marks in (old, new))
+        before = {mark.id: mark for mark in old}
+        after = {mark.id: mark for mark in new}
         for name, mark in (before | after).items():
             was = before.get(name)
             goal = after.get(name)
@@ -179,7 +185,7 @@ class _Glides:
             pairs = zip(_values(shown), _values(leaving or mark), strict=True)
             self._glides[name] = _Glide(now_ms, tuple(a - b for a, b in pairs), leaving)
 
-    def shown(self, goal: tuple[Mark, ...], now_ms: float) -> tuple[Mark, ...]:
+    def interpolate(self, goal: tuple[Mark, ...], now_ms: float) -> tuple[Mark, ...]:
         """Return the marks as they are shown now, including those that fade out."""
         since_ms = now_ms - self._glide_ms
         self._glides = {name: it for name, it in self._glides.items() if it.start_ms > since_ms}

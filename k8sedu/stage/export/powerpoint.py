@@ -26,7 +26,9 @@ from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.text_metrics import BOLD, strong_parts, widest, wrap
 from k8sedu.stage.scenes.theme import colour
 
-SIDE, EDGE, GAP = 40, 22, 14
+SIDE = 40
+EDGE = 22
+GAP = 14
 """The margins of a slide at its sides and at its top and bottom, and the gap between its parts."""
 TITLE_SIZE = 32
 BESIDE_SIZE = 20
@@ -138,8 +140,9 @@ def _slides(pages: Pages) -> Iterator[Slide]:
             items += (
                 replace(text, is_title=is_title) for text in pictures.caption(step, foot, size)
             )
-        following = filter(None, captions[number + 1 : number + 2])
-        notes = [captions[number], *map(NEXT.in_(pages.language).format, following)]
+        notes = [captions[number]]
+        if number + 1 < len(captions) and captions[number + 1]:
+            notes.append(NEXT.in_(pages.language).format(captions[number + 1]))
         yield Slide(items, "\n".join(notes).strip(), pictures.transition if number else "none")
 
 

@@ -21,7 +21,8 @@ from k8sedu.stage.export.template import RELATED, Layout, Template, load_templat
 from k8sedu.stage.rendering.fonts import report_missing, unlisted_letters
 from k8sedu.stage.scenes.theme import Theme
 
-TITLE_ONLY, BLANK = 5, 6
+TITLE_ONLY = 5
+BLANK = 6
 """The numbers of two layouts in python-pptx's template."""
 FADE = f'<p:transition {SPACES} spd="fast"><p:fade/></p:transition>'
 MORPH = (
@@ -102,7 +103,8 @@ def fingerprint(checksums: Mapping[str, int]) -> str:
     notes, pictures or master changes the result, so a command can tell that it must keep the deck.
     """
     own = (name for name in checksums if name.startswith("ppt/") and not name.endswith(".rels"))
-    return f"k8sedu {zlib.crc32(str(sorted(checksums[name] for name in own)).encode()):08x}"
+    listing = str(sorted(checksums[name] for name in own))
+    return f"k8sedu {zlib.crc32(listing.encode()):08x}"
 
 
 def _describe(show: Any, title: str, language: str) -> None:
@@ -125,9 +127,8 @@ def _list_notes_master(show: Any) -> None:
     from pptx.oxml import parse_xml
 
     for key, relation in show.part.rels.items():
-        if relation.reltype.endswith("/notesMaster") and not show.element.xpath(
-            "p:notesMasterIdLst"
-        ):
+        is_notes_master = relation.reltype.endswith("/notesMaster")
+        if is_notes_master and not show.element.xpath("p:notesMasterIdLst"):
             listed = f'<p:notesMasterIdLst {SPACES}><p:notesMasterId r:id="{key}"/>'
             show.element.sldMasterIdLst.addnext(parse_xml(f"{listed}</p:notesMasterIdLst>"))
 
@@ -142,7 +143,7 @@ def _add(show: Any, slide: Slide, slide_number: int) -> None:
     tree = page.element.cSld.spTree
     for empty in list(page.placeholders):
         tree.remove(empty.element)
-    numbers = count(2)
+    numbers = count(2)  # the shape tree itself has the id 1
     shapes = [_xml(numbers, item, page.part) for item in slide.items]
     if slide.layout and slide.layout.number:
         shapes.append(drawingml.slide_number(next(numbers), slide.layout.number, slide_number))
@@ -166,10 +167,11 @@ def _xml(numbers: Iterator[int], item: Item, part: Any) -> str:
     if isinstance(item, Group):
         place = drawingml.placed(item.box)
         inner = place.replace("a:off", "a:chOff").replace("a:ext", "a:chExt")
+        children = "".join(_xml(numbers, child, part) for child in item.items)
         return (
             f"<p:grpSp><p:nvGrpSpPr>{drawingml.identity(number, item.name, alt=item.alt)}"
             f"<p:cNvGrpSpPr/><p:nvPr/></p:nvGrpSpPr><p:grpSpPr><a:xfrm>{place}{inner}</a:xfrm>"
-            f"</p:grpSpPr>{''.join(_xml(numbers, each, part) for each in item.items)}</p:grpSp>"
+            f"</p:grpSpPr>{children}</p:grpSp>"
         )
     if isinstance(item, Drawn):
         return native_shapes.shape(number, item)

@@ -26,7 +26,7 @@ PER_SECOND = 25
 
 
 class _Attribute(NamedTuple):
-    """An attribute that can change: its numbers, its text, and the error that nobody sees."""
+    """An attribute that can change: its numbers, its text, and the largest invisible error."""
 
     name: str
     numbers: Callable[[Mark], Sequence[float]]
@@ -81,25 +81,31 @@ def still(pages: Pages, step: int) -> str:
 def _document(pages: Pages, shots: Iterator[tuple[Shot, Zoom]], step: int) -> str:
     lens = Track()
     tracks = tracks_of(_record_zoom(shots, lens))
-    end = max(track.spans[-1][1] for track in tracks)
-    page = pages.page(step)
-    options = pages.options
-    words = page.title if options.title else "", page.caption if options.caption else ""
-    label = join_sentences([": ".join(filter(None, words)), pages.describe_state(step)])
-    width = options.width or pages.width
-    # Without the language, Chinese punctuation can come from a Japanese font.
-    start = (
-        '<svg xmlns="http://www.w3.org/2000/svg"'
-        f' viewBox="0 0 {fixed(pages.width)} {fixed(pages.height)}" width="{fixed(width)}"'
-        f' height="{fixed(pages.height * width / pages.width)}" role="img"'
-        f' aria-label="{escape(label)}" font-family="{FONT}" {ROUND}'
-        f' xml:lang="{"zh-CN" if pages.language == "zh" else "en"}" xml:space="preserve">'
-    )
+    end = max(track.spans[-1].end for track in tracks)
+    start = _write_opening_tag(pages, step)
     elements = []
-    for is_around, some in groupby(tracks, lambda track: track.keys[0][1].id.startswith("#")):
+    for is_around, some in groupby(tracks, lambda track: track.keys[0].mark.id.startswith("#")):
         text = "\n".join(_element(track, end) for track in some)
         elements.append(text if is_around else _enlarge(text, lens, end))
     return NOT_IN_XML.sub(" ", "\n".join([start, *elements, "</svg>\n"]))
+
+
+def _write_opening_tag(pages: Pages, step: int) -> str:
+    page = pages.page(step)
+    title = page.title if pages.options.title else ""
+    caption = page.caption if pages.options.caption else ""
+    label = join_sentences([": ".join(filter(None, (title, caption))), pages.describe_state(step)])
+    width = pages.options.width or pages.width
+    height = pages.height * width / pages.width
+    view_box = f"0 0 {fixed(pages.width)} {fixed(pages.height)}"
+    # Without the language, Chinese punctuation can come from a Japanese font.
+    language = "zh-CN" if pages.language == "zh" else "en"
+    return (
+        '<svg xmlns="http://www.w3.org/2000/svg"'
+        f' viewBox="{view_box}" width="{fixed(width)}" height="{fixed(height)}" role="img"'
+        f' aria-label="{escape(label)}" font-family="{FONT}" {ROUND}'
+        f' xml:lang="{language}" xml:space="preserve">'
+    )
 
 
 def _record_zoom(shots: Iterator[tuple[Shot, Zoom]], lens: Track) -> Iterator[Shot]:
@@ -119,7 +125,7 @@ def _enlarge(elements: str, lens: Track, end: int) -> str:
     if all((mark.x, mark.y, *mark.numbers) == NO_ZOOM for _, mark in lens.keys):
         return elements
     for attribute, name in _TRANSFORMS.items():
-        value = attribute.text(lens.keys[-1][1])
+        value = attribute.text(lens.keys[-1].mark)
         elements = f'<g transform="{name}({value})">{_motion(lens, attribute, end)}{elements}</g>'
     return elements
 
@@ -139,7 +145,7 @@ def _as_path(arc: Mark) -> Mark:
 
 def _element(track: Track, end: int) -> str:
     """Return the element of a track. Its attributes are those of its last picture."""
-    mark = track.keys[-1][1]
+    mark = track.keys[-1].mark
     if mark.kind == "arc" and all(each.numbers == mark.numbers for _, each in track.keys):
         mark = _as_path(mark)  # editors and slide programs do not know `pathLength`
     tag, attributes, inside = _parts(mark)
@@ -150,7 +156,7 @@ def _element(track: Track, end: int) -> str:
         elif attribute is not _OPACITY or value != "1":
             attributes += f' {attribute.name}="{value}"'
         inside += _motion(track, attribute, end)
-    if track.spans[-1][1] < end:
+    if track.spans[-1].end < end:
         attributes += ' display="none"'
     inside += _presence(track, end)
     return f"<{tag}{attributes}>{inside}</{tag}>" if inside else f"<{tag}{attributes}/>"
@@ -199,7 +205,8 @@ def _motion(track: Track, attribute: _Attribute, end: int) -> str:
         return ""
     ticks = [tick for tick, _ in track.keys]
     kept = corners(ticks, values, attribute.tolerance)
-    points = {ticks[at]: attribute.text(track.keys[at][1]) for at in kept}
+    points = {ticks[at]: attribute.text(track.keys[at].mark) for at in kept}
+    # SMIL needs a value at the start and at the end of the loop.
     points = {0: points[ticks[0]]} | points | {end: points[ticks[-1]]}
     transform = _TRANSFORMS.get(attribute)
     tag = f'animateTransform type="{transform}"' if transform else "animate"
@@ -214,11 +221,11 @@ def _presence(track: Track, end: int) -> str:
     return _animation('animate attributeName="display" calcMode="discrete"', points, end)
 
 
-def _animation(start: str, points: dict[int, str], end: int) -> str:
+def _animation(opening: str, points: dict[int, str], end: int) -> str:
     if len(set(points.values())) == 1:
         return ""
     times = ";".join(f"{tick / end:.5f}".rstrip("0").rstrip(".") for tick in points)
     return (
-        f'<{start} dur="{fixed(end / PER_SECOND)}s" repeatCount="indefinite"'
+        f'<{opening} dur="{fixed(end / PER_SECOND)}s" repeatCount="indefinite"'
         f' values="{";".join(points.values())}" keyTimes="{times}"/>'
     )

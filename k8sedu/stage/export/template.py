@@ -87,12 +87,14 @@ class Template:
     """An empty presentation of python-pptx, to which one deck is added."""
 
     show: Any
+    """The `Presentation` object."""
     content: Layout
     two_contents: Layout
     """It looks like `content`, and has a second placeholder if the template allows that."""
     opening: Layout
     section: Layout
     is_own: bool
+    """Whether this is our built-in template."""
 
     @property
     def size(self) -> tuple[float, float]:
@@ -219,17 +221,13 @@ def _choose_layouts(show: Any, path: Path | None) -> Template:
     layouts = [layout for master in show.slide_masters for layout in _read_layouts(master)]
     least_width = SMALLEST_SHARE * (show.slide_width or 0) / EMU_PER_PX
     least_height = SMALLEST_SHARE * (show.slide_height or 0) / EMU_PER_PX
-    roomy = [
-        layout
-        for layout in layouts
-        if layout.bodies and not _is_opening(layout) and _type_of(layout) != "secHead"
-        if layout.bodies[0].box.width >= least_width and layout.bodies[0].box.height >= least_height
-    ]
+    roomy = [layout for layout in layouts if _has_large_body(layout, least_width, least_height)]
     if not (roomy and least_width):
         raise ExportError(
             f"{path} has no layout with a title and a large placeholder for content; add one,"
             " such as Title and Content, under View > Slide Master"
         )
+    # Prefer the standard types for content, and then the fewest placeholders.
     content = min(roomy, key=lambda each: (_type_of(each) not in {"obj", "tx"}, len(each.bodies)))
     twins = (
         layout
@@ -248,6 +246,14 @@ def _choose_layouts(show: Any, path: Path | None) -> Template:
         section=next(sections, opening),
         is_own=not path,
     )
+
+
+def _has_large_body(layout: Layout, min_width: float, min_height: float) -> bool:
+    """Return whether a layout is meant for content, and has enough room for it."""
+    if not layout.bodies or _is_opening(layout) or _type_of(layout) == "secHead":
+        return False
+    box = layout.bodies[0].box
+    return box.width >= min_width and box.height >= min_height
 
 
 def _type_of(layout: Layout) -> str:
@@ -313,12 +319,13 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
     )
     inside = (x + left, y + top, width - left - right, height - top - bottom)
     bullet = inherit_style("*[self::a:buNone or self::a:buChar or self::a:buBlip]", None)
+    role = "".join(f' {key}="{shape.ph.get(key)}"' for key in ("type", "idx") if shape.ph.get(key))
+    box = Box(*(length / EMU_PER_PX for length in inside))
+    size_px = float(inherit_style("a:defRPr/@sz", 1800)) / 75  # from hundredths of a point
     return Placeholder(
-        role="".join(
-            f' {key}="{shape.ph.get(key)}"' for key in ("type", "idx") if shape.ph.get(key)
-        ),
-        box=Box(*(length / EMU_PER_PX for length in inside)),
-        size=float(inherit_style("a:defRPr/@sz", 1800)) / 75,
+        role=role,
+        box=box,
+        size=size_px,
         font=str(inherit_style("a:defRPr/a:latin/@typeface", "+mn-lt")),
         spacing=_read_share(inherit_style("a:lnSpc/a:spcPct/@val", "100%")),
         has_bullets=bullet is not None and not bullet.tag.endswith("buNone"),
@@ -335,8 +342,10 @@ def _widen(show: Any) -> None:
     factor = emu(WIDTH) / show.slide_width
     for template in (show.slide_master, *show.slide_layouts):
         for place in template.element.xpath(".//p:spPr/a:xfrm"):
-            place.x, place.cx = round(place.x * factor), round(place.cx * factor)
-    show.slide_width, show.slide_height = emu(WIDTH), emu(HEIGHT)
+            place.x = round(place.x * factor)
+            place.cx = round(place.cx * factor)
+    show.slide_width = emu(WIDTH)
+    show.slide_height = emu(HEIGHT)
     show.element.sldSz.attrib.pop("type", None)
 
 

@@ -24,25 +24,40 @@ values is an element.
 _NUMBER = re.compile(r"\d[\d.,\u202f]*")
 
 
+class Keyframe(NamedTuple):
+    """What an element looks like at one tick."""
+
+    tick: int
+    mark: Mark
+
+
+class TickSpan(NamedTuple):
+    """The ticks from `start` until before `end`."""
+
+    start: int
+    end: int
+
+
 @dataclass
 class Track:
     """The life of one element."""
 
-    keys: list[tuple[int, Mark]] = field(default_factory=list)
+    keys: list[Keyframe] = field(default_factory=list)
     """Its mark at some ticks. Between them, the numbers change linearly."""
-    spans: list[tuple[int, int]] = field(default_factory=list)
+    spans: list[TickSpan] = field(default_factory=list)
     """The ticks at which it appears and disappears."""
 
     def add(self, mark: Mark, start: int, end: int) -> None:
         """Show a mark from one tick until before another."""
-        if self.spans and self.spans[-1][1] == start:
-            self.spans[-1] = self.spans[-1][0], end
+        if self.spans and self.spans[-1].end == start:
+            self.spans[-1] = TickSpan(self.spans[-1].start, end)
         else:
-            self.spans.append((start, end))
+            self.spans.append(TickSpan(start, end))
         for tick in sorted({start, end - 1}):
-            if len(self.keys) > 1 and self.keys[-2][1] == self.keys[-1][1] == mark:
+            # Of several equal keyframes in a row, only the first and the last are needed.
+            if len(self.keys) > 1 and self.keys[-2].mark == self.keys[-1].mark == mark:
                 self.keys.pop()
-            self.keys.append((tick, mark))
+            self.keys.append(Keyframe(tick, mark))
 
 
 class _Name(NamedTuple):
@@ -57,7 +72,7 @@ def tracks_of(shots: Iterable[Shot]) -> list[Track]:
     """Return the tracks of all marks, the lowest first."""
     tracks: list[Track] = []
     current: dict[_Name, int] = {}
-    places: dict[int, int] = {}
+    places: dict[int, int] = {}  # a track's index → its place in the stacking order
     shown: dict[str, Mark] = {}
     tick = 0
     for marks, ticks in shots:

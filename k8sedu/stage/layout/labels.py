@@ -143,7 +143,9 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
     yield names
     hosts = [_DOMAIN.sub(r"\1", name) for name in names]
     yield hosts
-    split = [_split_words(name) for name in (hosts if len(set(hosts)) == len(names) else names)]
+    distinct_names = hosts if len(set(hosts)) == len(names) else names
+    split = [_split_words(name) for name in distinct_names]
+    # Each name keeps at least one word. The second slice reads the words after that one backward.
     head = _count_shared([words[:-1] for words in split])
     tail = _count_shared([words[:head:-1] for words in split])
     if all(name.startswith("/") for name in names):
@@ -158,8 +160,9 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
 
 
 def _count_shared(rows: Sequence[Sequence[str]]) -> int:
-    """Return with how many equal words or letters all rows begin."""
-    return sum(takewhile(bool, (len(set(column)) == 1 for column in zip(*rows, strict=False))))
+    """Return the length of the common prefix of all rows, in words or letters."""
+    columns = zip(*rows, strict=False)
+    return len(list(takewhile(lambda column: len(set(column)) == 1, columns)))
 
 
 def _cut_apart(texts: Sequence[str], room: float) -> dict[str, str]:
@@ -184,7 +187,7 @@ def _cut_apart(texts: Sequence[str], room: float) -> dict[str, str]:
 
 
 def _ways_to_cut(group: list[str], room: float) -> Iterator[list[str]]:
-    """Yield labels that begin ever closer to the first difference; at last, without their ends."""
+    """Yield labels that begin ever closer to the first difference; then also cut their ends."""
     shared = group[0][: _count_shared(group)]
     word_start = max(map(shared.rfind, _SEPARATORS)) + 1
     starts = filter(None, (word_start, len(shared)))
@@ -199,7 +202,7 @@ def _cut_middle(text: str, room: float) -> str:
         return text
     folder, _, name = text.rpartition("/")
     if folder and name and text_width(f"{folder[:3]}…/{name}") <= room:
-        # Of a path, the first part tells the kind of thing, and the last part is its name.
+        # The first part of a path says what kind of object it is, and the last part is its name.
         first = folder[0] + folder[1:].partition("/")[0]
         return _cut_before(first, f"/{name}", room)
     last = _WORD.findall(text)[-1]

@@ -64,10 +64,11 @@ def named_box(box: Rect, *rows: TextRow, size: float = 13) -> Iterator[Shape]:
         elif row.right is not None:
             anchor = "end"
             at = x + w - row.right
+        top = h / 2 if row.top is None else row.top
         yield Label(
             f"{box.id}/{row.part}",
             at,
-            y + (h / 2 if row.top is None else row.top),
+            y + top,
             row.text,
             size=row.size or size,
             weight=row.weight,

@@ -49,11 +49,11 @@ class Notes:
         """Begin with an empty area."""
         self.area = area
         self.labels: list[Label] = []
-        self._taken: list[Box] = []
+        self._occupied: list[Box] = []
 
     def keep_clear(self, box: Box) -> None:
         """Keep later labels away from a box, such as that of an icon."""
-        self._taken.append(box)
+        self._occupied.append(box)
 
     def write(
         self, name: str, wordings: Sequence[str | Words], spots: Iterable[Spot], **style: Any
@@ -68,7 +68,7 @@ class Notes:
             for spot in offered:
                 box = Box(spot.x - wide * BEFORE[spot.anchor], spot.y - size / 2, wide, size)
                 if self.is_free(box) and (spot.within is None or _holds(spot.within, box)):
-                    self._taken.append(box)
+                    self._occupied.append(box)
                     label = Label(name, spot.x, spot.y, text, anchor=spot.anchor, **style)
                     self.labels.append(label)
                     return label
@@ -76,7 +76,7 @@ class Notes:
 
     def is_free(self, box: Box) -> bool:
         """Return whether a box is inside the area and touches nothing that has been placed."""
-        return _holds(self.area, box) and not any(_meet(box, other) for other in self._taken)
+        return _holds(self.area, box) and not any(_meet(box, other) for other in self._occupied)
 
 
 def _holds(outer: Box, inner: Box) -> bool:

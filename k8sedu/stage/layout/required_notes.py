@@ -1,8 +1,8 @@
 """A strip along a time axis for labels that must not be left out, such as those of faults.
 
-A drawing lays the strip out first, and gives the remaining height to its lanes. Each label stands
-at its time if it can. Otherwise, the strip becomes a list: with times, then with each text once,
-and at last with each topic once, however many rows that takes.
+A drawing lays the strip out first, and gives the remaining height to its lanes. Each label is put
+at its time if it fits. Otherwise, the strip becomes a list: with times, then with each text once,
+and finally with each topic once, however many rows that takes.
 """
 
 from __future__ import annotations
@@ -100,7 +100,7 @@ def _draw_at_times(notes: Sequence[RequiredNote], axis: TimeAxis, area: Box) -> 
 
 
 def _draw_list(notes: Sequence[RequiredNote], area: Box) -> NoteStrip:
-    """Write each text once, behind the icon of its marks."""
+    """Write each text once, after the icon of its marks."""
     shapes: dict[str | Words, Shape] = {}
     x = area.x
     y = area.y + ROW / 2

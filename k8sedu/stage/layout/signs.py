@@ -45,11 +45,9 @@ def pill(name: str, at: Point, text: str | Words, *, role: str = "orange", **mor
     `Group`.
     """
     wide = pill_width(text)
-    parts = (
-        Rect(f"{name}/box", -wide / 2, -13, wide, 26, r=13, fill=role),
-        Label(f"{name}/text", 0, 0, text, weight=600, fill=f"on:{role}"),
-    )
-    return Group(name, *at, parts, **more)
+    box = Rect(f"{name}/box", -wide / 2, -13, wide, 26, r=13, fill=role)
+    label = Label(f"{name}/text", 0, 0, text, weight=600, fill=f"on:{role}")
+    return Group(name, *at, (box, label), **more)
 
 
 def thread(
@@ -81,11 +79,11 @@ def thread(
 
 def arrowhead(name: str, origin: Point, tip: Point, *, size: float, role: str) -> Path:
     """Draw the filled head of an arrow that comes from `origin`."""
-    angle = math.atan2(tip[1] - origin[1], tip[0] - origin[0])
-    left, right = (
-        (tip[0] - size * math.cos(angle + turn), tip[1] - size * math.sin(angle + turn))
-        for turn in (0.45, -0.45)
-    )
+    x, y = tip
+    angle = math.atan2(y - origin[1], x - origin[0])
+    spread = 0.45  # radians between the shaft and each side
+    left = x - size * math.cos(angle + spread), y - size * math.sin(angle + spread)
+    right = x - size * math.cos(angle - spread), y - size * math.sin(angle - spread)
     return Path(name, f"M{_at(tip)}L{_at(left)}L{_at(right)}Z", fill=role)
 
 

@@ -306,13 +306,8 @@ def time_axis(
     ax.xaxis.set_major_locator(MaxNLocator(8, steps=[1, 2, 2.5, 5, 10]))
     size = {"ms": 1_000, "s": 1_000_000}[unit]
     ax.xaxis.set_major_formatter(MicrosecondFormatter(partial(format_tick, unit=size)))
-    ax.set_xlabel(
-        in_language(
-            {"ms": Words("time (ms)", "时间（毫秒）"), "s": Words("time (s)", "时间（秒）")}[
-                unit
-            ].in_(language)
-        )
-    )
+    labels = {"ms": Words("time (ms)", "时间（毫秒）"), "s": Words("time (s)", "时间（秒）")}
+    ax.set_xlabel(labels[unit].in_(language))
 
 
 def apart(values: Sequence[float], *, gap: float) -> list[float]:
@@ -328,10 +323,8 @@ def apart(values: Sequence[float], *, gap: float) -> list[float]:
         for index in range(1, len(positions)):
             lack = gap - (positions[index] - positions[index - 1])
             if lack > 0:
-                positions[index - 1 : index + 1] = [
-                    positions[index - 1] - lack / 2,
-                    positions[index] + lack / 2,
-                ]
+                positions[index - 1] -= lack / 2
+                positions[index] += lack / 2
     return [positions[order.index(place)] for place in range(len(values))]
 
 
@@ -350,7 +343,8 @@ def families(first: Sequence[str] = ("DejaVu Sans",)) -> list[str]:
     a Chinese lesson need it there, because they do not come from `axes`.
     """
     chinese = installed_cjk_font()
-    return [*(name for name in first if name != chinese), *filter(None, [chinese])]
+    others = [name for name in first if name != chinese]
+    return [*others, chinese] if chinese else others
 
 
 def _with_fonts(figure: Figure, method: str, *args: Any, **options: Any) -> Any:

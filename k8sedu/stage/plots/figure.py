@@ -103,24 +103,24 @@ def _x_limits(scene: Scene) -> tuple[float, float]:
 class _Drawing(Artist):
     """Adds the artists of a scene. It is drawn first, and then gives them their sizes in points."""
 
-    def __init__(self, ax: Axes, paper: Transform) -> None:
+    def __init__(self, ax: Axes, transform: Transform) -> None:
         super().__init__()
         self._ax = ax
-        self._paper = paper
+        self._scene_transform = transform
         self._marks: list[tuple[Text | PathPatch, Mark]] = []
         self.set(zorder=-1, in_layout=False)
         ax.add_artist(self)
 
     def draw(self, renderer: RendererBase) -> None:  # noqa: ARG002 - matplotlib passes it
         """Scale letters and lines to the present size of the Axes."""
-        (left, _), (right, _) = self._paper.transform([(0, 0), (1, 0)])
+        (left, _), (right, _) = self._scene_transform.transform([(0, 0), (1, 0)])
         points = (right - left) * 72 / self._ax.figure.dpi
         for artist, mark in self._marks:
             resize(artist, mark, points)
 
     def add(self, mark: Mark) -> None:
         """Add a mark above the earlier ones."""
-        artist = artist_of(mark, self._paper)
+        artist = artist_of(mark, self._scene_transform)
         if artist is not None:
             self._ax.add_artist(artist)
             artist.set(zorder=len(self._marks) / 1e6, clip_on=False, in_layout=False)

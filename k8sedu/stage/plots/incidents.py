@@ -161,13 +161,12 @@ def _draw_mark(
 ) -> Annotation:
     name = "fault" if incident.what == "repair" else incident.what
     shade = colour(role, theme)
-    line = ax.axvline(
-        incident.time_us / unit_us, color=shade, linewidth=1, linestyle=(0, (3, 2)), zorder=3
-    )
+    x = incident.time_us / unit_us
+    line = ax.axvline(x, color=shade, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
     line.set_gid(f"{name}/{incident.time_us}")
     return ax.annotate(
         in_language(incident.text, language),
-        (incident.time_us / unit_us, 1),
+        (x, 1),
         xycoords=ax.get_xaxis_transform(),
         xytext=(0, 3),
         textcoords="offset points",
@@ -266,12 +265,14 @@ class _Labels(Artist):
             groups.append((label, {number_of[text]}))
             while len(groups) > 1:
                 (first, numbers), (last, more) = groups[-2:]
-                if self._span(first, width)[1] <= self._span(last, width)[0]:
+                _, first_right = self._span(first, width)
+                last_left, _ = self._span(last, width)
+                if first_right <= last_left:
                     break
                 groups.pop()
                 last.set_visible(False)
                 numbers |= more
-                is_range = 2 < len(numbers) == max(numbers) - min(numbers) + 1
+                is_range = len(numbers) > 2 and len(numbers) == max(numbers) - min(numbers) + 1
                 listing = ",".join(map(str, sorted(numbers)))
                 first.set_text(f"{min(numbers)}–{max(numbers)}" if is_range else fit(listing, 90))
         self._span(groups[0][0], width)
