@@ -71,90 +71,90 @@ class _Decoder:
 
     def text(self, value: Json) -> Json:
         if isinstance(value, list):
-            due_us, form, *unit = value
-            words = self.text(form)
+            due_us, template, *unit = value
+            words = self.text(template)
             return Countdown(due_us, Words(words, words) if type(words) is str else words, *unit)
         return Words(*self.film["words"][value]) if isinstance(value, int) else value
 
     def frames(self) -> Iterator[Frame]:
         """Yield the frames. The module `encoding` explains the one-letter keys of a step."""
-        said: dict[str, Json] = {}
+        scene_fields: dict[str, Json] = {}
         for step in self.film["frames"]:
             for row in step.get("x", ()):
                 del self.encoded_shapes[row], self.shapes[row]
             for row, change in step.get("s", {}).items():
-                self._change(int(row), change)
+                self._apply_change(int(row), change)
             if "e" in step or "r" in step:  # the first frame of a patch inherits no rows
                 rows = decode_rows(step.get("e", ()), self.description, self.text)
                 self.description = tuple(rows)
-            said |= step
+            scene_fields |= step
             yield Frame(
                 step["t"],
                 step["k"],
                 step["a"],
-                self._scene(said),
+                self._build_scene(scene_fields),
                 is_key="key" in step,
                 is_answer="answer" in step,
             )
 
-    def _change(self, row: int, change: dict[str, Json]) -> None:
+    def _apply_change(self, row: int, change: dict[str, Json]) -> None:
         # Only a shape that is encoded in full has a kind.
         is_new = "kind" in change
         old = self.film["defaults"][change["kind"]] if is_new else self.encoded_shapes[row]
-        now = old | change
-        if isinstance(changed := change.get("details"), dict):
-            now["details"] = [
-                [label, changed.get(str(number), value)]
+        new = old | change
+        if isinstance(changed_details := change.get("details"), dict):
+            new["details"] = [
+                [label, changed_details.get(str(number), value)]
                 for number, (label, value) in enumerate(old["details"])
             ]
-        self.encoded_shapes[row] = now
-        fields = {name: self._field(name, now[name]) for name in now.keys() - NOT_FIELDS}
-        if now["kind"] == "group":
+        self.encoded_shapes[row] = new
+        fields = {name: self._decode_field(name, new[name]) for name in new.keys() - NOT_FIELDS}
+        if new["kind"] == "group":
             fields["shapes"] = ()
-        self.shapes[row] = TYPES[now["kind"]](id=self.film["ids"][row], **fields)
+        self.shapes[row] = TYPES[new["kind"]](id=self.film["ids"][row], **fields)
 
-    def _field(self, name: str, value: Json) -> Json:
+    def _decode_field(self, name: str, value: Json) -> Json:
         if name == "details":
-            return self._rows(value or ())
+            return self._decode_details(value or ())
         if name in {"text", "label"}:
             return self.text(value)
         return Ramp(*value) if isinstance(value, list) else value
 
-    def _rows(self, rows: Json) -> tuple[Detail, ...]:
+    def _decode_details(self, rows: Json) -> tuple[Detail, ...]:
         return tuple((self.text(label), self.text(value)) for label, value in rows)
 
-    def _scene(self, said: Mapping[str, Json]) -> Scene:
-        inside: defaultdict[int | str, list[int]] = defaultdict(list)
+    def _build_scene(self, scene_fields: Mapping[str, Json]) -> Scene:
+        rows_by_parent: defaultdict[int | str, list[int]] = defaultdict(list)
         for row in sorted(self.encoded_shapes):
-            written = self.encoded_shapes[row]
-            root = "card" if written.get("card") else "stage"
-            inside[written.get("parent", root)].append(row)
+            encoded = self.encoded_shapes[row]
+            root = "card" if encoded.get("card") else "stage"
+            rows_by_parent[encoded.get("parent", root)].append(row)
 
-        def contents(home: int | str) -> Iterator[Shape]:
-            for row in inside[home]:
+        def build_children(parent: int | str) -> Iterator[Shape]:
+            for row in rows_by_parent[parent]:
                 shape = self.shapes[row]
                 if isinstance(shape, Group):
-                    shape = replace(shape, shapes=tuple(contents(row)))
+                    shape = replace(shape, shapes=tuple(build_children(row)))
                 yield shape
 
         width, height, card_width, card_height = self.film["paper"]
-        axis = TimeAxis(*said["w"]) if said.get("w") else None
-        viewport = Box(*said["v"]) if said.get("v") else None
+        axis = TimeAxis(*scene_fields["w"]) if scene_fields.get("w") else None
+        viewport = Box(*scene_fields["v"]) if scene_fields.get("v") else None
         return Scene(
-            shapes=tuple(contents("stage")),
-            card=tuple(contents("card")),
-            caption=self.text(said["c"]),
-            title=self.text(said.get("h", "")),
-            subtitle=self.text(said["u"]),
-            details=self._rows(said["d"]),
-            focus=said["f"] or None,
+            shapes=tuple(build_children("stage")),
+            card=tuple(build_children("card")),
+            caption=self.text(scene_fields["c"]),
+            title=self.text(scene_fields.get("h", "")),
+            subtitle=self.text(scene_fields["u"]),
+            details=self._decode_details(scene_fields["d"]),
+            focus=scene_fields["f"] or None,
             width=width,
             height=height,
             card_width=card_width,
             card_height=card_height,
             axis=axis,
-            stages=tuple(map(self.text, said.get("n", ()))),
-            stage=said.get("i", 0),
+            stages=tuple(map(self.text, scene_fields.get("n", ()))),
+            stage=scene_fields.get("i", 0),
             viewport=viewport,
             description=self.description,
         )

@@ -36,28 +36,30 @@ NOTICE = "<noscript>{}: this animation needs JavaScript.</noscript>"
 
 def page_of(film: Document, player: str, *, title: bool = True, caption: bool = True) -> str:
     """Return a whole page for a film and its `player`, the result of `page_part`."""
-    code = film.language or language()
+    language_code = film.language or language()
     theme: Theme = "dark" if film.theme == "dark" else "light"
     frame = film.frames[-1]
     scene = frame.scene if caption else replace(frame.scene, caption="")
     if not title:
         scene = replace(scene, title="", subtitle="")
-    name = text_at(film.title, 0, code)
-    picture = still(scene, frame.time_us, title=name if title else "", theme=theme, language=code)
-    paper = f"body {{ background: {PAPER[theme]['paper']} }}"
+    name = text_at(film.title, 0, language_code)
+    picture = still(
+        scene, frame.time_us, title=name if title else "", theme=theme, language=language_code
+    )
+    background_css = f"body {{ background: {PAPER[theme]['paper']} }}"
     if film.theme == "auto":
-        dark = f"[data-plays] body {{ background: {PAPER['dark']['paper']} }}"
-        paper += f"\n@media (prefers-color-scheme: dark) {{ {dark} }}"
-    hidden = "" if title else " data-untitled"
+        dark_css = f"[data-plays] body {{ background: {PAPER['dark']['paper']} }}"
+        background_css += f"\n@media (prefers-color-scheme: dark) {{ {dark_css} }}"
+    attributes = "" if title else " data-untitled"
     if not caption:
-        hidden += " data-uncaptioned"
+        attributes += " data-uncaptioned"
     head = (
         '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width">'
-        f"<title>{escape(name)}</title>\n<style>\n{STYLE}\n{paper}\n</style>\n"
+        f"<title>{escape(name)}</title>\n<style>\n{STYLE}\n{background_css}\n</style>\n"
         f"<script>{frame_script()}</script></head>"
     )
     body = f'<body>\n{player}\n<div class="k8sedu-still">{picture}</div>\n</body>'
-    return f'<!doctype html>\n<html lang="{language_tag(code)}"{hidden}>\n{head}\n{body}\n</html>\n'
+    return f'<!doctype html>\n<html lang="{language_tag(language_code)}"{attributes}>\n{head}\n{body}\n</html>\n'
 
 
 def page_part(
@@ -75,13 +77,13 @@ def page_part(
     A notebook's output passes a `script` element of its choice, and a `picture` as SVG. Jupyter
     removes the scripts of an untrusted notebook, and then shows the rest of this HTML.
     """
-    text = _json(encoded or encode(document))
+    text = _dump_compact_json(encoded or encode(document))
     packed = base64.b64encode(gzip.compress(text.encode(), compression, mtime=0)).decode()
     summary = escape(summary_of(document))
-    substitute = _write_image(picture, summary) if picture else NOTICE.format(summary)
+    fallback = _write_image(picture, summary) if picture else NOTICE.format(summary)
     return (
         f'<div class="k8sedu-film"{attributes}><script type="text/plain"'
-        f' class="k8sedu-data">{packed}</script>{script or script_element()}{substitute}</div>'
+        f' class="k8sedu-data">{packed}</script>{script or script_element()}{fallback}</div>'
     )
 
 
@@ -108,5 +110,5 @@ def summary_of(document: Document) -> str:
     return f"Player({title!r}, {plural(len(document.frames), 'step')})"
 
 
-def _json(value: object) -> str:
+def _dump_compact_json(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, check_circular=False, separators=(",", ":"))

@@ -91,16 +91,16 @@ def add_slides(film: dict[str, Json], document: Document) -> dict[str, Json]:
     """Return an encoded film with its version for slides, which shares only its defaults."""
     if document.lecture is None or "lecture" in film:
         return film
-    slides = Encoder().film(_with_controls(document.lecture, document))
+    slides = Encoder().film(_copy_controls(document.lecture, document))
     del slides["defaults"]
     return film | {"lecture": slides}
 
 
 def add_phone(film: dict[str, Json], document: Document) -> dict[str, Json]:
     """Return an encoded film with its arrangement for a phone, and with those of its close-ups."""
-    small = phone_of(document)
-    if small is not None and "phone" not in film:
-        film = film | {"phone": Encoder().film(small)}
+    phone_film = phone_of(document)
+    if phone_film is not None and "phone" not in film:
+        film = film | {"phone": Encoder().film(phone_film)}
     return add_phone_to_close_ups(film, document)
 
 
@@ -199,9 +199,10 @@ class Encoder:
         if document.is_walkthrough:
             film["is_walkthrough"] = True
         if document.close_ups:
-            others = document.close_ups().items()
+            close_ups = document.close_ups().items()
             film["close_ups"] = {
-                name: Encoder().film(replace(other, lecture=None)) for name, other in others
+                name: Encoder().film(replace(close_up, lecture=None))
+                for name, close_up in close_ups
             }
         # A walkthrough's slides would double its size, so only the build of a page adds them.
         if not document.is_walkthrough:
@@ -211,7 +212,7 @@ class Encoder:
             "words": [list(pair) for pair in self.words],
             "ids": list(self.ids),
             "icons": self.icons,
-            "panels": [_panel(panel) for panel in self.panels],
+            "panels": [_encode_panel(panel) for panel in self.panels],
         }
 
     def _encode_timeline(self, document: Document) -> dict[str, Json]:
@@ -265,45 +266,49 @@ class Encoder:
 
     def control(self, control: Control) -> dict[str, Json]:
         """Return an encoded control with its kind."""
-        written: dict[str, Json] = control._asdict() | {
+        encoded: dict[str, Json] = control._asdict() | {
             "kind": type(control).__name__.lower(),
             "label": self.text(control.label),
         }
-        written |= {
-            name: self.text(written[name]) for name in ("apply", "printed") if name in written
+        encoded |= {
+            name: self.text(encoded[name]) for name in ("apply", "printed") if name in encoded
         }
-        if "options" in written:
-            written["options"] = [[value, self.text(label)] for value, label in written["options"]]
-        return written
+        if "options" in encoded:
+            encoded["options"] = [[value, self.text(label)] for value, label in encoded["options"]]
+        return encoded
 
     def frames(self, frames: Iterable[Frame]) -> Iterator[dict[str, Json]]:
         """Yield each frame as the difference from the previous one."""
-        shown: dict[int, Shape] = {}
-        present: set[str] = set()
-        total = 0
+        previous: dict[int, Shape] = {}
+        present_ids: set[str] = set()
+        shape_count = 0
         last_frame: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": [], "v": []}
-        written: dict[str, dict[str, Json]] = {}
+        last_encoded: dict[str, dict[str, Json]] = {}
         panels: tuple[Panel, ...] = ()
-        around = None
+        surroundings = None
         for frame in frames:
             # Scenes share their unchanged shapes, so comparing identities finds the changes.
-            now = _by_identity(frame.scene)
-            left = [self._parts[key] for key in filterfalse(now.__contains__, shown)]
-            added = [self.flat(key, now[key]) for key in filterfalse(shown.__contains__, now)]
-            old = _joined(left)
-            new = _joined(added)
-            total += sum(map(len, added)) - sum(map(len, left))
-            present.difference_update(old)
-            present.update(new)
-            if len(present) < total or len(now) < len(frame.scene.shapes) + len(frame.scene.card):
+            current = _index_by_identity(frame.scene)
+            removed = [self._parts[key] for key in filterfalse(current.__contains__, previous)]
+            added = [
+                self.flat(key, current[key]) for key in filterfalse(previous.__contains__, current)
+            ]
+            old = _merge_parts(removed)
+            new = _merge_parts(added)
+            shape_count += sum(map(len, added)) - sum(map(len, removed))
+            present_ids.difference_update(old)
+            present_ids.update(new)
+            if len(present_ids) < shape_count or len(current) < len(frame.scene.shapes) + len(
+                frame.scene.card
+            ):
                 frame.scene.check()  # raises an error that names the duplicate
             step = self._begin_step(frame)
-            before = around
-            around = SAYINGS(frame.scene)
-            said = {"c": self.text(frame.scene.caption)}
-            if around != before:
-                said |= self.sayings(frame.scene)
-            for key, value in said.items():
+            old_surroundings = surroundings
+            surroundings = SAYINGS(frame.scene)
+            texts = {"c": self.text(frame.scene.caption)}
+            if surroundings != old_surroundings:
+                texts |= self.sayings(frame.scene)
+            for key, value in texts.items():
                 if last_frame.get(key) != value:
                     step[key] = last_frame[key] = value
             if frame.scene.panels != panels:
@@ -312,11 +317,11 @@ class Encoder:
                     self.panels.setdefault(panel, self.after.panels + len(self.panels))
                     for panel in panels
                 ]
-            if gone := [self.ids[key] for key in old if key not in new]:
-                step["x"] = gone
-            if changes := dict(self.changes(old, new, written)):
+            if removed_ids := [self.ids[key] for key in old if key not in new]:
+                step["x"] = removed_ids
+            if changes := dict(self.changes(old, new, last_encoded)):
                 step["s"] = changes
-            shown = now
+            previous = current
             words, ids, rows = self.after
             sizes = words + len(self.words), ids + len(self.ids), rows + len(self.panels)
             self.sizes.append(TableSizes(*sizes))
@@ -345,17 +350,17 @@ class Encoder:
             "w": [short(number) for number in scene.axis or ()],
             "n": [self.text(name) for name in scene.stages],
             "i": scene.stage,
-            "g": [_handle(handle) for handle in scene.handles],
+            "g": [_encode_handle(handle) for handle in scene.handles],
             "v": [short(number) for number in scene.viewport or ()],
         }
 
     def flat(self, key: int, shape: Shape) -> Placed:
-        """Return a shape with its contents, in order; `key` is as in `_by_identity`."""
+        """Return a shape with its contents, in order; `key` is as in `_index_by_identity`."""
         if key not in self._parts:
             part = self._parts[key] = {}
             for name, placed in self.walk((shape,), {"card": True} if key < 0 else {}):
-                each = placed[0]
-                if name in part or ((each.details or each.menu) and not each.label):
+                member = placed[0]
+                if name in part or ((member.details or member.menu) and not member.label):
                     Scene(shapes=(shape,)).check()  # raises an error that names the shape
                 part[name] = placed
         return self._parts[key]
@@ -381,41 +386,41 @@ class Encoder:
         for key, placed in shapes.items():
             if before.get(key) == placed:
                 continue
-            shape, home = placed
+            shape, parent = placed
             if id(shape) not in self._shapes:
                 self._shapes[id(shape)] = self.shape(shape)
-            now = self._shapes[id(shape)] | home
+            new = self._shapes[id(shape)] | parent
             old = written.get(key) if key in before else None
-            written[key] = now
-            if now == old:  # a group in which only the contents have changed
+            written[key] = new
+            if new == old:  # a group in which only the contents have changed
                 continue
             # The player builds a shape again only if it gets all of it.
-            if old is None or list(map(old.get, PLACING)) != list(map(now.get, PLACING)):
-                yield self.ids[key], now
-            elif change := changed(old, now, _defaults_of(now["kind"])):
+            if old is None or list(map(old.get, PLACING)) != list(map(new.get, PLACING)):
+                yield self.ids[key], new
+            elif change := changed(old, new, _defaults_of(new["kind"])):
                 yield self.ids[key], change
 
     def shape(self, shape: Shape) -> dict[str, Json]:
         """Return an encoded shape without default values."""
         kind = KINDS[type(shape)]
-        names, usual, read = _layout_of(kind)
+        names, default_values, read = _layout_of(kind)
         values = read(shape)
-        written: dict[str, Json] = {"kind": kind}
+        encoded: dict[str, Json] = {"kind": kind}
         # Most fields hold the default object itself, and `compress` skips them quickly.
-        for place in compress(count(), map(is_not, values, usual)):
-            value = values[place]
-            if value == usual[place]:
+        for index in compress(count(), map(is_not, values, default_values)):
+            value = values[index]
+            if value == default_values[index]:
                 continue
-            name = names[place]
+            name = names[index]
             if type(value) in NUMBERS:
-                written[name] = short(value)
+                encoded[name] = short(value)
             elif type(value) is str and name not in LOOKED_UP:
-                written[name] = value
+                encoded[name] = value
             else:
-                written[name] = self.field(name, value)
+                encoded[name] = self.field(name, value)
         if shape.details or shape.menu:
-            written["clickable"] = True
-        return written
+            encoded["clickable"] = True
+        return encoded
 
     def field(self, name: str, value: Json) -> Json:
         """Return an encoded field of a shape."""
@@ -436,22 +441,28 @@ class Encoder:
         return [[text(label), text(value)] for label, value in details]
 
 
-def _with_controls(short: Document, whole: Document) -> Document:
+def _copy_controls(short_film: Document, full_film: Document) -> Document:
     """Return the short film with the controls of the whole one, so that a laboratory also works on
     a phone and in full screen.
     """
-    if not whole.controls:
-        return short
+    if not full_film.controls:
+        return short_film
     start = None
-    if whole.start is not None:
-        start_frame = whole.frames[: whole.start + 1][-1]  # the last frame, if start is beyond it
-        start = short.step_at(start_frame.time_us)
+    if full_film.start is not None:
+        start_frame = full_film.frames[: full_film.start + 1][
+            -1
+        ]  # the last frame, if start is beyond it
+        start = short_film.step_at(start_frame.time_us)
     return replace(
-        short, controls=whole.controls, source=whole.source, start=start, plays=whole.plays
+        short_film,
+        controls=full_film.controls,
+        source=full_film.source,
+        start=start,
+        plays=full_film.plays,
     )
 
 
-def _panel(panel: Panel) -> list[Json]:
+def _encode_panel(panel: Panel) -> list[Json]:
     """Return an encoded panel without the default values at its end."""
     boxes = [box and [short(number) for number in box] for box in (panel.source, panel.target)]
     if panel.lines > 1:
@@ -459,13 +470,13 @@ def _panel(panel: Panel) -> list[Json]:
     return [*boxes, list(panel.ids)] if panel.ids else boxes
 
 
-def _handle(handle: Handle) -> list[Json]:
+def _encode_handle(handle: Handle) -> list[Json]:
     stops = [[short(x), value] for x, value in handle.stops]
     unit = [handle.unit] if handle.unit else []
     return [handle.shape, handle.control, stops, handle.value, *unit]
 
 
-def _by_identity(scene: Scene) -> dict[int, Shape]:
+def _index_by_identity(scene: Scene) -> dict[int, Shape]:
     """Return the outermost shapes of a scene by their `id`, which is negative on the card."""
     shapes = dict(zip(map(id, scene.shapes), scene.shapes, strict=True))
     for shape in scene.card:
@@ -473,11 +484,11 @@ def _by_identity(scene: Scene) -> dict[int, Shape]:
     return shapes
 
 
-def _joined(parts: Iterable[Placed]) -> Placed:
-    joined: Placed = {}
+def _merge_parts(parts: Iterable[Placed]) -> Placed:
+    merged: Placed = {}
     for part in parts:
-        joined.update(part)
-    return joined
+        merged.update(part)
+    return merged
 
 
 def arranged(scenes: Iterable[Scene]) -> list[str]:
@@ -487,25 +498,25 @@ def arranged(scenes: Iterable[Scene]) -> list[str]:
     >>> arranged([Scene(shapes=(dot, name)), Scene(shapes=(dot, ring, name))])
     ['dot', 'ring', 'name']
     """
-    following: dict[str | None, str | None] = {None: None}  # a linked list that begins at None
+    next_id: dict[str | None, str | None] = {None: None}  # a linked list that begins at None
     seen: dict[int, tuple[Shape, str]] = {}  # shapes of earlier scenes, each with its last id
     for scene in scenes:
         parts = (*scene.shapes, *scene.card)
         is_new = map(not_, map(seen.__contains__, map(id, parts)))
-        for place in compress(count(), is_new):
-            before = seen[id(parts[place - 1])][1] if place else None
-            part = parts[place]
+        for index in compress(count(), is_new):
+            previous_id = seen[id(parts[index - 1])][1] if index else None
+            part = parts[index]
             for shape in walk((part,)) if type(part) is Group else (part,):
-                if shape.id not in following:
-                    following[shape.id] = following[before]
-                    following[before] = shape.id
-                before = shape.id
-            seen[id(part)] = part, before or ""
+                if shape.id not in next_id:
+                    next_id[shape.id] = next_id[previous_id]
+                    next_id[previous_id] = shape.id
+                previous_id = shape.id
+            seen[id(part)] = part, previous_id or ""
     order: list[str] = []
-    key = following[None]
+    key = next_id[None]
     while key is not None:
         order.append(key)
-        key = following[key]
+        key = next_id[key]
     return order
 
 
@@ -558,6 +569,6 @@ class _Layout(NamedTuple):
 
 @cache
 def _layout_of(kind: str) -> _Layout:
-    names = tuple(each.name for each in fields(TYPES[kind]) if each.name not in {"id", "shapes"})
-    usual = _defaults_of(kind) | {"details": ()}
-    return _Layout(names, tuple(map(usual.get, names)), attrgetter(*names))
+    names = tuple(field.name for field in fields(TYPES[kind]) if field.name not in {"id", "shapes"})
+    default_values = _defaults_of(kind) | {"details": ()}
+    return _Layout(names, tuple(map(default_values.get, names)), attrgetter(*names))

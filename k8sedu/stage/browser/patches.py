@@ -39,10 +39,10 @@ def whole(film: Document, *, with_phone: bool) -> Encoded:
     """Encode all frames of a film."""
     encoder = Encoder()
     json = encoder.film(film)
-    small = phone_of(film) if with_phone else None
-    if small is None:
+    phone_film = phone_of(film) if with_phone else None
+    if phone_film is None:
         return Encoded(film, json, encoder.sizes)
-    phone = whole(small, with_phone=False)
+    phone = whole(phone_film, with_phone=False)
     json = add_phone_to_close_ups(json, film)
     return Encoded(film, json | {"phone": phone.json}, encoder.sizes, phone)
 
@@ -63,28 +63,30 @@ def next_film(
     >>> [step["t"] for step in patch["rest"]["frames"]], len(after.json["frames"])
     ([15], 3)
     """
-    kept = shared(before.film.frames, film.frames)
-    small = phone_of(film) if with_phone else None
-    if not kept or (small is not None and before.phone is None):
+    kept_count = shared(before.film.frames, film.frames)
+    phone_film = phone_of(film) if with_phone else None
+    if not kept_count or (phone_film is not None and before.phone is None):
         return whole(film, with_phone=with_phone), None
-    sizes = before.sizes[kept - 1]
+    sizes = before.sizes[kept_count - 1]
     encoder = Encoder(after=sizes)
-    rest = encoder.rest(film, kept)
+    tail = encoder.rest(film, kept_count)
     if with_phone:
-        rest = add_phone_to_close_ups(rest, film)
-    rest["stops"] = _stops(before.json["stops"][kept - 1], film, kept)
-    rest["poster"] = min(before.json["poster"], len(film.frames) - 1)
-    patch = {"kept": kept, "tables": sizes._asdict(), "rest": rest}
-    json = _patched(before.json, patch)
+        tail = add_phone_to_close_ups(tail, film)
+    tail["stops"] = _compute_tail_stops(before.json["stops"][kept_count - 1], film, kept_count)
+    tail["poster"] = min(before.json["poster"], len(film.frames) - 1)
+    patch = {"kept": kept_count, "tables": sizes._asdict(), "rest": tail}
+    json = _apply_patch(before.json, patch)
     phone = None
-    if small is not None and before.phone is not None:
-        phone, of_phone = next_film(before.phone, small, with_phone=False)
+    if phone_film is not None and before.phone is not None:
+        phone, phone_patch = next_film(before.phone, phone_film, with_phone=False)
         json["phone"] = phone.json
-        patch["phone"] = of_phone or {"kept": 0, "rest": phone.json}
-    return Encoded(film, json, before.sizes[:kept] + encoder.sizes, phone), patch
+        patch["phone"] = phone_patch or {"kept": 0, "rest": phone.json}
+    return Encoded(film, json, before.sizes[:kept_count] + encoder.sizes, phone), patch
 
 
-def _stops(last_kept: list[int], film: Document, kept_count: int) -> list[list[int]]:
+def _compute_tail_stops(
+    last_kept_stop: list[int], film: Document, kept_count: int
+) -> list[list[int]]:
     """Return the timing from the last kept frame on, whose transition to the next has changed."""
     first = kept_count - 1
     frames = film.frames[first:]
@@ -93,15 +95,15 @@ def _stops(last_kept: list[int], film: Document, kept_count: int) -> list[list[i
         for jump in film.jumps
     )
     timing = stops(replace(film, frames=frames, jumps=jumps, phone=None))
-    read_ms = last_kept[0]
+    read_ms = last_kept_stop[0]
     return [[read_ms, timing[0].move_ms], *(list(stop) for stop in timing[1:])]
 
 
-def _patched(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Json]:
-    kept = patch["kept"]
-    rest = patch["rest"]
-    tables = {name: json[name][: patch["tables"][name]] + rest[name] for name in TABLES}
-    frames = json["frames"][:kept] + rest["frames"]
-    timing = json["stops"][: kept - 1] + rest["stops"]
-    icons = json["icons"] | rest["icons"]
-    return {**rest, **tables, "frames": frames, "stops": timing, "icons": icons}
+def _apply_patch(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Json]:
+    kept_count = patch["kept"]
+    tail = patch["rest"]
+    tables = {name: json[name][: patch["tables"][name]] + tail[name] for name in TABLES}
+    frames = json["frames"][:kept_count] + tail["frames"]
+    timing = json["stops"][: kept_count - 1] + tail["stops"]
+    icons = json["icons"] | tail["icons"]
+    return {**tail, **tables, "frames": frames, "stops": timing, "icons": icons}

@@ -19,13 +19,13 @@ def without_repeats(html: str) -> str:
     >>> without_repeats(film) == film, without_repeats(3 * film).count("H4sI")
     (True, 1)
     """
-    places = count()
-    firsts: dict[str, int] = {}
+    indexes = count()
+    first_indexes: dict[str, int] = {}
 
-    def once(match: re.Match[str]) -> str:
-        place = next(places)
-        first = firsts.setdefault(match[2], place)
-        return match[0] if first == place else f'{match[1]} data-same-as="{first}">'
+    def replace_repeat(match: re.Match[str]) -> str:
+        index = next(indexes)
+        first = first_indexes.setdefault(match[2], index)
+        return match[0] if first == index else f'{match[1]} data-same-as="{first}">'
 
-    shorter = PACKED.sub(once, html)
+    shorter = PACKED.sub(replace_repeat, html)
     return html if shorter == html else f"{shorter}<script>{repeats_script()}</script>"

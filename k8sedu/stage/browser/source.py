@@ -72,26 +72,28 @@ SPACED_OPERATOR = re.compile(
 @cache
 def module() -> str:
     """Return the module for the live widget, which exports `{initialize, render}`."""
-    parts = "\n".join(_slim(_read(f"{name}.js")) for name in WIDGET_PARTS)
+    parts = "\n".join(_minify(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
     parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
     render = "(view) => player.render(view, Stretches)"
-    return f"{_body()}\n{parts}\nexport default {{ render: {render}, initialize: surviveStall }};\n"
+    return f"{_bundle_player()}\n{parts}\nexport default {{ render: {render}, initialize: surviveStall }};\n"
 
 
 @cache
 def page_script() -> str:
     """Return the script for a page without a kernel. It starts every film on the page."""
-    return f"{{\n{_body()}\n{_slim(_read('static.js'))}\n}}\n"
+    return f"{{\n{_bundle_player()}\n{_minify(_read_source('static.js'))}\n}}\n"
 
 
 @cache
 def live_script() -> str:
     """Return the script for a page with its own Python in a web worker."""
-    worker, unpacker = (json.dumps(_slim(_read(f"{name}.js"))) for name in ("worker", "unpacker"))
-    parts = "\n".join(_slim(_read(f"{name}.js")) for name in LIVE_PARTS)
+    worker, unpacker = (
+        json.dumps(_minify(_read_source(f"{name}.js"))) for name in ("worker", "unpacker")
+    )
+    parts = "\n".join(_minify(_read_source(f"{name}.js")) for name in LIVE_PARTS)
     parts = re.sub(r"^export ", "", parts, flags=re.MULTILINE)
     return (
-        f"{{\n{_body()}\n{_slim(_read('static.js'))}\n{{\nconst WORKER ="
+        f"{{\n{_bundle_player()}\n{_minify(_read_source('static.js'))}\n{{\nconst WORKER ="
         f" {worker}, UNPACKER = {unpacker};\n{parts}\n}}\n}}\n"
     )
 
@@ -101,72 +103,74 @@ def follow_script() -> str:
     """Return the script for a growing film. The page regularly requests new steps from the film's
     source.
     """
-    return f"{{\n{_body()}\n{{\n{_slim(_read('follow.js'))}\n}}\n}}\n"
+    return f"{{\n{_bundle_player()}\n{{\n{_minify(_read_source('follow.js'))}\n}}\n}}\n"
 
 
 def repeats_script() -> str:
     """Return the script for a page that stores equal films once."""
-    return f"{{\n{_slim(_read('repeats.js'))}\n}}"
+    return f"{{\n{_minify(_read_source('repeats.js'))}\n}}"
 
 
 @cache
 def frame_script() -> str:
     """Return the script that fits a saved film into an iframe, and follows a talk's clicker."""
-    return f"{{\n{_slim(_read('frame.js'))}\n{_slim(_read('clicker.js'))}\n}}"
+    return f"{{\n{_minify(_read_source('frame.js'))}\n{_minify(_read_source('clicker.js'))}\n}}"
 
 
 @cache
 def style() -> str:
     """Return the player's style sheet, starting with the colors of both themes."""
-    rules = re.sub(r"/\*.*?\*/", "", _read("player.css"), flags=re.DOTALL)
+    rules = re.sub(r"/\*.*?\*/", "", _read_source("player.css"), flags=re.DOTALL)
     rules = _tighten_style(rules).replace(" * var(", "*var(")
-    return _slim(f"{_variables('light')}\n{_variables('dark')}\n{rules}").replace("}\n", "}")
+    return _minify(
+        f"{_write_color_variables('light')}\n{_write_color_variables('dark')}\n{rules}"
+    ).replace("}\n", "}")
 
 
 def _tighten_style(rules: str) -> str:
     return re.sub(r" ?([{};]) ?|([:,]) ", r"\1\2", rules).replace(";}", "}")
 
 
-def _body() -> str:
-    joined = "\n".join(_slim(_read(f"{name}.js")) for name in MODULES)
-    joined = joined.replace("export default {", "const player = {")
-    joined = re.sub(r"^import .*\n", "", joined, flags=re.MULTILINE)
-    joined = re.sub(r"^export ", "", joined, flags=re.MULTILINE)
-    joined = re.sub(r"(?<=_STYLE = `)[^`]*", lambda rules: _tighten_style(rules[0]), joined)
+def _bundle_player() -> str:
+    script = "\n".join(_minify(_read_source(f"{name}.js")) for name in MODULES)
+    script = script.replace("export default {", "const player = {")
+    script = re.sub(r"^import .*\n", "", script, flags=re.MULTILINE)
+    script = re.sub(r"^export ", "", script, flags=re.MULTILINE)
+    script = re.sub(r"(?<=_STYLE = `)[^`]*", lambda rules: _tighten_style(rules[0]), script)
     # `let` is shorter, and a correct script runs the same way with it.
-    joined = re.sub(r"^(for \()?const ", r"\1let ", joined, flags=re.MULTILINE)
-    joined = SPACED_OPERATOR.sub(r"\1\2", joined)
-    joined = NEEDLESS_BREAK.sub("", joined)
-    text = style().replace("\\", "\\\\").replace("`", "\\`").replace("${", "\\${")
+    script = re.sub(r"^(for \()?const ", r"\1let ", script, flags=re.MULTILINE)
+    script = SPACED_OPERATOR.sub(r"\1\2", script)
+    script = NEEDLESS_BREAK.sub("", script)
+    css = style().replace("\\", "\\\\").replace("`", "\\`").replace("${", "\\${")
     # Nearly every length is a multiple of --u, so the script has a short form for these.
-    text = re.sub(r"calc\(([\d.]+)\*var\(--u\)\)", r"\1U", text)
+    css = re.sub(r"calc\(([\d.]+)\*var\(--u\)\)", r"\1U", css)
     expand = r'.replace(/(?<=[ :,(])([\d.]+)U/g,"calc($1*var(--u))")'
-    return f"const STYLE = `{text}`{expand};\n{joined}"
+    return f"const STYLE = `{css}`{expand};\n{script}"
 
 
-def _variables(theme: Theme) -> str:
+def _write_color_variables(theme: Theme) -> str:
     """Return the color roles as CSS variables. In JupyterLab and VS Code, films have the
     background of the notebook.
     """
-    lines = [f"--{role.replace(':', '-')}:{colour(role, theme)}" for role in roles()]
-    lines += ["--accent:var(--blue)", f"--paper:var(--page,{PAPER[theme]['paper']})"]
-    dim = (
+    declarations = [f"--{role.replace(':', '-')}:{colour(role, theme)}" for role in roles()]
+    declarations += ["--accent:var(--blue)", f"--paper:var(--page,{PAPER[theme]['paper']})"]
+    dimmed = (
         f"--{role.replace(':', '-')}:{grey_of(colour(role, theme))}"
         for role in roles()
         if role.removeprefix("tint:") in PALETTE
     )
     selector = f'.player[data-theme="{theme}"]'
-    colors = ";".join(lines)
-    grays = ";".join(dim)
+    colors = ";".join(declarations)
+    grays = ";".join(dimmed)
     return f"{selector}{{{colors}}}{selector} .dim{{{grays}}}"
 
 
-def _slim(text: str) -> str:
+def _minify(text: str) -> str:
     """Remove comments, indentation and blank lines."""
     untyped = re.sub(r"/\*\*\s.*?\*/", "", text, flags=re.DOTALL)
     lines = (LAST_COMMENT.sub("", line).strip() for line in untyped.splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("//"))
 
 
-def _read(name: str) -> str:
+def _read_source(name: str) -> str:
     return (FOLDER / name).read_text(encoding="utf-8")

@@ -27,12 +27,12 @@ def encode_rows(
     [['n0', 'down'], -1]
     """
     # Hashing whole rows would take longer than comparing the one with the same subject.
-    places = {row.subject: place for place, row in enumerate(before)}
-    for place, row in enumerate(rows):
-        if place < len(before) and before[place] == row:
+    old_indexes = {row.subject: index for index, row in enumerate(before)}
+    for index, row in enumerate(rows):
+        if index < len(before) and before[index] == row:
             yield 0
-        elif row.subject in places and before[places[row.subject]] == row:
-            yield places[row.subject] - place
+        elif row.subject in old_indexes and before[old_indexes[row.subject]] == row:
+            yield old_indexes[row.subject] - index
         else:
             yield [encode_text(row.subject), *(encode_text(fact.text) for fact in row.facts)]
 
@@ -41,9 +41,9 @@ def decode_rows(
     rows: Sequence[EncodedRow], before: Description, decode_text: Callable[[str | int], str | Words]
 ) -> Iterator[StateRow]:
     """Reverse `encode_rows`, as `js/film.js` does in a browser."""
-    for place, row in enumerate(rows):
+    for index, row in enumerate(rows):
         if isinstance(row, int):
-            yield before[place + row]
+            yield before[index + row]
         else:
             subject, *facts = map(decode_text, row)
             yield StateRow(subject, tuple(map(Fact, facts)))

@@ -48,44 +48,48 @@ class Canvas:
         """Draw marks, the first one lowest."""
         for mark in marks:
             if mark.kind == "text":
-                self._write(mark)
+                self._draw_text(mark)
             else:
-                self._paint(mark)
+                self._draw_shape(mark)
 
-    def _paint(self, mark: Mark) -> None:
-        d, scale, shift = outline_of(mark)
-        if not d:
+    def _draw_shape(self, mark: Mark) -> None:
+        path_data, scale, shift = outline_of(mark)
+        if not path_data:
             return
-        place = self._place(mark.x + scale * shift, mark.y + scale * shift, scale, -scale)
+        transform = self._make_transform(
+            mark.x + scale * shift, mark.y + scale * shift, scale, -scale
+        )
         fill = None if mark.style.fill == "none" else to_rgba(mark.style.fill, mark.opacity)
-        self._renderer.draw_path(self._pen(mark.style, mark.opacity), path_of(d), place, fill)
+        self._renderer.draw_path(
+            self._make_pen(mark.style, mark.opacity), path_of(path_data), transform, fill
+        )
 
-    def _write(self, mark: Mark) -> None:
+    def _draw_text(self, mark: Mark) -> None:
         style = mark.style
         opacity = mark.opacity
         scale = style.size / EM
         x = mark.x - ANCHOR_SHARE[style.anchor] * width_of(style.runs, style.size)
         for run in style.runs:
             outline, advance = letters_of(run)
-            place = self._place(x, mark.y, scale, scale)
+            transform = self._make_transform(x, mark.y, scale, scale)
             if style.stroke != "none":
-                self._renderer.draw_path(self._pen(style, opacity), outline, place)
+                self._renderer.draw_path(self._make_pen(style, opacity), outline, transform)
             if self._real_text:
-                pen = self._pen(Style(stroke=style.fill, width=1), opacity)
+                pen = self._make_pen(Style(stroke=style.fill, width=1), opacity)
                 font = font_of(run, style.size * self._zoom)
-                left, baseline = place.transform((0, 0))
+                left, baseline = transform.transform((0, 0))
                 self._renderer.draw_text(pen, left, baseline, run.text, font, 0)
             else:
                 fill = to_rgba(style.fill, opacity)
-                self._renderer.draw_path(self._pen(Style(), 1), outline, place, fill)
+                self._renderer.draw_path(self._make_pen(Style(), 1), outline, transform, fill)
             x += scale * advance
 
-    def _place(self, x: float, y: float, across: float, up: float) -> Affine2D:
+    def _make_transform(self, x: float, y: float, scale_x: float, scale_y: float) -> Affine2D:
         zoom = self._zoom
         top = self._height - y * zoom
-        return Affine2D.from_values(across * zoom, 0, 0, up * zoom, x * zoom, top)
+        return Affine2D.from_values(scale_x * zoom, 0, 0, scale_y * zoom, x * zoom, top)
 
-    def _pen(self, style: Style, opacity: float) -> GraphicsContextBase:
+    def _make_pen(self, style: Style, opacity: float) -> GraphicsContextBase:
         pen = self._renderer.new_gc()
         pen.set_snap(False)
         # Round caps would close the gaps of a thick dashed line.
@@ -116,11 +120,11 @@ def picture(marks: Iterable[Mark], pixels: tuple[int, int], zoom: float) -> Imag
 def figure_of(marks: Sequence[Mark], size: tuple[float, float]) -> Figure:
     """Return a figure for `PdfPages.savefig` with real text, one point for each px of `size`."""
     figure = Figure((size[0] / DPI, size[1] / DPI), dpi=DPI, frameon=False)
-    figure.add_artist(_Marks(marks, size[1]))
+    figure.add_artist(_MarksArtist(marks, size[1]))
     return figure
 
 
-class _Marks(Artist):
+class _MarksArtist(Artist):
     """An artist that fills its figure with marks."""
 
     def __init__(self, marks: Sequence[Mark], height: float) -> None:

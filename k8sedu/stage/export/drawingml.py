@@ -203,9 +203,9 @@ def placed(box: Box) -> str:
 
 def identity(number: int, name: str, *, alt: str = "", is_decoration: bool = False) -> str:
     """Return the number and the name of a shape, and what a screen reader says about it."""
-    described = f' descr="{escape(writable(alt))}"' if alt else ""
+    description = f' descr="{escape(writable(alt))}"' if alt else ""
     return (
-        f'<p:cNvPr id="{number}" name="{escape(writable(name))}"{described}>'
+        f'<p:cNvPr id="{number}" name="{escape(writable(name))}"{description}>'
         f"{DECORATIVE if is_decoration else ''}</p:cNvPr>"
     )
 
@@ -214,12 +214,16 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
     """Return a text box, a title or a panel as a shape."""
     if text.placeholder:
         return _fill_placeholder(number, text, text.placeholder, link)
-    who = identity(number, text.name, alt=text.alt, is_decoration=not (text.paragraphs or text.alt))
+    identity_xml = identity(
+        number, text.name, alt=text.alt, is_decoration=not (text.paragraphs or text.alt)
+    )
     role = '<p:cNvSpPr txBox="1"/><p:nvPr/>' if text.paragraphs else "<p:cNvSpPr/><p:nvPr/>"
     if text.is_title:
         role = '<p:cNvSpPr><a:spLocks noGrp="1"/></p:cNvSpPr><p:nvPr><p:ph type="title"/></p:nvPr>'
     side, above = map(emu, text.padding)
-    paragraphs = "".join(_paragraph(each, link, opacity) for each in text.paragraphs)
+    paragraphs = "".join(
+        _write_paragraph(paragraph, link, opacity) for paragraph in text.paragraphs
+    )
     body = (
         f'<p:txBody><a:bodyPr vert="horz" wrap="square" lIns="{side}" tIns="{above}" rIns="{side}"'
         f' bIns="{above}" anchor="{text.anchor}"><a:noAutofit/></a:bodyPr><a:lstStyle/>'
@@ -228,84 +232,90 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
     geometry = f"<a:xfrm>{placed(text.box)}</a:xfrm>{rectangle(text.box, text.radius)}"
     outline = f'<a:ln w="{emu(1.5)}">{solid(text.stroke)}</a:ln>'
     properties = f"<p:spPr>{geometry}{solid(text.fill)}{outline}</p:spPr>"
-    return f"<p:sp><p:nvSpPr>{who}{role}</p:nvSpPr>{properties}{body if paragraphs else ''}</p:sp>"
+    return f"<p:sp><p:nvSpPr>{identity_xml}{role}</p:nvSpPr>{properties}{body if paragraphs else ''}</p:sp>"
 
 
-def _fill_placeholder(number: int, text: TextBox, own: Placeholder, link: Link) -> str:
-    is_moved = text.box != own.box
+def _fill_placeholder(number: int, text: TextBox, placeholder: Placeholder, link: Link) -> str:
+    is_moved = text.box != placeholder.box
     paragraphs = []
     for paragraph in text.paragraphs:
         # A moved placeholder is only as high as its text, so the spacing must be the measured one.
-        inside = _spacing(replace(paragraph, leading=NATURAL_LEADING)) if is_moved else ""
+        children = _write_spacing(replace(paragraph, leading=NATURAL_LEADING)) if is_moved else ""
         attributes = f' algn="{paragraph.align}"' if paragraph.align != "l" else ""
-        if paragraph.marker != "•" or not own.has_bullets:
-            attributes += _indents(paragraph)
-            inside += _marker(paragraph)
-        runs = "".join(_run(run, link, 1, own) for run in paragraph.runs)
+        if paragraph.marker != "•" or not placeholder.has_bullets:
+            attributes += _write_indents(paragraph)
+            children += _write_bullet(paragraph)
+        runs = "".join(_write_run(run, link, 1, placeholder) for run in paragraph.runs)
         level = min(paragraph.level, 8)
-        paragraphs.append(f'<a:p><a:pPr lvl="{level}"{attributes}>{inside}</a:pPr>{runs}</a:p>')
-    place = f"<a:xfrm>{placed(text.box)}</a:xfrm>" if is_moved else ""
-    frame = ' lIns="0" tIns="0" rIns="0" bIns="0" anchor="t"' if is_moved else ""
-    body = f"<a:bodyPr{frame}><a:normAutofit/></a:bodyPr><a:lstStyle/>{''.join(paragraphs)}"
-    return _placeholder_shape(identity(number, text.name), own, place, body)
+        paragraphs.append(f'<a:p><a:pPr lvl="{level}"{attributes}>{children}</a:pPr>{runs}</a:p>')
+    transform = f"<a:xfrm>{placed(text.box)}</a:xfrm>" if is_moved else ""
+    insets = ' lIns="0" tIns="0" rIns="0" bIns="0" anchor="t"' if is_moved else ""
+    body = f"<a:bodyPr{insets}><a:normAutofit/></a:bodyPr><a:lstStyle/>{''.join(paragraphs)}"
+    return _write_placeholder_shape(identity(number, text.name), placeholder, transform, body)
 
 
 def slide_number(number: int, own: Placeholder, value: int) -> str:
     """Return a placeholder with the slide's number, which PowerPoint keeps up to date."""
     field = f'<a:fld id="{NUMBER_FIELD}" type="slidenum"><a:t>{value}</a:t></a:fld>'
     body = f"<a:bodyPr/><a:lstStyle/><a:p>{field}</a:p>"
-    return _placeholder_shape(identity(number, "number"), own, "", body)
+    return _write_placeholder_shape(identity(number, "number"), own, "", body)
 
 
-def _placeholder_shape(who: str, own: Placeholder, place: str, body: str) -> str:
+def _write_placeholder_shape(
+    identity_xml: str, placeholder: Placeholder, transform: str, body: str
+) -> str:
     return (
-        f'<p:sp><p:nvSpPr>{who}<p:cNvSpPr><a:spLocks noGrp="1"/></p:cNvSpPr><p:nvPr>'
-        f"<p:ph{own.role}/></p:nvPr></p:nvSpPr><p:spPr>{place}</p:spPr>"
+        f'<p:sp><p:nvSpPr>{identity_xml}<p:cNvSpPr><a:spLocks noGrp="1"/></p:cNvSpPr><p:nvPr>'
+        f"<p:ph{placeholder.role}/></p:nvPr></p:nvSpPr><p:spPr>{transform}</p:spPr>"
         f"<p:txBody>{body}</p:txBody></p:sp>"
     )
 
 
-def _paragraph(paragraph: Paragraph, link: Link, opacity: float = 1, *, size: float = 16) -> str:
-    runs = "".join(_run(run, link, opacity) for run in paragraph.runs)
-    last = paragraph.runs[-1].size if paragraph.runs else size
-    attributes = f'{_indents(paragraph)} lvl="{min(paragraph.level, 8)}" algn="{paragraph.align}"'
-    properties = f"<a:pPr{attributes}>{_spacing(paragraph)}{_marker(paragraph)}</a:pPr>"
-    return f'<a:p>{properties}{runs}<a:endParaRPr sz="{_points(last)}"/></a:p>'
+def _write_paragraph(
+    paragraph: Paragraph, link: Link, opacity: float = 1, *, size: float = 16
+) -> str:
+    runs = "".join(_write_run(run, link, opacity) for run in paragraph.runs)
+    last_size = paragraph.runs[-1].size if paragraph.runs else size
+    attributes = (
+        f'{_write_indents(paragraph)} lvl="{min(paragraph.level, 8)}" algn="{paragraph.align}"'
+    )
+    properties = f"<a:pPr{attributes}>{_write_spacing(paragraph)}{_write_bullet(paragraph)}</a:pPr>"
+    return f'<a:p>{properties}{runs}<a:endParaRPr sz="{_to_centipoints(last_size)}"/></a:p>'
 
 
-def _indents(paragraph: Paragraph) -> str:
+def _write_indents(paragraph: Paragraph) -> str:
     return f' marL="{max(emu(paragraph.left), 0)}" indent="{-emu(paragraph.hanging)}"'
 
 
-def _spacing(paragraph: Paragraph) -> str:
-    lines = round(paragraph.leading / NATURAL_LEADING * 100) * 1000
+def _write_spacing(paragraph: Paragraph) -> str:
+    line_spacing = round(paragraph.leading / NATURAL_LEADING * 100) * 1000
     return (
-        f'<a:lnSpc><a:spcPct val="{lines}"/></a:lnSpc>'
+        f'<a:lnSpc><a:spcPct val="{line_spacing}"/></a:lnSpc>'
         f'<a:spcBef><a:spcPts val="{round(paragraph.above * 75)}"/></a:spcBef>'
         '<a:spcAft><a:spcPts val="0"/></a:spcAft>'
     )
 
 
-def _marker(paragraph: Paragraph) -> str:
+def _write_bullet(paragraph: Paragraph) -> str:
     if not paragraph.marker:
         return "<a:buNone/>"
-    sign = f'<a:buAutoNum type="{paragraph.marker}" startAt="{max(paragraph.start, 1)}"/>'
+    bullet = f'<a:buAutoNum type="{paragraph.marker}" startAt="{max(paragraph.start, 1)}"/>'
     if len(paragraph.marker) == 1:
-        sign = f'<a:buChar char="{paragraph.marker}"/>'
+        bullet = f'<a:buChar char="{paragraph.marker}"/>'
     color = paragraph.marker_color
-    colored = f'<a:buClr><a:srgbClr val="{color[1:]}"/></a:buClr>' if color else ""
-    return f"{colored}<a:buFontTx/>{sign}"
+    color_xml = f'<a:buClr><a:srgbClr val="{color[1:]}"/></a:buClr>' if color else ""
+    return f"{color_xml}<a:buFontTx/>{bullet}"
 
 
-def _points(size: float) -> int:
+def _to_centipoints(size: float) -> int:
     """Return a font size in hundredths of a point, within the limits of the schema."""
     return min(max(round(size * 7.5) * 10, 100), 400_000)
 
 
-def _run(run: Run, link: Link, opacity: float, own: Placeholder | None = None) -> str:
+def _write_run(run: Run, link: Link, opacity: float, placeholder: Placeholder | None = None) -> str:
     """Return a run. In a placeholder, it names only what differs from plain text."""
-    attributes = _write_run_attributes(run, own)
-    children = _write_run_colors(run, opacity, own) + _write_run_fonts(run, own)
+    attributes = _write_run_attributes(run, placeholder)
+    children = _write_run_colors(run, opacity, placeholder) + _write_run_fonts(run, placeholder)
     if run.link:
         children += f'<a:hlinkClick r:id="{link(run.link)}"/>'
     style = f"<a:rPr{attributes}>{children}</a:rPr>"
@@ -319,7 +329,7 @@ def _write_run_attributes(run: Run, placeholder: Placeholder | None) -> str:
     attributes = f' lang="{language}"'
     inherits_size = placeholder is not None and abs(run.size - placeholder.size) < 0.5
     if not inherits_size:
-        attributes += f' sz="{_points(run.size)}"'
+        attributes += f' sz="{_to_centipoints(run.size)}"'
     if run.is_bold or not placeholder:
         attributes += f' b="{run.is_bold:d}"'
     if run.is_italic or not placeholder:
@@ -359,17 +369,19 @@ def _write_run_fonts(run: Run, placeholder: Placeholder | None) -> str:
 
 def table(number: int, content: Table, link: Link) -> str:
     """Return a table as a shape."""
-    xs = _edges([(cell.box.x, cell.box.width) for cell in content.cells])
-    ys = _edges([(cell.box.y, cell.box.height) for cell in content.cells])
-    grid = [[_cell(None, "", link) for _ in xs[1:]] for _ in ys[1:]]
+    xs = _find_edges([(cell.box.x, cell.box.width) for cell in content.cells])
+    ys = _find_edges([(cell.box.y, cell.box.height) for cell in content.cells])
+    grid = [[_write_cell(None, "", link) for _ in xs[1:]] for _ in ys[1:]]
     for cell in content.cells:
-        rows = _spanned(ys, cell.box.y, cell.box.height)
-        columns = _spanned(xs, cell.box.x, cell.box.width)
+        rows = _find_covered_range(ys, cell.box.y, cell.box.height)
+        columns = _find_covered_range(xs, cell.box.x, cell.box.width)
         for row in rows:
             for column in columns:
-                spans = _spans(row - rows.start, column - columns.start, len(rows), len(columns))
+                spans = _write_span_attributes(
+                    row - rows.start, column - columns.start, len(rows), len(columns)
+                )
                 is_first = (row, column) == (rows.start, columns.start)
-                grid[row][column] = _cell(cell if is_first else None, spans, link)
+                grid[row][column] = _write_cell(cell if is_first else None, spans, link)
     widths = "".join(f'<a:gridCol w="{emu(right - left)}"/>' for left, right in pairwise(xs))
     heights = [emu(bottom - top) for top, bottom in pairwise(ys)]
     body = "".join(
@@ -388,20 +400,20 @@ def table(number: int, content: Table, link: Link) -> str:
     )
 
 
-def _edges(spans: Sequence[tuple[float, float]]) -> list[float]:
+def _find_edges(spans: Sequence[tuple[float, float]]) -> list[float]:
     """Return where the rows or columns begin, and where the last one ends."""
     starts = sorted({round(start) for start, _ in spans})
     return [*starts, max(start + length for start, length in spans)]
 
 
-def _spanned(edges: Sequence[float], start: float, length: float) -> range:
+def _find_covered_range(edges: Sequence[float], start: float, length: float) -> range:
     """Return the indexes of the rows or columns that a cell covers."""
     first = edges.index(round(start))
     stop = sum(edge < start + length - 1 for edge in edges[:-1])
     return range(first, max(first + 1, stop))
 
 
-def _spans(row: int, column: int, rows: int, columns: int) -> str:
+def _write_span_attributes(row: int, column: int, rows: int, columns: int) -> str:
     """Return the attributes of one place in a cell that spans several rows or columns."""
     row_span = f' rowSpan="{rows}"' if rows > 1 and not row else ""
     column_span = f' gridSpan="{columns}"' if columns > 1 and not column else ""
@@ -410,13 +422,13 @@ def _spans(row: int, column: int, rows: int, columns: int) -> str:
     return row_span + column_span + merge_left + merge_up
 
 
-def _cell(cell: Cell | None, spans: str, link: Link) -> str:
+def _write_cell(cell: Cell | None, spans: str, link: Link) -> str:
     cell = cell or Cell(Box(0, 0, 0, 0), Paragraph(()), size=8)
     side, above = map(emu, cell.padding)
     # No margin where the text ends, so that a slightly larger font does not stretch the row.
     right = 0 if cell.paragraph.align == "l" else side
     rule = f'<a:lnB w="{emu(1)}">{solid(cell.rule)}</a:lnB>' if cell.rule else ""
-    paragraph = _paragraph(cell.paragraph, link, size=cell.size)
+    paragraph = _write_paragraph(cell.paragraph, link, size=cell.size)
     margins = f'marL="{side}" marR="{right}" marT="{above}" marB="0"'
     return (
         f"<a:tc{spans}><a:txBody><a:bodyPr/><a:lstStyle/>{paragraph}</a:txBody>"

@@ -33,45 +33,47 @@ TRAILER = b";"
 
 def write(pages: Pages) -> bytes:
     """Return the animation as a GIF."""
-    return b"".join(_blocks(pages, Playback(pages)))
+    return b"".join(_encode_blocks(pages, Playback(pages)))
 
 
-def _blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
+def _encode_blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
     width = pages.options.width or WIDTH
     size = pixels_of((pages.width, pages.height), width)
     zoom = width / pages.width
     palette = _Palette(pages)
-    before = None
+    previous = None
     for marks, ticks in playback.shots(PER_SECOND):
         # View the four bytes of each RGBA pixel as one integer.
-        colours = np.asarray(picture(marks, size, zoom)).view("<u4")[..., 0]
-        changed = np.ones(colours.shape, bool) if before is None else colours != before
+        colors = np.asarray(picture(marks, size, zoom)).view("<u4")[..., 0]
+        changed = np.ones(colors.shape, bool) if previous is None else colors != previous
         left, top, right, bottom = Image.fromarray(changed).getbbox() or (0, 0, 1, 1)
-        image = palette.image(colours[top:bottom, left:right], changed[top:bottom, left:right])
-        if before is None:
-            about = {"loop": 0, "optimize": False, "comment": b"k8sedu"}
-            yield from GifImagePlugin.getheader(image, info=about)[0]
+        image = palette.image(colors[top:bottom, left:right], changed[top:bottom, left:right])
+        if previous is None:
+            header_info = {"loop": 0, "optimize": False, "comment": b"k8sedu"}
+            yield from GifImagePlugin.getheader(image, info=header_info)[0]
         duration_ms = ticks * 1_000 // PER_SECOND
         yield from GifImagePlugin.getdata(
             image, (left, top), duration=duration_ms, transparency=UNCHANGED, disposal=1
         )
-        before = colours
+        previous = colors
     yield TRAILER
 
 
-def _samples(pages: Pages) -> Image.Image:
+def _draw_sample_sheet(pages: Pages) -> Image.Image:
     """Return small pictures of some pages, one above the other."""
     size = pixels_of((pages.width, pages.height), WIDTH // 2)
     stride = len(pages) // SAMPLES + 1
     steps = pages.steps[::-stride]  # backward, so that the last page is always included
     pictures = [picture(pages.marks(step), size, size[0] / pages.width) for step in steps]
-    return Image.fromarray(np.vstack([np.asarray(each) for each in pictures])).convert("RGB")
+    return Image.fromarray(np.vstack([np.asarray(image) for image in pictures])).convert("RGB")
 
 
-def _colours_of_marks(pages: Pages) -> list[bytes]:
+def _find_common_colors(pages: Pages) -> list[bytes]:
     counts: Counter[str] = Counter()
     for page in pages:
-        counts.update({it for mark in page.marks for it in (mark.style.fill, mark.style.stroke)})
+        counts.update(
+            {color for mark in page.marks for color in (mark.style.fill, mark.style.stroke)}
+        )
     del counts["none"]
     common = sorted(counts, key=lambda name: (-counts[name], name))[:MOST_OF_MARKS]
     return [bytes.fromhex(name[1:]) for name in common]
@@ -81,10 +83,10 @@ class _Palette:
     """The colors of a GIF, and the nearest of them for any other."""
 
     def __init__(self, pages: Pages) -> None:
-        sheet = _samples(pages)
+        sheet = _draw_sample_sheet(pages)
         # A translucent mark has a color on the paper that no mark has.
         areas: list[Any] = sorted(sheet.getcolors(1 << 24) or (), reverse=True)[:MOST_OF_AREAS]
-        exact = dict.fromkeys([*_colours_of_marks(pages), *(bytes(rgb) for _, rgb in areas)])
+        exact = dict.fromkeys([*_find_common_colors(pages), *(bytes(rgb) for _, rgb in areas)])
         mixed = sheet.quantize(UNCHANGED - len(exact), Image.Quantize.MAXCOVERAGE).getpalette()
         self._channels = b"".join([*exact, bytes(mixed or ())])[: 3 * UNCHANGED]
         self._table = np.frombuffer(self._channels, np.uint8).reshape(-1, 3).astype(np.int32)
@@ -94,11 +96,11 @@ class _Palette:
     def image(self, colours: NDArray[np.uint32], changed: NDArray[np.bool_]) -> Image.Image:
         """Return the changed pixels in the colors of the palette. The others are transparent."""
         pixels = (colours[changed] & 0xFFFFFF).astype("<u4")
-        new = np.unique(pixels[self._index_of[pixels] == UNCHANGED])
-        channels = new.view(np.uint8).reshape(-1, 4)[:, :3].astype(np.int32)
+        new_colors = np.unique(pixels[self._index_of[pixels] == UNCHANGED])
+        channels = new_colors.view(np.uint8).reshape(-1, 4)[:, :3].astype(np.int32)
         # |a - b|² = a² - 2ab + b², and the pixel's own square does not affect which is nearest.
         distances = (self._table**2).sum(axis=1) - 2 * channels @ self._table.T
-        self._index_of[new] = distances.argmin(axis=1)
+        self._index_of[new_colors] = distances.argmin(axis=1)
         indices = np.full(colours.shape, UNCHANGED, np.uint8)
         indices[changed] = self._index_of[pixels]
         image = Image.fromarray(indices)

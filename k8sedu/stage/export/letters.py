@@ -36,13 +36,13 @@ def font_of(run: Run, size: float) -> FontProperties:
     Raises:
         ExportError: no installed font has one of its letters.
     """
-    font = _font_for(run).copy()
+    font = _find_font(run).copy()
     font.set_size(size)
     return font
 
 
 @lru_cache(maxsize=4096)
-def _font_for(run: Run) -> FontProperties:
+def _find_font(run: Run) -> FontProperties:
     weight = "bold" if run.is_bold else "normal"
     latin = FontProperties(family=[LATIN], style="normal", weight=weight, size=EM)
     font, missing = with_fallbacks(latin, run.text)
@@ -60,7 +60,11 @@ def letters_of(run: Run) -> Letters:
     """
     font = font_of(run, EM)
     text = "".join(max(letter, " ") for letter in run.text)  # control characters become spaces
-    directions = (way for way in map(unicodedata.bidirectional, text) if way in ("L", "R", "AL"))
+    directions = (
+        direction
+        for direction in map(unicodedata.bidirectional, text)
+        if direction in ("L", "R", "AL")
+    )
     if next(directions, "L") != "L":
         # The line must run from left to right, or the bar would come before Arabic or Hebrew.
         text = f"\N{LRM}\N{RLE}{text}\N{PDF}"

@@ -34,18 +34,18 @@ def write(pages: Pages) -> bytes:
     Raises:
         ExportError: the encoder is not installed.
     """
-    av = _av()
+    av = _import_av()
     playback = Playback(pages)
     # FFmpeg opens the file a second time to move the index, so it needs a real file.
     with tempfile.TemporaryDirectory(prefix="k8sedu-") as folder:
         path = Path(folder) / "animation.mp4"
         with av.open(str(path), "w", options={"movflags": "+faststart"}) as file:
             file.metadata["comment"] = "k8sedu"
-            _encode(av, file, pages, playback)
+            _encode_video(av, file, pages, playback)
         return path.read_bytes()
 
 
-def _av() -> Any:
+def _import_av() -> Any:
     try:
         import av
     except ImportError:
@@ -58,7 +58,7 @@ def _av() -> Any:
     return av
 
 
-def _encode(av: Any, file: Any, pages: Pages, playback: Playback) -> None:
+def _encode_video(av: Any, file: Any, pages: Pages, playback: Playback) -> None:
     width = (pages.options.width or WIDTH) // 2 * 2
     height = pixels_of((pages.width, pages.height), width)[1] // 2 * 2
     stream = file.add_stream(ENCODER, PER_SECOND, QUALITY)

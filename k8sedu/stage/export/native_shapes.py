@@ -70,12 +70,12 @@ def shape(number: int, drawn: Drawn) -> str:
     """Return a mark as a shape; nothing if the mark has no extent."""
     mark = drawn.mark
     if mark.kind == "text":
-        return text_box(number, _label(drawn), str, opacity=mark.opacity)
+        return text_box(number, _make_text_box(drawn), str, opacity=mark.opacity)
     if not outline_of(mark).d:
         return ""
-    box, geometry, flips = _geometry(drawn)
-    fill = _paint(mark.style.fill, mark.opacity)
-    outline = _line(mark.style, mark.opacity, drawn.scale)
+    box, geometry, flips = _build_geometry(drawn)
+    fill = _write_fill(mark.style.fill, mark.opacity)
+    outline = _write_outline(mark.style, mark.opacity, drawn.scale)
     return (
         f"<p:sp><p:nvSpPr>{identity(number, drawn.name, is_decoration=True)}<p:cNvSpPr/>"
         f"<p:nvPr/></p:nvSpPr><p:spPr><a:xfrm{flips}>{placed(box)}</a:xfrm>{geometry}"
@@ -83,52 +83,54 @@ def shape(number: int, drawn: Drawn) -> str:
     )
 
 
-def _label(drawn: Drawn) -> TextBox:
+def _make_text_box(slide_mark: Drawn) -> TextBox:
     """Return a text in a box with room to spare. Without wrapping, PowerPoint and LibreOffice
     would disagree on where the text goes.
     """
-    style = drawn.mark.style
+    style = slide_mark.mark.style
     size = style.size
     width = size + 1.1 * sum(widest(run.text, size, weight=run.weight) for run in style.runs)
     # PowerPoint draws the outline of a letter on top of it, so a highlight serves as the halo.
     halo = None if style.stroke == "none" else style.stroke
     runs = tuple(
-        Run(run.text, size * drawn.scale, style.fill, is_bold=run.is_bold, highlight=halo)
+        Run(run.text, size * slide_mark.scale, style.fill, is_bold=run.is_bold, highlight=halo)
         for run in style.runs
     )
     left = -ANCHOR_SHARE[style.anchor] * width
     top = -(BASELINE + 0.7) * size
     paragraph = Paragraph(runs, align=ALIGNED[style.anchor])
-    return TextBox(drawn.name, drawn.box(left, top, width, 1.4 * size), (paragraph,), anchor="ctr")
+    return TextBox(
+        slide_mark.name, slide_mark.box(left, top, width, 1.4 * size), (paragraph,), anchor="ctr"
+    )
 
 
-def _geometry(drawn: Drawn) -> _Geometry:
-    mark = drawn.mark
+def _build_geometry(slide_mark: Drawn) -> _Geometry:
+    mark = slide_mark.mark
     match mark.kind:
         case "rect":
-            box = drawn.box(0, 0, *mark.numbers)
-            return _Geometry(box, rectangle(box, mark.style.size * drawn.scale))
+            box = slide_mark.box(0, 0, *mark.numbers)
+            return _Geometry(box, rectangle(box, mark.style.size * slide_mark.scale))
         case "circle" | "arc":
             radius = mark.numbers[0]
             sweep = mark.numbers[1] if len(mark.numbers) > 1 else 1  # a circle is a full turn
-            box = drawn.box(-radius, -radius, 2 * radius, 2 * radius)
+            box = slide_mark.box(-radius, -radius, 2 * radius, 2 * radius)
             end = (TOP + round(360 * DEGREE * sweep)) % (360 * DEGREE)
             arc = preset("arc", adj1=TOP, adj2=end)
             return _Geometry(box, preset("ellipse") if sweep >= 0.999 else arc)
         case "line":
             x1, y1, x2, y2 = mark.numbers
-            box = drawn.box(min(x1, x2), min(y1, y2), abs(x2 - x1), abs(y2 - y1))
+            box = slide_mark.box(min(x1, x2), min(y1, y2), abs(x2 - x1), abs(y2 - y1))
             horizontal_flip = ' flipH="1"' if x2 < x1 else ""
             vertical_flip = ' flipV="1"' if y2 < y1 else ""
             return _Geometry(box, preset("line"), horizontal_flip + vertical_flip)
-    return _freeform(drawn)
+    return _build_freeform(slide_mark)
 
 
-def _freeform(drawn: Drawn) -> _Geometry:
-    d, scale, shift = outline_of(drawn.mark)
+def _build_freeform(slide_mark: Drawn) -> _Geometry:
+    path_data, scale, shift = outline_of(slide_mark.mark)
     parts = [
         (COMMANDS[name], [(scale * (x + shift), scale * (y + shift)) for x, y in points])
-        for name, points in segments(d)
+        for name, points in segments(path_data)
     ]
     all_points = [point for _, points in parts for point in points] or [(0, 0)]
     xs, ys = zip(*all_points, strict=True)
@@ -141,26 +143,26 @@ def _freeform(drawn: Drawn) -> _Geometry:
         points_xml = "".join(f'<a:pt x="{emu(x - left)}" y="{emu(y - top)}"/>' for x, y in points)
         commands += f"<a:{name}>{points_xml}</a:{name}>"
     return _Geometry(
-        drawn.box(left, top, width, height),
+        slide_mark.box(left, top, width, height),
         '<a:custGeom><a:avLst/><a:gdLst/><a:ahLst/><a:cxnLst/><a:rect l="0" t="0" r="r" b="b"/>'
         f'<a:pathLst><a:path w="{emu(width)}" h="{emu(height)}">{commands}</a:path></a:pathLst>'
         "</a:custGeom>",
     )
 
 
-def _paint(color: str, opacity: float) -> str:
+def _write_fill(color: str, opacity: float) -> str:
     return solid(None if color == "none" else color, opacity)
 
 
-def _line(style: Style, opacity: float, scale: float) -> str:
+def _write_outline(style: Style, opacity: float, scale: float) -> str:
     if style.stroke == "none" or style.width <= 0:
         return "<a:ln><a:noFill/></a:ln>"
     dashes = ""
     if style.dashes:
         dash, gap = (round(length / style.width * 100_000) for length in style.dashes)
         dashes = f'<a:custDash><a:ds d="{dash}" sp="{gap}"/></a:custDash>'
-    head = '<a:tailEnd type="arrow" w="med" len="med"/>' if style.arrow else ""
+    arrowhead = '<a:tailEnd type="arrow" w="med" len="med"/>' if style.arrow else ""
     return (
         f'<a:ln w="{emu(style.width * scale)}" cap="{"flat" if dashes else "rnd"}">'
-        f"{solid(style.stroke, opacity)}{dashes}<a:round/>{head}</a:ln>"
+        f"{solid(style.stroke, opacity)}{dashes}<a:round/>{arrowhead}</a:ln>"
     )

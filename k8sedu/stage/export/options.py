@@ -68,22 +68,34 @@ class Options:
         """Raise an error for a value that is wrong for any animation."""
         if self.language is not None:
             known_language(self.language)
-        _expect("theme", self.theme, "'light' or 'dark'", self.theme in (None, "light", "dark"))
-        _expect("step", self.step, "a whole number", self.step is None or _is_whole(self.step))
-        forms = "the first and the last step, such as (2, 5), or single steps, such as {0, 4, 7}"
-        _expect("steps", self.steps, forms, self.steps is None or bool(read_spans(self.steps)))
-        texts = "steps with their texts, such as {3: 'n1 wins'}"
-        _expect("captions", self.captions, texts, _are_captions(self.captions or {}))
+        _check_option(
+            "theme", self.theme, "'light' or 'dark'", self.theme in (None, "light", "dark")
+        )
+        _check_option(
+            "step", self.step, "a whole number", self.step is None or _is_integer(self.step)
+        )
+        expected_steps = (
+            "the first and the last step, such as (2, 5), or single steps, such as {0, 4, 7}"
+        )
+        _check_option(
+            "steps", self.steps, expected_steps, self.steps is None or bool(read_spans(self.steps))
+        )
+        expected_captions = "steps with their texts, such as {3: 'n1 wins'}"
+        _check_option(
+            "captions", self.captions, expected_captions, _are_captions(self.captions or {})
+        )
         if self.step is not None and self.steps is not None:
             raise ExportError("got both step and steps, expected one of them")
         is_title = isinstance(self.title, str) or self.title in (True, False)
-        _expect("title", self.title, "a text, True or False", is_title)
+        _check_option("title", self.title, "a text, True or False", is_title)
         for name in ("caption", "short"):
             value = getattr(self, name)
-            _expect(name, value, "True or False", value in (True, False))
+            _check_option(name, value, "True or False", value in (True, False))
         if self.width is not None:
-            is_valid = _is_whole(self.width) and self.width >= NARROWEST
-            _expect("width", self.width, f"a whole number of pixels from {NARROWEST}", is_valid)
+            is_valid = _is_integer(self.width) and self.width >= NARROWEST
+            _check_option(
+                "width", self.width, f"a whole number of pixels from {NARROWEST}", is_valid
+            )
             limits.EXPORT_WIDTH.check("width", self.width)
 
     @property
@@ -102,9 +114,12 @@ class Options:
 
     def spans(self, count: int) -> list[tuple[int, int]]:
         """Return the first and the last step of each part to export."""
-        whole = (0, -1) if self.step is None else (self.step, self.step)
-        asked = read_spans(self.steps) or [whole]
-        spans = [(frame_number(first, count), frame_number(last, count)) for first, last in asked]
+        default_span = (0, -1) if self.step is None else (self.step, self.step)
+        requested_spans = read_spans(self.steps) or [default_span]
+        spans = [
+            (frame_number(first, count), frame_number(last, count))
+            for first, last in requested_spans
+        ]
         for first, last in spans:
             if first > last:
                 raise ExportError(
@@ -128,7 +143,7 @@ def read_spans(steps: Any) -> list[tuple[int, int]]:
     >>> read_spans("0, 4-7, 12-"), read_spans("4 to 7")
     ([(0, 0), (4, 7), (12, -1)], [])
     """
-    if isinstance(steps, set) and all(map(_is_whole, steps)):
+    if isinstance(steps, set) and all(map(_is_integer, steps)):
         return [(step, step) for step in sorted(steps)]
     if not isinstance(steps, str):
         return [(steps[0], steps[-1])] if _is_span(steps) else []
@@ -149,29 +164,29 @@ def options_of(choices: Choices) -> Options:
     Raises:
         ExportError: an option does not exist, or has a wrong value.
     """
-    known = Choices.__annotations__
+    option_names = Choices.__annotations__
     for name in choices:
-        if name not in known:
-            raise ExportError(f"unknown option {name!r}, expected one of {', '.join(known)}")
+        if name not in option_names:
+            raise ExportError(f"unknown option {name!r}, expected one of {', '.join(option_names)}")
     return Options(**choices)
 
 
-def _expect(name: str, value: Any, expected: str, is_valid: bool) -> None:  # noqa: FBT001 - a check
+def _check_option(name: str, value: Any, expected: str, is_valid: bool) -> None:  # noqa: FBT001 - a check
     if not is_valid:
         raise ExportError(f"{name} is {value!r:.60}, expected {expected}")
 
 
-def _is_whole(value: Any) -> bool:
+def _is_integer(value: Any) -> bool:
     return isinstance(value, Integral) and not isinstance(value, bool)
 
 
 def _is_span(value: Any) -> bool:
     if isinstance(value, range):
         return value.step == 1 and value.start < value.stop
-    return isinstance(value, tuple | list) and len(value) == 2 and all(map(_is_whole, value))
+    return isinstance(value, tuple | list) and len(value) == 2 and all(map(_is_integer, value))
 
 
 def _are_captions(value: Any) -> bool:
     return isinstance(value, Mapping) and all(
-        _is_whole(step) and isinstance(text, str | Words) for step, text in value.items()
+        _is_integer(step) and isinstance(text, str | Words) for step, text in value.items()
     )

@@ -83,11 +83,13 @@ class Pages:
             self._caption_size = SENTENCE_SIZE * zoom
         self._inner_width = full_width(scene)
         self.width = self._inner_width + 2 * self._margin
-        title_rows = max(len(self._title_lines(step)) for step in self.steps)
-        caption_rows = max(len(self._caption_lines(step)) for step in self.steps)
-        self._top = self._margin + self._room(title_rows, self._title_size)
+        title_rows = max(len(self._wrap_title(step)) for step in self.steps)
+        caption_rows = max(len(self._wrap_caption(step)) for step in self.steps)
+        self._top = self._margin + self._measure_rows(title_rows, self._title_size)
         self._bottom = self._top + scene.height
-        self.height = self._bottom + self._room(caption_rows, self._caption_size) + self._margin
+        self.height = (
+            self._bottom + self._measure_rows(caption_rows, self._caption_size) + self._margin
+        )
 
     def _apply_edits(self) -> None:
         """Move the captions and a choice of single steps from the options into the document."""
@@ -121,12 +123,12 @@ class Pages:
     @property
     def title(self) -> str:
         """The title of the whole animation."""
-        return self.options.own_title or self._pen(self.first).says(self.document.title)
+        return self.options.own_title or self._make_pen(self.first).says(self.document.title)
 
     @property
     def captions(self) -> list[str]:
         """The caption of each page as plain text."""
-        return [self._caption(step).replace("**", "") for step in self.steps]
+        return [self._caption_at(step).replace("**", "") for step in self.steps]
 
     def __len__(self) -> int:
         """Return the number of pages."""
@@ -138,9 +140,9 @@ class Pages:
 
     def page(self, step: int) -> Page:
         """Return any frame from `first` to `last` as a page."""
-        told = self._told(step)
-        caption = self._caption(told).replace("**", "")
-        return Page(step, self._title(told), caption, self.marks(step))
+        text_step = self._find_text_step(step)
+        caption = self._caption_at(text_step).replace("**", "")
+        return Page(step, self._title_at(text_step), caption, self.marks(step))
 
     def describe_state(self, step: int) -> str:
         """Return the rows that say what the picture of a frame shows, as one paragraph."""
@@ -167,17 +169,17 @@ class Pages:
 
     def cover_margins(self, marks: tuple[Mark, ...]) -> tuple[Mark, ...]:
         """Put paper behind title and caption, which the picture reaches while its zoom changes."""
-        paper, *rest = marks
+        paper, *foreground = marks
         above = paper._replace(id="#above", numbers=(self.width, self._top))
         below = paper._replace(id="#below", y=self._bottom)
-        picture = (mark for mark in rest if not mark.id.startswith("#"))
-        texts = (mark for mark in rest if mark.id.startswith("#"))
+        picture = (mark for mark in foreground if not mark.id.startswith("#"))
+        texts = (mark for mark in foreground if mark.id.startswith("#"))
         return paper, *picture, above, below, *texts
 
     def plain_marks(self, step: int, time_us: float | None = None) -> tuple[Mark, ...]:
         """Return `marks` before their zoom."""
         scene = self.document.frames[step].scene
-        pen = self._pen(step, time_us)
+        pen = self._make_pen(step, time_us)
         paper = Mark(
             id="#paper",
             kind="rect",
@@ -186,42 +188,48 @@ class Pages:
             numbers=(self.width, self.height),
             style=Style(self.paper),
         )
-        marks = (paper, *self._picture(scene, pen), *self._words(self._told(step), scene, pen))
-        return tuple(_unique(mark for mark in marks if mark.kind != "text" or mark.text.strip()))
+        marks = (
+            paper,
+            *self._draw_picture(scene, pen),
+            *self._draw_title_and_caption(self._find_text_step(step), scene, pen),
+        )
+        return tuple(
+            _make_ids_unique(mark for mark in marks if mark.kind != "text" or mark.text.strip())
+        )
 
-    def _told(self, step: int) -> int:
+    def _find_text_step(self, step: int) -> int:
         """Return the page whose title and caption a frame shows."""
         if self.document.is_walkthrough:  # a sentence appears with the motion that leads to it
             return self.steps[bisect_left(self.steps, step)]
         return self.steps[max(bisect_right(self.steps, step) - 1, 0)]
 
-    def _pen(self, step: int, time_us: float | None = None) -> Pen:
+    def _make_pen(self, step: int, time_us: float | None = None) -> Pen:
         now = self.document.frames[step].time_us if time_us is None else time_us
         return Pen(now, self.theme, self.language)
 
-    def _room(self, rows: int, size: float) -> float:
+    def _measure_rows(self, rows: int, size: float) -> float:
         return rows * LINE_HEIGHT * size + self._margin / 2 if rows else 0
 
-    def _title(self, step: int) -> str:
-        usual = "" if self.document.is_walkthrough else self.document.title
-        title = self.document.frames[step].scene.title or usual
-        return self.options.own_title or self._pen(step).says(title)
+    def _title_at(self, step: int) -> str:
+        default_title = "" if self.document.is_walkthrough else self.document.title
+        title = self.document.frames[step].scene.title or default_title
+        return self.options.own_title or self._make_pen(step).says(title)
 
-    def _caption(self, step: int) -> str:
-        return self._pen(step).says(self.document.frames[step].scene.caption)
+    def _caption_at(self, step: int) -> str:
+        return self._make_pen(step).says(self.document.frames[step].scene.caption)
 
-    def _title_lines(self, step: int) -> list[str]:
-        text = self._title(step) if self.options.title else ""
+    def _wrap_title(self, step: int) -> list[str]:
+        text = self._title_at(step) if self.options.title else ""
         return wrap(text, self._inner_width / BOLD, self._title_size) if text else []
 
-    def _caption_lines(self, step: int) -> list[str]:
-        text = self._caption(step) if self.options.caption else ""
+    def _wrap_caption(self, step: int) -> list[str]:
+        text = self._caption_at(step) if self.options.caption else ""
         bold = "".join(part for part, is_strong in strong_parts(text) if is_strong)
-        wider = (BOLD - 1) * text_width(bold, self._caption_size)
-        room = max(self._inner_width - wider, self._inner_width / BOLD)
-        return balanced(wrap(text, room, self._caption_size)) if text else []
+        bold_excess = (BOLD - 1) * text_width(bold, self._caption_size)
+        line_width = max(self._inner_width - bold_excess, self._inner_width / BOLD)
+        return balanced(wrap(text, line_width, self._caption_size)) if text else []
 
-    def _picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
+    def _draw_picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
         corner = self._margin, self._top
         for mark in flat(scene.shapes, pen, corner):
             if mark.id.endswith(CURTAIN) and mark.numbers[0] > 0:
@@ -235,32 +243,34 @@ class Pages:
             yield from flat(scene.card, pen, (frame.x, frame.y))
             yield from filter(None, (rule, *texts))
 
-    def _words(self, told: int, scene: Scene, pen: Pen) -> Iterator[Mark]:
+    def _draw_title_and_caption(self, text_step: int, scene: Scene, pen: Pen) -> Iterator[Mark]:
         ink = pen.colour("ink")
         left = self._margin
         size = self._title_size
-        headline = self._title_lines(told)
+        headline = self._wrap_title(text_step)
         for row, line in enumerate(headline):
             y = self._margin + size * (1 + LINE_HEIGHT * row)
             yield text_mark(f"#title/{row}", (left, y), (Run(line, 600),), ink, size=size)
         # The time of an animation in single steps may only count them, so it gets no clock.
         clock = pen if self.document.pace == "time" else pen._replace(time_us=0)
-        beside = beside_title(scene, clock)
-        small = 0.75 * size
+        note = beside_title(scene, clock)
+        note_size = 0.75 * size
         if (
             headline
-            and widest(headline[0], size, weight=600) + widest(beside, small) < self._inner_width
+            and widest(headline[0], size, weight=600) + widest(note, note_size) < self._inner_width
         ):
-            at = left + self._inner_width, self._margin + size
-            yield text_mark("#beside", at, beside, pen.colour("muted"), size=small, anchor="end")
+            position = left + self._inner_width, self._margin + size
+            yield text_mark(
+                "#beside", position, note, pen.colour("muted"), size=note_size, anchor="end"
+            )
         size = self._caption_size
-        for row, line in enumerate(self._caption_lines(told)):
+        for row, line in enumerate(self._wrap_caption(text_step)):
             y = self._bottom + self._margin / 2 + size * (1 + LINE_HEIGHT * row)
             runs = tuple(Run(part, 600 if strong else 400) for part, strong in strong_parts(line))
             yield text_mark(f"#caption/{row}", (left, y), runs, ink, size=size)
 
 
-def _unique(marks: Iterator[Mark]) -> Iterator[Mark]:
+def _make_ids_unique(marks: Iterator[Mark]) -> Iterator[Mark]:
     """Rename a mark whose id is taken, since a scene of your own need not have unique ids."""
     seen: set[str] = set()
     for mark in marks:

@@ -54,7 +54,7 @@ class Playback:
         """Compute when each frame starts."""
         self._pages = pages
         document = pages.document
-        self._stops = list(_stops(pages))
+        self._stops = list(_compute_stops(pages))
         self._starts = [0, *accumulate(map(sum, self._stops))]
         self.length_ms = self._starts[-1]
         seconds = math.ceil(self.length_ms / 1_000)
@@ -78,7 +78,7 @@ class Playback:
             return step, frames[step].time_us
         share = max(0, (now_ms - self._starts[index] - read_ms) / move_ms)
         if pages.document.pace == "step":
-            share = _ease(share)
+            share = _ease_out(share)
         start_us = frames[step].time_us
         return step, start_us + (frames[step + 1].time_us - start_us) * share
 
@@ -92,18 +92,18 @@ class Playback:
         total = math.ceil(self.length_ms * per_second / 1_000)
         times = (tick * 1_000 / per_second for tick in range(total))
         with counting("Drawing the animation", total, "pictures") as advance:
-            for (marks, zoom), same in groupby(self._pictures(times)):
-                ticks = sum(1 for _ in same)
+            for (marks, zoom), repeats in groupby(self._draw_pictures(times)):
+                ticks = sum(1 for _ in repeats)
                 yield Shot(marks, ticks), zoom
                 advance(ticks)
 
-    def _pictures(self, times: Iterable[float]) -> Iterator[tuple[tuple[Mark, ...], Zoom]]:
+    def _draw_pictures(self, times: Iterable[float]) -> Iterator[tuple[tuple[Mark, ...], Zoom]]:
         pages = self._pages
         frames = self._pages.document.frames
         glides = _Glides(self._glide_ms)
         step, time_us = self.locate(0)
         goal = pages.plain_marks(step, time_us)
-        lens = _Lens(pages.zoom_at(step))
+        smooth_zoom = _SmoothZoom(pages.zoom_at(step))
         for now_ms in times:
             old_step = step
             old_time_us = time_us
@@ -117,13 +117,13 @@ class Playback:
                 # The old frame at the new time, because a message in flight has not jumped.
                 glides.start(pages.plain_marks(old_step, time_us), goal, now_ms)
             marks = glides.interpolate(goal, now_ms)
-            zoom = lens.follow(pages.zoom_at(step), now_ms)
-            if zoom != lens.goal:
+            zoom = smooth_zoom.follow(pages.zoom_at(step), now_ms)
+            if zoom != smooth_zoom.goal:
                 marks = pages.cover_margins(marks)
             yield marks, zoom
 
 
-class _Lens:
+class _SmoothZoom:
     """A zoom that gradually approaches that of the current frame."""
 
     def __init__(self, zoom: Zoom) -> None:
@@ -135,13 +135,13 @@ class _Lens:
             self.goal = goal
             self._start = self._now
             self._start_ms = now_ms
-        left = 1 - _ease((now_ms - self._start_ms) / ZOOM_MS)
+        remaining_share = 1 - _ease_out((now_ms - self._start_ms) / ZOOM_MS)
         pairs = zip(self._start, goal, strict=True)
-        self._now = Zoom(*(end + left * (start - end) for start, end in pairs))
+        self._now = Zoom(*(end + remaining_share * (start - end) for start, end in pairs))
         return self._now
 
 
-def _stops(pages: Pages) -> Iterator[Stop]:
+def _compute_stops(pages: Pages) -> Iterator[Stop]:
     """Yield the timing of the exported frames. The first and the last one are always read."""
     for step in range(pages.first, pages.last + 1):
         read_ms, move_ms = pages.stops[step]
@@ -173,40 +173,44 @@ class _Glides:
         before = {mark.id: mark for mark in old}
         after = {mark.id: mark for mark in new}
         for name, mark in (before | after).items():
-            was = before.get(name)
+            old_mark = before.get(name)
             goal = after.get(name)
-            if was == goal or name.startswith(STEADY):
+            if old_mark == goal or name.startswith(STEADY):
                 continue
-            if was is None or was.kind != mark.kind:
-                shown = mark._replace(opacity=0)
+            if old_mark is None or old_mark.kind != mark.kind:
+                origin = mark._replace(opacity=0)
             else:
-                shown = self._glided(was, now_ms)
+                origin = self._interpolate_mark(old_mark, now_ms)
             leaving = mark._replace(opacity=0) if goal is None else None
-            pairs = zip(_values(shown), _values(leaving or mark), strict=True)
+            pairs = zip(
+                _list_animated_values(origin), _list_animated_values(leaving or mark), strict=True
+            )
             self._glides[name] = _Glide(now_ms, tuple(a - b for a, b in pairs), leaving)
 
     def interpolate(self, goal: tuple[Mark, ...], now_ms: float) -> tuple[Mark, ...]:
         """Return the marks as they are shown now, including those that fade out."""
         since_ms = now_ms - self._glide_ms
-        self._glides = {name: it for name, it in self._glides.items() if it.start_ms > since_ms}
+        self._glides = {
+            name: glide for name, glide in self._glides.items() if glide.start_ms > since_ms
+        }
         marks = {mark.id: mark for mark in goal}
         if not self._glides:
             self._order = list(marks)
             return goal
         leaving = {name: glide.leaving for name, glide in self._glides.items() if glide.leaving}
-        every = leaving | marks
-        self._order = merged(marks, [name for name in self._order if name in every])
-        return tuple(self._glided(every[name], now_ms) for name in self._order)
+        visible_marks = leaving | marks
+        self._order = merged(marks, [name for name in self._order if name in visible_marks])
+        return tuple(self._interpolate_mark(visible_marks[name], now_ms) for name in self._order)
 
-    def _glided(self, mark: Mark, now_ms: float) -> Mark:
+    def _interpolate_mark(self, mark: Mark, now_ms: float) -> Mark:
         glide = self._glides.get(mark.id)
-        values = _values(mark)
+        values = _list_animated_values(mark)
         # A mark of another kind can take over an id while its old owner fades out.
         if glide is None or len(glide.distances) != len(values):
             return mark
-        left = 1 - _ease((now_ms - glide.start_ms) / self._glide_ms)
+        remaining_share = 1 - _ease_out((now_ms - glide.start_ms) / self._glide_ms)
         pairs = zip(values, glide.distances, strict=True)
-        x, y, *numbers, opacity = (value + left * distance for value, distance in pairs)
+        x, y, *numbers, opacity = (value + remaining_share * distance for value, distance in pairs)
         return Mark(
             mark.id,
             mark.kind,
@@ -218,11 +222,11 @@ class _Glides:
         )
 
 
-def _values(mark: Mark) -> tuple[float, ...]:
+def _list_animated_values(mark: Mark) -> tuple[float, ...]:
     return mark.x, mark.y, *mark.numbers, mark.opacity
 
 
-def _ease(share: float) -> float:
+def _ease_out(share: float) -> float:
     return 1 - (1 - min(share, 1)) ** 3
 
 
@@ -232,12 +236,12 @@ def merged(order: Collection[Key], other: Iterable[Key]) -> list[Key]:
     >>> merged(["a", "b"], ["x", "a", "y", "b"])
     ['x', 'a', 'y', 'b']
     """
-    following: dict[Key | None, list[Key]] = {}
+    successors: dict[Key | None, list[Key]] = {}
     last = None
     for key in other:
         if key in order:
             last = key
         else:
-            following.setdefault(last, []).append(key)
-    rest = (each for key in order for each in (key, *following.get(key, ())))
-    return [*following.get(None, ()), *rest]
+            successors.setdefault(last, []).append(key)
+    tail = (item for key in order for item in (key, *successors.get(key, ())))
+    return [*successors.get(None, ()), *tail]

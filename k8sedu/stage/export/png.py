@@ -24,11 +24,11 @@ def write(pages: Pages) -> bytes:
     page = pages.page(pages.last)
     width = pages.options.width or WIDTH
     image = picture(page.marks, pixels_of((pages.width, pages.height), width), width / pages.width)
-    about = PngInfo()
-    about.add_text("Software", "k8sedu")
+    metadata = PngInfo()
+    metadata.add_text("Software", "k8sedu")
     caption = page.caption if pages.options.caption else ""  # the picture may be a question
     if description := join_sentences([caption, pages.describe_state(page.step)]):
-        about.add_itxt("Description", description)
+        metadata.add_itxt("Description", description)
     content = io.BytesIO()
-    image.convert("RGB").save(content, "PNG", pnginfo=about)
+    image.convert("RGB").save(content, "PNG", pnginfo=metadata)
     return content.getvalue()

@@ -50,9 +50,9 @@ class Pictures:
 
     def __init__(self, pages: Pages, room: Box, *, prefix: str = "") -> None:
         """Center the picture in `room`. The `prefix` tells apart the animations of one slide."""
-        bare = replace(pages.options, title=False, caption=False)
-        film = _fill_room(pages.document, room)
-        self._pages = Pages(film, bare)
+        picture_options = replace(pages.options, title=False, caption=False)
+        film = _match_aspect_ratio(pages.document, room)
+        self._pages = Pages(film, picture_options)
         self._prefix = f"!!{prefix}"
         self.steps = pages.steps
         # Where simulated time passes between two steps, few shapes are on both, and a shape that
@@ -72,8 +72,8 @@ class Pictures:
         """Yield the background, which carries the alternative text, and the shapes of a step."""
         page = self._pages.page(step)
         # Title and caption are texts of the slide, so only a picture without rows repeats them.
-        words = " — ".join(filter(None, (page.title, page.caption)))
-        alt = self._pages.describe_state(step) or words
+        slide_text = " — ".join(filter(None, (page.title, page.caption)))
+        alt = self._pages.describe_state(step) or slide_text
         yield TextBox(f"{self._prefix}#paper", self._box, fill=self._pages.paper, alt=alt)
         for mark in page.marks[1:]:
             yield Drawn(self._prefix + mark.id, mark, self._origin, self._scale)
@@ -102,43 +102,46 @@ class Pictures:
             yield TextBox(f"{self._prefix}#caption", box, (Paragraph(runs),))
 
 
-def _fill_room(film: Document, room: Box) -> Document:
+def _match_aspect_ratio(film: Document, room: Box) -> Document:
     """A picture with a viewport fits any paper, so it gets the proportions of its room."""
     if film.frames[0].scene.viewport is None:
         return film
-    share = room.height / room.width
-    return film.with_scenes(lambda _, scene: replace(scene, height=scene.width * share))
+    aspect_ratio = room.height / room.width
+    return film.with_scenes(lambda _, scene: replace(scene, height=scene.width * aspect_ratio))
 
 
 def write(pages: Pages) -> bytes:
     """Return the pages as PPTX."""
     return presentation(
-        _slides(pages), title=pages.title, language=pages.language, theme=pages.theme
+        _build_slides(pages), title=pages.title, language=pages.language, theme=pages.theme
     )
 
 
-def _slides(pages: Pages) -> Iterator[Slide]:
-    inner = WIDTH - 2 * SIDE
+def _build_slides(pages: Pages) -> Iterator[Slide]:
+    inner_width = WIDTH - 2 * SIDE
     captions = pages.captions
-    headlines = _headlines(pages) if pages.options.title else [[] for _ in captions]
+    headlines = _build_headlines(pages) if pages.options.title else [[] for _ in captions]
     boxes = (text.box for headline in headlines for text in headline)
     top = GAP + max((box.y + box.height for box in boxes), default=0)
-    are_short = all(len(wrap(text, inner / BOLD, SHORT_CAPTION_SIZE)) <= 1 for text in captions)
+    are_short = all(
+        len(wrap(text, inner_width / BOLD, SHORT_CAPTION_SIZE)) <= 1 for text in captions
+    )
     size = SHORT_CAPTION_SIZE if are_short or pages.document.is_walkthrough else CAPTION_SIZE
-    below = _height(captions, inner, size) if pages.options.caption else 0
-    foot = Box(SIDE, HEIGHT - EDGE - below, inner, below)
-    room = Box(SIDE, top, inner, foot.y - GAP - top)
+    caption_height = _measure_tallest(captions, inner_width, size) if pages.options.caption else 0
+    caption_box = Box(SIDE, HEIGHT - EDGE - caption_height, inner_width, caption_height)
+    picture_box = Box(SIDE, top, inner_width, caption_box.y - GAP - top)
     # Without a heading, a walkthrough's sentences are the titles, and so make up the outline.
     is_title = pages.document.is_walkthrough and not any(headlines)
     if is_title:
-        foot = foot._replace(y=EDGE)
-        room = room._replace(y=EDGE + below + GAP)
-    pictures = Pictures(pages, room)
+        caption_box = caption_box._replace(y=EDGE)
+        picture_box = picture_box._replace(y=EDGE + caption_height + GAP)
+    pictures = Pictures(pages, picture_box)
     for number, step in enumerate(pages.steps):
         items = [*headlines[number], *pictures.shapes(step)]
         if pages.options.caption:
             items += (
-                replace(text, is_title=is_title) for text in pictures.caption(step, foot, size)
+                replace(text, is_title=is_title)
+                for text in pictures.caption(step, caption_box, size)
             )
         notes = [captions[number]]
         if number + 1 < len(captions) and captions[number + 1]:
@@ -146,31 +149,31 @@ def _slides(pages: Pages) -> Iterator[Slide]:
         yield Slide(items, "\n".join(notes).strip(), pictures.transition if number else "none")
 
 
-def _headlines(pages: Pages) -> list[list[TextBox]]:
+def _build_headlines(pages: Pages) -> list[list[TextBox]]:
     """Return for each step its title, and the subtitle or the time to the right of it."""
     titles = [page.title for page in pages]
     frames = (pages.document.frames[step] for step in pages.steps)
-    besides = [
+    notes = [
         beside_title(frame.scene, Pen(frame.time_us, pages.theme, pages.language))
         for frame in frames
     ]
-    aside = min(max(widest(text, BESIDE_SIZE) for text in besides) + GAP, WIDTH / 3)
-    width = WIDTH - 2 * SIDE - aside
-    head = Box(SIDE, EDGE, width, _height(titles, width, TITLE_SIZE))
-    corner = head._replace(x=SIDE + width, width=aside)
+    note_width = min(max(widest(text, BESIDE_SIZE) for text in notes) + GAP, WIDTH / 3)
+    width = WIDTH - 2 * SIDE - note_width
+    title_box = Box(SIDE, EDGE, width, _measure_tallest(titles, width, TITLE_SIZE))
+    note_box = title_box._replace(x=SIDE + width, width=note_width)
     muted = colour("muted", pages.theme)
     headlines = []
-    for title, beside in zip(titles, besides, strict=True):
-        bold = Paragraph((Run(title, TITLE_SIZE, is_bold=True),))
-        small = Paragraph((Run(beside, BESIDE_SIZE, muted),), align="r")
-        headline = [TextBox("!!#title", head, (bold,), is_title=True)]
-        if beside and not pages.document.is_walkthrough:
-            headline.append(TextBox("!!#beside", corner, (small,), anchor="ctr"))
+    for title, note in zip(titles, notes, strict=True):
+        title_paragraph = Paragraph((Run(title, TITLE_SIZE, is_bold=True),))
+        note_paragraph = Paragraph((Run(note, BESIDE_SIZE, muted),), align="r")
+        headline = [TextBox("!!#title", title_box, (title_paragraph,), is_title=True)]
+        if note and not pages.document.is_walkthrough:
+            headline.append(TextBox("!!#beside", note_box, (note_paragraph,), anchor="ctr"))
         headlines.append(headline if title else headline[1:])
     return headlines
 
 
-def _height(texts: Sequence[str], width: float, size: float) -> float:
+def _measure_tallest(texts: Sequence[str], width: float, size: float) -> float:
     """Return the room that the longest text needs, so that the picture stays in place."""
     rows = (len(wrap(text, width / BOLD, size)) for text in texts if text)
     return max(rows, default=0) * size * NATURAL_LEADING

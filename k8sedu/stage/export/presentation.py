@@ -83,18 +83,18 @@ def presentation(
     Raises:
         ExportError: python-pptx is not installed.
     """
-    show = (template or load_template(theme=theme)).show
-    _describe(show, title, language)
+    deck = (template or load_template(theme=theme)).show
+    _set_properties(deck, title, language)
     for number, slide in enumerate(slides, start=1):
-        _add(show, slide, number)
-    texts = (text for page in show.slides for text in page.element.xpath(".//a:t/text()"))
+        _add_slide(deck, slide, number)
+    texts = (text for page in deck.slides for text in page.element.xpath(".//a:t/text()"))
     report_missing(unlisted_letters("".join(texts)))
-    _list_notes_master(show)
-    parts = show.part.package.iter_parts()
+    _list_notes_master(deck)
+    parts = deck.part.package.iter_parts()
     checksums = {part.partname.membername: zlib.crc32(part.blob) for part in parts}
-    show.core_properties.identifier = fingerprint(checksums)
+    deck.core_properties.identifier = fingerprint(checksums)
     stream = io.BytesIO()
-    show.save(stream)
+    deck.save(stream)
     return stream.getvalue()
 
 
@@ -102,14 +102,16 @@ def fingerprint(checksums: Mapping[str, int]) -> str:
     """Return the identifier of a deck, from the CRC-32 of each file in it. An edit of the slides,
     notes, pictures or master changes the result, so a command can tell that it must keep the deck.
     """
-    own = (name for name in checksums if name.startswith("ppt/") and not name.endswith(".rels"))
-    listing = str(sorted(checksums[name] for name in own))
+    content_names = (
+        name for name in checksums if name.startswith("ppt/") and not name.endswith(".rels")
+    )
+    listing = str(sorted(checksums[name] for name in content_names))
     return f"k8sedu {zlib.crc32(listing.encode()):08x}"
 
 
-def _describe(show: Any, title: str, language: str) -> None:
+def _set_properties(deck: Any, title: str, language: str) -> None:
     """Replace what the template says about itself."""
-    properties = show.core_properties
+    properties = deck.core_properties
     properties.title = writable(title)[:255]
     properties.language = "zh-CN" if language == "zh" else "en"
     properties.author = properties.last_modified_by = "k8sedu"
@@ -120,33 +122,35 @@ def _describe(show: Any, title: str, language: str) -> None:
         date.getparent().remove(date)
 
 
-def _list_notes_master(show: Any) -> None:
+def _list_notes_master(deck: Any) -> None:
     """List the master of the notes in the presentation, as PowerPoint does and python-pptx does
     not.
     """
     from pptx.oxml import parse_xml
 
-    for key, relation in show.part.rels.items():
+    for key, relation in deck.part.rels.items():
         is_notes_master = relation.reltype.endswith("/notesMaster")
-        if is_notes_master and not show.element.xpath("p:notesMasterIdLst"):
-            listed = f'<p:notesMasterIdLst {SPACES}><p:notesMasterId r:id="{key}"/>'
-            show.element.sldMasterIdLst.addnext(parse_xml(f"{listed}</p:notesMasterIdLst>"))
+        if is_notes_master and not deck.element.xpath("p:notesMasterIdLst"):
+            opening_xml = f'<p:notesMasterIdLst {SPACES}><p:notesMasterId r:id="{key}"/>'
+            deck.element.sldMasterIdLst.addnext(parse_xml(f"{opening_xml}</p:notesMasterIdLst>"))
 
 
-def _add(show: Any, slide: Slide, slide_number: int) -> None:
+def _add_slide(deck: Any, slide: Slide, slide_number: int) -> None:
     from pptx.enum.shapes import PP_PLACEHOLDER
     from pptx.oxml import parse_xml
 
     has_title = any(isinstance(item, TextBox) and item.is_title for item in slide.items)
-    bare = TITLE_ONLY if has_title else BLANK
-    page = show.slides.add_slide(slide.layout.source if slide.layout else show.slide_layouts[bare])
+    default_layout = TITLE_ONLY if has_title else BLANK
+    page = deck.slides.add_slide(
+        slide.layout.source if slide.layout else deck.slide_layouts[default_layout]
+    )
     tree = page.element.cSld.spTree
-    for empty in list(page.placeholders):
-        tree.remove(empty.element)
-    numbers = count(2)  # the shape tree itself has the id 1
-    shapes = [_xml(numbers, item, page.part) for item in slide.items]
+    for placeholder in list(page.placeholders):
+        tree.remove(placeholder.element)
+    shape_ids = count(2)  # the shape tree itself has the id 1
+    shapes = [_write_item(shape_ids, item, page.part) for item in slide.items]
     if slide.layout and slide.layout.number:
-        shapes.append(drawingml.slide_number(next(numbers), slide.layout.number, slide_number))
+        shapes.append(drawingml.slide_number(next(shape_ids), slide.layout.number, slide_number))
     tree.extend(parse_xml(f"<p:spTree {SPACES}>{''.join(shapes)}</p:spTree>"))
     if slide.transition != "none":
         page.element.append(parse_xml(MORPH if slide.transition == "morph" else FADE))
@@ -159,29 +163,29 @@ def _add(show: Any, slide: Slide, slide_number: int) -> None:
         notes.notes_text_frame.text = writable(slide.notes)
 
 
-def _xml(numbers: Iterator[int], item: Item, part: Any) -> str:
+def _write_item(shape_ids: Iterator[int], item: Item, part: Any) -> str:
     def link(address: str) -> str:
         return str(part.relate_to(address, f"{RELATED}/hyperlink", is_external=True))
 
-    number = next(numbers)
+    shape_id = next(shape_ids)
     if isinstance(item, Group):
-        place = drawingml.placed(item.box)
-        inner = place.replace("a:off", "a:chOff").replace("a:ext", "a:chExt")
-        children = "".join(_xml(numbers, child, part) for child in item.items)
+        bounds = drawingml.placed(item.box)
+        child_bounds = bounds.replace("a:off", "a:chOff").replace("a:ext", "a:chExt")
+        children = "".join(_write_item(shape_ids, child, part) for child in item.items)
         return (
-            f"<p:grpSp><p:nvGrpSpPr>{drawingml.identity(number, item.name, alt=item.alt)}"
-            f"<p:cNvGrpSpPr/><p:nvPr/></p:nvGrpSpPr><p:grpSpPr><a:xfrm>{place}{inner}</a:xfrm>"
+            f"<p:grpSp><p:nvGrpSpPr>{drawingml.identity(shape_id, item.name, alt=item.alt)}"
+            f"<p:cNvGrpSpPr/><p:nvPr/></p:nvGrpSpPr><p:grpSpPr><a:xfrm>{bounds}{child_bounds}</a:xfrm>"
             f"</p:grpSpPr>{children}</p:grpSp>"
         )
     if isinstance(item, Drawn):
-        return native_shapes.shape(number, item)
+        return native_shapes.shape(shape_id, item)
     if isinstance(item, TextBox):
-        return drawingml.text_box(number, item, link)
+        return drawingml.text_box(shape_id, item, link)
     if isinstance(item, Table):
-        return drawingml.table(number, item, link)
+        return drawingml.table(shape_id, item, link)
     _, key = part.get_or_add_image_part(io.BytesIO(item.data))
     return (
-        f"<p:pic><p:nvPicPr>{drawingml.identity(number, item.name, alt=item.alt)}<p:cNvPicPr>"
+        f"<p:pic><p:nvPicPr>{drawingml.identity(shape_id, item.name, alt=item.alt)}<p:cNvPicPr>"
         '<a:picLocks noChangeAspect="1"/></p:cNvPicPr><p:nvPr/></p:nvPicPr><p:blipFill>'
         f'<a:blip r:embed="{key}"/><a:stretch><a:fillRect/></a:stretch></p:blipFill><p:spPr>'
         f"<a:xfrm>{drawingml.placed(item.box)}</a:xfrm>{drawingml.preset('rect')}</p:spPr></p:pic>"

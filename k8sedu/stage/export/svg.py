@@ -34,23 +34,33 @@ class _Attribute(NamedTuple):
     tolerance: float = 0.3
 
 
-def _number(name: str, read: Callable[[Mark], float], tolerance: float = 0.3) -> _Attribute:
-    return _Attribute(name, lambda it: (read(it),), lambda it: fixed(max(read(it), 0)), tolerance)
+def _make_numeric_attribute(
+    name: str, read: Callable[[Mark], float], tolerance: float = 0.3
+) -> _Attribute:
+    return _Attribute(
+        name, lambda mark: (read(mark),), lambda mark: fixed(max(read(mark), 0)), tolerance
+    )
 
 
-_PLACE = _Attribute("transform", lambda it: (it.x, it.y), lambda it: f"{fixed(it.x)} {fixed(it.y)}")
-_SCALE = _Attribute("transform", lambda it: it.numbers, lambda it: f"{it.numbers[0]:.4g}", 0.001)
-_TRANSFORMS = {_SCALE: "scale", _PLACE: "translate"}
-_OPACITY = _number("opacity", lambda mark: mark.opacity, 0.03)
+_POSITION = _Attribute(
+    "transform", lambda mark: (mark.x, mark.y), lambda mark: f"{fixed(mark.x)} {fixed(mark.y)}"
+)
+_SCALE = _Attribute(
+    "transform", lambda mark: mark.numbers, lambda mark: f"{mark.numbers[0]:.4g}", 0.001
+)
+_TRANSFORMS = {_SCALE: "scale", _POSITION: "translate"}
+_OPACITY = _make_numeric_attribute("opacity", lambda mark: mark.opacity, 0.03)
 _SIZES = {
-    "circle": (_number("r", lambda mark: mark.numbers[0]),),
+    "circle": (_make_numeric_attribute("r", lambda mark: mark.numbers[0]),),
     "rect": (
-        _number("width", lambda mark: mark.numbers[0]),
-        _number("height", lambda mark: mark.numbers[1]),
+        _make_numeric_attribute("width", lambda mark: mark.numbers[0]),
+        _make_numeric_attribute("height", lambda mark: mark.numbers[1]),
     ),
     "line": (_Attribute("d", lambda mark: mark.numbers, line_path),),
     # The flags of an arc cannot be interpolated, so it is one dash on a full circle.
-    "arc": (_number("stroke-dashoffset", lambda mark: 100 - 100 * mark.numbers[1]),),
+    "arc": (
+        _make_numeric_attribute("stroke-dashoffset", lambda mark: 100 - 100 * mark.numbers[1]),
+    ),
 }
 
 
@@ -59,7 +69,7 @@ def write(pages: Pages) -> bytes:
     if len(pages) == 1:
         text = still(pages, pages.first)
     else:
-        text = _document(pages, Playback(pages).plain_shots(PER_SECOND), pages.last)
+        text = _write_document(pages, Playback(pages).plain_shots(PER_SECOND), pages.last)
     check_fonts(text)
     return text.encode()
 
@@ -75,19 +85,23 @@ def check_fonts(text: str) -> None:
 
 def still(pages: Pages, step: int) -> str:
     """Return one step as an SVG."""
-    return _document(pages, iter([(Shot(pages.plain_marks(step), 1), pages.zoom_at(step))]), step)
+    return _write_document(
+        pages, iter([(Shot(pages.plain_marks(step), 1), pages.zoom_at(step))]), step
+    )
 
 
-def _document(pages: Pages, shots: Iterator[tuple[Shot, Zoom]], step: int) -> str:
-    lens = Track()
-    tracks = tracks_of(_record_zoom(shots, lens))
-    end = max(track.spans[-1].end for track in tracks)
-    start = _write_opening_tag(pages, step)
+def _write_document(pages: Pages, shots: Iterator[tuple[Shot, Zoom]], step: int) -> str:
+    zoom_track = Track()
+    tracks = tracks_of(_record_zoom(shots, zoom_track))
+    end_tick = max(track.spans[-1].end for track in tracks)
+    opening_tag = _write_opening_tag(pages, step)
     elements = []
-    for is_around, some in groupby(tracks, lambda track: track.keys[0].mark.id.startswith("#")):
-        text = "\n".join(_element(track, end) for track in some)
-        elements.append(text if is_around else _enlarge(text, lens, end))
-    return NOT_IN_XML.sub(" ", "\n".join([start, *elements, "</svg>\n"]))
+    for is_outside_picture, group in groupby(
+        tracks, lambda track: track.keys[0].mark.id.startswith("#")
+    ):
+        text = "\n".join(_write_element(track, end_tick) for track in group)
+        elements.append(text if is_outside_picture else _apply_zoom(text, zoom_track, end_tick))
+    return NOT_IN_XML.sub(" ", "\n".join([opening_tag, *elements, "</svg>\n"]))
 
 
 def _write_opening_tag(pages: Pages, step: int) -> str:
@@ -108,29 +122,29 @@ def _write_opening_tag(pages: Pages, step: int) -> str:
     )
 
 
-def _record_zoom(shots: Iterator[tuple[Shot, Zoom]], lens: Track) -> Iterator[Shot]:
+def _record_zoom(shots: Iterator[tuple[Shot, Zoom]], zoom_track: Track) -> Iterator[Shot]:
     """Yield the shots, and add their zoom to a track, as a circle with the scale as its radius."""
     tick = 0
     for (marks, ticks), (x, y, scale) in shots:
-        lens.add(
+        zoom_track.add(
             Mark(id="#zoom", kind="circle", x=x, y=y, numbers=(scale,), style=Style()),
             tick,
             tick + ticks,
         )
         tick += ticks
-        yield Shot(tuple(_drawable(marks)), ticks)
+        yield Shot(tuple(_convert_arcs(marks)), ticks)
 
 
-def _enlarge(elements: str, lens: Track, end: int) -> str:
-    if all((mark.x, mark.y, *mark.numbers) == NO_ZOOM for _, mark in lens.keys):
+def _apply_zoom(elements: str, zoom_track: Track, end_tick: int) -> str:
+    if all((mark.x, mark.y, *mark.numbers) == NO_ZOOM for _, mark in zoom_track.keys):
         return elements
     for attribute, name in _TRANSFORMS.items():
-        value = attribute.text(lens.keys[-1].mark)
-        elements = f'<g transform="{name}({value})">{_motion(lens, attribute, end)}{elements}</g>'
+        value = attribute.text(zoom_track.keys[-1].mark)
+        elements = f'<g transform="{name}({value})">{_animate_attribute(zoom_track, attribute, end_tick)}{elements}</g>'
     return elements
 
 
-def _drawable(marks: tuple[Mark, ...]) -> Iterator[Mark]:
+def _convert_arcs(marks: tuple[Mark, ...]) -> Iterator[Mark]:
     """Leave out empty arcs, and turn the arcs that cannot be a dash into paths."""
     for mark in marks:
         if mark.kind != "arc":
@@ -143,89 +157,97 @@ def _as_path(arc: Mark) -> Mark:
     return arc._replace(kind="path", numbers=(), style=arc.style._replace(d=outline_of(arc).d))
 
 
-def _element(track: Track, end: int) -> str:
+def _write_element(track: Track, end_tick: int) -> str:
     """Return the element of a track. Its attributes are those of its last picture."""
     mark = track.keys[-1].mark
-    if mark.kind == "arc" and all(each.numbers == mark.numbers for _, each in track.keys):
+    if mark.kind == "arc" and all(key_mark.numbers == mark.numbers for _, key_mark in track.keys):
         mark = _as_path(mark)  # editors and slide programs do not know `pathLength`
-    tag, attributes, inside = _parts(mark)
-    for attribute in (_PLACE, _OPACITY, *_SIZES.get(mark.kind, ())):
+    tag, attributes, content = _write_static_parts(mark)
+    for attribute in (_POSITION, _OPACITY, *_SIZES.get(mark.kind, ())):
         value = attribute.text(mark)
-        if attribute is _PLACE:
+        if attribute is _POSITION:
             attributes += "" if value == "0 0" else f' transform="translate({value})"'
         elif attribute is not _OPACITY or value != "1":
             attributes += f' {attribute.name}="{value}"'
-        inside += _motion(track, attribute, end)
-    if track.spans[-1].end < end:
+        content += _animate_attribute(track, attribute, end_tick)
+    if track.spans[-1].end < end_tick:
         attributes += ' display="none"'
-    inside += _presence(track, end)
-    return f"<{tag}{attributes}>{inside}</{tag}>" if inside else f"<{tag}{attributes}/>"
+    content += _animate_visibility(track, end_tick)
+    return f"<{tag}{attributes}>{content}</{tag}>" if content else f"<{tag}{attributes}/>"
 
 
-def _parts(mark: Mark) -> tuple[str, str, str]:
+def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
     """Return the tag of a mark's element, the attributes that never change, and its content."""
     style = mark.style
     # Round caps would close the gaps of a thick dashed line.
-    look = f" {paint(style)}" + (' stroke-linecap="butt"' if style.dashes else "")
+    paint_attributes = f" {paint(style)}" + (' stroke-linecap="butt"' if style.dashes else "")
     match mark.kind:
         case "text":
-            return _text(style)
+            return _write_text_parts(style)
         case "icon":
             return "g", "", icon_path(mark._replace(x=0, y=0))
         case "circle":
-            return "circle", look, ""
+            return "circle", paint_attributes, ""
         case "rect":
-            return "rect", look + (f' rx="{fixed(style.size)}"' if style.size else ""), ""
+            return (
+                "rect",
+                paint_attributes + (f' rx="{fixed(style.size)}"' if style.size else ""),
+                "",
+            )
         case "arc":
             circle = arc_path(mark.numbers[0], 1)
-            return "path", f'{look} d="{circle}" pathLength="100" stroke-dasharray="100 101"', ""
+            return (
+                "path",
+                f'{paint_attributes} d="{circle}" pathLength="100" stroke-dasharray="100 101"',
+                "",
+            )
         case "path":
-            return "path", f'{look} d="{escape(style.d)}"', ""
-    return "path", look, ""
+            return "path", f'{paint_attributes} d="{escape(style.d)}"', ""
+    return "path", paint_attributes, ""
 
 
-def _text(style: Style) -> tuple[str, str, str]:
+def _write_text_parts(style: Style) -> tuple[str, str, str]:
     font = f' font-size="{fixed(style.size)}" fill="{style.fill}"'
     font += "" if style.anchor == "start" else f' text-anchor="{style.anchor}"'
-    words = "".join(
+    content = "".join(
         escape(text) if weight == 400 else f'<tspan font-weight="{weight}">{escape(text)}</tspan>'
         for text, weight in style.runs
     )
     title = f"<title>{escape(style.tooltip)}</title>" if style.tooltip else ""
     if style.stroke == "none":
-        return ("g", font, f"{title}<text>{words}</text>") if title else ("text", font, words)
+        return ("g", font, f"{title}<text>{content}</text>") if title else ("text", font, content)
     # A program that does not know `paint-order` would draw the halo over the letters.
-    halo = f'<text stroke="{style.stroke}" stroke-width="{fixed(style.width)}">{words}</text>'
-    return "g", font, f"{title}{halo}<text>{words}</text>"
+    halo = f'<text stroke="{style.stroke}" stroke-width="{fixed(style.width)}">{content}</text>'
+    return "g", font, f"{title}{halo}<text>{content}</text>"
 
 
-def _motion(track: Track, attribute: _Attribute, end: int) -> str:
+def _animate_attribute(track: Track, attribute: _Attribute, end_tick: int) -> str:
     values = [attribute.numbers(mark) for _, mark in track.keys]
     if len(set(values)) == 1:
         return ""
     ticks = [tick for tick, _ in track.keys]
-    kept = corners(ticks, values, attribute.tolerance)
-    points = {ticks[at]: attribute.text(track.keys[at].mark) for at in kept}
+    corner_indexes = corners(ticks, values, attribute.tolerance)
+    points = {ticks[index]: attribute.text(track.keys[index].mark) for index in corner_indexes}
     # SMIL needs a value at the start and at the end of the loop.
-    points = {0: points[ticks[0]]} | points | {end: points[ticks[-1]]}
+    points = {0: points[ticks[0]]} | points | {end_tick: points[ticks[-1]]}
     transform = _TRANSFORMS.get(attribute)
     tag = f'animateTransform type="{transform}"' if transform else "animate"
-    return _animation(f'{tag} attributeName="{attribute.name}"', points, end)
+    return _write_animation(f'{tag} attributeName="{attribute.name}"', points, end_tick)
 
 
-def _presence(track: Track, end: int) -> str:
+def _animate_visibility(track: Track, end_tick: int) -> str:
     points = {0: "none"}
     for appears, disappears in track.spans:
         points |= {appears: "inline", disappears: "none"}
-    points.pop(end, None)
-    return _animation('animate attributeName="display" calcMode="discrete"', points, end)
+    points.pop(end_tick, None)
+    return _write_animation('animate attributeName="display" calcMode="discrete"', points, end_tick)
 
 
-def _animation(opening: str, points: dict[int, str], end: int) -> str:
+def _write_animation(opening: str, points: dict[int, str], end_tick: int) -> str:
     if len(set(points.values())) == 1:
         return ""
-    times = ";".join(f"{tick / end:.5f}".rstrip("0").rstrip(".") for tick in points)
+    times = ";".join(f"{tick / end_tick:.5f}".rstrip("0").rstrip(".") for tick in points)
     return (
-        f'<{opening} dur="{fixed(end / PER_SECOND)}s" repeatCount="indefinite"'
+        f'<{opening} dur="{fixed(end_tick / PER_SECOND)}s" repeatCount="indefinite"'
         f' values="{";".join(points.values())}" keyTimes="{times}"/>'
     )

@@ -106,9 +106,9 @@ class Template:
         """The font of the text, even if its placeholder only refers to the theme."""
         font = self.content.bodies[0].font
         group = "majorFont" if font.startswith("+mj") else "minorFont"
-        theme = _theme_part(self.content.source.slide_master).blob.decode(errors="replace")
-        named = re.search(rf'{group}>\s*<a:latin typeface="([^"]*)', theme)
-        return named[1] if named and font.startswith("+") else font
+        theme = _find_theme_part(self.content.source.slide_master).blob.decode(errors="replace")
+        match = re.search(rf'{group}>\s*<a:latin typeface="([^"]*)', theme)
+        return match[1] if match and font.startswith("+") else font
 
 
 def load_template(path: Path | None = None, theme: Theme = "light") -> Template:
@@ -125,20 +125,20 @@ def load_template(path: Path | None = None, theme: Theme = "light") -> Template:
             f" {for_packages('python-pptx')}"
         ) from error
     if path is None:
-        show = Presentation()
-        _widen(show)
-        _recolor(show, theme)
-        _restyle(show)
-        return _choose_layouts(show, None)
+        deck = Presentation()
+        _make_widescreen(deck)
+        _apply_theme(deck, theme)
+        _restyle_placeholders(deck)
+        return _choose_layouts(deck, None)
     try:
-        show = _open_empty(path)
+        deck = _open_empty(path)
     except (zipfile.BadZipFile, zlib.error, SyntaxError, LookupError, ValueError) as error:
         raise ExportError(
             f"{path} cannot be read as a template; save it in PowerPoint as .pptx or .potx,"
             " without macros or a password"
         ) from error
     try:
-        return _choose_layouts(show, path)
+        return _choose_layouts(deck, path)
     except ExportError:
         raise
     except (LookupError, ValueError) as error:
@@ -158,16 +158,16 @@ def _open_empty(path: Path) -> Any:
     if part._content_type not in map(MAIN_PART.format, ("presentation", "template")):
         raise ValueError(part._content_type)
     part._content_type = MAIN_PART.format("presentation")  # nothing else marks a .potx
-    show = part.presentation
-    for listed in show.element.xpath("p:sldIdLst/* | p:custShowLst | p:extLst"):
-        listed.getparent().remove(listed)
+    deck = part.presentation
+    for element in deck.element.xpath("p:sldIdLst/* | p:custShowLst | p:extLst"):
+        element.getparent().remove(element)
     for owner in (part, package):
         for key, relation in list(owner._rels.items()):
             if relation.reltype.endswith(("/viewProps", "/thumbnail", "d-properties")):
                 owner._rels.pop(key)
     for owner in list(package.iter_parts()):
         _unlink_slides(owner)
-    return show
+    return deck
 
 
 def _unlink_slides(part: Any) -> None:
@@ -217,31 +217,33 @@ def _read_share(percentage: str) -> float:
     return float(number) / (100 if sign else 100_000)
 
 
-def _choose_layouts(show: Any, path: Path | None) -> Template:
-    layouts = [layout for master in show.slide_masters for layout in _read_layouts(master)]
-    least_width = SMALLEST_SHARE * (show.slide_width or 0) / EMU_PER_PX
-    least_height = SMALLEST_SHARE * (show.slide_height or 0) / EMU_PER_PX
-    roomy = [layout for layout in layouts if _has_large_body(layout, least_width, least_height)]
-    if not (roomy and least_width):
+def _choose_layouts(deck: Any, path: Path | None) -> Template:
+    layouts = [layout for master in deck.slide_masters for layout in _read_layouts(master)]
+    min_width = SMALLEST_SHARE * (deck.slide_width or 0) / EMU_PER_PX
+    min_height = SMALLEST_SHARE * (deck.slide_height or 0) / EMU_PER_PX
+    candidates = [layout for layout in layouts if _has_large_body(layout, min_width, min_height)]
+    if not (candidates and min_width):
         raise ExportError(
             f"{path} has no layout with a title and a large placeholder for content; add one,"
             " such as Title and Content, under View > Slide Master"
         )
     # Prefer the standard types for content, and then the fewest placeholders.
-    content = min(roomy, key=lambda each: (_type_of(each) not in {"obj", "tx"}, len(each.bodies)))
-    twins = (
+    content = min(
+        candidates, key=lambda layout: (_type_of(layout) not in {"obj", "tx"}, len(layout.bodies))
+    )
+    two_body_layouts = (
         layout
         for layout in layouts
-        if len(layout.bodies) == 2 and _look_of(layout) == _look_of(content)
+        if len(layout.bodies) == 2 and _appearance_of(layout) == _appearance_of(content)
     )
     openings = (layout for layout in layouts if _is_opening(layout) and layout.bodies)
     sections = (layout for layout in layouts if _type_of(layout) == "secHead")
     opening = next(openings, content)
     content = content._replace(bodies=content.bodies[:1])
     return Template(
-        show,
+        deck,
         content,
-        two_contents=next(twins, content),
+        two_contents=next(two_body_layouts, content),
         opening=opening,
         section=next(sections, opening),
         is_own=not path,
@@ -264,7 +266,7 @@ def _is_opening(layout: Layout) -> bool:
     return _type_of(layout) == "title" or "ctrTitle" in layout.title.role
 
 
-def _look_of(layout: Layout) -> tuple[object, ...]:
+def _appearance_of(layout: Layout) -> tuple[object, ...]:
     """Return what two layouts must share, so that nobody notices a change between them."""
     source = layout.source
     decorations = source.element.xpath("p:cSld/p:spTree/*[not(.//p:ph)]//a:off/@*")
@@ -294,7 +296,11 @@ def _find_shapes(owner: Any, *types: str) -> list[Any]:
 
 def _read_placeholders(layout: Any, *types: str) -> list[Placeholder]:
     placeholders = (_read_placeholder(layout, shape) for shape in _find_shapes(layout, *types))
-    return [each for each in placeholders if each.box.width > 0 and each.box.height > 0]
+    return [
+        placeholder
+        for placeholder in placeholders
+        if placeholder.box.width > 0 and placeholder.box.height > 0
+    ]
 
 
 def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
@@ -304,23 +310,23 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
     shapes = [shape, *_find_shapes(master, kind)]
 
     def inherit(path: str, default: Any) -> Any:
-        return next((value for each in shapes for value in each.xpath(path)), default)
+        return next((value for ancestor in shapes for value in ancestor.xpath(path)), default)
 
     def inherit_style(path: str, default: Any) -> Any:
-        general = master.element.xpath(f"p:txStyles/p:{kind}Style/a:lvl1pPr/{path}")
-        return inherit(f"p:txBody/a:lstStyle/a:lvl1pPr/{path}", next(iter(general), default))
+        master_values = master.element.xpath(f"p:txStyles/p:{kind}Style/a:lvl1pPr/{path}")
+        return inherit(f"p:txBody/a:lstStyle/a:lvl1pPr/{path}", next(iter(master_values), default))
 
     x, y, width, height = (
         _read_emu(inherit(f"p:spPr/a:xfrm/*/@{name}", 0)) for name in ("x", "y", "cx", "cy")
     )
     left, top, right, bottom = (
-        _read_emu(inherit(f"p:txBody/a:bodyPr/@{name}", usual))
-        for name, usual in INSETS_EMU.items()
+        _read_emu(inherit(f"p:txBody/a:bodyPr/@{name}", default))
+        for name, default in INSETS_EMU.items()
     )
-    inside = (x + left, y + top, width - left - right, height - top - bottom)
+    inner_box_emu = (x + left, y + top, width - left - right, height - top - bottom)
     bullet = inherit_style("*[self::a:buNone or self::a:buChar or self::a:buBlip]", None)
     role = "".join(f' {key}="{shape.ph.get(key)}"' for key in ("type", "idx") if shape.ph.get(key))
-    box = Box(*(length / EMU_PER_PX for length in inside))
+    box = Box(*(length / EMU_PER_PX for length in inner_box_emu))
     size_px = float(inherit_style("a:defRPr/@sz", 1800)) / 75  # from hundredths of a point
     return Placeholder(
         role=role,
@@ -333,24 +339,24 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
     )
 
 
-def _theme_part(master: Any) -> Any:
+def _find_theme_part(master: Any) -> Any:
     return master.part.part_related_by(f"{RELATED}/theme")
 
 
-def _widen(show: Any) -> None:
+def _make_widescreen(deck: Any) -> None:
     """Turn the template from 4:3 into 16:9, also for the slides that a lecturer adds."""
-    factor = emu(WIDTH) / show.slide_width
-    for template in (show.slide_master, *show.slide_layouts):
-        for place in template.element.xpath(".//p:spPr/a:xfrm"):
-            place.x = round(place.x * factor)
-            place.cx = round(place.cx * factor)
-    show.slide_width = emu(WIDTH)
-    show.slide_height = emu(HEIGHT)
-    show.element.sldSz.attrib.pop("type", None)
+    factor = emu(WIDTH) / deck.slide_width
+    for template in (deck.slide_master, *deck.slide_layouts):
+        for transform in template.element.xpath(".//p:spPr/a:xfrm"):
+            transform.x = round(transform.x * factor)
+            transform.cx = round(transform.cx * factor)
+    deck.slide_width = emu(WIDTH)
+    deck.slide_height = emu(HEIGHT)
+    deck.element.sldSz.attrib.pop("type", None)
 
 
-def _recolor(show: Any, theme: Theme) -> None:
-    part = _theme_part(show.slide_master)
+def _apply_theme(deck: Any, theme: Theme) -> None:
+    part = _find_theme_part(deck.slide_master)
     xml = part.blob.decode().replace('"Calibri"', f'"{SANS}"').replace('"宋体"', f'"{CHINESE}"')
     for name, role in THEME_ROLES.items():
         color = f'<a:{name}><a:srgbClr val="{colour(role, theme)[1:]}"/></a:{name}>'
@@ -358,12 +364,12 @@ def _recolor(show: Any, theme: Theme) -> None:
     part.blob = xml.encode()
 
 
-def _restyle(show: Any) -> None:
+def _restyle_placeholders(deck: Any) -> None:
     """Make the placeholders look like the slides of a deck."""
     from pptx.oxml import parse_xml
 
     for number, kind, box, size, anchor in OWN_LOOK:
-        owner = show.slide_master if number is None else show.slide_layouts[number]
+        owner = deck.slide_master if number is None else deck.slide_layouts[number]
         (shape,) = _find_shapes(owner, kind)
         shape.x, shape.y, shape.cx, shape.cy = map(emu, box)
         shape.txBody.bodyPr.attrib.update({"anchor": anchor, **dict.fromkeys(INSETS_EMU, "0")})
@@ -376,5 +382,5 @@ def _restyle(show: Any) -> None:
         )
         shape.txBody.replace(shape.xpath("p:txBody/a:lstStyle")[0], parse_xml(style))
     # The deeper levels of a list must not be larger than the first one.
-    for style in show.slide_master.element.xpath("p:txStyles/p:bodyStyle/*/a:defRPr"):
+    for style in deck.slide_master.element.xpath("p:txStyles/p:bodyStyle/*/a:defRPr"):
         style.set("sz", "2000")

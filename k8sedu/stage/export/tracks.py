@@ -60,7 +60,7 @@ class Track:
             self.keys.append(Keyframe(tick, mark))
 
 
-class _Name(NamedTuple):
+class _TrackKey(NamedTuple):
     id: str
     kind: Kind
     style: Style
@@ -71,37 +71,40 @@ class _Name(NamedTuple):
 def tracks_of(shots: Iterable[Shot]) -> list[Track]:
     """Return the tracks of all marks, the lowest first."""
     tracks: list[Track] = []
-    current: dict[_Name, int] = {}
-    places: dict[int, int] = {}  # a track's index → its place in the stacking order
-    shown: dict[str, Mark] = {}
+    index_of: dict[_TrackKey, int] = {}
+    z_order: dict[int, int] = {}  # a track's index → its place in the stacking order
+    visible_marks: dict[str, Mark] = {}
     tick = 0
     for marks, ticks in shots:
-        is_passing = ticks == 1 and tick % COUNT_EVERY != 0
-        shown = {it.id: _slowed(it, shown.get(it.id)) if is_passing else it for it in marks}
-        numbers = []
+        holds_numbers = ticks == 1 and tick % COUNT_EVERY != 0
+        visible_marks = {
+            mark.id: _keep_old_numbers(mark, visible_marks.get(mark.id)) if holds_numbers else mark
+            for mark in marks
+        }
+        indexes = []
         highest = -1
-        for mark in shown.values():
+        for mark in visible_marks.values():
             radius = round(mark.numbers[0], 1) if mark.kind == "arc" else 0
-            name = _Name(mark.id, mark.kind, mark.style, radius)
-            if name not in current or places[current[name]] < highest:
-                current[name] = len(tracks)
+            key = _TrackKey(mark.id, mark.kind, mark.style, radius)
+            if key not in index_of or z_order[index_of[key]] < highest:
+                index_of[key] = len(tracks)
                 tracks.append(Track())
             else:
-                highest = places[current[name]]
-            numbers.append(current[name])
-            tracks[current[name]].add(mark, tick, tick + ticks)
-        if len(places) < len(tracks):
-            places = {number: place for place, number in enumerate(merged(places, numbers))}
+                highest = z_order[index_of[key]]
+            indexes.append(index_of[key])
+            tracks[index_of[key]].add(mark, tick, tick + ticks)
+        if len(z_order) < len(tracks):
+            z_order = {index: place for place, index in enumerate(merged(z_order, indexes))}
         tick += ticks
-    return [tracks[number] for number in places]
+    return [tracks[index] for index in z_order]
 
 
-def _slowed(mark: Mark, before: Mark | None) -> Mark:
+def _keep_old_numbers(mark: Mark, previous: Mark | None) -> Mark:
     """Return a text with its earlier numbers, if only they have changed."""
-    if before is None or mark.style == before.style or not mark.kind == before.kind == "text":
+    if previous is None or mark.style == previous.style or not mark.kind == previous.kind == "text":
         return mark
-    is_counting = _NUMBER.sub("", mark.text) == _NUMBER.sub("", before.text)
-    return mark._replace(style=before.style) if is_counting else mark
+    is_counting = _NUMBER.sub("", mark.text) == _NUMBER.sub("", previous.text)
+    return mark._replace(style=previous.style) if is_counting else mark
 
 
 def corners(ticks: Sequence[int], values: Sequence[Sequence[float]], tolerance: float) -> list[int]:
@@ -114,7 +117,7 @@ def corners(ticks: Sequence[int], values: Sequence[Sequence[float]], tolerance: 
     """
     times = np.array(ticks)
     table = np.array(values)
-    kept = {0, len(ticks) - 1}
+    corner_indexes = {0, len(ticks) - 1}
     pieces = [(0, len(ticks) - 1)]
     while pieces:
         first, last = pieces.pop()
@@ -125,6 +128,6 @@ def corners(ticks: Sequence[int], values: Sequence[Sequence[float]], tolerance: 
         errors = np.abs(table[first:last] - line).max(axis=1)
         if errors.max() > tolerance:
             worst = first + int(errors.argmax())
-            kept.add(worst)
+            corner_indexes.add(worst)
             pieces += [(first, worst), (worst, last)]
-    return sorted(kept)
+    return sorted(corner_indexes)

@@ -22,7 +22,7 @@ _DOMAIN = re.compile(r"^([\w-]+)(?:\.[\w-]+)+\.[a-z]{2,}$")
 _SEPARATORS = "-./_:= "
 _WORD = re.compile(rf"^[a-zA-Z]+(?=\d+$)|[^{_SEPARATORS}]*[{_SEPARATORS}]+|.+", re.DOTALL)
 """A word with the separators after it. `server12` has two words, but a hash has one."""
-_LONGEST = 80
+_MAX_LABEL_LENGTH = 80
 """No label has room for more characters."""
 _WIDTHS_IN_SENTENCE = (400, 300, 230, 180, 140, 110, 85, 65, 50)
 """The widths that a name in a sentence gets, until the sentence fits."""
@@ -74,14 +74,14 @@ def label_names(
     ['db-0', 'web…5lptw', 'web…x2k9p']
     """
     ordered = sorted(set(names))
-    room = width * 13 / size / (BOLD if weight >= 600 else 1)
+    max_width = width * 13 / size / (BOLD if weight >= 600 else 1)
     shortest = ordered
     for texts in _drop_shared_words(ordered):
         if len(set(texts)) == len(ordered):
             shortest = texts
-            if all(text_width(text) <= room for text in texts):
+            if all(text_width(text) <= max_width for text in texts):
                 break
-    cuts = _cut_apart(shortest, room)
+    cuts = _shorten_distinctly(shortest, max_width)
     return Labels(zip(ordered, (cuts[text] for text in shortest), strict=True))
 
 
@@ -120,7 +120,7 @@ def fit_sentence(
         for name_width in _WIDTHS_IN_SENTENCE:
             if widest(fitted, size, weight=weight) <= width:
                 break
-            fitted = _recall_labels(distinct_names, name_width).rewrite(both(text)).en
+            fitted = _label_names_cached(distinct_names, name_width).rewrite(both(text)).en
         return fitted
 
     # A Chinese sentence is often shorter, and then has room for longer names.
@@ -128,7 +128,7 @@ def fit_sentence(
 
 
 @lru_cache(maxsize=128)
-def _recall_labels(distinct_names: frozenset[str], width: float) -> Labels:
+def _label_names_cached(distinct_names: frozenset[str], width: float) -> Labels:
     return label_names(distinct_names, width)
 
 
@@ -144,78 +144,82 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
     hosts = [_DOMAIN.sub(r"\1", name) for name in names]
     yield hosts
     distinct_names = hosts if len(set(hosts)) == len(names) else names
-    split = [_split_words(name) for name in distinct_names]
+    word_lists = [_split_words(name) for name in distinct_names]
     # Each name keeps at least one word. The second slice reads the words after that one backward.
-    head = _count_shared([words[:-1] for words in split])
-    tail = _count_shared([words[:head:-1] for words in split])
+    shared_at_start = _measure_common_prefix([words[:-1] for words in word_lists])
+    shared_at_end = _measure_common_prefix([words[:shared_at_start:-1] for words in word_lists])
     if all(name.startswith("/") for name in names):
-        tail = 0  # the end of a path names the object, even if all paths share it
-    for end in dict.fromkeys((0, tail)):
-        for start in range(head + 1):
-            texts = ["".join(words[start : len(words) - end]) for words in split]
+        shared_at_end = 0  # the end of a path names the object, even if all paths share it
+    for end in dict.fromkeys((0, shared_at_end)):
+        for start in range(shared_at_start + 1):
+            texts = ["".join(words[start : len(words) - end]) for words in word_lists]
             # A word can stand alone, but a bare number would look like a count or a whole value.
             if start and not all(text[0].isalpha() for text in texts):
                 texts = [f"…{text}" for text in texts]
             yield [f"{text.rstrip(_SEPARATORS)}…" for text in texts] if end else texts
 
 
-def _count_shared(rows: Sequence[Sequence[str]]) -> int:
+def _measure_common_prefix(rows: Sequence[Sequence[str]]) -> int:
     """Return the length of the common prefix of all rows, in words or letters."""
     columns = zip(*rows, strict=False)
     return len(list(takewhile(lambda column: len(set(column)) == 1, columns)))
 
 
-def _cut_apart(texts: Sequence[str], room: float) -> dict[str, str]:
+def _shorten_distinctly(texts: Sequence[str], max_width: float) -> dict[str, str]:
     """Cut the texts that are too wide. Those that would look alike are cut in another way."""
-    cuts = {text: text for text in texts if text_width(text) <= room}
-    taken = set(cuts)
-    alike: dict[str, list[str]] = {}
+    cuts = {text: text for text in texts if text_width(text) <= max_width}
+    used_labels = set(cuts)
+    texts_by_label: dict[str, list[str]] = {}
     for text in texts:
         if text not in cuts:
-            alike.setdefault(_cut_middle(text, room), []).append(text)
-    for group in alike.values():
-        for labels in _ways_to_cut(group, room):
-            if len(set(labels) - taken - {"…"}) == len(group):
+            texts_by_label.setdefault(_cut_middle(text, max_width), []).append(text)
+    for group in texts_by_label.values():
+        for labels in _propose_labels(group, max_width):
+            if len(set(labels) - used_labels - {"…"}) == len(group):
                 break
         else:
             numbers = (f"#{number}" for number in count(1))
-            numbered = (_cut_before(group[0], number, room) for number in numbers)
-            labels = list(islice((label for label in numbered if label not in taken), len(group)))
+            candidates = (_cut_before(group[0], number, max_width) for number in numbers)
+            labels = list(
+                islice((label for label in candidates if label not in used_labels), len(group))
+            )
         cuts.update(zip(group, labels, strict=True))
-        taken.update(labels)
+        used_labels.update(labels)
     return cuts
 
 
-def _ways_to_cut(group: list[str], room: float) -> Iterator[list[str]]:
+def _propose_labels(group: list[str], max_width: float) -> Iterator[list[str]]:
     """Yield labels that begin ever closer to the first difference; then also cut their ends."""
-    shared = group[0][: _count_shared(group)]
-    word_start = max(map(shared.rfind, _SEPARATORS)) + 1
-    starts = filter(None, (word_start, len(shared)))
+    prefix = group[0][: _measure_common_prefix(group)]
+    word_start = max(map(prefix.rfind, _SEPARATORS)) + 1
+    starts = filter(None, (word_start, len(prefix)))
     forms = [group, *([f"…{text[start:]}" for text in group] for start in starts)]
-    yield from ([_cut_middle(text, room) for text in texts] for texts in forms)
-    yield from ([fit(text[:_LONGEST], room) for text in texts] for texts in forms)
+    yield from ([_cut_middle(text, max_width) for text in texts] for texts in forms)
+    yield from ([fit(text[:_MAX_LABEL_LENGTH], max_width) for text in texts] for texts in forms)
 
 
-def _cut_middle(text: str, room: float) -> str:
+def _cut_middle(text: str, max_width: float) -> str:
     """Keep the last word if it has room, because the replicas of one thing differ there."""
-    if text_width(text) <= room:
+    if text_width(text) <= max_width:
         return text
     folder, _, name = text.rpartition("/")
-    if folder and name and text_width(f"{folder[:3]}…/{name}") <= room:
+    if folder and name and text_width(f"{folder[:3]}…/{name}") <= max_width:
         # The first part of a path says what kind of object it is, and the last part is its name.
         first = folder[0] + folder[1:].partition("/")[0]
-        return _cut_before(first, f"/{name}", room)
+        return _cut_before(first, f"/{name}", max_width)
     last = _WORD.findall(text)[-1]
-    if text.endswith("…") or text_width(f"…{last}") > room:
-        return fit(text[:_LONGEST], room)
+    if text.endswith("…") or text_width(f"…{last}") > max_width:
+        return fit(text[:_MAX_LABEL_LENGTH], max_width)
     # In etcd, other kinds have such names too, and only their folder tells them from Pods.
     if (pod := _POD.fullmatch(name)) and (pod["hash"] or not folder or "pods/" in text):
-        return _cut_before(pod["owner"], last, room)
-    if last.isalpha() and text_width(f"{text[:3]}…{last}") > room:
+        return _cut_before(pod["owner"], last, max_width)
+    if last.isalpha() and text_width(f"{text[:3]}…{last}") > max_width:
         return f"…{last}"  # one or two letters before a word say nothing
-    return _cut_before(text.removesuffix(last), last, room)
+    return _cut_before(text.removesuffix(last), last, max_width)
 
 
-def _cut_before(start: str, end: str, room: float) -> str:
-    kept = fit(f"{start[:_LONGEST]}…", room - text_width(end)).rstrip(f"{_SEPARATORS}…")
-    return f"{kept}…{end}"
+def _cut_before(start: str, end: str, max_width: float) -> str:
+    prefix = fit(f"{start[:_MAX_LABEL_LENGTH]}…", max_width - text_width(end)).rstrip(
+        f"{_SEPARATORS}…"
+    )
+    return f"{prefix}…{end}"

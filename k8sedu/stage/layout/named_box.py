@@ -51,23 +51,23 @@ def named_box(box: Rect, *rows: TextRow, size: float = 13) -> Iterator[Shape]:
     (210, 'end')
     """
     yield box
-    x = _still(box.x)
-    y = _still(box.y)
-    w = _still(box.w)
-    h = _still(box.h)
+    x = _require_constant(box.x)
+    y = _require_constant(box.y)
+    w = _require_constant(box.w)
+    h = _require_constant(box.h)
     for row in rows:
         anchor: Anchor = "middle"
-        at = x + w / 2
+        text_x = x + w / 2
         if row.left is not None:
             anchor = "start"
-            at = x + row.left
+            text_x = x + row.left
         elif row.right is not None:
             anchor = "end"
-            at = x + w - row.right
+            text_x = x + w - row.right
         top = h / 2 if row.top is None else row.top
         yield Label(
             f"{box.id}/{row.part}",
-            at,
+            text_x,
             y + top,
             row.text,
             size=row.size or size,
@@ -79,6 +79,6 @@ def named_box(box: Rect, *rows: TextRow, size: float = 13) -> Iterator[Shape]:
         )
 
 
-def _still(value: Number) -> float:
+def _require_constant(value: Number) -> float:
     assert not isinstance(value, Ramp), "a box with a name stands still: move a group around it"
     return value

@@ -61,13 +61,13 @@ class Notes:
         """Add the first wording that has room at one of the spots, in both languages. `style` has
         fields of `Label`. Return the label, or None if nothing has room.
         """
-        offered = tuple(spots)
+        candidates = tuple(spots)
         size = style.get("size", LETTER)
         for text in wordings:
-            wide = widest(text, size, weight=style.get("weight", 400))
-            for spot in offered:
-                box = Box(spot.x - wide * BEFORE[spot.anchor], spot.y - size / 2, wide, size)
-                if self.is_free(box) and (spot.within is None or _holds(spot.within, box)):
+            width = widest(text, size, weight=style.get("weight", 400))
+            for spot in candidates:
+                box = Box(spot.x - width * BEFORE[spot.anchor], spot.y - size / 2, width, size)
+                if self.is_free(box) and (spot.within is None or _contains_box(spot.within, box)):
                     self._occupied.append(box)
                     label = Label(name, spot.x, spot.y, text, anchor=spot.anchor, **style)
                     self.labels.append(label)
@@ -76,14 +76,16 @@ class Notes:
 
     def is_free(self, box: Box) -> bool:
         """Return whether a box is inside the area and touches nothing that has been placed."""
-        return _holds(self.area, box) and not any(_meet(box, other) for other in self._occupied)
+        return _contains_box(self.area, box) and not any(
+            _boxes_overlap(box, other) for other in self._occupied
+        )
 
 
-def _holds(outer: Box, inner: Box) -> bool:
-    is_across = outer.x <= inner.x and inner.x + inner.w <= outer.x + outer.w
-    return is_across and outer.y <= inner.y and inner.y + inner.h <= outer.y + outer.h
+def _contains_box(outer: Box, inner: Box) -> bool:
+    fits_horizontally = outer.x <= inner.x and inner.x + inner.w <= outer.x + outer.w
+    return fits_horizontally and outer.y <= inner.y and inner.y + inner.h <= outer.y + outer.h
 
 
-def _meet(one: Box, other: Box) -> bool:
-    is_across = one.x < other.x + other.w + GAP and other.x < one.x + one.w + GAP
-    return is_across and one.y < other.y + other.h and other.y < one.y + one.h
+def _boxes_overlap(box: Box, other: Box) -> bool:
+    overlaps_in_x = box.x < other.x + other.w + GAP and other.x < box.x + box.w + GAP
+    return overlaps_in_x and box.y < other.y + other.h and other.y < box.y + box.h

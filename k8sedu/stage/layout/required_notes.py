@@ -59,40 +59,42 @@ def draw_required_notes(
     area = Box(axis.left, top, axis.right - axis.left, rows * ROW)
     if strip := _draw_at_times(notes, axis, area):
         return strip
-    timed = [
+    notes_with_times = [
         note._replace(
             text=say("{t}: {text}", "{t}：{text}", t=duration(note.time_us), text=note.text)
         )
         for note in notes
     ]
-    for listed in (timed, notes):
-        strip = _draw_list(listed, area)
-        if strip.height <= area.h and all(ICON_ROOM + widest(n.text) <= area.w for n in listed):
+    for entries in (notes_with_times, notes):
+        strip = _draw_list(entries, area)
+        if strip.height <= area.h and all(
+            ICON_ROOM + widest(note.text) <= area.w for note in entries
+        ):
             return strip
     return _draw_list([note._replace(text=note.topic) for note in notes], area)
 
 
 def _draw_at_times(notes: Sequence[RequiredNote], axis: TimeAxis, area: Box) -> NoteStrip | None:
     """Write each label beside a tick at its time. Return None if one of them has no room."""
-    room = Notes(area)
-    levels = [area.y + ROW * (row + 0.5) for row in range(round(area.h / ROW))]
+    placer = Notes(area)
+    row_ys = [area.y + ROW * (row + 0.5) for row in range(round(area.h / ROW))]
     shapes = []
     height = 0.0
     for note in notes:
         x = axis.x(note.time_us)
         spots = [
             spot
-            for y in levels
+            for y in row_ys
             for spot in (Spot(x - TICK_TO_TEXT, y, "end"), Spot(x + TICK_TO_TEXT, y))
         ]
-        label = room.write(
+        label = placer.write(
             f"{note.id}/text", [note.text], spots, fill=f"text:{note.role}", halo="paper"
         )
         if label is None:
             return None
         assert isinstance(label.y, float)
         row_top = label.y - ROW / 2
-        room.keep_clear(Box(x - TICK_TO_TEXT, row_top, 2 * TICK_TO_TEXT, ROW))
+        placer.keep_clear(Box(x - TICK_TO_TEXT, row_top, 2 * TICK_TO_TEXT, ROW))
         tick = Line(f"{note.id}/tick", x, row_top, x, row_top + ROW - 2, stroke=note.role)
         shapes.append(_group_note(note, tick, label))
         height = max(height, row_top + ROW - area.y)

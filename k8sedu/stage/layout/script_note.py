@@ -31,16 +31,16 @@ def describe_script(events: Sequence[ScriptEvent], parts: str) -> Description:
     >>> describe_script([*crashes, ScriptEvent(40_000_000, "heal", "heal")], "")[0].text.en
     'In this run: n1 crashes at 1 s (+28 similar), heal at 40 s'
     """
-    entries = [_date_events([event]) for event in events]
+    entries = [_summarize_events([event]) for event in events]
     if widest(separated(entries)) > LONGEST:
         by_kind: dict[str, list[ScriptEvent]] = {}
         for event in events:
             by_kind.setdefault(event.kind, []).append(event)
-        entries = list(map(_date_events, by_kind.values()))
+        entries = list(map(_summarize_events, by_kind.values()))
     return (StateRow(HEADING, tuple(map(Fact, entries)), parts),) if entries else ()
 
 
-def _date_events(events: Sequence[ScriptEvent]) -> Words:
+def _summarize_events(events: Sequence[ScriptEvent]) -> Words:
     first, *others = events
     entry = say("{e} at {t}", "{t} 时 {e}", e=first.text, t=duration(first.time_us))
     if not others:

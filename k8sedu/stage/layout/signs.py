@@ -44,8 +44,8 @@ def pill(name: str, at: Point, text: str | Words, *, role: str = "orange", **mor
     """Draw a text in a round box, centered at `at`. Orange is what acts now. `more` has fields of
     `Group`.
     """
-    wide = pill_width(text)
-    box = Rect(f"{name}/box", -wide / 2, -13, wide, 26, r=13, fill=role)
+    width = pill_width(text)
+    box = Rect(f"{name}/box", -width / 2, -13, width, 26, r=13, fill=role)
     label = Label(f"{name}/text", 0, 0, text, weight=600, fill=f"on:{role}")
     return Group(name, *at, (box, label), **more)
 
@@ -66,14 +66,16 @@ def thread(
     >>> thread("read", [(0, 0), (0, 40), (60, 40)], is_arrow=False).shapes[0].d
     'M0,0L0,28Q0,40 12,40L60,40'
     """
-    way = [points[0], *(after for before, after in pairwise(points) if after != before)]
+    route = [points[0], *(after for before, after in pairwise(points) if after != before)]
     head: list[Shape] = []
-    if is_arrow and len(way) > 1:
+    if is_arrow and len(route) > 1:
         size = 4 + 1.8 * width
-        head.append(arrowhead(f"{name}/head", way[-2], way[-1], size=size, role=role))
+        head.append(arrowhead(f"{name}/head", route[-2], route[-1], size=size, role=role))
         # The round end of a thick line would blunt the tip.
-        way[-1] = _towards(way[-1], way[-2], min(0.8 * size, math.dist(way[-1], way[-2])))
-    line = Path(f"{name}/line", _rounded(way), stroke=role, width=width, dashed=dashed)
+        route[-1] = _move_toward(
+            route[-1], route[-2], min(0.8 * size, math.dist(route[-1], route[-2]))
+        )
+    line = Path(f"{name}/line", _write_rounded_path(route), stroke=role, width=width, dashed=dashed)
     return Group(name, 0, 0, (line, *head), **more)
 
 
@@ -84,22 +86,26 @@ def arrowhead(name: str, origin: Point, tip: Point, *, size: float, role: str) -
     spread = 0.45  # radians between the shaft and each side
     left = x - size * math.cos(angle + spread), y - size * math.sin(angle + spread)
     right = x - size * math.cos(angle - spread), y - size * math.sin(angle - spread)
-    return Path(name, f"M{_at(tip)}L{_at(left)}L{_at(right)}Z", fill=role)
+    return Path(
+        name, f"M{_format_point(tip)}L{_format_point(left)}L{_format_point(right)}Z", fill=role
+    )
 
 
-def _rounded(way: Sequence[Point]) -> str:
-    parts = [f"M{_at(way[0])}"]
-    for before, corner, after in zip(way, way[1:], way[2:], strict=False):
-        bend = min(BEND, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
-        parts.append(f"L{_at(_towards(corner, before, bend))}")
-        parts.append(f"Q{_at(corner)} {_at(_towards(corner, after, bend))}")
-    return "".join([*parts, f"L{_at(way[-1])}"])
+def _write_rounded_path(route: Sequence[Point]) -> str:
+    parts = [f"M{_format_point(route[0])}"]
+    for before, corner, after in zip(route, route[1:], route[2:], strict=False):
+        radius = min(BEND, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
+        parts.append(f"L{_format_point(_move_toward(corner, before, radius))}")
+        parts.append(
+            f"Q{_format_point(corner)} {_format_point(_move_toward(corner, after, radius))}"
+        )
+    return "".join([*parts, f"L{_format_point(route[-1])}"])
 
 
-def _towards(start: Point, goal: Point, distance: float) -> Point:
+def _move_toward(start: Point, goal: Point, distance: float) -> Point:
     share = distance / (math.dist(start, goal) or 1.0)
     return start[0] + (goal[0] - start[0]) * share, start[1] + (goal[1] - start[1]) * share
 
 
-def _at(point: Point) -> str:
+def _format_point(point: Point) -> str:
     return f"{fixed(point[0])},{fixed(point[1])}"

@@ -65,32 +65,34 @@ FONT_PT = 10
 WIDEST_MARGIN = 0.7
 """The share of a figure's width that the names of its lanes may take."""
 
-_shares = 1.0, 1.0
+_size_factors = 1.0, 1.0
 
 
 def enlarge_letters() -> None:
     """Draw all further charts of this process with letters that can be read from the last row of a
     lecture hall. The style of the stage then applies to all figures.
     """
-    global _shares
-    _shares = ON_SLIDES
+    global _size_factors
+    _size_factors = ON_SLIDES
     # These must still follow a style or a font size that the author sets for one chart.
-    follows = {"savefig.facecolor", "axes.titlecolor", "axes.titlesize"}
-    mpl.rcParams.update({name: value for name, value in settings().items() if name not in follows})
+    overridable = {"savefig.facecolor", "axes.titlecolor", "axes.titlesize"}
+    mpl.rcParams.update(
+        {name: value for name, value in settings().items() if name not in overridable}
+    )
 
 
 def is_for_slides() -> bool:
     """Return whether `enlarge_letters` has been called."""
-    return _shares == ON_SLIDES
+    return _size_factors == ON_SLIDES
 
 
 def inches(width: float) -> float:
     """Return the width of a figure, given its width in a notebook. On a slide, it is smaller."""
-    return width * _shares[0]
+    return width * _size_factors[0]
 
 
 def _figure_size(width: float, height: float) -> tuple[float, float]:
-    return inches(width), height * _shares[1]
+    return inches(width), height * _size_factors[1]
 
 
 class Chart(Figure):
@@ -104,8 +106,8 @@ class Chart(Figure):
         super().savefig(fname, **options)
 
     def _repr_html_(self) -> str:
-        drawn = _minify(svg(self))
-        light, dark = (text[text.index("<svg") :] for text in (drawn, redressed(drawn, "dark")))
+        markup = _minify_svg(svg(self))
+        light, dark = (text[text.index("<svg") :] for text in (markup, redressed(markup, "dark")))
         # A figure in the user's own colors keeps them.
         return on_both_papers(light, dark if theme_on(self.get_facecolor()) == "light" else light)
 
@@ -157,20 +159,22 @@ def settings(
 @contextmanager
 def style(theme: Theme = "light") -> Iterator[None]:
     """Use the style of the stage inside this block, except for what the user has set."""
-    ours = settings(theme)
-    kept = {name for name in ours if is_set_by_user(name)}
-    colors = {name for name in ours if name.endswith("color")}
+    stage_settings = settings(theme)
+    user_settings = {name for name in stage_settings if is_set_by_user(name)}
+    colors = {name for name in stage_settings if name.endswith("color")}
     # Colors work only as a set: our ink may be invisible on the user's paper, and vice versa.
-    if kept & colors and theme_on(mpl.rcParams["axes.facecolor"]) == theme:
-        kept |= colors
+    if user_settings & colors and theme_on(mpl.rcParams["axes.facecolor"]) == theme:
+        user_settings |= colors
     else:
-        kept -= colors
+        user_settings -= colors
     if is_set_by_user("font.sans-serif") or mpl.rcParams["font.family"][0] != "sans-serif":
-        ours["font.family"] = families(mpl.rcParams["font.family"])
-    kept.discard("font.family")
+        stage_settings["font.family"] = families(mpl.rcParams["font.family"])
+    user_settings.discard("font.family")
     if mpl.rcParams["figure.autolayout"]:  # a figure has only one layout engine
-        kept.add("figure.constrained_layout.use")
-    with mpl.rc_context({name: value for name, value in ours.items() if name not in kept}):
+        user_settings.add("figure.constrained_layout.use")
+    with mpl.rc_context(
+        {name: value for name, value in stage_settings.items() if name not in user_settings}
+    ):
         yield
 
 
@@ -221,7 +225,7 @@ def set_margins(
     """Replace the automatic layout, which would draw the figure twice. `edge` is the least margin
     at the sides and the bottom, as a share of the figure.
     """
-    figure = _root(ax)
+    figure = _root_figure(ax)
     width, height = figure.get_size_inches() * 72
     figure.set_layout_engine(None)
     figure.subplots_adjust(
@@ -247,20 +251,22 @@ def axes(
     A new figure is managed by pyplot, so a notebook shows it below the cell; `save` closes it. For
     Chinese characters, a font is added to the end of matplotlib's font list in this process.
     """
-    _wake_backend()
+    _load_backend()
     mpl.rcParams["font.family"] = families(mpl.rcParams["font.family"])
     with style(theme):
         if ax is None:
             figsize = size and _figure_size(*size)
             ax = plt.figure(figsize=figsize, FigureClass=Chart).add_subplot()
-        set_headline(ax, _fitted(in_language(title), _root(ax).get_figwidth()), theme=theme)
+        set_headline(
+            ax, _wrap_title(in_language(title), _root_figure(ax).get_figwidth()), theme=theme
+        )
         ax.set_xlabel(in_language(x))
         ax.set_ylabel(in_language(y))
     # Texts can be added until the figure is drawn, and matplotlib has no event before that. A
     # subclass would not do, because the figure may be the user's.
     for method in ("draw", "get_tightbbox", "tight_layout"):
-        setattr(_root(ax), method, partial(_with_fonts, _root(ax), method))
-    vars(_root(ax))["_repr_mimebundle_"] = partial(describe_output, _root(ax))
+        setattr(_root_figure(ax), method, partial(_call_with_fonts, _root_figure(ax), method))
+    vars(_root_figure(ax))["_repr_mimebundle_"] = partial(describe_output, _root_figure(ax))
     return ax
 
 
@@ -270,13 +276,13 @@ def set_headline(ax: Axes, text: str, *, theme: Theme, **options: Any) -> None:
         ax.set_title(text, **options)
 
 
-def _fitted(title: str, width: float) -> str:
+def _wrap_title(title: str, width: float) -> str:
     """Wrap the title of a chart on a slide, where figures are narrower."""
     return "\n".join(wrap(title, width * 72 - 50, 12)) if title and is_for_slides() else title
 
 
 @cache
-def _wake_backend() -> None:
+def _load_backend() -> None:
     """Load matplotlib's backend outside `style`. In a notebook, loading the backend turns on
     drawing below the cell, and `style` would turn it off again at its end. Then only the first
     chart of a notebook would appear.
@@ -304,8 +310,8 @@ def time_axis(
     """Label the x axis in milliseconds or seconds. The values stay in microseconds."""
     ax.set_xlim(start_us, max(end_us, start_us + 1))
     ax.xaxis.set_major_locator(MaxNLocator(8, steps=[1, 2, 2.5, 5, 10]))
-    size = {"ms": 1_000, "s": 1_000_000}[unit]
-    ax.xaxis.set_major_formatter(MicrosecondFormatter(partial(format_tick, unit=size)))
+    unit_us = {"ms": 1_000, "s": 1_000_000}[unit]
+    ax.xaxis.set_major_formatter(MicrosecondFormatter(partial(format_tick, unit=unit_us)))
     labels = {"ms": Words("time (ms)", "时间（毫秒）"), "s": Words("time (s)", "时间（秒）")}
     ax.set_xlabel(labels[unit].in_(language))
 
@@ -317,15 +323,15 @@ def apart(values: Sequence[float], *, gap: float) -> list[float]:
     >>> apart([10, 11, 30], gap=4)
     [8.5, 12.5, 30.0]
     """
-    order = sorted(range(len(values)), key=lambda place: values[place])
-    positions = [float(values[place]) for place in order]
+    order = sorted(range(len(values)), key=lambda item: values[item])
+    positions = [float(values[item]) for item in order]
     for _ in positions:
         for index in range(1, len(positions)):
-            lack = gap - (positions[index] - positions[index - 1])
-            if lack > 0:
-                positions[index - 1] -= lack / 2
-                positions[index] += lack / 2
-    return [positions[order.index(place)] for place in range(len(values))]
+            overlap = gap - (positions[index] - positions[index - 1])
+            if overlap > 0:
+                positions[index - 1] -= overlap / 2
+                positions[index] += overlap / 2
+    return [positions[order.index(item)] for item in range(len(values))]
 
 
 def term_colour(term: int) -> str:
@@ -347,7 +353,7 @@ def families(first: Sequence[str] = ("DejaVu Sans",)) -> list[str]:
     return [*others, chinese] if chinese else others
 
 
-def _with_fonts(figure: Figure, method: str, *args: Any, **options: Any) -> Any:
+def _call_with_fonts(figure: Figure, method: str, *args: Any, **options: Any) -> Any:
     """Give each text of a figure the fonts that it needs, and then call a method of the figure."""
     for axis in figure.findobj(Axis):
         axis.get_ticklabels(which="both")  # ticks get their texts only when asked
@@ -368,7 +374,7 @@ def svg(ax: Axes | Figure) -> str:
     """Return the figure as reproducible SVG: letters are outlines, and there is no date and no
     random id.
     """
-    figure = ax if isinstance(ax, Figure) else _root(ax)
+    figure = ax if isinstance(ax, Figure) else _root_figure(ax)
     stream = io.StringIO()
     # The narrower figure of a slide grows to hold a title or a legend that sticks out.
     box = "tight" if is_for_slides() else None
@@ -380,34 +386,34 @@ def svg(ax: Axes | Figure) -> str:
     return label_svg("\n".join(lines) + "\n", figure)
 
 
-def _minify(drawn: str) -> str:
+def _minify_svg(markup: str) -> str:
     """Return SVG in one line, with paths to 0.01 pt. A notebook stores each line as a string."""
 
     def shorten(path: re.Match[str]) -> str:
         return re.sub(r'\s*([MLQCz"])\s*|(\.\d\d)\d+', r"\1\2", path[0])
 
-    return re.sub(r"(?<=>)\n *", "", re.sub(r' d="[^"]*"', shorten, drawn))
+    return re.sub(r"(?<=>)\n *", "", re.sub(r' d="[^"]*"', shorten, markup))
 
 
 def save(ax: Axes | Figure, path: str | Path) -> Path:
     """Write the figure to a reproducible SVG, PNG or PDF file, as the suffix of `path` says."""
     suffix = suffix_for("a chart", path, SUFFIXES)
-    write_whole(Path(path), svg(ax) if suffix == ".svg" else _binary(ax, suffix))
-    plt.close(ax if isinstance(ax, Figure) else _root(ax))
+    write_whole(Path(path), svg(ax) if suffix == ".svg" else _render_to_bytes(ax, suffix))
+    plt.close(ax if isinstance(ax, Figure) else _root_figure(ax))
     return Path(path)
 
 
-def _binary(ax: Axes | Figure, suffix: str) -> bytes:
-    figure = ax if isinstance(ax, Figure) else _root(ax)
-    about = {"Creator": "k8sedu", "CreationDate": None} if suffix == ".pdf" else {}
+def _render_to_bytes(ax: Axes | Figure, suffix: str) -> bytes:
+    figure = ax if isinstance(ax, Figure) else _root_figure(ax)
+    metadata = {"Creator": "k8sedu", "CreationDate": None} if suffix == ".pdf" else {}
     stream = io.BytesIO()
     figure.savefig(
-        stream, format=suffix[1:], dpi=200, metadata=about | describe_file(figure, suffix)
+        stream, format=suffix[1:], dpi=200, metadata=metadata | describe_file(figure, suffix)
     )
     return stream.getvalue()
 
 
-def _root(ax: Axes) -> Figure:
+def _root_figure(ax: Axes) -> Figure:
     figure = ax.get_figure(root=True)
     if figure is None:
         raise ChartError("the axes have been removed from their figure")

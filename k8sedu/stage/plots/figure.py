@@ -54,9 +54,9 @@ def figure(
     >>> ax.get_title(loc="left"), [text.get_text() for text in ax.texts]
     ('n1 leads', ['n1'])
     """
-    high = WIDTH_INCHES * scene.height / scene.width + charts.scale_pt(TITLE_INCHES)
+    height = WIDTH_INCHES * scene.height / scene.width + charts.scale_pt(TITLE_INCHES)
     headline = text_at(scene.title or title, time_us, language)
-    ax = charts.axes(ax, title=headline, size=(WIDTH_INCHES, high), theme=theme)
+    ax = charts.axes(ax, title=headline, size=(WIDTH_INCHES, height), theme=theme)
     describe_axes(ax, scene.description, language)
     ax.set_axis_off()
     ax.set_box_aspect(scene.height / scene.width)
@@ -64,11 +64,11 @@ def figure(
     x, y, scale = zoom_of(scene)
     ax.set_ylim((scene.height - y) / scale, -y / scale)
     zoom = Affine2D().scale(scale).translate(x, y)
-    paper = zoom.scale(1 / scene.width, -1 / scene.height).translate(0, 1) + ax.transAxes
-    drawing = _Drawing(ax, paper)
+    transform = zoom.scale(1 / scene.width, -1 / scene.height).translate(0, 1) + ax.transAxes
+    drawing = _Drawing(ax, transform)
     with charts.style(theme):
         pen = Pen(time_us, theme, language)
-        for mark in flat(scene.shapes, pen, without=_moving_parts(scene)):
+        for mark in flat(scene.shapes, pen, without=_list_moving_parts(scene)):
             drawing.add(mark)
     return ax
 
@@ -85,7 +85,7 @@ def letter_size_pt(scene: Scene, ax: Axes) -> float:
     return float(LETTER * scale * zoom_of(scene).scale * 72 / ax.figure.dpi)
 
 
-def _moving_parts(scene: Scene) -> set[str]:
+def _list_moving_parts(scene: Scene) -> set[str]:
     """Return the ids of the playhead and of the tails of messages."""
     tokens = (shape for shape in walk(scene.shapes) if isinstance(shape, Token))
     return {"axis/playhead", *(f"{token.id}/tail" for token in tokens)}
@@ -114,9 +114,9 @@ class _Drawing(Artist):
     def draw(self, renderer: RendererBase) -> None:  # noqa: ARG002 - matplotlib passes it
         """Scale letters and lines to the present size of the Axes."""
         (left, _), (right, _) = self._scene_transform.transform([(0, 0), (1, 0)])
-        points = (right - left) * 72 / self._ax.figure.dpi
+        points_per_px = (right - left) * 72 / self._ax.figure.dpi
         for artist, mark in self._marks:
-            resize(artist, mark, points)
+            resize(artist, mark, points_per_px)
 
     def add(self, mark: Mark) -> None:
         """Add a mark above the earlier ones."""
@@ -163,13 +163,13 @@ def _text_of(mark: Mark) -> Text:
 
 
 def _patch_of(mark: Mark) -> PathPatch | None:
-    d, scale, shift = outline_of(mark)
-    if not d:
+    path_data, scale, shift = outline_of(mark)
+    if not path_data:
         return None
     style = mark.style
-    place = Affine2D().translate(shift, shift).scale(scale).translate(mark.x, mark.y)
+    transform = Affine2D().translate(shift, shift).scale(scale).translate(mark.x, mark.y)
     return PathPatch(
-        path_of(d).transformed(place),
+        path_of(path_data).transformed(transform),
         facecolor=style.fill,
         edgecolor=style.stroke,
         linestyle=(0, (3, 2.2)) if style.dashes else "solid",

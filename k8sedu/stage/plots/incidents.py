@@ -74,9 +74,9 @@ def by_kind(trace: Iterable[Step], kinds: Mapping[str, Kind]) -> Iterator[Incide
     """Yield an incident for each step whose kind is in `kinds`."""
     for step in trace:
         if step.kind in kinds:
-            what, (en, zh) = kinds[step.kind]
+            category, (en, zh) = kinds[step.kind]
             text = Words(en.format(step.actor), zh.format(step.actor))
-            yield Incident(step.time_us, what, text, (step.actor,))
+            yield Incident(step.time_us, category, text, (step.actor,))
 
 
 def mark(
@@ -99,27 +99,33 @@ def mark(
     ['fault/400']
     """
     start_us, end_us = (round(limit * unit_us) for limit in ax.get_xlim())
-    inside = [each for each in sorted(incidents, key=_time) if start_us <= each.time_us <= end_us]
-    if not inside:
+    visible = [
+        incident
+        for incident in sorted(incidents, key=_time_of)
+        if start_us <= incident.time_us <= end_us
+    ]
+    if not visible:
         return
-    roles = {each: ROLES[each.what] for each in inside} | dict(roles or {})
-    describe_marks(ax, tuple(_describe_incidents(inside)), language)
+    roles = {incident: ROLES[incident.what] for incident in visible} | dict(roles or {})
+    describe_marks(ax, tuple(_describe_incidents(visible)), language)
     with charts.style(theme):
         labels = [
-            _draw_mark(ax, each, roles[each], theme=theme, language=language, unit_us=unit_us)
-            for each in inside
+            _draw_mark(
+                ax, incident, roles[incident], theme=theme, language=language, unit_us=unit_us
+            )
+            for incident in visible
         ]
-        ax.add_artist(_Labels(ax, labels, _list_wordings(inside, language)))
+        ax.add_artist(_Labels(ax, labels, _list_wordings(visible, language)))
         charts.set_headline(ax, title_of(ax), theme=theme, pad=10 + labels_height_pt(ax))
 
 
 def labels_height_pt(ax: Axes) -> float:
     """Return the room that the labels of `mark` take between a plot and its title."""
-    rows = max((each.rows for each in ax.artists if isinstance(each, _Labels)), default=0)
+    rows = max((artist.rows for artist in ax.artists if isinstance(artist, _Labels)), default=0)
     return charts.scale_pt(ROW_PT) * rows
 
 
-def _time(incident: Incident) -> int:
+def _time_of(incident: Incident) -> int:
     return incident.time_us
 
 
@@ -142,27 +148,27 @@ class _Wordings(NamedTuple):
 
 def _list_wordings(incidents: Sequence[Incident], language: str | None) -> _Wordings:
     names = frozenset(name for incident in incidents for name in incident.names if name)
-    whole = [in_language(incident.text, language) for incident in incidents]
-    short = [fit_sentence(both(text), names, LONGEST_PT, SIZE_PT).en for text in whole]
+    full_texts = [in_language(incident.text, language) for incident in incidents]
+    short_texts = [fit_sentence(both(text), names, LONGEST_PT, SIZE_PT).en for text in full_texts]
     blanks = Labels(dict.fromkeys(names, ""))
-    patterns = [blanks.rewrite(both(text)) for text in whole]
+    patterns = [blanks.rewrite(both(text)) for text in full_texts]
     entries = {}
     for pattern, count in Counter(patterns).items():
-        first = short[patterns.index(pattern)]
+        first = short_texts[patterns.index(pattern)]
         entry = say(
             "{first} (+{n} similar)", "{first}（另有 {n} 次同类）", first=first, n=count - 1
         )
         entries[pattern] = entry.in_(language) if first and count > 1 else first
-    return _Wordings(whole, short, [entries[pattern] for pattern in patterns])
+    return _Wordings(full_texts, short_texts, [entries[pattern] for pattern in patterns])
 
 
 def _draw_mark(
     ax: Axes, incident: Incident, role: str, *, theme: Theme, language: str | None, unit_us: int
 ) -> Annotation:
     name = "fault" if incident.what == "repair" else incident.what
-    shade = colour(role, theme)
+    color = colour(role, theme)
     x = incident.time_us / unit_us
-    line = ax.axvline(x, color=shade, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
+    line = ax.axvline(x, color=color, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
     line.set_gid(f"{name}/{incident.time_us}")
     return ax.annotate(
         in_language(incident.text, language),
@@ -219,7 +225,7 @@ class _Labels(Artist):
         """Return the width of the Axes, as if the letters had the size `SIZE_PT`."""
         return charts.width_pt(self._ax) / self._zoom
 
-    def _fraction(self, label: Annotation) -> float:
+    def _locate_label(self, label: Annotation) -> float:
         """Return a label's place between the left edge (0) and the right edge (1)."""
         # Not `get_xlim`: `run.plot` converts the axis to seconds, but `xy` keeps its unit.
         pixel = cast(Transform, label.xycoords).transform(label.xy)[0]
@@ -228,31 +234,31 @@ class _Labels(Artist):
     def _show_labels_in_range(self, texts: Sequence[str]) -> list[tuple[Annotation, str]]:
         """Hide the labels that the user has zoomed past, and return the others with their texts."""
         for label in self._labels:
-            label.set_visible(0 <= round(self._fraction(label), 6) <= 1)
+            label.set_visible(0 <= round(self._locate_label(label), 6) <= 1)
         pairs = zip(self._labels, texts, strict=True)
         return [(label, text) for label, text in pairs if text and label.get_visible()]
 
-    def _span(self, label: Annotation, width: float) -> tuple[float, float]:
+    def _align_label(self, label: Annotation, width: float) -> tuple[float, float]:
         """Turn a label away from the right edge, and return its ends in points, with a gap."""
-        x = width * self._fraction(label)
-        wide = text_width(label.get_text(), SIZE_PT)
-        is_turned = x + wide > width
-        label.set_horizontalalignment("right" if is_turned else "left")
-        return (x - wide, x + 6) if is_turned else (x, x + wide + 6)
+        x = width * self._locate_label(label)
+        label_width = text_width(label.get_text(), SIZE_PT)
+        is_flipped = x + label_width > width
+        label.set_horizontalalignment("right" if is_flipped else "left")
+        return (x - label_width, x + 6) if is_flipped else (x, x + label_width + 6)
 
     def _place_labels(self, width: float) -> bool:
-        whole, short, _ = self._wordings
-        return self._place_texts(whole, width) or self._place_texts(short, width)
+        full_texts, short_texts, _ = self._wordings
+        return self._place_texts(full_texts, width) or self._place_texts(short_texts, width)
 
     def _place_texts(self, texts: Sequence[str], width: float) -> bool:
-        free = [-float(OVERHANG_PT)] * self.rows
+        row_ends = [-float(OVERHANG_PT)] * self.rows
         for label, text in self._show_labels_in_range(texts):
             label.set_text(text)
-            left, right = self._span(label, width)
-            row = next((row for row, x in enumerate(free) if x <= left), None)
+            left, right = self._align_label(label, width)
+            row = next((row for row, x in enumerate(row_ends) if x <= left), None)
             if row is None:
                 return False
-            free[row] = right
+            row_ends[row] = right
             label.xyann = (0, 3 + ROW_PT * self._zoom * row)
         return True
 
@@ -264,22 +270,22 @@ class _Labels(Artist):
             label.set(text=str(number_of[text]), position=(0, 3))
             groups.append((label, {number_of[text]}))
             while len(groups) > 1:
-                (first, numbers), (last, more) = groups[-2:]
-                _, first_right = self._span(first, width)
-                last_left, _ = self._span(last, width)
+                (first, numbers), (last, last_numbers) = groups[-2:]
+                _, first_right = self._align_label(first, width)
+                last_left, _ = self._align_label(last, width)
                 if first_right <= last_left:
                     break
                 groups.pop()
                 last.set_visible(False)
-                numbers |= more
+                numbers |= last_numbers
                 is_range = len(numbers) > 2 and len(numbers) == max(numbers) - min(numbers) + 1
                 listing = ",".join(map(str, sorted(numbers)))
                 first.set_text(f"{min(numbers)}–{max(numbers)}" if is_range else fit(listing, 90))
-        self._span(groups[0][0], width)
+        self._align_label(groups[0][0], width)
 
-    def _choose_key(self, width: float, most_rows: int) -> list[str]:
+    def _choose_key(self, width: float, max_rows: int) -> list[str]:
         """Return the fullest texts whose key has room, or else the grouped ones."""
-        fitting = (texts for texts in self._wordings if len(_wrap_key(texts, width)) <= most_rows)
+        fitting = (texts for texts in self._wordings if len(_wrap_key(texts, width)) <= max_rows)
         return next(fitting, self._wordings.grouped)
 
 

@@ -26,10 +26,10 @@ def draw_legend_below(ax: Axes, handles: Sequence[Artist] = (), *, markerscale: 
     if not labels:
         return
     widths = [scale_pt(HANDLE_PT + text_width(label, SIZE_PT)) for label in labels]
-    counts = range(len(labels), 1, -1)
+    column_counts = range(len(labels), 1, -1)
     # matplotlib divides the entries among the columns in the same way.
-    fitting = (n for n in counts if sum(map(max, np.array_split(widths, n))) <= width_pt(ax))
-    below = offset_copy(
+    fitting = (n for n in column_counts if sum(map(max, np.array_split(widths, n))) <= width_pt(ax))
+    transform = offset_copy(
         ax.transAxes, ax.get_figure(root=True), y=-scale_pt(AXIS_PT), units="points"
     )
     # At the right edge, the legend can extend below the names of the lanes.
@@ -38,7 +38,7 @@ def draw_legend_below(ax: Axes, handles: Sequence[Artist] = (), *, markerscale: 
         labels,
         loc="upper right",
         bbox_to_anchor=(1, 0),
-        bbox_transform=below,
+        bbox_transform=transform,
         ncols=next(fitting, 1),
         fontsize=scale_pt(SIZE_PT),
         columnspacing=1,
