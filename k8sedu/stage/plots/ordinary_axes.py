@@ -209,7 +209,8 @@ def stack_axes(
     root = whole.get_figure(root=True)
     if root and root.axes == [whole] and not root.get_layout_engine():
         root.set_layout_engine("constrained")
-    grid = place.subgridspec(count, 1, hspace=None if root and root.get_layout_engine() else 0.7)
+    row_gap = None if root and root.get_layout_engine() else 0.7
+    grid = place.subgridspec(count, 1, hspace=row_gap)
     whole.set_subplotspec(grid[0])
     with charts.style(theme) if ax is None else nullcontext():
         return [whole, *(whole.figure.add_subplot(grid[row]) for row in range(1, count))]

@@ -41,7 +41,7 @@ DPI = 100
 MIDDLE_OF_LETTERS = 0.35
 """How far the middle of a text is above its baseline, as a share of its size."""
 INCIDENT_ROOM = 30
-"""Further above a chart, a text is a legend, and names no moment."""
+"""A text higher than this above a chart is a legend, not the label of an incident."""
 HATCH_OPACITY = 0.3
 MOST_SHAPES = 5_000
 SERIES = "series/"
@@ -133,7 +133,7 @@ class _Recorder(RendererBase):
         self._height = float(figure.bbox.height)
         self._theme = theme_on(figure.get_facecolor())
         self._groups: list[str] = []
-        self._numbers: dict[str, int] = {}
+        self._series_numbers: dict[str, int] = {}
 
     def get_canvas_width_height(self) -> tuple[float, float]:
         return self._width, self._height
@@ -178,7 +178,8 @@ class _Recorder(RendererBase):
         strokes = list(self._flatten(gc, path.transformed(transform), is_area="fill" in look))
         xs = {x for stroke in strokes for x, _ in stroke}
         ys = {y for stroke in strokes for _, y in stroke}
-        if "fill" in look and len(xs) == len(ys) == 2 and len(set(strokes[0])) == 4:
+        is_rectangle = len(xs) == len(ys) == 2 and len(set(strokes[0])) == 4
+        if "fill" in look and is_rectangle:
             self._add(Rect("", min(xs), min(ys), max(xs) - min(xs), max(ys) - min(ys), **look))
         elif strokes:
             lines = ("L".join(f"{fixed(x)},{fixed(y)}" for x, y in stroke) for stroke in strokes)
@@ -191,9 +192,11 @@ class _Recorder(RendererBase):
             look["width"] = float(self.points_to_pixels(gc.get_linewidth()))
             look["dashed"] = gc.get_dashes()[1] is not None
             look["opacity"] = float(gc.get_rgb()[3])
-        if face is not None and (opacity := float((*face, 1)[3])):
-            look["fill"] = _find_role(to_hex(face), self._theme)
-            look["opacity"] = opacity
+        if face is not None:
+            opacity = float(face[3]) if len(face) > 3 else 1.0
+            if opacity:
+                look["fill"] = _find_role(to_hex(face), self._theme)
+                look["opacity"] = opacity
         if gc.get_hatch() and look.get("fill", "paper") == "paper":
             look["fill"] = _find_role(to_hex(gc.get_hatch_color()), self._theme)
             look["opacity"] = HATCH_OPACITY
@@ -232,6 +235,6 @@ class _Recorder(RendererBase):
         stem = "axis" if is_ruler else "chart"
         ending = "mark"
         if series:
-            stem = f"{SERIES}{self._numbers.setdefault(series, len(self._numbers))}"
+            stem = f"{SERIES}{self._series_numbers.setdefault(series, len(self._series_numbers))}"
             ending = "name" if is_text else "curve"
         self.shapes.append(replace(shape, id=f"{stem}/{len(self.shapes)}/{ending}"))

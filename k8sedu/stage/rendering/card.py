@@ -85,10 +85,12 @@ def _placed(
     """
     placed: list[tuple[Detail, float]] = []
     y = 26.0
+    max_y = room - LINE / 2
     for label, value in rows:
         lines = [(label, value)] if label else [("", line) for line in wrap(pen.says(value), width)]
-        if y + LINE * (len(lines) - 1) > room - 9:
-            return placed if y > room - 9 else [*placed, (("", "…"), y)]
+        if y + LINE * (len(lines) - 1) > max_y:
+            ellipsis = ("", "…")
+            return placed if y > max_y else [*placed, (ellipsis, y)]
         placed += [(line, y + LINE * number) for number, line in enumerate(lines)]
         y += ROW + LINE * (len(lines) - 1)
     return placed

@@ -64,12 +64,13 @@ def redressed(svg: str, theme: Theme) -> str:
 
 def _exchanged(text: str, *, keep_white: bool = False) -> str:
     def other(match: re.Match[str]) -> str:
-        name = match[2].upper()
-        if keep_white and match[1] and name == PAPER["light"]["paper"]:
+        fill_prefix, color = match.groups("")
+        name = color.upper()
+        if keep_white and fill_prefix and name == PAPER["light"]["paper"]:
             return match[0]
-        if keep_white and match[1] and name in PALETTE.values():
-            return match[1] + readable(name, "dark")
-        return match[1] + (EXCHANGE.get(name) or INK_BLACK.get(name) or match[2])
+        if keep_white and fill_prefix and name in PALETTE.values():
+            return fill_prefix + readable(name, "dark")
+        return fill_prefix + (EXCHANGE.get(name) or INK_BLACK.get(name) or color)
 
     return COLOUR.sub(other, text)
 
@@ -102,9 +103,8 @@ def on_both_papers(light: str, dark: str) -> str:
     (2, 1)
     """
     own = hashlib.sha256(light.encode()).hexdigest()[:8]
-    light, dark = (
-        NAMED.sub(rf"\1\2-{name}", drawn) for name, drawn in ((own, light), (f"{own}-dark", dark))
-    )
+    light = NAMED.sub(rf"\1\2-{own}", light)
+    dark = NAMED.sub(rf"\1\2-{own}-dark", dark)
     return (
         f'{SWITCH}<div class="k8sedu-on-light">{light}</div><div class="k8sedu-on-dark"'
         f' style="display:none">{dark}</div>'

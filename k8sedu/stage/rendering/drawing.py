@@ -147,10 +147,9 @@ def _token_part(part: Mark, opacity: float) -> str:
             return f'<circle r="{fixed(part.numbers[0])}" {paint(style)}{_opacity(opacity)}/>'
         case "icon":
             return icon_path(part)
-    return (
-        f'<text y="{fixed(part.y)}" text-anchor="{style.anchor}" font-size="{fixed(style.size)}"'
-        f' font-weight="{style.runs[0].weight}" fill="{style.fill}">{escape(part.text)}</text>'
-    )
+    position = f'y="{fixed(part.y)}" text-anchor="{style.anchor}"'
+    font = f'font-size="{fixed(style.size)}" font-weight="{style.runs[0].weight}"'
+    return f'<text {position} {font} fill="{style.fill}">{escape(part.text)}</text>'
 
 
 _ELEMENTS: dict[str, Callable[[Mark], str]] = {

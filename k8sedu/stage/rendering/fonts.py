@@ -163,7 +163,7 @@ def _recommended_font(letter: str) -> str:
     """Return a free font for a letter, or an empty string for a private or unassigned one."""
     is_wide = unicodedata.east_asian_width(letter) in "WFH"
     match script(letter):
-        case "Zzzz":
+        case "Zzzz":  # ISO 15924's code for an unknown script; Zyyy is for shared symbols
             return ""
         case "Zyyy" if not is_wide or unicodedata.category(letter) in ("So", "Sk"):
             return "Symbola"

@@ -157,7 +157,7 @@ class Mark(NamedTuple):
         scale = zoom.scale
         numbers = tuple(scale * number for number in self.numbers)
         if self.kind == "arc":
-            numbers = numbers[0], self.numbers[1]  # a sweep is no length
+            numbers = numbers[0], self.numbers[1]  # the sweep is an angle, so it is not scaled
         size = (self.style.size or 1) if self.kind == "path" else self.style.size
         dashes = tuple(round(scale * length) for length in self.style.dashes)
         style = self.style._replace(
@@ -322,14 +322,16 @@ def _paint(shape: Shape, pen: Pen) -> Style:
 
 
 def _label(label: Label, pen: Pen) -> Mark:
+    run = Run(pen.says(label.text), label.weight)
+    tooltip = pen.says(label.label) if label.label else ""
     style = Style(
         pen.colour(label.fill),
         pen.colour(label.halo),
         HALO,
         size=label.size,
-        runs=(Run(pen.says(label.text), label.weight),),
+        runs=(run,),
         anchor=label.anchor,
-        tooltip=pen.says(label.label) if label.label else "",
+        tooltip=tooltip,
     )
     y = pen.at(label.y) + BASELINE * label.size
     return Mark(
@@ -388,9 +390,8 @@ def _tail(token: Token, pen: Pen) -> tuple[float, ...]:
     that the token has moved.
     """
     dx, dy = tail_direction(token)
-    come = math.hypot(
-        *(pen.at(value) - value.start for value in (token.x, token.y) if isinstance(value, Ramp))
-    )
+    ramps = [value for value in (token.x, token.y) if isinstance(value, Ramp)]
+    come = math.hypot(*(pen.at(ramp) - ramp.start for ramp in ramps))
     length = min(token.r + token.tail, come)
     return (dx * token.r, dy * token.r, dx * length, dy * length) if length > token.r else ()
 
@@ -401,8 +402,7 @@ def tail_direction(shape: Token) -> tuple[float, float]:
     >>> tail_direction(Token("message/1", Ramp(0, 9, start=0, end=50), 20))
     (-1.0, 0.0)
     """
-    back = [
-        value.start - value.end if isinstance(value, Ramp) else 0.0 for value in (shape.x, shape.y)
-    ]
-    length = math.hypot(*back) or 1.0
-    return back[0] / length, back[1] / length
+    dx = shape.x.start - shape.x.end if isinstance(shape.x, Ramp) else 0.0
+    dy = shape.y.start - shape.y.end if isinstance(shape.y, Ramp) else 0.0
+    length = math.hypot(dx, dy) or 1.0
+    return dx / length, dy / length

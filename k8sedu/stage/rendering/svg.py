@@ -68,15 +68,13 @@ def still(
     width = 2 * margin + inner
     height = top + scene.height + 16
     beside = beside_title(scene, pen) if name or scene.subtitle else ""
-    parts = [
-        _header(pen, headline, beside, width, margin),
-        *(
-            _line(line, margin, head + 16 + LINE_OF_CAPTION * row, 14)
-            for row, line in enumerate(balanced(caption))
-        ),
-        f'<g transform="translate({fixed(margin)},{fixed(top)})">{_stage(scene, pen)}</g>',
-        _card(scene, pen, (margin, top), selected) if scene.card_width else "",
-    ]
+    parts = [_header(pen, headline, beside, width, margin)]
+    for row, line in enumerate(balanced(caption)):
+        baseline = head + 16 + LINE_OF_CAPTION * row
+        parts.append(_line(line, margin, baseline, 14))
+    parts.append(f'<g transform="translate({fixed(margin)},{fixed(top)})">{_stage(scene, pen)}</g>')
+    if scene.card_width:
+        parts.append(_card(scene, pen, (margin, top), selected))
     label = name or pen.says(scene.caption).replace("**", "")
     if scene.description:
         label = describe_scene(scene, time_us, title=title, language=language)
@@ -124,15 +122,16 @@ def film_strip(
     parts = []
     for index, (frame, caption) in enumerate(zip(frames, lines, strict=True)):
         row, column = divmod(index, columns)
-        place = f"translate({fixed(MARGIN + column * (cell.width + 2 * GAP))},{fixed(HEADER + row * (cell_height + GAP))})"
+        x = MARGIN + column * (cell.width + 2 * GAP)
+        y = HEADER + row * (cell_height + GAP)
+        place = f"translate({fixed(x)},{fixed(y)})"
         picture = _cell(document, frame, caption, Pen(frame.time_us, theme, language), cell)
         parts.append(f'<g transform="{place}">{picture}</g>')
     rows = math.ceil(len(frames) / columns)
     pen = Pen(0, theme, language)
     width = 2 * MARGIN + columns * cell.width + (columns - 1) * 2 * GAP
-    name, beside = (
-        text_at(each, 0, language) for each in (document.title, frames[0].scene.subtitle)
-    )
+    name = text_at(document.title, 0, language)
+    beside = text_at(frames[0].scene.subtitle, 0, language)
     header = _header(pen, [name], beside, width, MARGIN)
     cells = (describe_scene(frame.scene, frame.time_us, language=language) for frame in frames)
     label = join_sentences([name, *cells])
@@ -144,7 +143,8 @@ class Cell:
 
     def __init__(self, scene: Scene, columns: int) -> None:
         """Scale the stage down, but keep its 12 px text at 9 px or more."""
-        self.scale = max(0.75, min(1.0, (904 - (columns - 1) * 2 * GAP) / columns / scene.width))
+        column_width = (904 - (columns - 1) * 2 * GAP) / columns  # 904: a stage with its card
+        self.scale = max(0.75, min(1.0, column_width / scene.width))
         self.width = scene.width * self.scale
         self.stage_height = scene.height * self.scale
 
@@ -158,12 +158,11 @@ def _cell(document: Document, frame: Frame, caption: list[str], pen: Pen, cell: 
     lines = "".join(
         _line(line, 0, cell.stage_height + 42 + 20 * row, 13) for row, line in enumerate(caption)
     )
-    return (
-        f'<text x="0" y="14" fill="{pen.colour("muted")}">{when}</text><rect y="22"'
-        f' width="{fixed(cell.width)}" height="{fixed(cell.stage_height)}" rx="8" fill="none"'
-        f' stroke="{pen.colour("line")}"/><g transform="translate(0,22)'
-        f' scale({fixed(cell.scale)})">{_stage(frame.scene, pen)}</g>{lines}'
-    )
+    heading = f'<text x="0" y="14" fill="{pen.colour("muted")}">{when}</text>'
+    size = f'width="{fixed(cell.width)}" height="{fixed(cell.stage_height)}"'
+    border = f'<rect y="22" {size} rx="8" fill="none" stroke="{pen.colour("line")}"/>'
+    transform = f"translate(0,22) scale({fixed(cell.scale)})"
+    return f'{heading}{border}<g transform="{transform}">{_stage(frame.scene, pen)}</g>{lines}'
 
 
 def milliseconds(time_us: float) -> str:
@@ -179,19 +178,15 @@ def milliseconds(time_us: float) -> str:
 
 
 def _page(parts: list[str], width: float, height: float, pen: Pen, name: str) -> str:
-    return "\n".join(
-        [
-            (
-                f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {fixed(width)} {fixed(height)}"'
-                f' width="{fixed(width)}" height="{fixed(height)}" role="img"'
-                f' aria-label="{escape_alternative(name)}"{mark_chinese(name)}'
-                f' font-family="{FONT}" font-size="13" fill="{pen.colour("ink")}">'
-            ),
-            f'<rect width="{fixed(width)}" height="{fixed(height)}" fill="{pen.colour("paper")}"/>',
-            *filter(None, parts),
-            "</svg>\n",
-        ]
+    view_box = f"0 0 {fixed(width)} {fixed(height)}"
+    size = f'width="{fixed(width)}" height="{fixed(height)}"'
+    opening_tag = (
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{view_box}" {size} role="img"'
+        f' aria-label="{escape_alternative(name)}"{mark_chinese(name)}'
+        f' font-family="{FONT}" font-size="13" fill="{pen.colour("ink")}">'
     )
+    background = f'<rect {size} fill="{pen.colour("paper")}"/>'
+    return "\n".join([opening_tag, background, *filter(None, parts), "</svg>\n"])
 
 
 def beside_title(scene: Scene, pen: Pen) -> str:
@@ -204,12 +199,12 @@ def beside_title(scene: Scene, pen: Pen) -> str:
 
 
 def _header(pen: Pen, headline: list[str], beside: str, width: float, margin: float) -> str:
-    parts = [
-        f'<text x="{fixed(margin)}" y="{fixed(36 + LINE_OF_TITLE * row)}" font-size="{TITLE_SIZE}"'
-        f' font-weight="600">{escape(line)}</text>'
-        for row, line in enumerate(headline)
-        if line
-    ]
+    font = f'font-size="{TITLE_SIZE}" font-weight="600"'
+    parts: list[str] = []
+    for row, line in enumerate(headline):
+        if line:
+            y = 36 + LINE_OF_TITLE * row
+            parts.append(f'<text x="{fixed(margin)}" y="{fixed(y)}" {font}>{escape(line)}</text>')
     room = width - 2 * margin - GAP - widest(headline[0], TITLE_SIZE, weight=600)
     if beside and widest(beside) <= room:
         parts.append(
@@ -222,11 +217,11 @@ def _header(pen: Pen, headline: list[str], beside: str, width: float, margin: fl
 def _card(scene: Scene, pen: Pen, at: tuple[float, float], selected: str | None) -> str:
     frame, rule, texts = card_of(scene, pen, at, selected)
     x, y, width, height = map(fixed, (frame.x, frame.y, *frame.numbers))
-    parts = [
-        f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="{fixed(frame.style.size)}"'
-        f' fill="{frame.style.fill}" stroke="{frame.style.stroke}"/>',
-        f'<g transform="translate({x},{y})">{drawn(scene.card, pen)}</g>',
-    ]
+    style = (
+        f'rx="{fixed(frame.style.size)}" fill="{frame.style.fill}" stroke="{frame.style.stroke}"'
+    )
+    border = f'<rect x="{x}" y="{y}" width="{width}" height="{height}" {style}/>'
+    parts = [border, f'<g transform="translate({x},{y})">{drawn(scene.card, pen)}</g>']
     if rule:
         d = f"M{fixed(rule.x)},{fixed(rule.y)}h{fixed(rule.numbers[2])}"
         parts.append(f'<path d="{d}" stroke="{rule.style.stroke}"/>')

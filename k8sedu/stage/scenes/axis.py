@@ -20,7 +20,9 @@ from k8sedu.stage.scenes.motion import Ramp
 from k8sedu.stage.scenes.shapes import Group, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
 
-CURTAIN, NOTES, PLAYHEAD = 5, 6, 7
+CURTAIN = 5
+NOTES = 6
+PLAYHEAD = 7
 """The layers of a picture with a time axis."""
 HEIGHT = 24.0
 """The room that the ticks and their labels need below `TimeAxis.bottom`."""
@@ -87,7 +89,7 @@ class TimeAxis(NamedTuple):
         gap_us = next(each for each in rounds if each >= least_us)
         is_in_seconds = gap_us >= 500_000 or self.end_us >= 10_000_000
         unit_us, unit = (1_000_000, "s") if is_in_seconds else (1_000, "ms")
-        first_us = -(-self.start_us // gap_us) * gap_us
+        first_us = -(-self.start_us // gap_us) * gap_us  # rounded up to a whole gap
         for time_us in range(first_us, self.end_us + 1, gap_us):
             yield time_us, f"{time_us / unit_us:.10g} {unit}"
 
@@ -97,11 +99,12 @@ class TimeAxis(NamedTuple):
         now = Ramp(self.start_us, self.end_us, self.left, self.right)
         rest = Ramp(self.start_us, self.end_us, wide, 0.0)
         high = self.bottom - self.top
-        return (
-            Rect("axis/ahead", now, self.top, rest, high, fill="paper", layer=CURTAIN),
-            Group("axis/ruler", 0, 0, tuple(self._ruler()), layer=NOTES),
-            Line("axis/playhead", now, self.top, now, self.bottom, stroke="ink", layer=PLAYHEAD),
+        curtain = Rect("axis/ahead", now, self.top, rest, high, fill="paper", layer=CURTAIN)
+        ruler = Group("axis/ruler", 0, 0, tuple(self._ruler()), layer=NOTES)
+        playhead = Line(
+            "axis/playhead", now, self.top, now, self.bottom, stroke="ink", layer=PLAYHEAD
         )
+        return curtain, ruler, playhead
 
     def _ruler(self) -> Iterator[Shape]:
         y = self.bottom

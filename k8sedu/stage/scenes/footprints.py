@@ -35,7 +35,7 @@ Segment: TypeAlias = tuple[Point, Point]
 
 
 class Footprint(NamedTuple):
-    """A visible shape that is no group, in the coordinates of the stage."""
+    """A visible shape other than a group, in the coordinates of the stage."""
 
     shape: Shape
     box: Box
@@ -121,7 +121,7 @@ def _split_path(outline: str, x: float, y: float) -> Iterator[Segment]:
 
 @lru_cache(maxsize=1024)
 def _follow_path(outline: str, x: float, y: float) -> tuple[Box, tuple[Segment, ...]] | None:
-    """The frames of a time axis share their paths, which are slow to read."""
+    """Return a path's box and segments. Cached: frames share paths, which are slow to parse."""
     segments = tuple(_split_path(outline, x, y))
     return (_enclose_points(chain(*segments)), segments) if segments else None
 
@@ -176,7 +176,8 @@ def find_center(box: Box) -> Point:
 
 def find_nearest(box: Box, point: Point) -> Point:
     """Return the point of a box that is nearest to another point."""
-    return min(max(point[0], box.x), box.x + box.w), min(max(point[1], box.y), box.y + box.h)
+    x, y = point
+    return min(max(x, box.x), box.x + box.w), min(max(y, box.y), box.y + box.h)
 
 
 def measure_gap(first: Box, second: Box) -> float:

@@ -18,7 +18,7 @@ from k8sedu.stage.scenes.shapes import Group, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.zoom import Edges, enclose, measure_shapes
 
 NARROWEST = 40
-"""A lower strip belongs to the layout, and stays."""
+"""A thinner strip is part of the layout, and stays."""
 PADDING = 12
 """What remains of a strip beside each of its neighbors."""
 
@@ -28,7 +28,7 @@ class Extent(NamedTuple):
 
     edges: Edges | None
     rows: tuple[tuple[float, float], ...]
-    """The top and the bottom of everything in it that is no backdrop."""
+    """The top and the bottom of everything in it, except backdrops."""
 
 
 class Extents:
@@ -37,14 +37,14 @@ class Extents:
     def __init__(self, parts: Parts) -> None:
         """The parts say which shapes are backdrops."""
         self._backdrop = compile_pattern(f"axis/(ahead|playhead)|{parts.backdrops}")
-        self._known: dict[int, tuple[Shape, Extent]] = {}
+        self._cache: dict[int, tuple[Shape, Extent]] = {}
 
     def measure(self, shape: Shape) -> Extent:
         """Return the extent of a shape, in the coordinates of its group."""
-        known = self._known.get(id(shape))
+        known = self._cache.get(id(shape))
         if known is None:
             # The entry keeps the shape alive, or another one could get its `id`.
-            known = self._known[id(shape)] = shape, self._measure_new(shape)
+            known = self._cache[id(shape)] = shape, self._measure_new(shape)
         return known[1]
 
     def measure_all(self, shapes: Iterable[Shape], x: float = 0, y: float = 0) -> Extent:
@@ -67,7 +67,8 @@ class Extents:
         edges = measure_shapes([shape])
         if edges is None or self._backdrop.match(shape.id):
             return Extent(edges, ())
-        return Extent(edges, ((edges[1], edges[3]),))
+        _, top, _, bottom = edges
+        return Extent(edges, ((top, bottom),))
 
 
 class Gaps:
@@ -84,7 +85,7 @@ class Gaps:
     def __init__(self, scenes: Sequence[Scene], extents: Extents) -> None:
         """Measure the scenes, which have lost their hidden parts."""
         self._extents = extents
-        self._moved: dict[int, Shape] = {}
+        self._moved_shapes: dict[int, Shape] = {}
         self._strips: list[tuple[int, int]] = []
         shapes = {id(shape): shape for scene in scenes for shape in scene.shapes}
         self.edges, rows = extents.measure_all(shapes.values())
@@ -103,12 +104,12 @@ class Gaps:
         if not self._strips:
             return scene
         for shape in scene.shapes:
-            if id(shape) not in self._moved:
-                self._moved[id(shape)] = self._move_shape(shape, 0)
+            if id(shape) not in self._moved_shapes:
+                self._moved_shapes[id(shape)] = self._move_shape(shape, 0)
         axis = scene.axis
         if axis is not None:
             axis = axis._replace(top=self._lift(axis.top), bottom=self._lift(axis.bottom))
-        shapes = tuple(self._moved[id(shape)] for shape in scene.shapes)
+        shapes = tuple(self._moved_shapes[id(shape)] for shape in scene.shapes)
         return replace(scene, shapes=shapes, axis=axis)
 
     def _measure_rise(self, y: float) -> float:
@@ -120,13 +121,16 @@ class Gaps:
     def _move_shape(self, shape: Shape, origin: float) -> Shape:
         """`origin` is the y of the group around the shape, which itself stays in place."""
         edges = self._extents.measure(shape).edges
-        if edges is None or origin + edges[3] <= self._strips[0][0]:
+        if edges is None:
+            return shape
+        left, top, right, bottom = edges
+        first_strip_top, _ = self._strips[0]
+        if origin + bottom <= first_strip_top:
             return shape
         if isinstance(shape, Line):
             y1 = _subtract(shape.y1, self._measure_rise(origin + number_at(shape.y1, 0)))
             y2 = _subtract(shape.y2, self._measure_rise(origin + number_at(shape.y2, 0)))
             return replace(shape, y1=y1, y2=y2)
-        left, top, right, bottom = edges
         rise = self._measure_rise(origin + top)
         loss = self._measure_rise(origin + bottom) - rise
         if loss and isinstance(shape, Group):

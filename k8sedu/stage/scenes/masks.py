@@ -23,25 +23,28 @@ class Mask:
         """`visible` is a result of `Parts.choose`."""
         self.parts = parts
         self.visible = visible
-        self._is_whole = parts.is_whole(visible)
+        self._shows_all = parts.is_whole(visible)
         self._hidden_rows = {row for row, part in parts.details.items() if part not in visible}
-        self._known: dict[int, tuple[Shape, Shape | None]] = {}
+        self._cache: dict[int, tuple[Shape, Shape | None]] = {}
 
     def apply(self, scene: Scene) -> Scene:
         """Return a scene without its hidden parts."""
         shapes = scene.shapes
-        if not self._is_whole:
+        if not self._shows_all:
             shapes = tuple(filter(None, map(self._recall, shapes)))
-        if self.parts.headings and not self._is_whole:
+        if self.parts.headings and not self._shows_all:
             shapes = self._drop_lone_headings(shapes)
         present = {shape.id for shape in walk(shapes)} if scene.handles else set()
+        handles = tuple(handle for handle in scene.handles if handle.shape in present)
+        title = scene.title if TITLE in self.visible else ""
+        caption = scene.caption if CAPTION in self.visible else ""
         return replace(
             scene,
             shapes=shapes,
-            title=scene.title if TITLE in self.visible else "",
-            caption=scene.caption if CAPTION in self.visible else "",
+            title=title,
+            caption=caption,
             axis=scene.axis if self.parts.owners("axis") <= self.visible else None,
-            handles=tuple(handle for handle in scene.handles if handle.shape in present),
+            handles=handles,
             description=mask_description(scene.description, self.visible),
         )
 
@@ -51,12 +54,13 @@ class Mask:
         return tuple(each for each in shapes if self.parts.owners(each.id) <= drawn)
 
     def _recall(self, shape: Shape) -> Shape | None:
-        if id(shape) not in self._known:
+        if id(shape) not in self._cache:
             # The entry keeps the shape alive, or another one could get its `id`.
-            self._known[id(shape)] = shape, self._prune(shape, frozenset())
-        return self._known[id(shape)][1]
+            self._cache[id(shape)] = shape, self._prune(shape, frozenset())
+        return self._cache[id(shape)][1]
 
     def _prune(self, shape: Shape, outer: frozenset[str]) -> Shape | None:
+        """Return a shape without its hidden contents, or None if nothing of it is visible."""
         owners = self.parts.owners(shape.id) or outer
         if shape.details and self._hidden_rows:
             rows = tuple(row for row in shape.details if row[0] not in self._hidden_rows)
@@ -81,8 +85,10 @@ def dim_around(scene: Scene, parts: Parts, names: frozenset[str], patterns: Iter
         elif isinstance(shape, Group):
             inside = (new for each in shape.shapes for new in dim(each, owners))
             yield replace(shape, shapes=tuple(inside))
+        elif owners & names:
+            yield shape
         else:
-            yield from [shape] if owners & names else _fade(shape)
+            yield from _fade(shape)
 
     shapes = (new for shape in scene.shapes for new in dim(shape, frozenset()))
     return replace(scene, shapes=tuple(shapes))

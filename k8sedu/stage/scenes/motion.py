@@ -37,9 +37,8 @@ class Ramp(NamedTuple):
             return self.end
         if time_us <= self.start_us:
             return self.start
-        return self.start + (self.end - self.start) * (time_us - self.start_us) / (
-            self.end_us - self.start_us
-        )
+        elapsed_us = time_us - self.start_us
+        return self.start + (self.end - self.start) * elapsed_us / (self.end_us - self.start_us)
 
 
 Number: TypeAlias = float | Ramp
@@ -64,7 +63,8 @@ class Countdown(NamedTuple):
         """Return the string at one instant, in whole units. The time is rounded up, so 0 means that
         the instant has been reached.
         """
-        left = str(max(0, -int((time_us - self.due_us) // self.unit_us)))
+        overdue_units = int((time_us - self.due_us) // self.unit_us)
+        left = str(max(0, -overdue_units))
         return Words(self.form.en.replace("{}", left), self.form.zh.replace("{}", left))
 
 

@@ -32,7 +32,8 @@ def arrow_head(x1: float, y1: float, x2: float, y2: float, size: float = 8) -> s
         (x2 - size * math.cos(angle + turn), y2 - size * math.sin(angle + turn))
         for turn in (0.5, -0.5)
     ]
-    return f"M{fixed(wings[0][0])},{fixed(wings[0][1])}L{fixed(x2)},{fixed(y2)}L{fixed(wings[1][0])},{fixed(wings[1][1])}"
+    left, right = (f"{fixed(x)},{fixed(y)}" for x, y in wings)
+    return f"M{left}L{fixed(x2)},{fixed(y2)}L{right}"
 
 
 def arc_path(r: float, sweep: float) -> str:
@@ -43,14 +44,15 @@ def arc_path(r: float, sweep: float) -> str:
     """
     if sweep <= 0.001:
         return ""
+    top = f"0,{fixed(-r)}"
+    arc = f"A{fixed(r)},{fixed(r)} 0"
     if sweep >= 0.999:
-        return (
-            f"M0,{fixed(-r)}A{fixed(r)},{fixed(r)} 0 1 1 0,{fixed(r)}A{fixed(r)},{fixed(r)} 0 1 1"
-            f" 0,{fixed(-r)}"
-        )
+        # An SVG arc cannot end where it starts, so a circle takes two halves.
+        return f"M{top}{arc} 1 1 0,{fixed(r)}{arc} 1 1 {top}"
     angle = 2 * math.pi * sweep
     end = f"{fixed(r * math.sin(angle))},{fixed(-r * math.cos(angle))}"
-    return f"M0,{fixed(-r)}A{fixed(r)},{fixed(r)} 0 {int(sweep > 0.5)} 1 {end}"
+    large_arc_flag = 1 if sweep > 0.5 else 0
+    return f"M{top}{arc} {large_arc_flag} 1 {end}"
 
 
 def rectangle_path(w: float, h: float, radius: float) -> str:
@@ -65,8 +67,11 @@ def rectangle_path(w: float, h: float, radius: float) -> str:
     if not r:
         return f"M0,0H{w}V{h}H0Z"
     turn = f"A{r},{r} 0 0 1"
-    upper = f"M{r},0H{w - r}{turn} {w},{r}V{h - r}{turn} {w - r},{h}"
-    return f"{upper}H{r}{turn} 0,{h - r}V{r}{turn} {r},0Z"
+    top = f"H{w - r}{turn} {w},{r}"
+    right = f"V{h - r}{turn} {w - r},{h}"
+    bottom = f"H{r}{turn} 0,{h - r}"
+    left = f"V{r}{turn} {r},0"
+    return f"M{r},0{top}{right}{bottom}{left}Z"
 
 
 def path_points(d: str) -> Iterator[tuple[float, float]]:
@@ -83,6 +88,7 @@ def path_points(d: str) -> Iterator[tuple[float, float]]:
         size = ARGUMENTS.get(command, 2)
         if command == "Z":
             x, y = start
+        # A command can repeat its arguments, which end with x and y. Lowercase means relative.
         for end in range(size, len(numbers) + 1, size):
             if command != "V":
                 x = numbers[end - min(size, 2)] + (x if letter.islower() else 0)

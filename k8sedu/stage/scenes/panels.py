@@ -1,4 +1,4 @@
-"""The layout of a wide picture on a telephone: the view cuts its picture into panels, and gives
+"""The layout of a wide picture on a phone: the view cuts its picture into panels, and gives
 each panel a new place.
 
 A view does not draw a second picture, which would double the time and the bytes of every film. The
@@ -13,14 +13,14 @@ from typing import NamedTuple
 from k8sedu.stage.scenes.box import Box
 
 LETTERS_ACROSS = 32.8
-"""The width of a telephone's picture, as a multiple of the size of its smallest letters. On a
+"""The width of a phone's picture, as a multiple of the size of its smallest letters. On a
 screen 390 px wide, these letters are then at least 11 px high.
 """
 EVERYWHERE = Box(0, 0, 10_000, 10_000)
 
 
 class Panel(NamedTuple):
-    """A part of a picture, and its place on a telephone.
+    """A part of a picture, and its place on a phone.
 
     A shape belongs to the first panel that contains it, or else to the nearest one. Each end of a
     line and of a movement has its own panel.
@@ -28,7 +28,7 @@ class Panel(NamedTuple):
 
     source: Box
     target: Box | None
-    """None if a telephone does not show these shapes, nor lines that end here."""
+    """None if a phone does not show these shapes, nor lines that end here."""
     ids: tuple[str, ...] = ()
     """If given, the panel takes only shapes whose ids begin with one of these strings."""
     lines: int = 1

@@ -141,10 +141,10 @@ class Parts:
                 if match := re.fullmatch(naming, label.id):
                     # A shortened name has its full form as a tooltip.
                     text = text_at(label.label or label.text, 0, "en")
-                    for name in re.split(self.separator, text) if self.separator else [text]:
-                        yield Thing(
-                            name, match[1], ids.replace("{}", re.escape(match[1])), label.id
-                        )
+                    names = re.split(self.separator, text) if self.separator else [text]
+                    key = match[1]
+                    for name in names:
+                        yield Thing(name, key, ids.replace("{}", re.escape(key)), label.id)
 
 
 NO_PARTS = Parts()
@@ -176,4 +176,5 @@ def _find_owners(parts: Parts, shape_id: str) -> frozenset[str]:
         for key, pattern in parts.ids.items()
         if (match := compile_pattern(pattern).match(shape_id))
     }
-    return frozenset(max(lengths, key=lengths.__getitem__, default="").split())
+    longest_match = max(lengths, key=lengths.__getitem__, default="")
+    return frozenset(longest_match.split())

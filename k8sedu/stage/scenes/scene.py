@@ -63,7 +63,7 @@ class Scene:
         focus: id of the most important shape in this step; its details are shown until you select a
             different shape.
         card_width: width of the card; 0 for no card, in which case the stage should be 904 wide.
-        panels: the layout on a telephone, for a picture that is too wide there; see `panels`.
+        panels: the layout on a phone, for a picture that is too wide there; see `panels`.
         axis: the time axis of the picture, on which the player then puts its scrubber.
         stages: the names of the steps of the current operation, for the scrubber of a picture
             without time; `stage` is the number of this step among them.

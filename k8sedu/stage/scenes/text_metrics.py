@@ -115,10 +115,13 @@ def _letter_width(char: str) -> float:
         return 1.0
     if char in "ijlIt.,:;'’|!()[] f·":
         return 0.37
-    return 0.85 if char in "mwMW@%…" else 0.68 if char.isupper() else 0.58
+    if char in "mwMW@%…":
+        return 0.85
+    return 0.68 if char.isupper() else 0.58
 
 
 def _pieces(text: str) -> list[str]:
+    """Split a text into spaces, and words or Chinese characters with their punctuation."""
     return re.findall(
         r"[（《“‘]*(?:[\u2e80-\u9fff\uff00-\uffef]|[^\s\u2e80-\u9fff\uff00-\uffef]+)"
         r"[，。：；、！？）》”’]*|\s+",

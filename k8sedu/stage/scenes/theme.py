@@ -119,7 +119,8 @@ def colour(role: str | None, theme: Theme = "light") -> str:
     prefix, _, name = canonical(role).rpartition(":")
     plain = PALETTE.get(name) or PAPER[theme][name]
     if prefix in {"tint", "wash"}:
-        return mix(plain, PAPER[theme]["paper"], (TINT if prefix == "tint" else WASH)[theme])
+        shares = TINT if prefix == "tint" else WASH
+        return mix(plain, PAPER[theme]["paper"], shares[theme])
     if prefix == "text":
         return _text_shade(plain, theme)
     return readable_on(plain) if prefix == "on" else plain
@@ -139,7 +140,7 @@ def color_versions(versions: Iterable[str]) -> dict[str, str]:
     for version in dict.fromkeys(versions):
         numbers = re.findall(r"\d{1,9}", version) or ["1"]
         first = (int(numbers[-1]) - 1) % size
-        recent = list(colors.values())[1 - size :]
+        recent = list(colors.values())[-(size - 1) :]
         wanted = (*VERSION_COLORS[first:], *VERSION_COLORS[:first])
         colors[version] = next(color for color in wanted if color not in recent)
     return colors
@@ -181,8 +182,10 @@ def grey_of(hex_colour: str) -> str:
     '#6D6D6D'
     """
     light = _luminance(hex_colour)
+    # The gamma curve of sRGB.
     share = 12.92 * light if light <= 0.0031308 else 1.055 * light ** (1 / 2.4) - 0.055
-    return f"#{round(share * 255):02X}" + 2 * f"{round(share * 255):02X}"
+    channel = f"{round(share * 255):02X}"
+    return "#" + 3 * channel
 
 
 def readable_on(background: str) -> str:

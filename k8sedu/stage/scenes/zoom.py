@@ -93,18 +93,18 @@ def surround(edges: Edges | None, paper: Scene, earlier: Box | None) -> Box:
     x = round(max(left, 0))
     y = round(max(top, 0))
     width = round(min(right, paper.width)) - x
-    return Box(x, y, max(width, MARGIN), max(round(min(bottom, paper.height)) - y, MARGIN))
+    height = round(min(bottom, paper.height)) - y
+    return Box(x, y, max(width, MARGIN), max(height, MARGIN))
 
 
 def is_inside(scene: Scene, area: Box) -> bool:
     """Return whether an area contains all that a scene draws on its paper, at all times."""
-    return all(
-        area.x <= max(left, 0)
-        and area.y <= max(top, 0)
-        and min(right, scene.width) <= area.x + area.w
-        and min(bottom, scene.height) <= area.y + area.h
-        for left, top, right, bottom in _measure(scene.shapes)
-    )
+    for left, top, right, bottom in _measure(scene.shapes):
+        fits_in_x = area.x <= max(left, 0) and min(right, scene.width) <= area.x + area.w
+        fits_in_y = area.y <= max(top, 0) and min(bottom, scene.height) <= area.y + area.h
+        if not (fits_in_x and fits_in_y):
+            return False
+    return True
 
 
 def measure_shapes(shapes: Iterable[Shape]) -> Edges | None:
