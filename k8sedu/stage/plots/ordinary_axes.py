@@ -37,11 +37,11 @@ BOLD_WIDTH = 1.14
 @contextmanager
 def closing_on_error() -> Iterator[None]:
     """Close the figures of a block that fails. A notebook would show them, empty, by the error."""
-    before = set(plt.get_fignums())
+    open_figures = set(plt.get_fignums())
     try:
         yield
     except Exception:
-        for number in sorted(set(plt.get_fignums()) - before):
+        for number in sorted(set(plt.get_fignums()) - open_figures):
             plt.close(number)
         raise
 
@@ -102,9 +102,13 @@ def title_of(ax: Axes) -> str:
 
 def replace_title(ax: Axes, title: str) -> None:
     """Change the words of the headline, and keep its place and style."""
-    old = title_of(ax)
-    texts = (each for each in ax.get_children() if isinstance(each, Text) and each not in ax.texts)
-    headline = next((each for each in texts if old and each.get_text() == old), ax.title)
+    old_title = title_of(ax)
+    texts = (
+        child for child in ax.get_children() if isinstance(child, Text) and child not in ax.texts
+    )
+    headline = next(
+        (text for text in texts if old_title and text.get_text() == old_title), ax.title
+    )
     # Chinese has no spaces between its words, so a line break there stands for none.
     line = re.sub(r"(?<=[\u2e80-\uffff])\n(?=[\u2e80-\uffff])", "", title).replace("\n", " ")
     size = BOLD_WIDTH * float(headline.get_fontsize())
@@ -199,21 +203,21 @@ def stack_axes(
     check_axes(ax)
     width, height = ROW_INCHES
     theme = choose_theme(ax, theme)
-    whole = charts.axes(
+    top_ax = charts.axes(
         sized_axes(ax, figsize, theme=theme), size=(width, height * count), theme=theme
     )
-    place = whole.get_subplotspec()
-    if place is None:
+    subplot_spec = top_ax.get_subplotspec()
+    if subplot_spec is None:
         raise charts.ChartError("ax is not in a grid, expected a subplot or one Axes for each run")
     # Without a layout engine, nothing else leaves room for the titles between the rows.
-    root = whole.get_figure(root=True)
-    if root and root.axes == [whole] and not root.get_layout_engine():
+    root = top_ax.get_figure(root=True)
+    if root and root.axes == [top_ax] and not root.get_layout_engine():
         root.set_layout_engine("constrained")
     row_gap = None if root and root.get_layout_engine() else 0.7
-    grid = place.subgridspec(count, 1, hspace=row_gap)
-    whole.set_subplotspec(grid[0])
+    grid = subplot_spec.subgridspec(count, 1, hspace=row_gap)
+    top_ax.set_subplotspec(grid[0])
     with charts.style(theme) if ax is None else nullcontext():
-        return [whole, *(whole.figure.add_subplot(grid[row]) for row in range(1, count))]
+        return [top_ax, *(top_ax.figure.add_subplot(grid[row]) for row in range(1, count))]
 
 
 def share_time(rows: Sequence[Axes], limits: Sequence[tuple[float, float]]) -> None:

@@ -66,7 +66,7 @@ def record_figure(figure: Figure, time_ax: Axes | None = None) -> Scene:
     width, height = recorder.get_canvas_width_height()
     description = describe_figure(figure)
     return Scene(
-        shapes=tuple(_lift_text(shape, axis) for shape in recorder.shapes),
+        shapes=tuple(_raise_text_above_curtain(shape, axis) for shape in recorder.shapes),
         width=width,
         height=height,
         card_width=0,
@@ -78,8 +78,8 @@ def record_figure(figure: Figure, time_ax: Axes | None = None) -> Scene:
 def fit_to_slide(figure: Figure) -> None:
     """Give a figure the proportions of a slide, as far as its panels and lanes allow."""
     width, height = figure.get_size_inches()
-    lowest = width * SLIDE.height / SLIDE.width
-    figure.set_size_inches(width, max(lowest, 0.85 * height))
+    min_height = width * SLIDE.height / SLIDE.width
+    figure.set_size_inches(width, max(min_height, 0.85 * height))
 
 
 def _list_artists(handle: Artist | Container) -> list[Artist]:
@@ -107,7 +107,7 @@ def _read_axis(figure: Figure, ax: Axes) -> TimeAxis:
     return TimeAxis(start_us, end_us, left, right, height - top, height - bottom)
 
 
-def _lift_text(shape: Shape, axis: TimeAxis | None) -> Shape:
+def _raise_text_above_curtain(shape: Shape, axis: TimeAxis | None) -> Shape:
     """A text among the data appears as a whole, when the time reaches it."""
     if axis is None or shape.layer == NOTES or not isinstance(shape, Label):
         return shape
@@ -161,7 +161,7 @@ class _Recorder(RendererBase):
         role = _find_role(to_hex(gc.get_rgb()), self._theme)
         if to_hex(gc.get_rgb()) == "#ffffff":
             role = "on:blue"  # white letters stand on a dark bar in both themes
-        self._add(
+        self._add_shape(
             Label("", float(x), middle, text, size=size, weight=weight, anchor="start", fill=role)
         )
 
@@ -172,37 +172,39 @@ class _Recorder(RendererBase):
         transform: Transform,
         rgbFace: Any = None,  # noqa: N803 - matplotlib's name
     ) -> None:
-        look = self._read_look(gc, rgbFace)
-        if not look.get("stroke") and look.get("fill", "paper") == "paper":
+        style = self._read_style(gc, rgbFace)
+        if not style.get("stroke") and style.get("fill", "paper") == "paper":
             return
-        strokes = list(self._flatten(gc, path.transformed(transform), is_area="fill" in look))
+        strokes = list(self._flatten_path(gc, path.transformed(transform), is_area="fill" in style))
         xs = {x for stroke in strokes for x, _ in stroke}
         ys = {y for stroke in strokes for _, y in stroke}
         is_rectangle = len(xs) == len(ys) == 2 and len(set(strokes[0])) == 4
-        if "fill" in look and is_rectangle:
-            self._add(Rect("", min(xs), min(ys), max(xs) - min(xs), max(ys) - min(ys), **look))
+        if "fill" in style and is_rectangle:
+            self._add_shape(
+                Rect("", min(xs), min(ys), max(xs) - min(xs), max(ys) - min(ys), **style)
+            )
         elif strokes:
             lines = ("L".join(f"{fixed(x)},{fixed(y)}" for x, y in stroke) for stroke in strokes)
-            self._add(Path("", "".join(f"M{line}" for line in lines), **look))
+            self._add_shape(Path("", "".join(f"M{line}" for line in lines), **style))
 
-    def _read_look(self, gc: GraphicsContextBase, face: Any) -> dict[str, Any]:
-        look: dict[str, Any] = {}
+    def _read_style(self, gc: GraphicsContextBase, face: Any) -> dict[str, Any]:
+        style: dict[str, Any] = {}
         if gc.get_linewidth() and gc.get_rgb()[3]:
-            look["stroke"] = _find_role(to_hex(gc.get_rgb()), self._theme)
-            look["width"] = float(self.points_to_pixels(gc.get_linewidth()))
-            look["dashed"] = gc.get_dashes()[1] is not None
-            look["opacity"] = float(gc.get_rgb()[3])
+            style["stroke"] = _find_role(to_hex(gc.get_rgb()), self._theme)
+            style["width"] = float(self.points_to_pixels(gc.get_linewidth()))
+            style["dashed"] = gc.get_dashes()[1] is not None
+            style["opacity"] = float(gc.get_rgb()[3])
         if face is not None:
             opacity = float(face[3]) if len(face) > 3 else 1.0
             if opacity:
-                look["fill"] = _find_role(to_hex(face), self._theme)
-                look["opacity"] = opacity
-        if gc.get_hatch() and look.get("fill", "paper") == "paper":
-            look["fill"] = _find_role(to_hex(gc.get_hatch_color()), self._theme)
-            look["opacity"] = HATCH_OPACITY
-        return look
+                style["fill"] = _find_role(to_hex(face), self._theme)
+                style["opacity"] = opacity
+        if gc.get_hatch() and style.get("fill", "paper") == "paper":
+            style["fill"] = _find_role(to_hex(gc.get_hatch_color()), self._theme)
+            style["opacity"] = HATCH_OPACITY
+        return style
 
-    def _flatten(
+    def _flatten_path(
         self, gc: GraphicsContextBase, path: Outline, *, is_area: bool
     ) -> Iterator[list[tuple[float, float]]]:
         """Yield the strokes of an outline within its Axes, as straight pieces."""
@@ -222,7 +224,7 @@ class _Recorder(RendererBase):
         if stroke:
             yield stroke
 
-    def _add(self, shape: Shape) -> None:
+    def _add_shape(self, shape: Shape) -> None:
         if len(self.shapes) == MOST_SHAPES:
             raise ChartError(f"the chart has more than {MOST_SHAPES} shapes; plot less of the run")
         series = next((group for group in self._groups if group.startswith(SERIES)), "")
@@ -232,9 +234,11 @@ class _Recorder(RendererBase):
             shape = replace(shape, layer=NOTES)
         elif series:
             shape = replace(shape, label=series.removeprefix(SERIES))
-        stem = "axis" if is_ruler else "chart"
-        ending = "mark"
+        id_prefix = "axis" if is_ruler else "chart"
+        id_suffix = "mark"
         if series:
-            stem = f"{SERIES}{self._series_numbers.setdefault(series, len(self._series_numbers))}"
-            ending = "name" if is_text else "curve"
-        self.shapes.append(replace(shape, id=f"{stem}/{len(self.shapes)}/{ending}"))
+            id_prefix = (
+                f"{SERIES}{self._series_numbers.setdefault(series, len(self._series_numbers))}"
+            )
+            id_suffix = "name" if is_text else "curve"
+        self.shapes.append(replace(shape, id=f"{id_prefix}/{len(self.shapes)}/{id_suffix}"))

@@ -162,12 +162,12 @@ def choose_lanes(known: Sequence[str], only: str | int | Iterable[str | int] | N
     """
     if isinstance(only, str | int):
         only = str(only).replace(",", " ").split()
-    wanted = list(dict.fromkeys(map(str, () if only is None else only)))
-    for name in wanted:
+    selected_lanes = list(dict.fromkeys(map(str, () if only is None else only)))
+    for name in selected_lanes:
         if name not in known:
-            others = choices(known, nothing="this chart has no lanes")
-            raise charts.ChartError(f"there is no lane {name!r}{others}.")
-    return wanted or list(known)
+            hint = choices(known, nothing="this chart has no lanes")
+            raise charts.ChartError(f"there is no lane {name!r}{hint}.")
+    return selected_lanes or list(known)
 
 
 class _Rows(Artist):
@@ -192,23 +192,23 @@ class _Rows(Artist):
         """Return the Axes together with the labels beside them, for the figure's layout."""
         box = self._ax.bbox
         edges = [box.x0, box.x1]
-        for mark, paper in self._marks():
+        for mark, transform in self._lay_out_marks():
             if mark.kind == "text":
                 width = 1.1 * text_width(mark.text, mark.style.size) + 8
                 left = mark.x - ANCHOR_SHARE[mark.style.anchor] * width
-                edges.extend(paper.transform([(left, 0), (left + width, 0)])[:, 0])
+                edges.extend(transform.transform([(left, 0), (left + width, 0)])[:, 0])
         return Bbox.from_extents(min(edges), box.y0, max(edges), box.y1)
 
     def draw(self, renderer: RendererBase) -> None:
         """Draw the visible period."""
         self._children = []
         missing = ""
-        for mark, paper in self._marks():
-            artist = artist_of(mark, paper)
+        for mark, transform in self._lay_out_marks():
+            artist = artist_of(mark, transform)
             if artist is None:
                 continue
             artist.set_figure(self._ax.figure)
-            resize(artist, mark, paper.get_matrix()[0, 0] * 72 / self._ax.figure.dpi)
+            resize(artist, mark, transform.get_matrix()[0, 0] * 72 / self._ax.figure.dpi)
             if isinstance(artist, Text) and not mark.text.isascii():
                 font, letters = with_fallbacks(artist.get_fontproperties(), mark.text)
                 artist.set_fontproperties(font)
@@ -217,7 +217,7 @@ class _Rows(Artist):
             self._children.append(artist)
         report_missing(missing)
 
-    def _marks(self) -> Iterator[tuple[Mark, Affine2D]]:
+    def _lay_out_marks(self) -> Iterator[tuple[Mark, Affine2D]]:
         """Yield each mark with its transform to the display."""
         ax = self._ax
         first_us, last_us = self._subject.extent
@@ -234,6 +234,6 @@ class _Rows(Artist):
             period, width=float((right - left) / scale), height=float(ax.bbox.height / scale)
         )
         pen = self._pen._replace(time_us=period[1])
-        for some, x in ((shapes, left - axis.left * scale), (names, ax.bbox.x0)):
-            paper = Affine2D().scale(scale, -scale).translate(x, ax.bbox.y1)
-            yield from ((mark, paper) for mark in flat(some, pen, without=OF_THE_PLAYER))
+        for group, x in ((shapes, left - axis.left * scale), (names, ax.bbox.x0)):
+            transform = Affine2D().scale(scale, -scale).translate(x, ax.bbox.y1)
+            yield from ((mark, transform) for mark in flat(group, pen, without=OF_THE_PLAYER))

@@ -35,62 +35,68 @@ def card_of(scene: Scene, pen: Pen, at: tuple[float, float], selected: str | Non
     """Return the card of a scene whose stage has its upper left corner at `at`."""
     x = at[0] + scene.width + GAP
     top = at[1]
-    room = scene.card_width - 2 * PADDING
-    line = pen.colour("line")
-    style = Style(pen.colour("card"), line, 1, size=8)
+    text_width = scene.card_width - 2 * PADDING
+    line_color = pen.colour("line")
+    style = Style(pen.colour("card"), line_color, 1, size=8)
     frame = Mark(
         id="#card", kind="rect", x=x, y=top, numbers=(scene.card_width, scene.height), style=style
     )
-    rows = _placed(_rows(scene, selected), pen, room, scene.height - scene.card_height)
+    rows = _lay_out_rows(
+        _choose_details(scene, selected), pen, text_width, scene.height - scene.card_height
+    )
     left = x + PADDING
-    below = top + scene.card_height
+    details_top = top + scene.card_height
     texts = tuple(
         mark
         for number, (row, y) in enumerate(rows)
-        for mark in _row(f"#card/{number}", row, pen, (left, below + y), room)
+        for mark in _draw_row(f"#card/{number}", row, pen, (left, details_top + y), text_width)
     )
     rule = Mark(
         id="#card/rule",
         kind="line",
         x=left,
-        y=below,
-        numbers=(0, 0, room, 0),
-        style=Style(stroke=line, width=1),
+        y=details_top,
+        numbers=(0, 0, text_width, 0),
+        style=Style(stroke=line_color, width=1),
     )
     return Card(frame, rule if rows and scene.card_height else None, texts)
 
 
-def _row(name: str, row: Detail, pen: Pen, at: tuple[float, float], room: float) -> Iterator[Mark]:
+def _draw_row(
+    name: str, row: Detail, pen: Pen, position: tuple[float, float], width: float
+) -> Iterator[Mark]:
     label, value = row
     ink = pen.colour("ink")
     if not label:
-        yield text_mark(name, at, pen.says(value), ink)
+        yield text_mark(name, position, pen.says(value), ink)
         return
-    yield text_mark(name, at, pen.says(label), pen.colour("muted"))
-    yield text_mark(f"{name}/value", (at[0] + room, at[1]), pen.says(value), ink, anchor="end")
+    yield text_mark(name, position, pen.says(label), pen.colour("muted"))
+    yield text_mark(
+        f"{name}/value", (position[0] + width, position[1]), pen.says(value), ink, anchor="end"
+    )
 
 
-def _rows(scene: Scene, selected: str | None) -> tuple[Detail, ...]:
+def _choose_details(scene: Scene, selected: str | None) -> tuple[Detail, ...]:
     for shape in walk((*scene.shapes, *scene.card)):
         if shape.id == (selected or scene.focus) and shape.details:
             return shape.details
     return scene.details
 
 
-def _placed(
-    rows: tuple[Detail, ...], pen: Pen, width: float, room: float
+def _lay_out_rows(
+    rows: tuple[Detail, ...], pen: Pen, width: float, height: float
 ) -> list[tuple[Detail, float]]:
     """Return the lines that fit, with their positions. A row without a label is a sentence that can
     take several lines. Such a sentence is shown whole, or replaced by an ellipsis.
     """
-    placed: list[tuple[Detail, float]] = []
+    layout: list[tuple[Detail, float]] = []
     y = 26.0
-    max_y = room - LINE / 2
+    max_y = height - LINE / 2
     for label, value in rows:
         lines = [(label, value)] if label else [("", line) for line in wrap(pen.says(value), width)]
         if y + LINE * (len(lines) - 1) > max_y:
             ellipsis = ("", "…")
-            return placed if y > max_y else [*placed, (ellipsis, y)]
-        placed += [(line, y + LINE * number) for number, line in enumerate(lines)]
+            return layout if y > max_y else [*layout, (ellipsis, y)]
+        layout += [(line, y + LINE * number) for number, line in enumerate(lines)]
         y += ROW + LINE * (len(lines) - 1)
-    return placed
+    return layout

@@ -36,6 +36,6 @@ def segments(d: str) -> list[Segment]:
 def path_of(d: str) -> Path:
     """Return an outline that is not empty as a matplotlib path. Do not change the result."""
     # matplotlib needs a dummy point for closePath.
-    drawn = [(name, points or ((0, 0),)) for name, points in segments(d)]
-    vertices = [point for _, points in drawn for point in points]
-    return Path(vertices, [CODES[name] for name, points in drawn for _ in points])
+    commands = [(name, points or ((0, 0),)) for name, points in segments(d)]
+    vertices = [point for _, points in commands for point in points]
+    return Path(vertices, [CODES[name] for name, points in commands for _ in points])

@@ -55,15 +55,15 @@ def redressed(svg: str, theme: Theme) -> str:
     for match in LETTERS.finditer(svg):
         begin = match.end("box") if match["box"] else match.start()
         parts += [
-            _exchanged(svg[last:begin]),
-            _exchanged(svg[begin : match.end()], keep_white=True),
+            _replace_colors(svg[last:begin]),
+            _replace_colors(svg[begin : match.end()], keep_white=True),
         ]
         last = match.end()
-    return "".join([*parts, _exchanged(svg[last:])])
+    return "".join([*parts, _replace_colors(svg[last:])])
 
 
-def _exchanged(text: str, *, keep_white: bool = False) -> str:
-    def other(match: re.Match[str]) -> str:
+def _replace_colors(text: str, *, keep_white: bool = False) -> str:
+    def to_dark(match: re.Match[str]) -> str:
         fill_prefix, color = match.groups("")
         name = color.upper()
         if keep_white and fill_prefix and name == PAPER["light"]["paper"]:
@@ -72,7 +72,7 @@ def _exchanged(text: str, *, keep_white: bool = False) -> str:
             return fill_prefix + readable(name, "dark")
         return fill_prefix + (EXCHANGE.get(name) or INK_BLACK.get(name) or color)
 
-    return COLOUR.sub(other, text)
+    return COLOUR.sub(to_dark, text)
 
 
 SWITCH = """<style>
@@ -102,9 +102,9 @@ def on_both_papers(light: str, dark: str) -> str:
     >>> len(set(re.findall('id="(.*?)"', shown))), shown.count("-dark)")
     (2, 1)
     """
-    own = hashlib.sha256(light.encode()).hexdigest()[:8]
-    light = NAMED.sub(rf"\1\2-{own}", light)
-    dark = NAMED.sub(rf"\1\2-{own}-dark", dark)
+    digest = hashlib.sha256(light.encode()).hexdigest()[:8]
+    light = NAMED.sub(rf"\1\2-{digest}", light)
+    dark = NAMED.sub(rf"\1\2-{digest}-dark", dark)
     return (
         f'{SWITCH}<div class="k8sedu-on-light">{light}</div><div class="k8sedu-on-dark"'
         f' style="display:none">{dark}</div>'

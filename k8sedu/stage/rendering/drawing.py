@@ -28,19 +28,19 @@ ROUND = 'stroke-linecap="round" stroke-linejoin="round"'
 
 def drawn(shapes: tuple[Shape, ...], pen: Pen) -> str:
     """Return shapes as SVG elements, lower layers first."""
-    return "".join(_element(shape, pen) for shape in stacked(shapes))
+    return "".join(_write_shape(shape, pen) for shape in stacked(shapes))
 
 
-def _element(shape: Shape, pen: Pen) -> str:
+def _write_shape(shape: Shape, pen: Pen) -> str:
     if not isinstance(shape, Group | Token):
         mark = mark_of(shape, pen)
-        return _ELEMENTS[mark.kind](mark)
-    place = _translate(pen.at(shape.x), pen.at(shape.y))
+        return _WRITERS[mark.kind](mark)
+    transform = _write_translation(pen.at(shape.x), pen.at(shape.y))
     opacity = pen.at(shape.opacity)
     if isinstance(shape, Group):
-        return f'<g transform="{place}"{_opacity(opacity)}>{drawn(shape.shapes, pen)}</g>'
-    parts = "".join(_token_part(part, opacity) for part in token_parts(shape, pen))
-    return f'<g transform="{place}">{parts}</g>'
+        return f'<g transform="{transform}"{_write_opacity(opacity)}>{drawn(shape.shapes, pen)}</g>'
+    parts = "".join(_write_token_part(part, opacity) for part in token_parts(shape, pen))
+    return f'<g transform="{transform}">{parts}</g>'
 
 
 def paint(style: Style) -> str:
@@ -58,27 +58,27 @@ def paint(style: Style) -> str:
     return attributes
 
 
-def _painted(mark: Mark) -> str:
-    return paint(mark.style) + _opacity(mark.opacity)
+def _write_paint(mark: Mark) -> str:
+    return paint(mark.style) + _write_opacity(mark.opacity)
 
 
-def _opacity(opacity: float) -> str:
+def _write_opacity(opacity: float) -> str:
     text = fixed(opacity)
     return "" if text == "1" else f' opacity="{text}"'
 
 
-def _translate(x: float, y: float) -> str:
+def _write_translation(x: float, y: float) -> str:
     return f"translate({fixed(x)},{fixed(y)})"
 
 
-def _circle(mark: Mark) -> str:
+def _write_circle(mark: Mark) -> str:
     x, y, r = map(fixed, (mark.x, mark.y, *mark.numbers))
-    return f'<circle cx="{x}" cy="{y}" r="{r}" {_painted(mark)}/>'
+    return f'<circle cx="{x}" cy="{y}" r="{r}" {_write_paint(mark)}/>'
 
 
-def _rect(mark: Mark) -> str:
+def _write_rect(mark: Mark) -> str:
     x, y, w, h, r = map(fixed, (mark.x, mark.y, *mark.numbers, mark.style.size))
-    return f'<rect x="{x}" y="{y}" width="{w}" height="{h}" rx="{r}" {_painted(mark)}/>'
+    return f'<rect x="{x}" y="{y}" width="{w}" height="{h}" rx="{r}" {_write_paint(mark)}/>'
 
 
 def line_path(mark: Mark) -> str:
@@ -88,53 +88,55 @@ def line_path(mark: Mark) -> str:
     return f"M{fixed(x1)},{fixed(y1)}L{fixed(x2)},{fixed(y2)}{head}"
 
 
-def _line(mark: Mark) -> str:
-    return f'<path d="{line_path(mark)}" {_painted(mark)} stroke-linecap="round"/>'
+def _write_line(mark: Mark) -> str:
+    return f'<path d="{line_path(mark)}" {_write_paint(mark)} stroke-linecap="round"/>'
 
 
-def _path(mark: Mark) -> str:
-    place = f' transform="{_translate(mark.x, mark.y)}"' if mark.x or mark.y else ""
-    return f'<path d="{escape(mark.style.d)}"{place} {_painted(mark)} {ROUND}/>'
+def _write_path(mark: Mark) -> str:
+    transform = f' transform="{_write_translation(mark.x, mark.y)}"' if mark.x or mark.y else ""
+    return f'<path d="{escape(mark.style.d)}"{transform} {_write_paint(mark)} {ROUND}/>'
 
 
-def _arc(mark: Mark) -> str:
+def _write_arc(mark: Mark) -> str:
     return (
-        f'<path transform="{_translate(mark.x, mark.y)}" d="{outline_of(mark).d}" {_painted(mark)}'
+        f'<path transform="{_write_translation(mark.x, mark.y)}" d="{outline_of(mark).d}" {_write_paint(mark)}'
         ' stroke-linecap="round"/>'
     )
 
 
-def _text(mark: Mark) -> str:
+def _write_text(mark: Mark) -> str:
     style = mark.style
     ((text, weight),) = style.runs
-    look = f'font-size="{fixed(style.size)}"'
-    look += "" if weight == 400 else f' font-weight="{weight}"'
-    look += f' fill="{style.fill}"'
+    attributes = f'font-size="{fixed(style.size)}"'
+    attributes += "" if weight == 400 else f' font-weight="{weight}"'
+    attributes += f' fill="{style.fill}"'
     if style.stroke != "none":
-        look += (
+        attributes += (
             f' paint-order="stroke" stroke="{style.stroke}" stroke-width="{fixed(style.width)}"'
             ' stroke-linejoin="round"'
         )
-    place = f'x="{fixed(mark.x)}" y="{fixed(mark.y)}" text-anchor="{style.anchor}"'
-    element = f"<text {place} {look}{_opacity(mark.opacity)}>{escape(text)}</text>"
+    position = f'x="{fixed(mark.x)}" y="{fixed(mark.y)}" text-anchor="{style.anchor}"'
+    element = f"<text {position} {attributes}{_write_opacity(mark.opacity)}>{escape(text)}</text>"
     return f"<g><title>{escape(style.tooltip)}</title>{element}</g>" if style.tooltip else element
 
 
-def _icon(mark: Mark) -> str:
-    return f"<g{_opacity(mark.opacity)}>{icon_path(mark)}</g>"
+def _write_icon(mark: Mark) -> str:
+    return f"<g{_write_opacity(mark.opacity)}>{icon_path(mark)}</g>"
 
 
 def icon_path(mark: Mark) -> str:
     """Return the element for an icon, without its opacity."""
     style = mark.style
-    look = f'fill="{style.fill}"'
+    attributes = f'fill="{style.fill}"'
     if style.stroke != "none":
-        look += f' stroke="{style.stroke}" stroke-width="{ICON_STROKE}" {ROUND}'
-    size = f"scale({fixed(style.size / ICON_BOX)}) {_translate(-ICON_BOX / 2, -ICON_BOX / 2)}"
-    return f'<path transform="{_translate(mark.x, mark.y)} {size}" d="{style.d}" {look}/>'
+        attributes += f' stroke="{style.stroke}" stroke-width="{ICON_STROKE}" {ROUND}'
+    size = (
+        f"scale({fixed(style.size / ICON_BOX)}) {_write_translation(-ICON_BOX / 2, -ICON_BOX / 2)}"
+    )
+    return f'<path transform="{_write_translation(mark.x, mark.y)} {size}" d="{style.d}" {attributes}/>'
 
 
-def _token_part(part: Mark, opacity: float) -> str:
+def _write_token_part(part: Mark, opacity: float) -> str:
     style = part.style
     match part.kind:
         case "line":
@@ -144,7 +146,7 @@ def _token_part(part: Mark, opacity: float) -> str:
                 f' opacity="{fixed(part.opacity).lstrip("0")}" stroke-linecap="round"/>'
             )
         case "circle":
-            return f'<circle r="{fixed(part.numbers[0])}" {paint(style)}{_opacity(opacity)}/>'
+            return f'<circle r="{fixed(part.numbers[0])}" {paint(style)}{_write_opacity(opacity)}/>'
         case "icon":
             return icon_path(part)
     position = f'y="{fixed(part.y)}" text-anchor="{style.anchor}"'
@@ -152,12 +154,12 @@ def _token_part(part: Mark, opacity: float) -> str:
     return f'<text {position} {font} fill="{style.fill}">{escape(part.text)}</text>'
 
 
-_ELEMENTS: dict[str, Callable[[Mark], str]] = {
-    "circle": _circle,
-    "rect": _rect,
-    "line": _line,
-    "path": _path,
-    "arc": _arc,
-    "text": _text,
-    "icon": _icon,
+_WRITERS: dict[str, Callable[[Mark], str]] = {
+    "circle": _write_circle,
+    "rect": _write_rect,
+    "line": _write_line,
+    "path": _write_path,
+    "arc": _write_arc,
+    "text": _write_text,
+    "icon": _write_icon,
 }

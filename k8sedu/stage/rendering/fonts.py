@@ -49,7 +49,7 @@ MISSING = Words("no installed font can draw {}", "已安装的字体都无法绘
 BOXES = Words("Some characters will appear as boxes: ", "部分字符将显示为方框：")
 
 _fallbacks: set[str] = set()
-_advised: set[str] = set()
+_reported_fonts: set[str] = set()
 
 
 def with_fallbacks(font: FontProperties, text: str) -> tuple[FontProperties, str]:
@@ -66,7 +66,7 @@ def with_fallbacks(font: FontProperties, text: str) -> tuple[FontProperties, str
     for letter in missing:
         if _can_draw(font, letter):  # with the family that an earlier letter has added
             continue
-        for family in _families_listing(letter, len(font_manager.fontManager.ttflist)):
+        for family in _find_families(letter, len(font_manager.fontManager.ttflist)):
             _fallbacks.add(family)
             extended = font.copy()
             extended.set_family([*font.get_family(), family])
@@ -81,7 +81,9 @@ def unlisted_letters(text: str) -> str:
     _, missing = with_fallbacks(FontProperties(family=[LATIN]), text)
     paths = font_manager.findSystemFonts() if missing else []
     return "".join(
-        letter for letter in missing if not any(ord(letter) in _codes_in(path) for path in paths)
+        letter
+        for letter in missing
+        if not any(ord(letter) in _read_code_points(path) for path in paths)
     )
 
 
@@ -95,9 +97,11 @@ def explain_missing(letters: str) -> str:
 
 def report_missing(letters: str) -> None:
     """Say what to install for missing letters, once for each font."""
-    if new := "".join(letter for letter in letters if _recommended_font(letter) not in _advised):
-        _advised.update(map(_recommended_font, new))
-        sys.stderr.write(f"{BOXES.in_()}{explain_missing(new)}\n")
+    if unreported := "".join(
+        letter for letter in letters if _recommended_font(letter) not in _reported_fonts
+    ):
+        _reported_fonts.update(map(_recommended_font, unreported))
+        sys.stderr.write(f"{BOXES.in_()}{explain_missing(unreported)}\n")
 
 
 @cache
@@ -105,8 +109,8 @@ def installed_cjk_font() -> str | None:
     """Return the best installed one of `CJK_FONTS`, or None."""
     if set(CJK_FONTS).isdisjoint(font_manager.get_font_names()):
         _add_new_fonts()
-    known = font_manager.get_font_names()
-    return next((name for name in CJK_FONTS if name in known), None)
+    font_names = font_manager.get_font_names()
+    return next((name for name in CJK_FONTS if name in font_names), None)
 
 
 def _visible_letters(text: str) -> list[str]:
@@ -136,18 +140,18 @@ def _can_draw(font: FontProperties, letter: str) -> bool:
 
 
 @lru_cache(maxsize=8192)
-def _families_listing(letter: str, font_count: int) -> list[str]:
+def _find_families(letter: str, font_count: int) -> list[str]:
     """Return the families that list a letter, the best first. The number of known fonts is an
     argument, so that a newly installed one outdates the cache.
     """
     entries = font_manager.fontManager.ttflist[:font_count]
-    names = {entry.name for entry in entries if ord(letter) in _codes_in(entry.fname)}
+    names = {entry.name for entry in entries if ord(letter) in _read_code_points(entry.fname)}
     preferred = [name for name in (_recommended_font(letter), *CJK_FONTS) if name in names]
     return preferred + sorted(names, key=lambda name: ("Sans" not in name, "Mono" in name, name))
 
 
 @cache
-def _codes_in(path: str) -> Container[int]:
+def _read_code_points(path: str) -> Container[int]:
     """Return the code points that a font file lists, as an array: sets would take megabytes."""
     if PLACEHOLDERS.search(path):
         return ()
@@ -179,8 +183,8 @@ def _add_new_fonts() -> None:
     """Add newly installed fonts to matplotlib's list, which matplotlib creates only once, at its
     very first start.
     """
-    known = {font.fname for font in font_manager.fontManager.ttflist}
-    for path in sorted(set(font_manager.findSystemFonts()) - known):
+    registered_paths = {font.fname for font in font_manager.fontManager.ttflist}
+    for path in sorted(set(font_manager.findSystemFonts()) - registered_paths):
         with suppress(OSError, RuntimeError, ValueError):  # matplotlib does not support this font
             font_manager.fontManager.addfont(path)
 

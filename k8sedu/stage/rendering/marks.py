@@ -141,7 +141,7 @@ class Mark(NamedTuple):
 
     def moved(self, dx: float, dy: float, opacity: float = 1.0) -> Mark:
         """Return the mark shifted, and with its opacity multiplied."""
-        name, kind, x, y, numbers, style, own = self
+        name, kind, x, y, numbers, style, mark_opacity = self
         return Mark(
             id=name,
             kind=kind,
@@ -149,7 +149,7 @@ class Mark(NamedTuple):
             y=dy + y,
             numbers=numbers,
             style=style,
-            opacity=opacity * own,
+            opacity=opacity * mark_opacity,
         )
 
     def enlarge(self, zoom: Zoom) -> Mark:
@@ -194,16 +194,16 @@ def flat(
     ('n1/body', 100, 50, (30,), '#0072B2')
     """
     for shape in stacked(shapes):
-        share = opacity * pen.at(shape.opacity)
-        if share == 0 or shape.id in without:
+        total_opacity = opacity * pen.at(shape.opacity)
+        if total_opacity == 0 or shape.id in without:
             continue
         if isinstance(shape, Group | Token):
-            place = at[0] + pen.at(shape.x), at[1] + pen.at(shape.y)
+            position = at[0] + pen.at(shape.x), at[1] + pen.at(shape.y)
             if isinstance(shape, Group):
-                yield from flat(shape.shapes, pen, place, opacity=share, without=without)
+                yield from flat(shape.shapes, pen, position, opacity=total_opacity, without=without)
             else:
                 parts = (part for part in token_parts(shape, pen) if part.id not in without)
-                yield from (part.moved(*place, share) for part in parts)
+                yield from (part.moved(*position, total_opacity) for part in parts)
         else:
             yield mark_of(shape, pen).moved(*at, opacity)
 
@@ -215,25 +215,25 @@ def stacked(shapes: tuple[Shape, ...]) -> list[Shape]:
 
 def mark_of(shape: Shape, pen: Pen) -> Mark:
     """Return the mark of a shape that is neither a group nor a token."""
-    at = pen.at
+    resolve = pen.at
     name = shape.id
-    opacity = at(shape.opacity)
+    opacity = resolve(shape.opacity)
     if isinstance(shape, Label):
-        return _label(shape, pen)
+        return _make_label_mark(shape, pen)
     if isinstance(shape, Icon):
         style = _icon_style(shape.name, shape.size, pen.colour(shape.fill))
         return Mark(
             id=name,
             kind="icon",
-            x=at(shape.x),
-            y=at(shape.y),
+            x=resolve(shape.x),
+            y=resolve(shape.y),
             numbers=(),
             style=style,
             opacity=opacity,
         )
-    style = _paint(shape, pen)
+    style = _style_of(shape, pen)
     if isinstance(shape, Line):
-        ends = at(shape.x1), at(shape.y1), at(shape.x2), at(shape.y2)
+        ends = resolve(shape.x1), resolve(shape.y1), resolve(shape.x2), resolve(shape.y2)
         return Mark(
             id=name,
             kind="line",
@@ -244,14 +244,20 @@ def mark_of(shape: Shape, pen: Pen) -> Mark:
             opacity=opacity,
         )
     assert isinstance(shape, Circle | Rect | Arc | Path), shape
-    x = at(shape.x)
-    y = at(shape.y)
+    x = resolve(shape.x)
+    y = resolve(shape.y)
     if isinstance(shape, Circle):
         return Mark(
-            id=name, kind="circle", x=x, y=y, numbers=(at(shape.r),), style=style, opacity=opacity
+            id=name,
+            kind="circle",
+            x=x,
+            y=y,
+            numbers=(resolve(shape.r),),
+            style=style,
+            opacity=opacity,
         )
     if isinstance(shape, Rect):
-        sides = at(shape.w), at(shape.h)
+        sides = resolve(shape.w), resolve(shape.h)
         return Mark(
             id=name,
             kind="rect",
@@ -267,7 +273,7 @@ def mark_of(shape: Shape, pen: Pen) -> Mark:
             kind="arc",
             x=x,
             y=y,
-            numbers=(at(shape.r), at(shape.sweep)),
+            numbers=(resolve(shape.r), resolve(shape.sweep)),
             style=style,
             opacity=opacity,
         )
@@ -314,14 +320,14 @@ def outline_of(mark: Mark) -> Outline:
     return Outline(style.d, style.size or 1)
 
 
-def _paint(shape: Shape, pen: Pen) -> Style:
+def _style_of(shape: Shape, pen: Pen) -> Style:
     dashes: tuple[int, ...] = ()
     if shape.dashed:
         dashes = (7, 5) if shape.width > 2 else (4, 3)
     return Style(pen.colour(shape.fill), pen.colour(shape.stroke), shape.width, dashes)
 
 
-def _label(label: Label, pen: Pen) -> Mark:
+def _make_label_mark(label: Label, pen: Pen) -> Mark:
     run = Run(pen.says(label.text), label.weight)
     tooltip = pen.says(label.label) if label.label else ""
     style = Style(
@@ -354,13 +360,13 @@ def _icon_style(name: str, size: float, ink: str) -> Style:
 
 def token_parts(token: Token, pen: Pen) -> Iterator[Mark]:
     """Yield the tail, the dot and the sign of a token, relative to its center and opacity."""
-    if ends := _tail(token, pen):
+    if ends := _find_tail_ends(token, pen):
         style = Style(stroke=pen.colour(token.stroke or token.fill), width=3)
         yield Mark(
             id=f"{token.id}/tail", kind="line", x=0, y=0, numbers=ends, style=style, opacity=0.45
         )
-    yield Mark(token.id, kind="circle", x=0, y=0, numbers=(token.r,), style=_paint(token, pen))
-    ink = _ink_on(token, pen)
+    yield Mark(token.id, kind="circle", x=0, y=0, numbers=(token.r,), style=_style_of(token, pen))
+    ink = _choose_sign_color(token, pen)
     size = 1.2 * token.r
     if token.icon:
         yield Mark(
@@ -372,12 +378,12 @@ def token_parts(token: Token, pen: Pen) -> Iterator[Mark]:
             style=_icon_style(token.icon, size, ink),
         )
     else:
-        at = (0, 0.42 * token.r)
+        baseline = (0, 0.42 * token.r)
         runs = (Run(token.text, 700),)
-        yield text_mark(f"{token.id}/text", at, runs, ink, size=size, anchor="middle")
+        yield text_mark(f"{token.id}/text", baseline, runs, ink, size=size, anchor="middle")
 
 
-def _ink_on(token: Token, pen: Pen) -> str:
+def _choose_sign_color(token: Token, pen: Pen) -> str:
     if token.text_fill:
         return pen.colour(token.text_fill)
     fill = pen.colour(token.fill)
@@ -385,14 +391,14 @@ def _ink_on(token: Token, pen: Pen) -> str:
     return pen.colour("ink") if is_hollow else readable_on(fill)
 
 
-def _tail(token: Token, pen: Pen) -> tuple[float, ...]:
+def _find_tail_ends(token: Token, pen: Pen) -> tuple[float, ...]:
     """Return the ends of the tail behind a moving token. The tail is never longer than the distance
     that the token has moved.
     """
     dx, dy = tail_direction(token)
     ramps = [value for value in (token.x, token.y) if isinstance(value, Ramp)]
-    come = math.hypot(*(pen.at(ramp) - ramp.start for ramp in ramps))
-    length = min(token.r + token.tail, come)
+    distance_moved = math.hypot(*(pen.at(ramp) - ramp.start for ramp in ramps))
+    length = min(token.r + token.tail, distance_moved)
     return (dx * token.r, dy * token.r, dx * length, dy * length) if length > token.r else ()
 
 

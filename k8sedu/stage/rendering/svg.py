@@ -59,37 +59,39 @@ def still(
     True
     """
     pen = Pen(time_us, theme, language)
-    inner = full_width(scene)
-    caption = _caption(scene, pen, inner + 32, 14)
+    inner_width = full_width(scene)
+    caption = _wrap_caption(scene, pen, inner_width + 32, 14)
     name = text_at(scene.title or title, time_us, language)
-    headline = wrap(name, inner / BOLD, TITLE_SIZE)
-    head = 20 + LINE_OF_TITLE * len(headline) if name or scene.subtitle else 8.0
-    top = head + LINE_OF_CAPTION * len(caption) + GAP
-    width = 2 * margin + inner
+    headline = wrap(name, inner_width / BOLD, TITLE_SIZE)
+    header_height = 20 + LINE_OF_TITLE * len(headline) if name or scene.subtitle else 8.0
+    top = header_height + LINE_OF_CAPTION * len(caption) + GAP
+    width = 2 * margin + inner_width
     height = top + scene.height + 16
-    beside = beside_title(scene, pen) if name or scene.subtitle else ""
-    parts = [_header(pen, headline, beside, width, margin)]
+    side_note = beside_title(scene, pen) if name or scene.subtitle else ""
+    parts = [_draw_header(pen, headline, side_note, width, margin)]
     for row, line in enumerate(balanced(caption)):
-        baseline = head + 16 + LINE_OF_CAPTION * row
-        parts.append(_line(line, margin, baseline, 14))
-    parts.append(f'<g transform="translate({fixed(margin)},{fixed(top)})">{_stage(scene, pen)}</g>')
+        baseline = header_height + 16 + LINE_OF_CAPTION * row
+        parts.append(_draw_caption_line(line, margin, baseline, 14))
+    parts.append(
+        f'<g transform="translate({fixed(margin)},{fixed(top)})">{_draw_stage(scene, pen)}</g>'
+    )
     if scene.card_width:
-        parts.append(_card(scene, pen, (margin, top), selected))
+        parts.append(_draw_card(scene, pen, (margin, top), selected))
     label = name or pen.says(scene.caption).replace("**", "")
     if scene.description:
         label = describe_scene(scene, time_us, title=title, language=language)
-    return _page(parts, width, height, pen, label)
+    return _write_document(parts, width, height, pen, label)
 
 
 def bare_still(scene: Scene, time_us: float, *, label: str, theme: Theme) -> str:
     """Return only the shapes of a scene, for a slide that has words of its own."""
     pen = Pen(time_us, theme, None)
-    shapes = f'<g transform="translate(2,2)">{_stage(scene, pen)}</g>'
+    shapes = f'<g transform="translate(2,2)">{_draw_stage(scene, pen)}</g>'
     label = join_sentences([label, pen.says(join_rows(scene.description))])
-    return _page([shapes], scene.width + 4, scene.height + 4, pen, label)
+    return _write_document([shapes], scene.width + 4, scene.height + 4, pen, label)
 
 
-def _stage(scene: Scene, pen: Pen) -> str:
+def _draw_stage(scene: Scene, pen: Pen) -> str:
     shapes = drawn(scene.shapes, pen)
     if scene.viewport is None:
         return shapes
@@ -111,31 +113,33 @@ def film_strip(
     Raises:
         SceneError: the film does not have one of the steps.
     """
-    frames = [_frame(document, step) for step in steps]
+    frames = [_require_frame(document, step) for step in steps]
     cell = Cell(frames[0].scene, columns)
     language = language or document.language
-    lines = [
-        _caption(frame.scene, Pen(frame.time_us, theme, language), cell.width + 32, 13)
+    captions = [
+        _wrap_caption(frame.scene, Pen(frame.time_us, theme, language), cell.width + 32, 13)
         for frame in frames
     ]
-    cell_height = cell.stage_height + 34 + 20 * max(map(len, lines))
+    cell_height = cell.stage_height + 34 + 20 * max(map(len, captions))
     parts = []
-    for index, (frame, caption) in enumerate(zip(frames, lines, strict=True)):
+    for index, (frame, caption) in enumerate(zip(frames, captions, strict=True)):
         row, column = divmod(index, columns)
         x = MARGIN + column * (cell.width + 2 * GAP)
         y = HEADER + row * (cell_height + GAP)
-        place = f"translate({fixed(x)},{fixed(y)})"
-        picture = _cell(document, frame, caption, Pen(frame.time_us, theme, language), cell)
-        parts.append(f'<g transform="{place}">{picture}</g>')
+        transform = f"translate({fixed(x)},{fixed(y)})"
+        picture = _draw_cell(document, frame, caption, Pen(frame.time_us, theme, language), cell)
+        parts.append(f'<g transform="{transform}">{picture}</g>')
     rows = math.ceil(len(frames) / columns)
     pen = Pen(0, theme, language)
     width = 2 * MARGIN + columns * cell.width + (columns - 1) * 2 * GAP
     name = text_at(document.title, 0, language)
-    beside = text_at(frames[0].scene.subtitle, 0, language)
-    header = _header(pen, [name], beside, width, MARGIN)
-    cells = (describe_scene(frame.scene, frame.time_us, language=language) for frame in frames)
-    label = join_sentences([name, *cells])
-    return _page([header, *parts], width, HEADER + rows * (cell_height + GAP), pen, label)
+    side_note = text_at(frames[0].scene.subtitle, 0, language)
+    header = _draw_header(pen, [name], side_note, width, MARGIN)
+    descriptions = (
+        describe_scene(frame.scene, frame.time_us, language=language) for frame in frames
+    )
+    label = join_sentences([name, *descriptions])
+    return _write_document([header, *parts], width, HEADER + rows * (cell_height + GAP), pen, label)
 
 
 class Cell:
@@ -149,20 +153,21 @@ class Cell:
         self.stage_height = scene.height * self.scale
 
 
-def _cell(document: Document, frame: Frame, caption: list[str], pen: Pen, cell: Cell) -> str:
-    when = (
+def _draw_cell(document: Document, frame: Frame, caption: list[str], pen: Pen, cell: Cell) -> str:
+    time_label = (
         f"{milliseconds(frame.time_us)} ms"
         if document.pace == "time"
         else str(document.frames.index(frame))
     )
     lines = "".join(
-        _line(line, 0, cell.stage_height + 42 + 20 * row, 13) for row, line in enumerate(caption)
+        _draw_caption_line(line, 0, cell.stage_height + 42 + 20 * row, 13)
+        for row, line in enumerate(caption)
     )
-    heading = f'<text x="0" y="14" fill="{pen.colour("muted")}">{when}</text>'
+    heading = f'<text x="0" y="14" fill="{pen.colour("muted")}">{time_label}</text>'
     size = f'width="{fixed(cell.width)}" height="{fixed(cell.stage_height)}"'
     border = f'<rect y="22" {size} rx="8" fill="none" stroke="{pen.colour("line")}"/>'
     transform = f"translate(0,22) scale({fixed(cell.scale)})"
-    return f'{heading}{border}<g transform="{transform}">{_stage(frame.scene, pen)}</g>{lines}'
+    return f'{heading}{border}<g transform="{transform}">{_draw_stage(frame.scene, pen)}</g>{lines}'
 
 
 def milliseconds(time_us: float) -> str:
@@ -177,7 +182,7 @@ def milliseconds(time_us: float) -> str:
     return f"{time_us / 1_000:,.0f}".replace(",", "\u202f")
 
 
-def _page(parts: list[str], width: float, height: float, pen: Pen, name: str) -> str:
+def _write_document(parts: list[str], width: float, height: float, pen: Pen, name: str) -> str:
     view_box = f"0 0 {fixed(width)} {fixed(height)}"
     size = f'width="{fixed(width)}" height="{fixed(height)}"'
     opening_tag = (
@@ -193,29 +198,29 @@ def beside_title(scene: Scene, pen: Pen) -> str:
     """Return the text to the right of the title. It has the time, unless the picture has a
     headline, an axis or named steps.
     """
-    has_own = scene.title or scene.axis or scene.stages
-    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not has_own else ""
+    omits_time = scene.title or scene.axis or scene.stages
+    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not omits_time else ""
     return " · ".join(filter(None, (text_at(scene.subtitle, pen.time_us, pen.language), time)))
 
 
-def _header(pen: Pen, headline: list[str], beside: str, width: float, margin: float) -> str:
+def _draw_header(pen: Pen, headline: list[str], side_note: str, width: float, margin: float) -> str:
     font = f'font-size="{TITLE_SIZE}" font-weight="600"'
     parts: list[str] = []
     for row, line in enumerate(headline):
         if line:
             y = 36 + LINE_OF_TITLE * row
             parts.append(f'<text x="{fixed(margin)}" y="{fixed(y)}" {font}>{escape(line)}</text>')
-    room = width - 2 * margin - GAP - widest(headline[0], TITLE_SIZE, weight=600)
-    if beside and widest(beside) <= room:
+    free_width = width - 2 * margin - GAP - widest(headline[0], TITLE_SIZE, weight=600)
+    if side_note and widest(side_note) <= free_width:
         parts.append(
             f'<text x="{fixed(width - margin)}" y="36" text-anchor="end"'
-            f' fill="{pen.colour("muted")}">{escape(beside)}</text>'
+            f' fill="{pen.colour("muted")}">{escape(side_note)}</text>'
         )
     return "".join(parts)
 
 
-def _card(scene: Scene, pen: Pen, at: tuple[float, float], selected: str | None) -> str:
-    frame, rule, texts = card_of(scene, pen, at, selected)
+def _draw_card(scene: Scene, pen: Pen, origin: tuple[float, float], selected: str | None) -> str:
+    frame, rule, texts = card_of(scene, pen, origin, selected)
     x, y, width, height = map(fixed, (frame.x, frame.y, *frame.numbers))
     style = (
         f'rx="{fixed(frame.style.size)}" fill="{frame.style.fill}" stroke="{frame.style.stroke}"'
@@ -225,18 +230,18 @@ def _card(scene: Scene, pen: Pen, at: tuple[float, float], selected: str | None)
     if rule:
         d = f"M{fixed(rule.x)},{fixed(rule.y)}h{fixed(rule.numbers[2])}"
         parts.append(f'<path d="{d}" stroke="{rule.style.stroke}"/>')
-    return "".join([*parts, *(_detail(text, pen) for text in texts)])
+    return "".join([*parts, *(_draw_detail(text, pen) for text in texts)])
 
 
-def _detail(mark: Mark, pen: Pen) -> str:
+def _draw_detail(mark: Mark, pen: Pen) -> str:
     """Return a text of the card. It inherits its size, and the color of ink, from the page."""
-    more = "" if mark.style.fill == pen.colour("ink") else f' fill="{mark.style.fill}"'
+    attributes = "" if mark.style.fill == pen.colour("ink") else f' fill="{mark.style.fill}"'
     if mark.style.anchor == "end":
-        more += ' text-anchor="end" font-variant-numeric="tabular-nums"'
-    return f'<text x="{fixed(mark.x)}" y="{fixed(mark.y)}"{more}>{escape(mark.text)}</text>'
+        attributes += ' text-anchor="end" font-variant-numeric="tabular-nums"'
+    return f'<text x="{fixed(mark.x)}" y="{fixed(mark.y)}"{attributes}>{escape(mark.text)}</text>'
 
 
-def _caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str]:
+def _wrap_caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str]:
     text = text_at(scene.caption, pen.time_us, pen.language)
     lines = wrap(text, width - 32, size) if text else []
     # Bold letters are wider than `wrap` assumes. The margin usually has room for the difference.
@@ -253,7 +258,7 @@ def _line_width(line: str, size: float) -> float:
     )
 
 
-def _line(text: str, x: float, y: float, size: float) -> str:
+def _draw_caption_line(text: str, x: float, y: float, size: float) -> str:
     spans = (
         f'<tspan font-weight="600">{escape(part)}</tspan>' if strong else escape(part)
         for part, strong in strong_parts(text)
@@ -264,7 +269,7 @@ def _line(text: str, x: float, y: float, size: float) -> str:
     )
 
 
-def _frame(document: Document, step: int) -> Frame:
+def _require_frame(document: Document, step: int) -> Frame:
     if not 0 <= step < len(document.frames):
         raise SceneError(
             f"step {step} is not in the animation, expected 0 to {len(document.frames) - 1}"

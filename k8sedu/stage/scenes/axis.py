@@ -84,9 +84,9 @@ class TimeAxis(NamedTuple):
 
     def ticks(self) -> Iterator[tuple[int, str]]:
         """Yield round times with their labels, far enough apart to be read."""
-        least_us = (self.end_us - self.start_us) * TICK_ROOM / (self.right - self.left)
-        rounds = (digit * 10**power for power in count() for digit in (1, 2, 5))
-        gap_us = next(each for each in rounds if each >= least_us)
+        min_gap_us = (self.end_us - self.start_us) * TICK_ROOM / (self.right - self.left)
+        round_gaps_us = (digit * 10**power for power in count() for digit in (1, 2, 5))
+        gap_us = next(candidate_us for candidate_us in round_gaps_us if candidate_us >= min_gap_us)
         is_in_seconds = gap_us >= 500_000 or self.end_us >= 10_000_000
         unit_us, unit = (1_000_000, "s") if is_in_seconds else (1_000, "ms")
         first_us = -(-self.start_us // gap_us) * gap_us  # rounded up to a whole gap
@@ -95,24 +95,32 @@ class TimeAxis(NamedTuple):
 
     def shapes(self) -> tuple[Shape, ...]:
         """Return the ruler, the curtain and the playhead. Call it once for each window."""
-        wide = self.right - self.left
-        now = Ramp(self.start_us, self.end_us, self.left, self.right)
-        rest = Ramp(self.start_us, self.end_us, wide, 0.0)
-        high = self.bottom - self.top
-        curtain = Rect("axis/ahead", now, self.top, rest, high, fill="paper", layer=CURTAIN)
-        ruler = Group("axis/ruler", 0, 0, tuple(self._ruler()), layer=NOTES)
+        width = self.right - self.left
+        playhead_x = Ramp(self.start_us, self.end_us, self.left, self.right)
+        curtain_width = Ramp(self.start_us, self.end_us, width, 0.0)
+        height = self.bottom - self.top
+        curtain = Rect(
+            "axis/ahead", playhead_x, self.top, curtain_width, height, fill="paper", layer=CURTAIN
+        )
+        ruler = Group("axis/ruler", 0, 0, tuple(self._draw_ruler()), layer=NOTES)
         playhead = Line(
-            "axis/playhead", now, self.top, now, self.bottom, stroke="ink", layer=PLAYHEAD
+            "axis/playhead",
+            playhead_x,
+            self.top,
+            playhead_x,
+            self.bottom,
+            stroke="ink",
+            layer=PLAYHEAD,
         )
         return curtain, ruler, playhead
 
-    def _ruler(self) -> Iterator[Shape]:
+    def _draw_ruler(self) -> Iterator[Shape]:
         y = self.bottom
         yield Line("axis/line", self.left, y, self.right, y, stroke="grey", width=1)
         for time_us, text in self.ticks():
             x = self.x(time_us)
-            half = text_width(text) / 2
+            half_width = text_width(text) / 2
             # The axis usually ends at the edge of the paper, where a centered label would be cut.
-            middle = min(max(x, half), self.right - half)
+            middle = min(max(x, half_width), self.right - half_width)
             yield Line(f"axis/tick/{time_us}", x, y, x, y + 4, stroke="grey", width=1)
             yield Label(f"axis/time/{time_us}", middle, y + 15, text, fill="muted")

@@ -51,13 +51,17 @@ def list_footprints(shapes: tuple[Shape, ...], time_us: int) -> list[Footprint]:
     >>> [footprint.box for footprint in list_footprints((group,), 0)]
     [Box(x=101, y=2, w=3, h=4)]
     """
-    layered = [(shape.layer, mark) for shape in shapes for mark in _locate(shape, time_us, 0, 0)]
-    curtains = [mark.box for _, mark in layered if mark.shape.id.endswith("/ahead")]
+    layered = [
+        (shape.layer, footprint)
+        for shape in shapes
+        for footprint in _locate_shape(shape, time_us, 0, 0)
+    ]
+    curtains = [footprint.box for _, footprint in layered if footprint.shape.id.endswith("/ahead")]
     return [
-        mark
-        for layer, mark in layered
-        if not mark.shape.id.endswith("/ahead")
-        and (layer >= CURTAIN or not any(holds(curtain, mark.box) for curtain in curtains))
+        footprint
+        for layer, footprint in layered
+        if not footprint.shape.id.endswith("/ahead")
+        and (layer >= CURTAIN or not any(holds(curtain, footprint.box) for curtain in curtains))
     ]
 
 
@@ -74,7 +78,7 @@ def find_labels_across(
             left, _, right, _ = measure_text(shape.text, shape.size, shape.weight, shape.anchor)
             anchor = x + number_at(shape.x, time_us)
             if anchor + left < span[1] and span[0] < anchor + right:
-                yield from _locate(shape, time_us, x, y)
+                yield from _locate_shape(shape, time_us, x, y)
 
 
 def read_text(shape: Shape, time_us: int) -> Words | None:
@@ -84,7 +88,7 @@ def read_text(shape: Shape, time_us: int) -> Words | None:
     return shape.text.at(time_us) if isinstance(shape.text, Countdown) else both(shape.text)
 
 
-def _locate(shape: Shape, time_us: int, x: float, y: float) -> Iterator[Footprint]:
+def _locate_shape(shape: Shape, time_us: int, x: float, y: float) -> Iterator[Footprint]:
     if not number_at(shape.opacity, time_us):
         return
     if isinstance(shape, Line):
@@ -97,8 +101,8 @@ def _locate(shape: Shape, time_us: int, x: float, y: float) -> Iterator[Footprin
     y += number_at(shape.y, time_us)
     text = read_text(shape, time_us)
     if isinstance(shape, Group):
-        for inner in shape.shapes:
-            yield from _locate(inner, time_us, x, y)
+        for child in shape.shapes:
+            yield from _locate_shape(child, time_us, x, y)
     elif isinstance(shape, Label):
         width = widest(text or "", shape.size, weight=shape.weight)
         left = x - width * LEFT_OF_ANCHOR[shape.anchor]
@@ -106,8 +110,8 @@ def _locate(shape: Shape, time_us: int, x: float, y: float) -> Iterator[Footprin
     elif isinstance(shape, Rect):
         yield Footprint(shape, Box(x, y, number_at(shape.w, time_us), number_at(shape.h, time_us)))
     elif isinstance(shape, Path):
-        if course := _follow_path(shape.d, x, y):
-            box, segments = course
+        if geometry := _measure_path(shape.d, x, y):
+            box, segments = geometry
             yield Footprint(shape, box, segments=segments)
     else:
         radius = shape.size / 2 if isinstance(shape, Icon) else number_at(shape.r, time_us)
@@ -120,7 +124,7 @@ def _split_path(outline: str, x: float, y: float) -> Iterator[Segment]:
 
 
 @lru_cache(maxsize=1024)
-def _follow_path(outline: str, x: float, y: float) -> tuple[Box, tuple[Segment, ...]] | None:
+def _measure_path(outline: str, x: float, y: float) -> tuple[Box, tuple[Segment, ...]] | None:
     """Return a path's box and segments. Cached: frames share paths, which are slow to parse."""
     segments = tuple(_split_path(outline, x, y))
     return (_enclose_points(chain(*segments)), segments) if segments else None
@@ -135,14 +139,16 @@ def rewrite_shapes(
     shapes: tuple[Shape, ...], rewrite: Callable[[Shape], Shape | None]
 ) -> tuple[Shape, ...]:
     """Replace or remove shapes at any depth. A group that does not change stays the same object."""
-    kept = []
+    new_shapes = []
     for shape in filter(None, map(rewrite, shapes)):
         if not isinstance(shape, Group):
-            kept.append(shape)
-        elif inside := rewrite_shapes(shape.shapes, rewrite):
-            kept.append(shape if inside is shape.shapes else replace(shape, shapes=inside))
-    is_same = len(kept) == len(shapes) and all(map(is_, kept, shapes))
-    return shapes if is_same else tuple(kept)
+            new_shapes.append(shape)
+        elif children := rewrite_shapes(shape.shapes, rewrite):
+            new_shapes.append(
+                shape if children is shape.shapes else replace(shape, shapes=children)
+            )
+    is_same = len(new_shapes) == len(shapes) and all(map(is_, new_shapes, shapes))
+    return shapes if is_same else tuple(new_shapes)
 
 
 def enclose(boxes: Iterable[Box]) -> Box:
@@ -159,14 +165,14 @@ def grow(box: Box, margin: float) -> Box:
 
 def holds(outer: Box, inner: Box) -> bool:
     """Return whether one box contains another."""
-    is_across = outer.x <= inner.x and inner.x + inner.w <= outer.x + outer.w
-    return is_across and outer.y <= inner.y and inner.y + inner.h <= outer.y + outer.h
+    fits_in_x = outer.x <= inner.x and inner.x + inner.w <= outer.x + outer.w
+    return fits_in_x and outer.y <= inner.y and inner.y + inner.h <= outer.y + outer.h
 
 
 def overlap(first: Box, second: Box) -> bool:
     """Return whether two boxes share more than an edge."""
-    is_across = first.x < second.x + second.w and second.x < first.x + first.w
-    return is_across and first.y < second.y + second.h and second.y < first.y + first.h
+    overlaps_in_x = first.x < second.x + second.w and second.x < first.x + first.w
+    return overlaps_in_x and first.y < second.y + second.h and second.y < first.y + first.h
 
 
 def find_center(box: Box) -> Point:

@@ -41,11 +41,11 @@ class Extents:
 
     def measure(self, shape: Shape) -> Extent:
         """Return the extent of a shape, in the coordinates of its group."""
-        known = self._cache.get(id(shape))
-        if known is None:
+        entry = self._cache.get(id(shape))
+        if entry is None:
             # The entry keeps the shape alive, or another one could get its `id`.
-            known = self._cache[id(shape)] = shape, self._measure_new(shape)
-        return known[1]
+            entry = self._cache[id(shape)] = shape, self._measure_new(shape)
+        return entry[1]
 
     def measure_all(self, shapes: Iterable[Shape], x: float = 0, y: float = 0) -> Extent:
         """Return the extent of the shapes of a group that stands at (x, y)."""
@@ -92,12 +92,12 @@ class Gaps:
         if self.edges is None:
             return
         left, top, right, bottom = self.edges
-        floor = top
+        filled_to_y = top
         for upper, lower in [*sorted(rows), (bottom, bottom)]:
-            if upper - floor > NARROWEST:
-                self._strips.append((round(floor + PADDING), round(upper - PADDING)))
-            floor = max(floor, lower)
-        self.edges = left, top, right, self._lift(bottom)
+            if upper - filled_to_y > NARROWEST:
+                self._strips.append((round(filled_to_y + PADDING), round(upper - PADDING)))
+            filled_to_y = max(filled_to_y, lower)
+        self.edges = left, top, right, self._shift_up(bottom)
 
     def close(self, scene: Scene) -> Scene:
         """Return one of the scenes without the strips."""
@@ -108,14 +108,14 @@ class Gaps:
                 self._moved_shapes[id(shape)] = self._move_shape(shape, 0)
         axis = scene.axis
         if axis is not None:
-            axis = axis._replace(top=self._lift(axis.top), bottom=self._lift(axis.bottom))
+            axis = axis._replace(top=self._shift_up(axis.top), bottom=self._shift_up(axis.bottom))
         shapes = tuple(self._moved_shapes[id(shape)] for shape in scene.shapes)
         return replace(scene, shapes=shapes, axis=axis)
 
     def _measure_rise(self, y: float) -> float:
         return sum(min(y, bottom) - top for top, bottom in self._strips if top < y)
 
-    def _lift(self, y: float) -> float:
+    def _shift_up(self, y: float) -> float:
         return y - self._measure_rise(y)
 
     def _move_shape(self, shape: Shape, origin: float) -> Shape:
@@ -128,24 +128,26 @@ class Gaps:
         if origin + bottom <= first_strip_top:
             return shape
         if isinstance(shape, Line):
-            y1 = _subtract(shape.y1, self._measure_rise(origin + number_at(shape.y1, 0)))
-            y2 = _subtract(shape.y2, self._measure_rise(origin + number_at(shape.y2, 0)))
+            y1 = _decrease_by(shape.y1, self._measure_rise(origin + number_at(shape.y1, 0)))
+            y2 = _decrease_by(shape.y2, self._measure_rise(origin + number_at(shape.y2, 0)))
             return replace(shape, y1=y1, y2=y2)
         rise = self._measure_rise(origin + top)
-        loss = self._measure_rise(origin + bottom) - rise
-        if loss and isinstance(shape, Group):
+        lost_height = self._measure_rise(origin + bottom) - rise
+        if lost_height and isinstance(shape, Group):
             y = origin + number_at(shape.y, 0)
             return replace(shape, shapes=tuple(self._move_shape(part, y) for part in shape.shapes))
-        if loss and isinstance(shape, Rect):
-            shape = replace(shape, h=_subtract(shape.h, loss))
-        elif loss and isinstance(shape, Path):
-            outline = rectangle_path(round(right - left, 2), round(bottom - top - loss, 2), 0)
+        if lost_height and isinstance(shape, Rect):
+            shape = replace(shape, h=_decrease_by(shape.h, lost_height))
+        elif lost_height and isinstance(shape, Path):
+            outline = rectangle_path(
+                round(right - left, 2), round(bottom - top - lost_height, 2), 0
+            )
             shape = replace(shape, d=outline)
-        placed: Any = shape  # every shape except a line has a y
-        return replace(placed, y=_subtract(placed.y, rise)) if rise else shape
+        shape_with_y: Any = shape  # every shape except a line has a y
+        return replace(shape_with_y, y=_decrease_by(shape_with_y.y, rise)) if rise else shape
 
 
-def _subtract(value: Number, amount: float) -> Number:
+def _decrease_by(value: Number, amount: float) -> Number:
     if isinstance(value, Ramp):
         return value._replace(start=value.start - amount, end=value.end - amount)
     return value - amount

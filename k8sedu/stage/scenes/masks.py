@@ -31,11 +31,11 @@ class Mask:
         """Return a scene without its hidden parts."""
         shapes = scene.shapes
         if not self._shows_all:
-            shapes = tuple(filter(None, map(self._recall, shapes)))
+            shapes = tuple(filter(None, map(self._prune_cached, shapes)))
         if self.parts.headings and not self._shows_all:
-            shapes = self._drop_lone_headings(shapes)
-        present = {shape.id for shape in walk(shapes)} if scene.handles else set()
-        handles = tuple(handle for handle in scene.handles if handle.shape in present)
+            shapes = self._drop_empty_headings(shapes)
+        visible_ids = {shape.id for shape in walk(shapes)} if scene.handles else set()
+        handles = tuple(handle for handle in scene.handles if handle.shape in visible_ids)
         title = scene.title if TITLE in self.visible else ""
         caption = scene.caption if CAPTION in self.visible else ""
         return replace(
@@ -48,53 +48,55 @@ class Mask:
             description=mask_description(scene.description, self.visible),
         )
 
-    def _drop_lone_headings(self, shapes: tuple[Shape, ...]) -> tuple[Shape, ...]:
+    def _drop_empty_headings(self, shapes: tuple[Shape, ...]) -> tuple[Shape, ...]:
         heading = compile_pattern(self.parts.headings)
-        drawn = self.parts.find_drawn(tuple(each for each in shapes if not heading.match(each.id)))
-        return tuple(each for each in shapes if self.parts.owners(each.id) <= drawn)
+        nonempty_parts = self.parts.find_drawn(
+            tuple(shape for shape in shapes if not heading.match(shape.id))
+        )
+        return tuple(shape for shape in shapes if self.parts.owners(shape.id) <= nonempty_parts)
 
-    def _recall(self, shape: Shape) -> Shape | None:
+    def _prune_cached(self, shape: Shape) -> Shape | None:
         if id(shape) not in self._cache:
             # The entry keeps the shape alive, or another one could get its `id`.
-            self._cache[id(shape)] = shape, self._prune(shape, frozenset())
+            self._cache[id(shape)] = shape, self._prune_shape(shape, frozenset())
         return self._cache[id(shape)][1]
 
-    def _prune(self, shape: Shape, outer: frozenset[str]) -> Shape | None:
+    def _prune_shape(self, shape: Shape, group_owners: frozenset[str]) -> Shape | None:
         """Return a shape without its hidden contents, or None if nothing of it is visible."""
-        owners = self.parts.owners(shape.id) or outer
+        owners = self.parts.owners(shape.id) or group_owners
         if shape.details and self._hidden_rows:
             rows = tuple(row for row in shape.details if row[0] not in self._hidden_rows)
             shape = replace(shape, details=rows)
         if not isinstance(shape, Group) or not shape.shapes:
             return shape if owners <= self.visible else None
-        inside = [self._prune(each, owners) for each in shape.shapes]
-        if all(map(is_, inside, shape.shapes)):
+        children = [self._prune_shape(child, owners) for child in shape.shapes]
+        if all(map(is_, children, shape.shapes)):
             return shape
-        return replace(shape, shapes=tuple(filter(None, inside))) if any(inside) else None
+        return replace(shape, shapes=tuple(filter(None, children))) if any(children) else None
 
 
 def dim_around(scene: Scene, parts: Parts, names: frozenset[str], patterns: Iterable[str]) -> Scene:
     """Return a scene in which only these parts and patterns of ids keep their opacity."""
     # A dimmed curtain would let the future show through.
-    bright = compile_pattern("|".join(["[^/]+/ahead", *patterns]))
+    in_focus = compile_pattern("|".join(["[^/]+/ahead", *patterns]))
 
-    def dim(shape: Shape, outer: frozenset[str]) -> Iterator[Shape]:
-        owners = parts.owners(shape.id) or outer
-        if bright.match(shape.id):
+    def dim(shape: Shape, group_owners: frozenset[str]) -> Iterator[Shape]:
+        owners = parts.owners(shape.id) or group_owners
+        if in_focus.match(shape.id):
             yield shape
         elif isinstance(shape, Group):
-            inside = (new for each in shape.shapes for new in dim(each, owners))
-            yield replace(shape, shapes=tuple(inside))
+            children = (new for child in shape.shapes for new in dim(child, owners))
+            yield replace(shape, shapes=tuple(children))
         elif owners & names:
             yield shape
         else:
-            yield from _fade(shape)
+            yield from _dim_shape(shape)
 
     shapes = (new for shape in scene.shapes for new in dim(shape, frozenset()))
     return replace(scene, shapes=tuple(shapes))
 
 
-def _fade(shape: Shape) -> Iterator[Shape]:
+def _dim_shape(shape: Shape) -> Iterator[Shape]:
     if isinstance(shape, Rect) and shape.fill not in {None, "paper"} and shape.opacity == 1:
         # A line behind the box would otherwise strike through its text.
         yield Rect(
@@ -111,9 +113,9 @@ def _fade(shape: Shape) -> Iterator[Shape]:
         shape = replace(shape, fill="ink")  # white letters would vanish on a pale ground
     if isinstance(shape, Label) and shape.halo not in {None, "paper"}:
         shape = replace(shape, halo=None)  # a faint colored outline only blurs the letters
-    if isinstance(ramp := shape.opacity, Ramp):
+    if isinstance(opacity := shape.opacity, Ramp):
         yield replace(
-            shape, opacity=ramp._replace(start=ramp.start * DIMMED, end=ramp.end * DIMMED)
+            shape, opacity=opacity._replace(start=opacity.start * DIMMED, end=opacity.end * DIMMED)
         )
     else:
-        yield replace(shape, opacity=ramp * DIMMED)
+        yield replace(shape, opacity=opacity * DIMMED)

@@ -64,8 +64,8 @@ class Countdown(NamedTuple):
         the instant has been reached.
         """
         overdue_units = int((time_us - self.due_us) // self.unit_us)
-        left = str(max(0, -overdue_units))
-        return Words(self.form.en.replace("{}", left), self.form.zh.replace("{}", left))
+        remaining = str(max(0, -overdue_units))
+        return Words(self.form.en.replace("{}", remaining), self.form.zh.replace("{}", remaining))
 
 
 Text: TypeAlias = str | Words | Countdown

@@ -66,11 +66,11 @@ def rectangle_path(w: float, h: float, radius: float) -> str:
     r = min(radius, w / 2, h / 2)
     if not r:
         return f"M0,0H{w}V{h}H0Z"
-    turn = f"A{r},{r} 0 0 1"
-    top = f"H{w - r}{turn} {w},{r}"
-    right = f"V{h - r}{turn} {w - r},{h}"
-    bottom = f"H{r}{turn} 0,{h - r}"
-    left = f"V{r}{turn} {r},0"
+    corner = f"A{r},{r} 0 0 1"
+    top = f"H{w - r}{corner} {w},{r}"
+    right = f"V{h - r}{corner} {w - r},{h}"
+    bottom = f"H{r}{corner} 0,{h - r}"
+    left = f"V{r}{corner} {r},0"
     return f"M{r},0{top}{right}{bottom}{left}Z"
 
 
@@ -85,15 +85,15 @@ def path_points(d: str) -> Iterator[tuple[float, float]]:
     for letter, text in COMMAND.findall(d):
         command = letter.upper()
         numbers = [float(number) for number in NUMBER.findall(text)]
-        size = ARGUMENTS.get(command, 2)
+        arity = ARGUMENTS.get(command, 2)
         if command == "Z":
             x, y = start
         # A command can repeat its arguments, which end with x and y. Lowercase means relative.
-        for end in range(size, len(numbers) + 1, size):
+        for end in range(arity, len(numbers) + 1, arity):
             if command != "V":
-                x = numbers[end - min(size, 2)] + (x if letter.islower() else 0)
+                x = numbers[end - min(arity, 2)] + (x if letter.islower() else 0)
             if command != "H":
                 y = numbers[end - 1] + (y if letter.islower() else 0)
-            if command == "M" and end == size:
+            if command == "M" and end == arity:
                 start = x, y
             yield x, y

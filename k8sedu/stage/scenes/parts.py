@@ -116,9 +116,9 @@ class Parts:
         """Return the parts in `show` with those that they need, except the parts in `hide` and
         those that need them.
         """
-        shown = {each for name in self.read(show) for each in self._with_needs(name)}
+        requested = {part for name in self.read(show) for part in self._walk_needs(name)}
         hidden = self.read(hide)
-        return frozenset(name for name in shown if hidden.isdisjoint(self._with_needs(name)))
+        return frozenset(name for name in requested if hidden.isdisjoint(self._walk_needs(name)))
 
     def detach(self, wanted: frozenset[str], dismissed: frozenset[str]) -> Parts:
         """Return these parts without the dismissed needs that the wanted ones can do without."""
@@ -129,16 +129,16 @@ class Parts:
                 needs[name] = next(usable, needs[name])
         return replace(self, needs=needs)
 
-    def _with_needs(self, name: str) -> Iterator[str]:
+    def _walk_needs(self, name: str) -> Iterator[str]:
         yield name
         for needed in self.needs.get(name, "").split():
-            yield from self._with_needs(needed)
+            yield from self._walk_needs(needed)
 
     def find_things(self, scene: Scene) -> Iterator[Thing]:
         """Yield the things that have their name in a scene."""
         for label in (shape for shape in walk(scene.shapes) if isinstance(shape, Label)):
-            for naming, ids in self.things.items():
-                if match := re.fullmatch(naming, label.id):
+            for label_pattern, ids in self.things.items():
+                if match := re.fullmatch(label_pattern, label.id):
                     # A shortened name has its full form as a tooltip.
                     text = text_at(label.label or label.text, 0, "en")
                     names = re.split(self.separator, text) if self.separator else [text]

@@ -27,7 +27,9 @@ def widest(text: str | Words, size: float = 13, *, weight: int = 400) -> float:
     30.0
     """
     texts = text if isinstance(text, Words) else (text,)
-    return max(text_width(each, size) for each in texts) * (BOLD if weight >= 600 else 1.0)
+    return max(text_width(translation, size) for translation in texts) * (
+        BOLD if weight >= 600 else 1.0
+    )
 
 
 @lru_cache(maxsize=8192)
@@ -55,11 +57,11 @@ def fit(text: str | Words, width: float, size: float = 13) -> str | Words:
     'termi…'
     """
     if isinstance(text, Words):
-        return Words(_fitted(text.en, width, size), _fitted(text.zh, width, size))
-    return _fitted(text, width, size)
+        return Words(_truncate_text(text.en, width, size), _truncate_text(text.zh, width, size))
+    return _truncate_text(text, width, size)
 
 
-def _fitted(text: str, width: float, size: float) -> str:
+def _truncate_text(text: str, width: float, size: float) -> str:
     if text_width(text, size) <= width:
         return text
     while text and text_width(text + "…", size) > width:
@@ -79,7 +81,7 @@ def wrap(text: str, width: float, size: float = 13) -> list[str]:
     ['下一个索引', '（next）']
     """
     lines = [""]
-    for piece in _pieces(text):
+    for piece in _split_at_breaks(text):
         if lines[-1] and text_width((lines[-1] + piece).rstrip().replace("**", ""), size) > width:
             lines.append("")
         lines[-1] += piece.lstrip() if not lines[-1] else piece
@@ -120,7 +122,7 @@ def _letter_width(char: str) -> float:
     return 0.68 if char.isupper() else 0.58
 
 
-def _pieces(text: str) -> list[str]:
+def _split_at_breaks(text: str) -> list[str]:
     """Split a text into spaces, and words or Chinese characters with their punctuation."""
     return re.findall(
         r"[（《“‘]*(?:[\u2e80-\u9fff\uff00-\uffef]|[^\s\u2e80-\u9fff\uff00-\uffef]+)"

@@ -117,13 +117,13 @@ def colour(role: str | None, theme: Theme = "light") -> str:
     if role is None:
         return "none"
     prefix, _, name = canonical(role).rpartition(":")
-    plain = PALETTE.get(name) or PAPER[theme][name]
+    base_color = PALETTE.get(name) or PAPER[theme][name]
     if prefix in {"tint", "wash"}:
         shares = TINT if prefix == "tint" else WASH
-        return mix(plain, PAPER[theme]["paper"], shares[theme])
+        return mix(base_color, PAPER[theme]["paper"], shares[theme])
     if prefix == "text":
-        return _text_shade(plain, theme)
-    return readable_on(plain) if prefix == "on" else plain
+        return _find_text_shade(base_color, theme)
+    return readable_on(base_color) if prefix == "on" else base_color
 
 
 def color_versions(versions: Iterable[str]) -> dict[str, str]:
@@ -141,8 +141,8 @@ def color_versions(versions: Iterable[str]) -> dict[str, str]:
         numbers = re.findall(r"\d{1,9}", version) or ["1"]
         first = (int(numbers[-1]) - 1) % size
         recent = list(colors.values())[-(size - 1) :]
-        wanted = (*VERSION_COLORS[first:], *VERSION_COLORS[:first])
-        colors[version] = next(color for color in wanted if color not in recent)
+        preferences = (*VERSION_COLORS[first:], *VERSION_COLORS[:first])
+        colors[version] = next(color for color in preferences if color not in recent)
     return colors
 
 
@@ -152,15 +152,17 @@ def roles() -> tuple[str, ...]:
     return (*PAPER["light"], *PALETTE, *shaded)
 
 
-def _text_shade(plain: str, theme: Theme) -> str:
+def _find_text_shade(base_color: str, theme: Theme) -> str:
     """Darken a color (in the dark theme, lighten it) until it can be read on its pale grounds."""
     paper = PAPER[theme]["paper"]
-    grounds = [mix(each, paper, WASH[theme]) for each in PALETTE.values()]
-    grounds.append(mix(plain, paper, TINT[theme]))
+    backgrounds = [mix(color, paper, WASH[theme]) for color in PALETTE.values()]
+    backgrounds.append(mix(base_color, paper, TINT[theme]))
     extreme = "#000000" if theme == "light" else "#FFFFFF"
-    shades = (mix(plain, extreme, percent / 100) for percent in range(100, -1, -2))
+    shades = (mix(base_color, extreme, percent / 100) for percent in range(100, -1, -2))
     return next(
-        shade for shade in shades if min(contrast(shade, ground) for ground in grounds) >= ENOUGH
+        shade
+        for shade in shades
+        if min(contrast(shade, background) for background in backgrounds) >= ENOUGH
     )
 
 
@@ -170,7 +172,7 @@ def mix(front: str, back: str, share: float) -> str:
     >>> mix("#000000", "#FFFFFF", 0.5)
     '#808080'
     """
-    pairs = zip(_channels(front), _channels(back), strict=True)
+    pairs = zip(_parse_rgb(front), _parse_rgb(back), strict=True)
     return "#" + "".join(f"{round(a * share + b * (1 - share)):02X}" for a, b in pairs)
 
 
@@ -181,9 +183,9 @@ def grey_of(hex_colour: str) -> str:
     >>> grey_of("#0072B2")
     '#6D6D6D'
     """
-    light = _luminance(hex_colour)
+    luminance = _relative_luminance(hex_colour)
     # The gamma curve of sRGB.
-    share = 12.92 * light if light <= 0.0031308 else 1.055 * light ** (1 / 2.4) - 0.055
+    share = 12.92 * luminance if luminance <= 0.0031308 else 1.055 * luminance ** (1 / 2.4) - 0.055
     channel = f"{round(share * 255):02X}"
     return "#" + 3 * channel
 
@@ -215,18 +217,18 @@ def contrast(one: str, other: str) -> float:
     >>> round(contrast("#000000", "#FFFFFF"), 1)
     21.0
     """
-    light, dark = sorted((_luminance(one), _luminance(other)), reverse=True)
+    light, dark = sorted((_relative_luminance(one), _relative_luminance(other)), reverse=True)
     return (light + 0.05) / (dark + 0.05)
 
 
-def _channels(hex_colour: str) -> tuple[int, int, int]:
-    return int(hex_colour[1:3], 16), int(hex_colour[3:5], 16), int(hex_colour[5:7], 16)
+def _parse_rgb(hex_color: str) -> tuple[int, int, int]:
+    return int(hex_color[1:3], 16), int(hex_color[3:5], 16), int(hex_color[5:7], 16)
 
 
-def _luminance(hex_colour: str) -> float:
+def _relative_luminance(hex_color: str) -> float:
     def linear(channel: int) -> float:
         share = channel / 255
         return share / 12.92 if share <= 0.04045 else ((share + 0.055) / 1.055) ** 2.4
 
-    red, green, blue = (linear(channel) for channel in _channels(hex_colour))
+    red, green, blue = (linear(channel) for channel in _parse_rgb(hex_color))
     return float(0.2126 * red + 0.7152 * green + 0.0722 * blue)

@@ -99,7 +99,7 @@ def surround(edges: Edges | None, paper: Scene, earlier: Box | None) -> Box:
 
 def is_inside(scene: Scene, area: Box) -> bool:
     """Return whether an area contains all that a scene draws on its paper, at all times."""
-    for left, top, right, bottom in _measure(scene.shapes):
+    for left, top, right, bottom in _iterate_edges(scene.shapes):
         fits_in_x = area.x <= max(left, 0) and min(right, scene.width) <= area.x + area.w
         fits_in_y = area.y <= max(top, 0) and min(bottom, scene.height) <= area.y + area.h
         if not (fits_in_x and fits_in_y):
@@ -109,7 +109,7 @@ def is_inside(scene: Scene, area: Box) -> bool:
 
 def measure_shapes(shapes: Iterable[Shape]) -> Edges | None:
     """Return the edges around shapes at all times, or None if they draw nothing."""
-    edges = list(_measure(shapes))
+    edges = list(_iterate_edges(shapes))
     if len(edges) == 1:
         return edges[0]
     return enclose(edges) if edges else None
@@ -121,26 +121,28 @@ def enclose(edges: Iterable[Edges]) -> Edges:
     return min(lefts), min(tops), max(rights), max(bottoms)
 
 
-def _measure(shapes: Iterable[Shape]) -> Iterator[Edges]:
+def _iterate_edges(shapes: Iterable[Shape]) -> Iterator[Edges]:
     for shape in shapes:
         if isinstance(shape, Line):
-            yield _place((0, 0, 0, 0), shape.x1, shape.y1)
-            yield _place((0, 0, 0, 0), shape.x2, shape.y2)
+            yield _translate_edges((0, 0, 0, 0), shape.x1, shape.y1)
+            yield _translate_edges((0, 0, 0, 0), shape.x2, shape.y2)
         elif isinstance(shape, Rect):
             # A curtain shrinks while it moves, so each end has its own size.
-            for ends in zip(*map(_ends, (shape.x, shape.y, shape.w, shape.h)), strict=True):
+            for ends in zip(
+                *map(_start_and_end, (shape.x, shape.y, shape.w, shape.h)), strict=True
+            ):
                 x, y, w, h = ends
                 yield x, y, x + w, y + h
         elif isinstance(shape, Label):
             edges = measure_text(shape.text, shape.size, shape.weight, shape.anchor)
-            yield _place(edges, shape.x, shape.y)
-        elif isinstance(shape, Group) and (inside := list(_measure(shape.shapes))):
-            yield _place(enclose(inside), shape.x, shape.y)
+            yield _translate_edges(edges, shape.x, shape.y)
+        elif isinstance(shape, Group) and (child_edges := list(_iterate_edges(shape.shapes))):
+            yield _translate_edges(enclose(child_edges), shape.x, shape.y)
         elif isinstance(shape, Path) and shape.d:
-            yield _place(_measure_path(shape.d), shape.x, shape.y)
+            yield _translate_edges(_measure_path(shape.d), shape.x, shape.y)
         elif isinstance(shape, Circle | Arc | Token | Icon):
-            r = shape.size / 2 if isinstance(shape, Icon) else max(_ends(shape.r))
-            yield _place((-r, -r, r, r), shape.x, shape.y)
+            r = shape.size / 2 if isinstance(shape, Icon) else max(_start_and_end(shape.r))
+            yield _translate_edges((-r, -r, r, r), shape.x, shape.y)
 
 
 @lru_cache(maxsize=4096)
@@ -158,14 +160,14 @@ def _measure_path(d: str) -> Edges:
     return enclose((x, y, x, y) for x, y in path_points(d))
 
 
-def _place(edges: Edges, x: Number, y: Number) -> Edges:
+def _translate_edges(edges: Edges, x: Number, y: Number) -> Edges:
     left, top, right, bottom = edges
     if not isinstance(x, Ramp) and not isinstance(y, Ramp):  # by far the most frequent case
         return left + x, top + y, right + x, bottom + y
-    xs = _ends(x)
-    ys = _ends(y)
+    xs = _start_and_end(x)
+    ys = _start_and_end(y)
     return left + min(xs), top + min(ys), right + max(xs), bottom + max(ys)
 
 
-def _ends(value: Number) -> tuple[float, float]:
+def _start_and_end(value: Number) -> tuple[float, float]:
     return (value.start, value.end) if isinstance(value, Ramp) else (value, value)
