@@ -19,7 +19,7 @@ Left out: the checks that produce the health indicator.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from random import Random
 from typing import NamedTuple
 
@@ -83,10 +83,9 @@ class Engine(NamedTuple):
         """The CPU available to containers. The overcommit adds only whole cores, so small hosts get
         none.
         """
-        return (
-            self.cpu_millicores
-            + self.cpu_millicores // 1_000 * self.overcommit_percent // 100 * 1_000
-        )
+        cores = self.cpu_millicores // 1_000
+        extra_cores = cores * self.overcommit_percent // 100
+        return self.cpu_millicores + extra_cores * 1_000
 
     @property
     def total_memory_bytes(self) -> int:
@@ -149,7 +148,9 @@ def lacks(wanted: Wanted, engine: Engine) -> str:
     if engine.total_cpu_millicores < wanted.cpu_millicores:
         return "cpu"
     cpu, memory = scores(wanted, engine)
-    return "memory" if memory > 100 else "cpu" if cpu > 100 else ""
+    if memory > 100:
+        return "memory"
+    return "cpu" if cpu > 100 else ""
 
 
 def scores(wanted: Wanted, engine: Engine) -> tuple[int, int]:
@@ -158,11 +159,8 @@ def scores(wanted: Wanted, engine: Engine) -> tuple[int, int]:
     """
     cpu = memory = 100
     if wanted.cpu_millicores > 0:
-        cpu = (
-            (engine.used_cpu_millicores + wanted.cpu_millicores)
-            * 100
-            // engine.total_cpu_millicores
-        )
+        used_millicores = engine.used_cpu_millicores + wanted.cpu_millicores
+        cpu = used_millicores * 100 // engine.total_cpu_millicores
     if wanted.memory_bytes > 0:
         memory = (engine.used_memory_bytes + wanted.memory_bytes) * 100 // engine.total_memory_bytes
     return cpu, memory
@@ -193,13 +191,11 @@ def rank(
     if strategy == "random":
         return _shuffled(candidates, rng)
     weighed = weigh(wanted, candidates, health_factor=HEALTH_FACTOR[strategy])
-    order: Callable[[Weighed], tuple[int, int]] = lambda candidate: (  # noqa: E731  # it has a name to be read
-        candidate.weight,
-        len(candidate.engine.containers),
+    weighed.sort(
+        key=lambda candidate: (candidate.weight, len(candidate.engine.containers)),
+        reverse=strategy == "binpack",
     )
-    return [
-        candidate.engine for candidate in sorted(weighed, key=order, reverse=strategy == "binpack")
-    ]
+    return [candidate.engine for candidate in weighed]
 
 
 def _shuffled(candidates: list[Engine], rng: Random | None) -> list[Engine]:
@@ -217,11 +213,9 @@ def _shuffled(candidates: list[Engine], rng: Random | None) -> list[Engine]:
 
 def put(wanted: Wanted, engine: Engine) -> Engine:
     """Return the host with the container and its image added."""
-    images = (
-        engine.images
-        if not wanted.image or wanted.image in engine.images
-        else (*engine.images, wanted.image)
-    )
+    images = engine.images
+    if wanted.image and wanted.image not in images:
+        images = (*images, wanted.image)
     return engine._replace(containers=(*engine.containers, Container(wanted)), images=images)
 
 

@@ -29,8 +29,8 @@ _VALUE = re.compile(r"(?i)[=!/]?~?[a-z0-9:\-_\s.*/()?+\[\]\\^$|]+")
 class Expression(NamedTuple):
     """One expression: a key, an operator, a value, and whether it is soft.
 
-    >>> wish = Expression.parse("storage==~ss*")
-    >>> wish.is_soft, wish.matches(["ssd"]), wish.matches(["disk"]), str(wish)
+    >>> rule = Expression.parse("storage==~ss*")
+    >>> rule.is_soft, rule.matches(["ssd"]), rule.matches(["disk"]), str(rule)
     (True, True, False, 'storage==ss*')
     >>> Expression.parse("node!=/host-[12]/").matches(["host-3"])
     True

@@ -113,10 +113,8 @@ def verdicts(wanted: Wanted, engines: Iterable[Engine]) -> dict[str, str]:
     """
     rejections = {}
     for engine in engines:
-        out = next(
-            (rule.name for rule in FILTERS if not rule.keeps(without_soft(wanted), engine)), ""
-        )
-        rejections[engine.name] = out or lacks(wanted, engine)
+        failures = (rule.name for rule in FILTERS if not rule.keeps(without_soft(wanted), engine))
+        rejections[engine.name] = next(failures, "") or lacks(wanted, engine)
     return rejections
 
 
@@ -171,12 +169,11 @@ def _near(affinity: Expression, engine: Engine) -> Iterator[str]:
 
 def _constraint(wanted: Wanted, engine: Engine) -> bool:
     """Check the constraints. The key `node` means the host's name, every other key a label."""
-    return all(
-        constraint.matches(
-            [engine.name if constraint.key == "node" else engine.labels.get(constraint.key, "")]
-        )
-        for constraint in map(Expression.parse, wanted.constraints)
-    )
+    for constraint in map(Expression.parse, wanted.constraints):
+        value = engine.name if constraint.key == "node" else engine.labels.get(constraint.key, "")
+        if not constraint.matches([value]):
+            return False
+    return True
 
 
 def _whitelist(wanted: Wanted, engine: Engine) -> bool:

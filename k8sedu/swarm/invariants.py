@@ -84,11 +84,9 @@ def reservations_fit(before: Frozen, step: Step) -> str:
         return ""
     machine = step.frame.machines[step.detail.machine]
     over = [name for name, whole in machine.capacity.items() if machine.used.get(name, 0) > whole]
-    return (
-        f"more {' and '.join(over)} is reserved on {step.detail.machine} than it has."
-        if over
-        else ""
-    )
+    if not over:
+        return ""
+    return f"more {' and '.join(over)} is reserved on {step.detail.machine} than it has."
 
 
 # -- swarm mode ------------------------------------------------------------------------------------
@@ -118,6 +116,7 @@ def one_wanted_task_per_slot(_: Frozen, step: Step) -> str:
     wanted: dict[tuple[str, int, str, int], str] = {}
     for task_id, task in step.frame.more.tasks.items():
         if STATES[task.desired] <= STATES["running"]:
+            # A global service has no slot numbers; it has one task per node.
             place = (task.service, task.slot, "" if task.slot else task.node, task.version)
             if place in wanted:
                 return (

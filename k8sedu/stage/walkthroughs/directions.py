@@ -44,7 +44,7 @@ class Note(NamedTuple):
 
     @property
     def address(self) -> str:
-        """What a note shares with the one that it replaces. Each "now" is another moment."""
+        """The key by which a note replaces an earlier one. Each "now" is a different moment."""
         return f"{self.key} {[target.time_us for target in self.targets]}"
 
 
@@ -72,6 +72,7 @@ class Reader:
         pieces = split_names(fill_in(given, values))
         names = []
         while pieces:
+            # Take the longest run of pieces that forms one label, or else a single piece.
             lengths = range(len(pieces), 1, -1)
             length = next((length for length in lengths if self._is_one_label(pieces[:length])), 1)
             names.append(", ".join(pieces[:length]))
@@ -92,7 +93,7 @@ class Reader:
         return any(reads_as(label.text, text) for label in next(iter(self._pictures())).labels)
 
     def list_meanings(self, given: object) -> list[str]:
-        """Return the names in a text. "n1, n2" means two servers, and a label that reads so."""
+        """Return the names in a text. "n1, n2" means two servers, and any label with this text."""
         names = self.split(given)
         joined = ", ".join(names)
         has_labels = not all(is_part(name, self._parts) for name in names)
@@ -135,7 +136,8 @@ class Reader:
         owner = picture.look_up(text.rpartition("@")[2].strip()) if "@" in text else None
         if owner and owner.is_thing:
             texts = (mark.text.en for mark in picture.list_belongings(owner) if mark.text)
-            return f"; {owner.text} has {', '.join(list(dict.fromkeys(texts))[:MOST_LISTED])}"
+            distinct_texts = list(dict.fromkeys(texts))
+            return f"; {owner.text} has {', '.join(distinct_texts[:MOST_LISTED])}"
         drawn = self._parts.find_drawn(picture.scene.shapes) - {TITLE, CAPTION}
         language = "en" if text.isascii() else "zh"
         known = [part for part in self._parts.names if part in drawn]
@@ -171,6 +173,7 @@ class Reader:
             yield self._aim(Note(key, words, (), is_kept=sentence.keep))
 
     def _aim(self, note: Note) -> Note:
+        """Return a note with the targets and the kind that its key describes."""
         ends = ARROW.split(note.key)
         if len(ends) > 1 and not self.look_up(note.key):
             targets = tuple(map(self._read_target, ends))
@@ -196,6 +199,7 @@ class Reader:
                 )
 
     def _read_target(self, text: str) -> Target:
+        """Parse `name`, `1.5s`, `now` or `name@1.5s`. A label may look like a time, too."""
         row, _, moment = (piece.strip() for piece in text.rpartition("@"))
         if moment == NOW or TIME.fullmatch(moment):
             axis = next(iter(self._pictures())).scene.axis

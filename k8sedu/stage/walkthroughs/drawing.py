@@ -51,7 +51,7 @@ class Drawing:
         self._mask: Callable[[frozenset[str]], Mask] = cache(partial(Mask, film.parts))
         self.draw_frame = cache(self._draw_frame)
         self.count_names = cache(self._count_names)
-        self._masked = cache(self._mask_step)
+        self._mask_step_cached = cache(self._mask_step)
 
     def find_sentence(self, number: int) -> int:
         """Return the number of the sentence's shot to which a shot leads."""
@@ -88,11 +88,13 @@ class Drawing:
         )
 
     def _find_neighbors(self, number: int) -> Neighbors:
-        """Consult the sentences that share a note with this one."""
+        """Collect the placements and the arrows of sentences that share a note with this one."""
         notes = self._shots[number].notes
         earlier = Placements()
         arrows: dict[str, Note] = {}
-        for other in self._sentences if notes else ():
+        if not notes:
+            return Neighbors(earlier, [])
+        for other in self._sentences:
             others = self._shots[other].notes
             if not any(note in others for note in notes):
                 continue
@@ -152,7 +154,7 @@ class Drawing:
 
     def _draw_parts(self, shot: Shot) -> Scene:
         frames = self._stage(shot.visible)
-        scene = self._masked(shot.visible, shot.place.frame)
+        scene = self._mask_step_cached(shot.visible, shot.place.frame)
         if not shot.is_sentence or self._parts.fleeting not in shot.visible:
             return scene
         trails = draw_current_trails(scene, shot.place.time_us)

@@ -76,10 +76,11 @@ def walk_through(
         _report_empty_parts(shots[number], frame.scene, film.parts)
         return frame
 
+    phone_frames = film.phone and FramesOnDemand(times_us, phone.draw_frame)
     document = Document(
         title=title or film.title,
         frames=FramesOnDemand(times_us, draw_page),
-        phone=film.phone and FramesOnDemand(times_us, phone.draw_frame),
+        phone=phone_frames,
         is_walkthrough=True,
         legend=film.legend,
         source=film.source,

@@ -33,7 +33,7 @@ def choose_period(
 
 
 def _choose_start(film: Document, first: Place, last_us: int) -> int:
-    """Begin with the animation, or after a long wait where its own axis begins by then."""
+    """Return the animation's start or, for a late first sentence, the start of its frame's axis."""
     start_us = film.time_of(0)
     if first.time_us - start_us <= RUN_ON * (last_us - start_us):
         return start_us

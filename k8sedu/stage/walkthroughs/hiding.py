@@ -29,7 +29,7 @@ def hide_names(scene: Scene, names: Sequence[Name], parts: Parts, time_us: int) 
         hidden |= collect_ids(_list_belongings(picture, label, hidden))
     for thing in (thing for name in names for thing in picture.find_things(name)):
         owned = filter(compile_pattern(thing.ids).match, (shape.id for shape in shapes))
-        # A thing keeps the time axis bright, but shares it with all others.
+        # A thing's pattern includes the time axis, for highlighting, but others still need it.
         hidden.update(own for own in owned if not own.startswith("axis/"))
 
     def keep(shape: Shape) -> Shape | None:
@@ -45,7 +45,9 @@ def hide_names(scene: Scene, names: Sequence[Name], parts: Parts, time_us: int) 
 
 
 def _has_name(shape: Shape, name: Name, time_us: int) -> bool:
-    """This includes labels that only appear while the frame plays, and messages to a thing."""
+    """Return whether a name hides a shape. This includes labels that appear only while the frame
+    plays, and messages to a thing.
+    """
     if name.is_thing and isinstance(shape, Token | Line | Path):
         return mentions(shape.label, name.text)
     if not isinstance(shape, Label):
@@ -59,13 +61,15 @@ def _has_name(shape: Shape, name: Name, time_us: int) -> bool:
 
 
 def _list_belongings(picture: Picture, label: Footprint, hidden: set[str]) -> Iterator[Footprint]:
-    """A box leaves with its name or with its last text, and so do the lines that lead to it."""
+    """Yield the shapes to hide with a label. A box is hidden with its last text or with its title;
+    in the second case, so are the lines that lead to it.
+    """
     yield from picture.list_companions(label)
     box = picture.find_box(label)
     if box is None:
         return
     contents = picture.list_contents(box)
-    # A view's "title" is a heading, which can leave alone.
+    # An id that ends in "/title" marks a heading, which can be hidden without its box.
     is_title = picture.is_title(label, box) and not label.shape.id.endswith("/title")
     if is_title or collect_ids(mark for mark in contents if mark.text) <= hidden:
         yield from contents
@@ -75,7 +79,7 @@ def _list_belongings(picture: Picture, label: Footprint, hidden: set[str]) -> It
 
 @lru_cache(maxsize=1024)
 def _hide_facts(row: StateRow, names: tuple[Name, ...]) -> StateRow | None:
-    """A fact that repeats a hidden label could give an answer away."""
+    """Remove the facts that repeat a hidden label, because they could give an answer away."""
     own = [name for name in names if not name.neighbor or mentions(row.text, name.neighbor)]
     if _repeats(row.subject, own):
         return None

@@ -24,7 +24,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Rect
 
 TALLEST_BOX = 96
-"""A taller shape is an area with labels on it, and only the box of its title."""
+"""A taller shape counts as a label's box only if the label is its title."""
 LINE_GAP = 6
 """A line that ends this near to a box leads to it."""
 WIDEST_LINE_SPACING = 1.6
@@ -98,6 +98,7 @@ def reads_as(text: str | Words | None, name: str) -> bool:
 
 
 def _abbreviates(label: Footprint, name: str) -> bool:
+    """Return whether a label such as "web…5lptw" could be a shortened form of a name."""
     if label.shape.label:
         return False  # the tooltip has the whole name, so there is nothing to guess
     for wording in label.text or ():
@@ -108,7 +109,7 @@ def _abbreviates(label: Footprint, name: str) -> bool:
 
 
 def _omits_noun(label: Footprint, name: str) -> bool:
-    """Where "term 3" has room only for its number, its id still has both words."""
+    """Return whether a label shows only the number of a name such as "term 3", going by its id."""
     noun, _, number = name.partition(" ")
     return label.shape.id == f"{noun}/{number}" and reads_as(label.text, number)
 
@@ -161,7 +162,7 @@ class Picture:
         )
 
     def single_out(self, name: Name, neighbor: Name) -> Name | None:
-        """Of several labels with a name, return a neighbor's own, or else the nearest."""
+        """Of several labels with a name, choose the one that belongs to a neighbor or is nearest."""
         marks = self.find(name)
         references = self.find(neighbor)
         if not marks or not references:
@@ -195,7 +196,7 @@ class Picture:
             if mark is not label and any(reads_as(mark.text, thing.name) for thing in self.things)
         ]
         nearest = min([*references, *names], key=lambda mark: measure_gap(mark.box, label.box))
-        # What stands above the first row of a table is the heading of a column.
+        # A label above the first row of a table is a column heading, and not part of that row.
         heads_row = any(mark.box.x == nearest.box.x for mark in names if mark is not nearest)
         return nearest in references and not (heads_row and label.box.y < nearest.box.y)
 
@@ -270,15 +271,17 @@ class Picture:
         )
 
     def _find_partly(self, text: str) -> list[Footprint]:
-        return (
-            [label for label in self.labels if mentions(label.text, text)]
-            or list(self._find_wrapped(text))
-            or [label for label in self.labels if _abbreviates(label, text)]
-            or [mark for mark in self.marks if mentions(mark.shape.label, text)]
-        )
+        """Return the labels that match a text in part, trying the strictest match first."""
+        if containing := [label for label in self.labels if mentions(label.text, text)]:
+            return containing
+        if wrapped := list(self._find_wrapped(text)):
+            return wrapped
+        if shortened := [label for label in self.labels if _abbreviates(label, text)]:
+            return shortened
+        return [mark for mark in self.marks if mentions(mark.shape.label, text)]  # by tooltip
 
     def _find_wrapped(self, text: str) -> Iterator[Footprint]:
-        """Yield the lines of a text that has several, which differ in the end of their ids."""
+        """Yield the lines of a wrapped text. Their ids differ only in the last part."""
         paragraphs: dict[str, list[Footprint]] = {}
         for label in self.labels:
             paragraphs.setdefault(label.shape.id.rpartition("/")[0], []).append(label)
@@ -293,16 +296,18 @@ class Picture:
         if not isinstance(label.shape, Label):
             return None
         center = Box(*find_center(label.box), 0, 0)
-        boxes = [
-            mark
-            for mark in (*self.marks, *self.card_marks)
-            if isinstance(mark.shape, Rect | Circle)
-            and (mark.shape.fill or mark.shape.stroke)
-            and label.box.h <= mark.box.h
-            and holds(mark.box, center)
-            and holds(grow(mark.box, OVERHANG), label.box)
-            and (mark.box.h <= TALLEST_BOX or self.is_title(label, mark))
-        ]
+        boxes: list[Footprint] = []
+        for mark in (*self.marks, *self.card_marks):
+            shape = mark.shape
+            if not isinstance(shape, Rect | Circle) or not (shape.fill or shape.stroke):
+                continue
+            surrounds_label = (
+                label.box.h <= mark.box.h
+                and holds(mark.box, center)
+                and holds(grow(mark.box, OVERHANG), label.box)
+            )
+            if surrounds_label and (mark.box.h <= TALLEST_BOX or self.is_title(label, mark)):
+                boxes.append(mark)
         return min(boxes, key=lambda mark: mark.box.w * mark.box.h, default=None)
 
     def is_title(self, label: Footprint, box: Footprint) -> bool:
@@ -352,13 +357,8 @@ class Picture:
 
     def list_companions(self, label: Footprint) -> list[Footprint]:
         """Return a label with its icon, its arrow, and the shapes of which it is the only text."""
-        icons = [
-            mark
-            for mark in self.marks
-            if isinstance(mark.shape, Icon)
-            and abs(mark.box.level - label.box.level) < label.box.h / 2
-            and measure_gap(mark.box, label.box) < ICON_GAP
-        ]
+        all_icons = (mark for mark in self.marks if isinstance(mark.shape, Icon))
+        icons = [icon for icon in all_icons if _is_beside(icon.box, label.box)]
         family = []
         if caption := CAPTION_ID.fullmatch(label.shape.id):
             stem = compile_pattern(re.escape(caption[1]))
@@ -369,6 +369,11 @@ class Picture:
         for line in (mark for mark in self.marks if mark.segments and mark.shape.id in stems):
             family += self._list_with_labels(line)
         return [label, *icons, *family]
+
+
+def _is_beside(icon: Box, label: Box) -> bool:
+    is_on_same_line = abs(icon.level - label.level) < label.h / 2
+    return is_on_same_line and measure_gap(icon, label) < ICON_GAP
 
 
 def collect_ids(marks: Iterable[Footprint]) -> set[str]:

@@ -109,8 +109,16 @@ def _name_target(target: Target) -> Words:
 
 
 def make_note_id(note: Note) -> str:
-    """A note that stays keeps its id, and a new one does not fly in from an old one's place."""
+    """Return an id that only the same note has, so that a new note does not glide in."""
     return f"pen/{crc32(note.address.encode()):x}"
+
+
+class _TextLayout(NamedTuple):
+    """One way to wrap and place the text of a note. The cheapest one sorts first."""
+
+    price: float
+    box: Box
+    lines: list[Words]
 
 
 class _Pen:
@@ -148,7 +156,7 @@ class _Pen:
         return anchors
 
     def leave_room(self, notes: Iterable[Note]) -> None:
-        """Keep the ways of arrows free without drawing them."""
+        """Reserve the routes of arrows without drawing them."""
         count = len(self.shapes)
         for note in notes:
             self.mark_targets(note)
@@ -232,7 +240,7 @@ class _Pen:
         return Anchor(bracket, is_moment=True)
 
     def _draw_bracket(self, own: str, note: Note, anchors: list[Anchor]) -> list[Anchor]:
-        """Frame all targets together, or each alone if a stranger stands between them."""
+        """Frame all targets together, or each alone if a similar label lies between them."""
         together = enclose(anchor.box for anchor in anchors)
         centers = (find_center(stranger.box) for stranger in self._list_strangers(note))
         strangers = [
@@ -250,7 +258,7 @@ class _Pen:
         return [Anchor(frame) for frame in frames]
 
     def _fit_frame(self, box: Box) -> Box:
-        """Take in the short labels that a frame would cut, such as a server's role."""
+        """Return a frame that includes the short labels it would cut, such as a server's role."""
         frame = grow(box, BRACKET_GAP)
         reach = grow(frame, 2 * self._size)
         near = frame._replace(y=frame.y - BRACKET_GAP, h=frame.h + 2 * BRACKET_GAP)
@@ -283,9 +291,8 @@ class _Pen:
             )
         pieces = self.room.cut_line(route.points)
         stride = 1 if route.is_detour else STRIDE
-        self._draw_pieces(
-            f"{own}/arrow", [[*piece[:-1:stride], piece[-1]] for piece in pieces], width=2
-        )
+        thinned_pieces = [[*piece[:-1:stride], piece[-1]] for piece in pieces]
+        self._draw_pieces(f"{own}/arrow", thinned_pieces, width=2)
         *_, before, last = pieces[-1]
         self._add(
             Line(f"{own}/head", *before, *last, stroke="ink", width=2, arrow=True, layer=LAYER)
@@ -331,10 +338,10 @@ class _Pen:
         earlier = self._earlier.texts.get((text, target))
         if earlier and self.room.can_write(earlier[0]):
             return earlier
-        layouts: list[tuple[float, Box, list[Words]]] = []
+        layouts: list[_TextLayout] = []
         for count in range(1, MOST_LINES + 1):
             extra = (count - 1) * PRICE_OF_LINE
-            if layouts and (min(layouts)[0] <= extra or widest(text) < count * SHORTEST_LINE):
+            if layouts and (min(layouts).price <= extra or widest(text) < count * SHORTEST_LINE):
                 break
             pairs = zip_longest(
                 _break_lines(text.en, count), _break_lines(text.zh, count), fillvalue=""
@@ -343,8 +350,9 @@ class _Pen:
             width = max(widest(line, self._size, weight=WEIGHT) for line in lines) + 2 * PADDING
             height = len(lines) * self._size * LINE_HEIGHT + PADDING
             price, box = self.room.find_place(target, width, height, is_moment=is_moment)
-            layouts.append((price + extra, box, lines))
-        return min(layouts)[1:]
+            layouts.append(_TextLayout(price + extra, box, lines))
+        best = min(layouts)
+        return best.box, best.lines
 
     def draw_stems(self, note: Note, anchors: Sequence[Anchor], place: Box) -> None:
         """Join the text of a note to what it is about."""
@@ -377,7 +385,8 @@ class _Pen:
 def _classify_id(shape_id: str) -> tuple[str, int, str]:
     """Return what `node/n1/name` has in common with `node/n2/name`."""
     words = shape_id.partition("#")[0].split("/")
-    return words[0], len(words), words[-1] if len(words) > 2 and words[-1].isalpha() else ""
+    suffix = words[-1] if len(words) > 2 and words[-1].isalpha() else ""
+    return words[0], len(words), suffix
 
 
 def _break_lines(text: str, count: int) -> list[str]:

@@ -141,7 +141,7 @@ def _appears_since(shape: Shape, time_us: int) -> bool:
 
 
 def _is_about(label: Footprint, cue: Cue) -> bool:
-    """The label of an earlier write to the same key does not count."""
+    """Return whether a label describes a cue, and not an earlier write to the same key."""
     if not label.text or label.shape.id.startswith("axis/"):
         return False
     if isinstance(label.shape.opacity, Ramp) and not _appears_since(label.shape, cue.time_us):

@@ -1,4 +1,4 @@
-"""Find the frame at which each sentence of a walkthrough stands."""
+"""Find the frame to which each sentence of a walkthrough belongs."""
 
 from __future__ import annotations
 
@@ -118,15 +118,16 @@ class Playhead:
                 continue
             if step.actor in names or self._find_repeats(step)[0] is step:
                 return self._enter_step(step)
+        if steps:
+            return None
         # A picture can have steps of its own, such as the stages of one scheduling cycle.
-        for number in () if steps else self._frames_ahead():
+        for number in self._frames_ahead():
             frame = self._film.frames[number]
-            is_meant = frame.kind == kind and {frame.actor, write_value(frame.actor)} >= {*names}
+            is_meant = frame.kind == kind and set(names) <= {frame.actor, write_value(frame.actor)}
             if is_meant and frame.time_us >= self.place.time_us:
                 self._used_frame = number
-                return Place(
-                    number, frame.time_us, self._read_cycle(frame) | {"actor": frame.actor}
-                )
+                facts = self._read_cycle(frame) | {"actor": frame.actor}
+                return Place(number, frame.time_us, facts)
         return None
 
     def _find_related(self, verb: str, *names: str) -> Place | None:
@@ -188,11 +189,8 @@ class Playhead:
         if not choices:
             choices = get_close_matches(text, known, MOST_LISTED, cutoff=0)
             guess = did_you_mean("_".join(text.split()), kinds) or did_you_mean(text, texts)
-        further = (
-            " further"
-            if any(step.kind == kind for step in self._steps[: self._used_step + 1])
-            else ""
-        )
+        past_steps = self._steps[: self._used_step + 1]
+        further = " further" if any(step.kind == kind for step in past_steps) else ""
         return (
             f"no{further} step {short(text)} happens after"
             f" {with_unit(self.place.time_us)}, expected a time or one of"
@@ -212,7 +210,7 @@ class Playhead:
         return Place(self._used_frame, time_us, {"actor": step.actor, **facts}, cue)
 
     def _skip_to_effect(self, step: Step, soon: range) -> Step:
-        """A picture may leave out a decision, and show only how it is carried out."""
+        """Return the step that carries out a decision, if the picture shows only that one."""
         if self._is_effect is None:
             return step
         for later in self._steps[step.index + 1 :]:

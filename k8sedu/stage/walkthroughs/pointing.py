@@ -63,19 +63,20 @@ def point_ahead(scene: Scene, shot: Shot, parts: Parts, goal: Scene) -> Scene:
     if not shot.notes:
         return scene
     kept = tuple(f"{make_note_id(note)}/" for note in shot.notes)
+    note_shapes = [shape for shape in goal.shapes if shape.id.startswith(kept)]
+    rows = scene.description or _list_labels(picture)
     return replace(
         scene,
-        shapes=(*scene.shapes, *(shape for shape in goal.shapes if shape.id.startswith(kept))),
+        shapes=(*scene.shapes, *note_shapes),
         viewport=goal.viewport,
-        description=(
-            *(scene.description or _list_labels(picture)),
-            *map(describe_note, shot.notes),
-        ),
+        description=(*rows, *map(describe_note, shot.notes)),
     )
 
 
 def _list_labels(picture: Picture) -> list[StateRow]:
-    """A picture without a description is read by its labels, until it gets a first row."""
+    """Return the labels as a row. A screen reader gets them only while there is no description, so
+    a description that gains its first row must repeat them.
+    """
     facts = tuple(Fact(label.text) for label in picture.labels if label.text)
     return [StateRow(Words("Labels", "图中文字"), facts)] if facts else []
 

@@ -68,13 +68,16 @@ class _Cells:
         return sum((self._rows[row] & columns).bit_count() for row in rows)
 
     def __contains__(self, point: Point) -> bool:
-        return bool(self._rows[int(point[1] // CELL)] >> self._find_column(point[0]) & 1)
+        x, y = point
+        row_bits = self._rows[int(y // CELL)]
+        return bool((row_bits >> self._find_column(x)) & 1)
 
     def _locate(self, box: Box) -> tuple[range, int]:
+        """Return the rows that a box covers, and its columns as a bit mask."""
         rows = range(int(box.y // CELL), int((box.y + box.h) // CELL) + 1)
-        return rows, (2 << self._find_column(box.x + max(box.w, 0))) - (
-            1 << self._find_column(box.x)
-        )
+        first_column = self._find_column(box.x)
+        last_column = self._find_column(box.x + max(box.w, 0))
+        return rows, (1 << (last_column + 1)) - (1 << first_column)
 
     @staticmethod
     def _find_column(x: float) -> int:
@@ -82,7 +85,7 @@ class _Cells:
 
 
 class Room:
-    """What is taken in a picture."""
+    """The occupied areas of a picture."""
 
     def __init__(self, view: Box, paper: Box) -> None:
         """The `view` can widen to the size of the `paper` before the picture shrinks."""
@@ -132,7 +135,7 @@ class Room:
         return not self._texts.count(grow(box, CLEARANCE)) and not self._arrows.count(box)
 
     def reserve(self, box: Box) -> None:
-        """Take the place of a note."""
+        """Mark the place of a note as occupied."""
         self._texts.add(box)
         self.include(box)
 
@@ -189,7 +192,7 @@ class Room:
         return [card for card in self._cards if not any(overlap(card, box) for box in targets)]
 
     def price_trespass(self, points: Sequence[Point], ends: Sequence[Box]) -> float:
-        """Return the price of an arrow's way through boxes that it has nothing to do with."""
+        """Return the price of an arrow's route through unrelated boxes."""
         cards = self._list_other_cards(ends)
         inside = (holds(card, Box(*point, 0, 0)) for card in cards for point in points)
         return sum(inside) * PRICE_OF_CROSSED_CELL
@@ -225,6 +228,7 @@ class Room:
 
 
 def _surround(target: Box, width: float, height: float, shift: float) -> Iterator[Box]:
+    """Yield a box above, to the right of, to the left of and below a target."""
     x = target.middle - width / 2 + shift * (target.w + width) / 2
     y = target.level - height / 2 + shift * (target.h + height) / 2
     yield Box(x, target.y - height, width, height)
@@ -252,6 +256,7 @@ def sample_line(start: Point, end: Point, bend: float = 0) -> list[Point]:
     points = []
     for number in range(count + 1):
         share = number / count
+        # A parabola that is 0 at both ends and `bend` in the middle.
         aside = 4 * share * (1 - share) * bend / length
         points.append((start[0] + share * dx + aside * dy, start[1] + share * dy - aside * dx))
     return points

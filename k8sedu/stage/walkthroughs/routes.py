@@ -1,4 +1,4 @@
-"""Find the way of an arrow between two things in a finished picture."""
+"""Find the route of an arrow between two things in a finished picture."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class Anchor(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A possible way of an arrow."""
+    """A possible route of an arrow."""
 
     price: float
     points: list[Point]
@@ -46,7 +46,7 @@ class Route(NamedTuple):
 
 
 def find_route(room: Room, start: Anchor, end: Anchor, *, has_opposite: bool) -> Route | None:
-    """Return the cheapest way, or None if the ends lie on each other."""
+    """Return the cheapest route, or None if the ends overlap."""
     centers = find_center(start.box), find_center(end.box)
     if has_opposite:
         centers = _keep_left(start.box, centers), _keep_left(end.box, centers)
@@ -60,6 +60,7 @@ def find_route(room: Room, start: Anchor, end: Anchor, *, has_opposite: bool) ->
 
 
 def _keep_left(box: Box, line: Segment) -> Point:
+    """Return a box's center, shifted to the left of a line so that opposite arrows stay apart."""
     (x1, y1), (x2, y2) = line
     share = min(LANE, box.w / 2, box.h / 2) / max(math.dist(*line), 1)
     return box.middle + share * (y2 - y1), box.level - share * (x2 - x1)

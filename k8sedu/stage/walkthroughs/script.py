@@ -65,7 +65,7 @@ class Script:
         return sorted(lines, key=lambda line: line.time_us or 0)
 
     def find_lines(self, given: str) -> list[int]:
-        """Return the numbers of the lines that read like a text, or else of those that begin so."""
+        """Return the numbers of the lines that begin with a text, exact matches first."""
         spellings = self._list_spellings(given)
         numbers = [
             number
@@ -107,7 +107,9 @@ class Script:
         later = steps[bisect_left(steps, line.time_us or 0, key=attrgetter("time_us")) :]
         if quoting := list(_find_quoting(later, line)):
             beginnings = [step for step in quoting if step.kind == quoting[0].kind]
-            return beginnings[min(self.lines[:number].count(line), len(beginnings) - 1)]
+            # The nth of several equal lines belongs to the nth such step.
+            repetition = self.lines[:number].count(line)
+            return beginnings[min(repetition, len(beginnings) - 1)]
         if line.time_us is None:
             return self._turns[number]
         return max(
@@ -118,21 +120,19 @@ class Script:
 
     @cached_property
     def _turns(self) -> list[Step | None]:
-        """The steps of lines that have no time, and begin with who acts or with what happens."""
+        """The step of each line without a time. Such a line begins with an actor or a kind."""
         first_words = [line.text.split()[0] for line in self.lines]
+
+        def first_word_of(step: Step) -> str:
+            return step.kind if step.kind in first_words else step.actor
+
         turns = []
         start = 0
         for word in first_words:
             # A watcher gets an event without having asked for it.
             steps = (step for step in self._run.steps[start:] if "event" not in step.detail)
-            turn = next(
-                (
-                    step
-                    for step in steps
-                    if word == (step.kind if step.kind in first_words else step.actor)
-                ),
-                None,
-            )
+            matches = (step for step in steps if word == first_word_of(step))
+            turn = next(matches, None)
             turns.append(turn)
             if turn:
                 start = turn.index + 1
@@ -161,7 +161,9 @@ def make_cue(text: str, time_us: int) -> Cue:
     >>> make_cue("pause c1", 5)
     Cue(time_us=5, text='pause c1', subject='c1')
     """
-    return Cue(time_us, text, text.split()[:2][-1])
+    tokens = text.split()
+    subject = tokens[1] if len(tokens) > 1 else tokens[0]
+    return Cue(time_us, text, subject)
 
 
 def list_names(step: Step) -> set[str]:
@@ -206,6 +208,5 @@ def _find_quoting(steps: Sequence[Step], line: ScriptLine) -> Iterator[Step]:
 
 
 def _count_shared_words(step: Step, line: ScriptLine) -> int:
-    return len(
-        {step.kind, *step.kind.split("_"), *list_names(step)}.intersection(line.text.split())
-    )
+    step_words = {step.kind, *step.kind.split("_"), *list_names(step)}
+    return len(step_words.intersection(line.text.split()))

@@ -14,7 +14,7 @@ from k8sedu.trace import Step
 from k8sedu.trace.frozen import short
 
 PLACEHOLDER = re.compile(r"\{(\{[A-Za-z_]\w*\})\}|\{([A-Za-z_]\w*)\}")
-"""`{name}`, or `{{name}}` for these very letters. All other braces are text."""
+"""Matches `{name}`, or `{{name}}` for a literal `{name}`. All other braces are text."""
 
 
 class WalkthroughError(K8sEduError, ValueError):

@@ -44,7 +44,7 @@ class Shot(NamedTuple):
     hidden: tuple[Name, ...] = ()
     notes: tuple[Note, ...] = ()
     next_us: int | None = None
-    """The next later moment at which a sentence stands."""
+    """The time of the next sentence at a later moment."""
 
     @property
     def names(self) -> list[Name]:
@@ -91,7 +91,7 @@ def _blame_sentence(number: int) -> Iterator[None]:
 
 
 def _opening_parts(parts: Parts, sentences: Sequence[Say]) -> frozenset[str]:
-    """Unless the first sentence chooses, begin with all that no later sentence introduces."""
+    """Return the parts that no sentence introduces, or none if the first sentence names parts."""
     if any(is_part(name, parts) for name in split_names(sentences[0].show)):
         return frozenset()
     introduced: set[str] = set()
@@ -115,8 +115,8 @@ class _Planner:
         self._visible = opening
         self._dismissed: frozenset[str] = frozenset()
         self._hidden: tuple[Name, ...] = ()
-        self._kept: list[Note] = []
-        self._recall_picture = cache(self._draw_picture)
+        self._kept_notes: list[Note] = []
+        self._draw_picture_cached = cache(self._draw_picture)
 
     def add_sentence(self, sentence: Say) -> None:
         number = len(self.shots)
@@ -130,16 +130,16 @@ class _Planner:
         for text in removed:
             if not is_part(text, self._parts):
                 self._hide_label(text, anywhere, place)
+        caption = write_words(sentence.text, place.values, limits.SENTENCE_LENGTH, "its length")
+        later_times_us = (later.time_us for later in self._places if later.time_us > place.time_us)
         shot = Shot(
             place,
-            write_words(sentence.text, place.values, limits.SENTENCE_LENGTH, "its length"),
+            caption,
             self._visible,
             added=tuple(shown),
             answer=sentence.answer,
             hidden=self._hidden,
-            next_us=next(
-                (later.time_us for later in self._places if later.time_us > place.time_us), None
-            ),
+            next_us=next(later_times_us, None),
         )
         try:
             self.shots.append(self._add_pointers(shot, sentence))
@@ -150,7 +150,7 @@ class _Planner:
             raise MissingNameError(error.name, self._advise(needed, removed)) from None
 
     def _advise(self, needed: str, removed: list[str]) -> str:
-        """Showing a part is of no use while the sentence hides what it is drawn on."""
+        """Advise showing a part, unless the sentence hides another part that it is drawn on."""
         for part in (name for name in split_names(needed) if name in self._parts.names):
             parts = self._parts.detach(self._visible | {part}, self._dismissed)
             if grounds := sorted(parts.choose(show=part).intersection(removed) - {part}):
@@ -166,7 +166,7 @@ class _Planner:
         if ALL in removed:
             self._dismissed = leaving
             self._visible = parts.detach(new, leaving).choose(show=new)
-            self._kept = []
+            self._kept_notes = []
         else:
             self._dismissed = (self._dismissed - self._visible - new) | leaving
             wanted = self._visible | new
@@ -175,15 +175,16 @@ class _Planner:
     def _remove_notes(self, given: object, reader: Reader) -> list[str]:
         """Remove the kept notes that a `hide` names, and return its other names."""
         is_one_note = isinstance(given, str) and any(
-            reads_as(note.text, given) for note in self._kept
+            reads_as(note.text, given) for note in self._kept_notes
         )
         earlier = [note for shot in self.shots for note in shot.notes]
         others = []
-        for text in [str(given)] if is_one_note else reader.list_meanings(given):
-            named = [note for note in self._kept if reads_as(note.text, text)]
+        texts = [str(given)] if is_one_note else reader.list_meanings(given)
+        for text in texts:
+            named = [note for note in self._kept_notes if reads_as(note.text, text)]
             if not named and not is_part(text, self._parts) and not reader.look_up(text):
                 named = [note for note in earlier if mentions(note.text, text)]
-            self._kept = [note for note in self._kept if note not in named]
+            self._kept_notes = [note for note in self._kept_notes if note not in named]
             if not named:
                 others.append(text)
         return others
@@ -208,8 +209,10 @@ class _Planner:
         if not any(picture.find(name) for picture in self._list_pictures(len(self.shots))):
             needed = self._find_needed(text, len(self.shots))
             raise MissingNameError(text, f"; add show={needed!r}" if needed else "")
-        # Like a part, a label waits for the first sentence that introduces it.
-        if not any(text in (*shot.added, *(own.text for own in shot.names)) for shot in self.shots):
+        # Like a part, a label stays hidden until the first sentence that introduces it.
+        was_added = any(text in shot.added for shot in self.shots)
+        was_target = any(text == target.text for shot in self.shots for target in shot.names)
+        if not was_added and not was_target:
             self.shots = [shot._replace(hidden=(*shot.hidden, name)) for shot in self.shots]
 
     def _hide_label(self, text: str, reader: Reader, place: Place) -> None:
@@ -224,13 +227,13 @@ class _Planner:
         new = list(reader.read_notes(sentence))
         notes = [
             note
-            for note in self._kept
+            for note in self._kept_notes
             if not any(note.address == other.address for other in new)
             and any(_has_targets(picture, note) for picture in pictures())
         ]
         notes += new
         limits.NOTES.check("the number of its notes", len(notes))
-        self._kept = [note for note in notes if note.is_kept]
+        self._kept_notes = [note for note in notes if note.is_kept]
         focus = reader.list_meanings(sentence.focus)
         return shot._replace(
             focus=tuple(focus),
@@ -261,7 +264,7 @@ class _Planner:
             return "" if text in self._visible else text
         if any(reads_as(name.text, text) for name in self._hidden):
             return text
-        whole = self._recall_picture(number, PAGE, self._parts.choose(), ())
+        whole = self._draw_picture_cached(number, PAGE, self._parts.choose(), ())
         name = Reader(lambda: [whole], self._parts, self._places[number]).look_up(text)
         labels = whole.find(name) if name else []
         owners = self._parts.owners(labels[0].shape.id) if labels else frozenset()
@@ -269,16 +272,16 @@ class _Planner:
 
     def _list_pictures(self, number: int) -> Iterator[Picture]:
         for form in (PAGE, FULL_SLIDE, PHONE):
-            yield self._recall_picture(number, form, self._visible, self._hidden)
+            yield self._draw_picture_cached(number, form, self._visible, self._hidden)
 
     def _list_all_pictures(self, number: int) -> Iterator[Picture]:
         """A sentence can also hide what the one before has shown, or what is still to come."""
         for form in (PAGE, FULL_SLIDE, PHONE):
-            yield self._recall_picture(number, form, self._visible, ())
+            yield self._draw_picture_cached(number, form, self._visible, ())
         if self.shots:
-            yield self._recall_picture(number - 1, PAGE, self.shots[-1].visible, ())
+            yield self._draw_picture_cached(number - 1, PAGE, self.shots[-1].visible, ())
         for later in range(number, len(self._places)):
-            yield self._recall_picture(later, PAGE, self._parts.choose(), ())
+            yield self._draw_picture_cached(later, PAGE, self._parts.choose(), ())
 
     def _draw_picture(
         self, number: int, form: Form, visible: frozenset[str], hidden: tuple[Name, ...]
@@ -303,7 +306,8 @@ def _plan_way(film: Document, before: Shot, after: Shot) -> Iterator[Shot]:
     if places and places[-1].time_us == after.place.time_us:
         places.pop()  # this is the sentence's own frame
     if film.pace == "step":
-        places = places[:: len(places) // MOST_ON_THE_WAY + 1]
+        stride = len(places) // MOST_ON_THE_WAY + 1
+        places = places[::stride]
     elif before.place.time_us < after.place.time_us:
         places.insert(0, before.place)  # the focus ends when time moves on
     highlighted = after.highlighted if focus else ()

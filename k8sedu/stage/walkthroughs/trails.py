@@ -21,7 +21,7 @@ Flight: TypeAlias = tuple[Token, Ramp, Ramp]
 
 
 def draw_current_trails(scene: Scene, time_us: int) -> list[Shape]:
-    """Draw the ways of the messages in flight, unless they would hide the picture."""
+    """Draw the paths of the messages in flight, unless they would hide the picture."""
     flights = [
         (token, x, y)
         for token, x, y in _find_flights(scene)
@@ -31,13 +31,13 @@ def draw_current_trails(scene: Scene, time_us: int) -> list[Shape]:
 
 
 def draw_last_trails(frames: Sequence[Frame], step: int) -> list[Shape]:
-    """Draw the ways of the messages that were sent last, up to a frame."""
+    """Draw the paths of the messages that were sent last, up to a frame."""
     for number in range(step, max(step - LOOK_BACK, -1), -1):
         frame = frames[number]
-        if sent := [
-            each for each in _find_flights(frame.scene) if each[1].start_us == frame.time_us
-        ]:
-            return _draw_trails(sent)
+        flights = _find_flights(frame.scene)
+        just_sent = [(token, x, y) for token, x, y in flights if x.start_us == frame.time_us]
+        if just_sent:
+            return _draw_trails(just_sent)
     return []
 
 

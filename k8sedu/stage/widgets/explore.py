@@ -107,7 +107,7 @@ class Explorer(Player):
     card = traitlets.Dict().tag(sync=True)
     """The task or question beside the picture; see `k8sedu.course.steps.beside`."""
     on_card: Callable[[dict[str, Any]], None] | None = None
-    """The function that hears what the reader does on the card."""
+    """The callback for the reader's actions on the card."""
     occasional: tuple[str, ...] = ()
     """The ids of controls that the lab offers only while they apply."""
     picture_arguments: tuple[str, ...] = ()
@@ -418,12 +418,14 @@ class Explorer(Player):
 
     def _signature(self) -> str:
         """Return a short text that is the same whenever the same code opens the laboratory."""
-        code = [event[2:6] for event in self.events]  # a new version may change times
+        # Times are left out, because a new version may change them.
+        code = [(event.action, event.shape, event.control, event.value) for event in self.events]
         name = self.opened.name if self.opened else type(self).__name__
         pairs = self.opened.named.items() if self.opened else ()
         ignored = {"parts", *self.picture_arguments}
         named = {key: value for key, value in pairs if key not in ignored}
-        given = json.dumps([self.opened and (self.opened.positional, named), code], sort_keys=True)
+        arguments = (self.opened.positional, named) if self.opened else None
+        given = json.dumps([arguments, code], sort_keys=True)
         return f"{name} {sha256(given.encode()).hexdigest()[:8]}"
 
     def _is_repeatable(self) -> bool:

@@ -72,42 +72,43 @@ class History(Generic[Done, Run]):
 
     def __init__(self, done: Done, live: Callable[[Done], Run]) -> None:
         """Run the initial actions."""
-        self.done, self.run = done, live(done)
-        self._live = live
-        self._past: list[Done] = []
+        self.done = done
+        self.run = live(done)
+        self._simulate = live
+        self._undo_stack: list[Done] = []
 
     def copy(self) -> History[Done, Run]:
         """Return a history with the same actions and the same run that changes separately."""
         other = copy(self)
-        other._past = [*self._past]
+        other._undo_stack = [*self._undo_stack]
         return other
 
     def is_at(self, other: History[Done, Run]) -> bool:
         """Return whether all changes since the other history was copied have been undone."""
-        return self.done is other.done and len(self._past) == len(other._past)
+        return self.done is other.done and len(self._undo_stack) == len(other._undo_stack)
 
     @property
     def can_undo(self) -> bool:
         """Whether there is a change to undo."""
-        return bool(self._past)
+        return bool(self._undo_stack)
 
     def change(self, done: Done) -> None:
         """Replace the actions and run them. If this raises an error, nothing changes."""
-        run = self._live(done)
-        self._past.append(self.done)
+        run = self._simulate(done)
+        self._undo_stack.append(self.done)
         self.done = done
         self.run = run
 
     def again(self) -> None:
         """Repeat the run with the same actions, for example after a setting has changed."""
-        self.run = self._live(self.done)
+        self.run = self._simulate(self.done)
 
     def undo(self) -> bool:
         """Undo the last change; return whether there was one."""
-        if not self._past:
+        if not self._undo_stack:
             return False
-        self.run = self._live(self._past[-1])
-        self.done = self._past.pop()
+        self.run = self._simulate(self._undo_stack[-1])
+        self.done = self._undo_stack.pop()
         return True
 
 

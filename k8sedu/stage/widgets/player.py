@@ -393,15 +393,12 @@ class Player(anywidget.AnyWidget):
         """Return the film in all formats. The front end chooses the best one that it supports."""
         live, metadata = super()._repr_mimebundle_(**kwargs) or ({}, {})
         picture = self._draw_preview()
-        return (
-            live
-            | {
-                "text/html": self.page_part(picture=picture),
-                "image/svg+xml": picture,
-                "text/plain": self._plain_text(),
-            },
-            metadata,
-        )
+        static_formats = {
+            "text/html": self.page_part(picture=picture),
+            "image/svg+xml": picture,
+            "text/plain": self._plain_text(),
+        }
+        return live | static_formats, metadata
 
     def _ipython_display_(self) -> None:
         """Show the film as HTML, and the live widget, which replaces it while there is a kernel."""
@@ -418,13 +415,12 @@ class Player(anywidget.AnyWidget):
         """Return the film as a part of a page. With `beside`, it is hidden while its live widget
         works. With a `picture`, it is an output of a notebook.
         """
-        attributes = (
-            f' data-beside="{self.key}" data-live="{str(self.live).lower()}"'
-            f' data-clock="{self.clock}"'
-            if beside
-            else ""
-        )
-        attributes += f' data-recipe="{escape(self.recipe)}"' if beside and self.recipe else ""
+        attributes = ""
+        if beside:
+            live = str(self.live).lower()
+            attributes = f' data-beside="{self.key}" data-live="{live}" data-clock="{self.clock}"'
+            if self.recipe:
+                attributes += f' data-recipe="{escape(self.recipe)}"'
         script = SCRIPTS.for_output(script_element(), "k8seduMountFilms") if picture else ""
         encoded = self._encode_output() if picture else self.encoded()
         return page_part(self.film, attributes, encoded=encoded, script=script, picture=picture)

@@ -37,9 +37,8 @@ def cell_id() -> str:
     message: dict[str, Any] = getattr(shell, "get_parent", dict)() or {}
     sent = message.get("metadata", {}).get("cellId", "")
     cell = getattr(shell, "k8sedu_cell_id", "") or sent
-    notebook = Path(
-        str(getattr(shell, "user_ns", {}).get("__session__", ""))
-    ).name  # set by Jupyter
+    notebook_path = getattr(shell, "user_ns", {}).get("__session__", "")  # set by Jupyter
+    notebook = Path(str(notebook_path)).name
     return f"{notebook} {cell}".strip() if cell else ""
 
 
@@ -57,7 +56,8 @@ class Session:
         """Set the laboratory's key and the folder. Each use reads the file, because other notebooks
         write to it, too.
         """
-        self.key, self._file = key, folder / FILE
+        self.key = key
+        self._file = folder / FILE
 
     def recall(self) -> list[Action]:
         """Return the stored actions. A damaged entry counts as empty."""
@@ -73,7 +73,8 @@ class Session:
         """
         told = [list(action) for action in actions]
         try:
-            sessions, runs = self._part("sessions"), self._part("runs")
+            sessions = self._part("sessions")
+            runs = self._part("runs")
             sessions.pop(self.key, None)
             runs.pop(self.key, None)
             if told:
@@ -106,4 +107,7 @@ class Session:
 
 def _is_action(found: object) -> bool:
     """Return whether an entry has the first fields of an `Event`: its time and its step."""
-    return isinstance(found, list) and 2 <= len(found) <= 7 and {*map(type, found[:2])} == {int}
+    if not isinstance(found, list) or not 2 <= len(found) <= 7:  # an `Event` has seven fields
+        return False
+    time_us, step = found[:2]
+    return type(time_us) is int and type(step) is int

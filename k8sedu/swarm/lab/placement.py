@@ -67,35 +67,24 @@ class Laboratory(Explorer):
     def _controls(self) -> tuple[Control, ...]:
         down = self._down()
         named = tuple((name, name) for name in STRATEGIES)
-        hosts = [
-            Button(
-                f"host/{name}",
-                (
-                    Words(f"start {name}", f"启动 {name}")
-                    if name in down
-                    else Words(f"stop {name}", f"停止 {name}")
-                ),
-            )
-            for name, _ in HOSTS
-        ]
+        hosts: list[Button] = []
+        for name, _ in HOSTS:
+            if name in down:
+                label = Words(f"start {name}", f"启动 {name}")
+            else:
+                label = Words(f"stop {name}", f"停止 {name}")
+            hosts.append(Button(f"host/{name}", label))
         manager = (
             Words("start the manager", "启动管理者")
             if "manager" in down
             else Words("stop the manager", "停止管理者")
         )
-        return (
-            Choice("strategy", Words("strategy", "策略"), options=named, value=self.strategy),
-            Toggle(
-                "reschedule",
-                Words("reschedule on node failure", "节点失效时重新调度"),
-                self.reschedules,
-            ),
-            Button("small", Words("run a small container (1 core)", "运行小容器（1 核）")),
-            Button("large", Words("run a large container (3 cores)", "运行大容器（3 核）")),
-            *hosts,
-            Button("manager", manager),
-            UNDO,
-        )
+        strategy = Choice("strategy", Words("strategy", "策略"), options=named, value=self.strategy)
+        reschedule_label = Words("reschedule on node failure", "节点失效时重新调度")
+        reschedule = Toggle("reschedule", reschedule_label, self.reschedules)
+        small = Button("small", Words("run a small container (1 core)", "运行小容器（1 核）"))
+        large = Button("large", Words("run a large container (3 cores)", "运行大容器（3 核）"))
+        return strategy, reschedule, small, large, *hosts, Button("manager", manager), UNDO
 
     def _down(self) -> list[str]:
         """Return the hosts that are stopped after the last click, and the manager if it is

@@ -80,35 +80,23 @@ class RolloutLaboratory(Explorer):
         return replace(document, controls=self._controls(), plays=True)
 
     def _controls(self) -> tuple[Control, ...]:
-        return (
-            Toggle("bad", LABELS["bad"], self.bad),
-            Choice(
-                "order",
-                LABELS["order"],
-                options=tuple((name, name) for name in ORDERS),
-                value=self.order,
-            ),
-            Choice(
-                "failure_action",
-                LABELS["failure_action"],
-                options=tuple((name, name) for name in ACTIONS),
-                value=self.failure_action,
-            ),
-            Slider(
-                "parallelism", LABELS["parallelism"], low=0, high=6, step=1, value=self.parallelism
-            ),
-            Slider(
-                "delay_ms", LABELS["delay_ms"], low=0, high=3_000, step=500, value=self.delay_ms
-            ),
-            Slider(
-                "max_failure_ratio",
-                LABELS["max_failure_ratio"],
-                low=0,
-                high=100,
-                step=10,
-                value=self.percent,
-            ),
+        def make_choice(name: str, values: tuple[str, ...], value: str) -> Choice:
+            options = tuple((option, option) for option in values)
+            return Choice(name, LABELS[name], options=options, value=value)
+
+        def make_slider(name: str, value: int, *, high: int, step: int) -> Slider:
+            return Slider(name, LABELS[name], low=0, high=high, step=step, value=value)
+
+        choices = (
+            make_choice("order", ORDERS, self.order),
+            make_choice("failure_action", ACTIONS, self.failure_action),
         )
+        sliders = (
+            make_slider("parallelism", self.parallelism, high=6, step=1),
+            make_slider("delay_ms", self.delay_ms, high=3_000, step=500),
+            make_slider("max_failure_ratio", self.percent, high=100, step=10),
+        )
+        return Toggle("bad", LABELS["bad"], self.bad), *choices, *sliders
 
     def _act(self, event: Event) -> Document | None:
         name = event.control
@@ -119,10 +107,10 @@ class RolloutLaboratory(Explorer):
             self.order = str(value)
         elif name == "failure_action" and value in ACTIONS:
             self.failure_action = str(value)
-        elif name in {"parallelism", "delay_ms", "max_failure_ratio"} and isinstance(
-            value, int | float
-        ):
-            setattr(self, "percent" if name == "max_failure_ratio" else name, round(value))
+        elif name == "max_failure_ratio" and isinstance(value, int | float):
+            self.percent = round(value)
+        elif name in {"parallelism", "delay_ms"} and isinstance(value, int | float):
+            setattr(self, name, round(value))
         else:
             return None
         self._trace = self._run()

@@ -33,7 +33,7 @@ def forget_fonts():
         for value in vars(module).values():
             if hasattr(value, "cache_clear"):
                 value.cache_clear()
-    fonts._advised.clear()
+    fonts._reported_fonts.clear()
 
 
 @pytest.fixture(autouse=True)
