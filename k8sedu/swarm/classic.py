@@ -127,14 +127,14 @@ def weigh(wanted: Wanted, engines: Iterable[Engine], *, health_factor: int) -> l
     Raises:
         SwarmError: the container fits nowhere; the message is Swarm's.
     """
-    weighed = []
+    candidates = []
     for engine in engines:
         if not lacks(wanted, engine):
             cpu, memory = scores(wanted, engine)
-            weighed.append(Weighed(engine, cpu + memory + health_factor * engine.health))
-    if not weighed:
+            candidates.append(Weighed(engine, cpu + memory + health_factor * engine.health))
+    if not candidates:
         raise SwarmError("no resources available to schedule container")
-    return weighed
+    return candidates
 
 
 def lacks(wanted: Wanted, engine: Engine) -> str:
@@ -189,26 +189,26 @@ def rank(
         raise SwarmError(f"unknown strategy {strategy!r}, expected one of {', '.join(STRATEGIES)}")
     candidates = list(engines)
     if strategy == "random":
-        return _shuffled(candidates, rng)
-    weighed = weigh(wanted, candidates, health_factor=HEALTH_FACTOR[strategy])
-    weighed.sort(
+        return _shuffle_hosts(candidates, rng)
+    ranking = weigh(wanted, candidates, health_factor=HEALTH_FACTOR[strategy])
+    ranking.sort(
         key=lambda candidate: (candidate.weight, len(candidate.engine.containers)),
         reverse=strategy == "binpack",
     )
-    return [candidate.engine for candidate in weighed]
+    return [candidate.engine for candidate in ranking]
 
 
-def _shuffled(candidates: list[Engine], rng: Random | None) -> list[Engine]:
+def _shuffle_hosts(candidates: list[Engine], rng: Random | None) -> list[Engine]:
     """Shuffle the hosts as Swarm does (Fisher-Yates from the end), including hosts without enough
     room.
     """
     if rng is None:
         raise SwarmError("the strategy 'random' needs a random generator; pass rng=")
-    shuffled = list(candidates)
-    for last in range(len(shuffled) - 1, 0, -1):
+    hosts = list(candidates)
+    for last in range(len(hosts) - 1, 0, -1):
         other = rng.randrange(last + 1)
-        shuffled[last], shuffled[other] = shuffled[other], shuffled[last]
-    return shuffled
+        hosts[last], hosts[other] = hosts[other], hosts[last]
+    return hosts
 
 
 def put(wanted: Wanted, engine: Engine) -> Engine:

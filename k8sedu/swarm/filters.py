@@ -52,14 +52,14 @@ def apply(
     Raises:
         SwarmError: no host is left; the message is Swarm's.
     """
-    left = list(engines)
-    chosen = FILTERS if filters is None else filters
-    counts = wanted if soft else without_soft(wanted)
-    for position, rule in enumerate(chosen):
-        left = [engine for engine in left if rule.keeps(counts, engine)]
-        if not left:
-            raise SwarmError(_sorry(wanted, chosen[: position + 1]))
-    return left
+    candidates = list(engines)
+    rules = FILTERS if filters is None else filters
+    request = wanted if soft else without_soft(wanted)
+    for position, rule in enumerate(rules):
+        candidates = [engine for engine in candidates if rule.keeps(request, engine)]
+        if not candidates:
+            raise SwarmError(_explain_no_host(wanted, rules[: position + 1]))
+    return candidates
 
 
 def without_soft(wanted: Wanted) -> Wanted:
@@ -69,19 +69,19 @@ def without_soft(wanted: Wanted) -> Wanted:
     ('storage==ssd',)
     """
     constraints, affinities, whitelist = map(
-        _hard, (wanted.constraints, wanted.affinities, wanted.whitelist)
+        _drop_soft, (wanted.constraints, wanted.affinities, wanted.whitelist)
     )
     return wanted._replace(constraints=constraints, affinities=affinities, whitelist=whitelist)
 
 
-def _hard(texts: tuple[str, ...]) -> tuple[str, ...]:
+def _drop_soft(texts: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(text for text in texts if not Expression.parse(text).is_soft)
 
 
-def _sorry(wanted: Wanted, filters: Sequence[Filter]) -> str:
+def _explain_no_host(request: Wanted, filters: Sequence[Filter]) -> str:
     if filters[-1].name == "health":
         return "No healthy node available in the cluster"
-    reasons = [rule.says(wanted) for rule in filters]
+    reasons = [rule.says(request) for rule in filters]
     lines = "".join(f"\n[{' '.join(conditions)}]" for conditions in reasons if conditions)
     return f"Unable to find a node that satisfies the following conditions {lines}"
 
@@ -100,11 +100,11 @@ def select(
     Raises:
         SwarmError: no host is left, or an expression or the strategy is not valid.
     """
-    everywhere = list(engines)
+    hosts = list(engines)
     try:
-        return rank(wanted, apply(wanted, everywhere, filters), strategy, rng=rng)
+        return rank(wanted, apply(wanted, hosts, filters), strategy, rng=rng)
     except SwarmError:
-        return rank(wanted, apply(wanted, everywhere, filters, soft=False), strategy, rng=rng)
+        return rank(wanted, apply(wanted, hosts, filters, soft=False), strategy, rng=rng)
 
 
 def verdicts(wanted: Wanted, engines: Iterable[Engine]) -> dict[str, str]:
@@ -121,38 +121,40 @@ def verdicts(wanted: Wanted, engines: Iterable[Engine]) -> dict[str, str]:
 # -- the seven filters -----------------------------------------------------------------------------
 
 
-def _health(_wanted: Wanted, engine: Engine) -> bool:
+def _is_healthy(_request: Wanted, engine: Engine) -> bool:
     return engine.is_healthy
 
 
-def _port(wanted: Wanted, engine: Engine) -> bool:
+def _has_free_ports(request: Wanted, engine: Engine) -> bool:
     """Check whether the host ports are free. A stopped container keeps its ports, because it may be
     started again.
     """
-    held = [port for container in engine.containers for port in container.wanted.ports]
+    used_ports = [port for container in engine.containers for port in container.wanted.ports]
     return not any(
-        asked.host_port and asked.conflicts_with(other) for asked in wanted.ports for other in held
+        port.host_port and port.conflicts_with(used_port)
+        for port in request.ports
+        for used_port in used_ports
     )
 
 
-def _slots(_wanted: Wanted, engine: Engine) -> bool:
+def _has_free_slot(_request: Wanted, engine: Engine) -> bool:
     """Check the host's label `containerslots`; a label that is not a number is ignored."""
     slots = engine.labels.get("containerslots", "")
     return not slots.isdecimal() or len(engine.containers) < int(slots)
 
 
-def _dependency(wanted: Wanted, engine: Engine) -> bool:
-    return all(engine.holds(name) for name in wanted.needs)
+def _has_dependencies(request: Wanted, engine: Engine) -> bool:
+    return all(engine.holds(name) for name in request.needs)
 
 
-def _affinity(wanted: Wanted, engine: Engine) -> bool:
+def _matches_affinities(request: Wanted, engine: Engine) -> bool:
     return all(
-        affinity.matches(_near(affinity, engine))
-        for affinity in map(Expression.parse, wanted.affinities)
+        affinity.matches(_list_affinity_values(affinity, engine))
+        for affinity in map(Expression.parse, request.affinities)
     )
 
 
-def _near(affinity: Expression, engine: Engine) -> Iterator[str]:
+def _list_affinity_values(affinity: Expression, engine: Engine) -> Iterator[str]:
     """Return the values to compare with an affinity: names of containers, images with and without
     tags, or a label of the containers.
     """
@@ -167,47 +169,55 @@ def _near(affinity: Expression, engine: Engine) -> Iterator[str]:
         )
 
 
-def _constraint(wanted: Wanted, engine: Engine) -> bool:
+def _matches_constraints(request: Wanted, engine: Engine) -> bool:
     """Check the constraints. The key `node` means the host's name, every other key a label."""
-    for constraint in map(Expression.parse, wanted.constraints):
+    for constraint in map(Expression.parse, request.constraints):
         value = engine.name if constraint.key == "node" else engine.labels.get(constraint.key, "")
         if not constraint.matches([value]):
             return False
     return True
 
 
-def _whitelist(wanted: Wanted, engine: Engine) -> bool:
+def _is_whitelisted(request: Wanted, engine: Engine) -> bool:
     """Check the whitelist: host names separated by `|`. The key is ignored."""
     return all(
         engine.name in expression.value.split("|")
-        for expression in map(Expression.parse, wanted.whitelist)
+        for expression in map(Expression.parse, request.whitelist)
     )
 
 
-def _ports_said(wanted: Wanted) -> list[str]:
-    return [f"port {port.host_port} (Bridge mode)" for port in wanted.ports if port.host_port]
+def _describe_ports(request: Wanted) -> list[str]:
+    return [f"port {port.host_port} (Bridge mode)" for port in request.ports if port.host_port]
 
 
 FILTERS = (
-    Filter("health", _health, lambda _: []),
-    Filter("port", _port, _ports_said),
-    Filter("containerslots", _slots, lambda _: ["free slots"]),
-    Filter("dependency", _dependency, lambda wanted: [f"--link={name}" for name in wanted.needs]),
+    Filter("health", _is_healthy, lambda _: []),
+    Filter("port", _has_free_ports, _describe_ports),
+    Filter("containerslots", _has_free_slot, lambda _: ["free slots"]),
     Filter(
-        "affinity", _affinity, lambda wanted: [_with_softness(text) for text in wanted.affinities]
+        "dependency",
+        _has_dependencies,
+        lambda request: [f"--link={name}" for name in request.needs],
+    ),
+    Filter(
+        "affinity",
+        _matches_affinities,
+        lambda request: [_describe_expression(text) for text in request.affinities],
     ),
     Filter(
         "constraint",
-        _constraint,
-        lambda wanted: [str(Expression.parse(text)) for text in wanted.constraints],
+        _matches_constraints,
+        lambda request: [str(Expression.parse(text)) for text in request.constraints],
     ),
     Filter(
-        "whitelist", _whitelist, lambda wanted: [_with_softness(text) for text in wanted.whitelist]
+        "whitelist",
+        _is_whitelisted,
+        lambda request: [_describe_expression(text) for text in request.whitelist],
     ),
 )
 """All filters, in the order in which they are applied."""
 
 
-def _with_softness(text: str) -> str:
+def _describe_expression(text: str) -> str:
     expression = Expression.parse(text)
     return f"{expression} (soft={'true' if expression.is_soft else 'false'})"

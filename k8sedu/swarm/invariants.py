@@ -62,18 +62,18 @@ def no_decision_without_manager(before: Frozen, step: Step) -> str:
     """Check that no task is placed while there is no leader."""
     if step.kind != "place":
         return ""
-    leads = before.more.manager if before.more.mode == "classic" else before.more.leader
-    return "" if leads else f"{step.detail.task} was placed while there was no leader."
+    leader = before.more.manager if before.more.mode == "classic" else before.more.leader
+    return "" if leader else f"{step.detail.task} was placed while there was no leader."
 
 
 def nothing_runs_on_a_lost_machine(_: Frozen, step: Step) -> str:
     """Check that a machine that is down has no tasks."""
     if step.frame is None:
         return ""
-    ghosts = [
+    offenders = [
         name for name, machine in step.frame.machines.items() if machine.tasks and not machine.up
     ]
-    return f"tasks on machines that are down: {', '.join(ghosts)}." if ghosts else ""
+    return f"tasks on machines that are down: {', '.join(offenders)}." if offenders else ""
 
 
 def reservations_fit(before: Frozen, step: Step) -> str:
@@ -83,10 +83,14 @@ def reservations_fit(before: Frozen, step: Step) -> str:
     if step.kind != "place" or before.more.mode != "swarm" or step.frame is None:
         return ""
     machine = step.frame.machines[step.detail.machine]
-    over = [name for name, whole in machine.capacity.items() if machine.used.get(name, 0) > whole]
-    if not over:
+    exceeded_resources = [
+        name for name, capacity in machine.capacity.items() if machine.used.get(name, 0) > capacity
+    ]
+    if not exceeded_resources:
         return ""
-    return f"more {' and '.join(over)} is reserved on {step.detail.machine} than it has."
+    return (
+        f"more {' and '.join(exceeded_resources)} is reserved on {step.detail.machine} than it has."
+    )
 
 
 # -- swarm mode ------------------------------------------------------------------------------------
@@ -113,17 +117,17 @@ def one_wanted_task_per_slot(_: Frozen, step: Step) -> str:
     """
     if step.frame is None or step.frame.more.mode != "swarm":
         return ""
-    wanted: dict[tuple[str, int, str, int], str] = {}
+    task_ids: dict[tuple[str, int, str, int], str] = {}
     for task_id, task in step.frame.more.tasks.items():
         if STATES[task.desired] <= STATES["running"]:
             # A global service has no slot numbers; it has one task per node.
-            place = (task.service, task.slot, "" if task.slot else task.node, task.version)
-            if place in wanted:
+            slot_key = (task.service, task.slot, "" if task.slot else task.node, task.version)
+            if slot_key in task_ids:
                 return (
-                    f"{task.name} has two desired tasks in version {task.version}: {wanted[place]}"
+                    f"{task.name} has two desired tasks in version {task.version}: {task_ids[slot_key]}"
                     f" and {task_id}."
                 )
-            wanted[place] = task_id
+            task_ids[slot_key] = task_id
     return ""
 
 
@@ -205,12 +209,12 @@ def violations(trace: Trace, names: tuple[str, ...] | None = None) -> Iterator[V
             raise UnknownInvariantError(
                 f"unknown invariant {name!r}, expected one of {', '.join(INVARIANTS)}"
             )
-    chosen = [INVARIANTS[name] for name in names or INVARIANTS]
+    invariants = [INVARIANTS[name] for name in names or INVARIANTS]
     before: Frozen | None = None
     for step in trace:
         if before is not None:
-            for law in chosen:
-                message = law.predicate(before, step)
+            for invariant in invariants:
+                message = invariant.predicate(before, step)
                 if message:
-                    yield Violation(law.name, message, step.index)
+                    yield Violation(invariant.name, message, step.index)
         before = step.frame

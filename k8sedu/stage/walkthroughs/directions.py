@@ -107,9 +107,9 @@ class Reader:
         for picture in self._pictures():
             if name := picture.look_up(text) or picture.look_up(text.strip("\"'“”")):
                 return name
-            several = picture.look_up(label.strip()) if label else None
-            if several and (reference := picture.look_up(neighbor.strip())):
-                return picture.single_out(several, reference)
+            ambiguous_name = picture.look_up(label.strip()) if label else None
+            if ambiguous_name and (reference := picture.look_up(neighbor.strip())):
+                return picture.single_out(ambiguous_name, reference)
         return None
 
     def read_name(self, text: str) -> Name:
@@ -120,7 +120,7 @@ class Reader:
         """
         if name := self.look_up(text):
             return name
-        raise MissingNameError(text, self._suggest(text))
+        raise MissingNameError(text, self._suggest_names(text))
 
     def add_wordings(self, name: Name) -> Name:
         """Return a name with the texts that its labels have in the other forms."""
@@ -131,25 +131,25 @@ class Reader:
             return name  # it is a label of another moment
         return name._replace(wordings=tuple(dict.fromkeys([*name.wordings, *texts])))
 
-    def _suggest(self, text: str) -> str:
+    def _suggest_names(self, text: str) -> str:
         picture = next(iter(self._pictures()))
         owner = picture.look_up(text.rpartition("@")[2].strip()) if "@" in text else None
         if owner and owner.is_thing:
             texts = (mark.text.en for mark in picture.list_belongings(owner) if mark.text)
             distinct_texts = list(dict.fromkeys(texts))
             return f"; {owner.text} has {', '.join(distinct_texts[:MOST_LISTED])}"
-        drawn = self._parts.find_drawn(picture.scene.shapes) - {TITLE, CAPTION}
+        drawn_parts = self._parts.find_drawn(picture.scene.shapes) - {TITLE, CAPTION}
         language = "en" if text.isascii() else "zh"
-        known = [part for part in self._parts.names if part in drawn]
-        known += [thing.name for thing in picture.things]
-        known += [label.text.in_(language) for label in picture.labels if label.text]
-        known = list(dict.fromkeys(known))
-        if not known:
+        candidates = [part for part in self._parts.names if part in drawn_parts]
+        candidates += [thing.name for thing in picture.things]
+        candidates += [label.text.in_(language) for label in picture.labels if label.text]
+        candidates = list(dict.fromkeys(candidates))
+        if not candidates:
             return ", and nothing else"
-        nearest = get_close_matches(text, known, MOST_LISTED, cutoff=0)
-        listed = ", ".join(name for name in known if name in nearest)
-        more = ", …" if len(known) > MOST_LISTED else ""
-        return f", expected one of {listed}{more}{did_you_mean(text, known)}"
+        nearest = get_close_matches(text, candidates, MOST_LISTED, cutoff=0)
+        listing = ", ".join(name for name in candidates if name in nearest)
+        ellipsis = ", …" if len(candidates) > MOST_LISTED else ""
+        return f", expected one of {listing}{ellipsis}{did_you_mean(text, candidates)}"
 
     def read_notes(self, sentence: Say) -> Iterator[Note]:
         """Yield the notes of a sentence.
@@ -162,17 +162,17 @@ class Reader:
             raise WalkthroughError(
                 f"note is {short(notes)}, expected names with texts, such as {{'n1': 'leader'}}"
             )
-        for given, text in notes.items():
-            key = ", ".join(map(str, given)) if isinstance(given, tuple) else str(given)
+        for raw_key, text in notes.items():
+            key = ", ".join(map(str, raw_key)) if isinstance(raw_key, tuple) else str(raw_key)
             key = fill_in(key, self._place.values).strip()
             words = Words("", "")
             if text not in ("", words):
                 words = write_words(text, self._place.values, limits.NOTE_LENGTH, "a note's length")
             # A note is bold as a whole.
             words = Words(words.en.replace("**", ""), words.zh.replace("**", ""))
-            yield self._aim(Note(key, words, (), is_kept=sentence.keep))
+            yield self._resolve_targets(Note(key, words, (), is_kept=sentence.keep))
 
-    def _aim(self, note: Note) -> Note:
+    def _resolve_targets(self, note: Note) -> Note:
         """Return a note with the targets and the kind that its key describes."""
         ends = ARROW.split(note.key)
         if len(ends) > 1 and not self.look_up(note.key):
@@ -205,7 +205,9 @@ class Reader:
             axis = next(iter(self._pictures())).scene.axis
             name = self.look_up(text)
             is_label = (
-                name and name.is_whole and not any(own.startswith("axis/") for own in name.ids)
+                name
+                and name.is_whole
+                and not any(shape_id.startswith("axis/") for shape_id in name.ids)
             )
             if axis and (moment == NOW or not is_label):
                 time_us = self._place.time_us if moment == NOW else read_time_us("note", moment)

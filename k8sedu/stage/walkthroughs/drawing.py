@@ -95,16 +95,18 @@ class Drawing:
         if not notes:
             return Neighbors(earlier, [])
         for other in self._sentences:
-            others = self._shots[other].notes
-            if not any(note in others for note in notes):
+            other_notes = self._shots[other].notes
+            if not any(note in other_notes for note in notes):
                 continue
             if other < number:
                 self.draw_frame(other)
                 earlier = self._placements[other]
             else:
-                arrows |= {note.address: note for note in others if note.kind == "arrow"}
-        present = {note.address for note in notes}
-        return Neighbors(earlier, [note for note in arrows.values() if note.address not in present])
+                arrows |= {note.address: note for note in other_notes if note.kind == "arrow"}
+        addresses = {note.address for note in notes}
+        return Neighbors(
+            earlier, [note for note in arrows.values() if note.address not in addresses]
+        )
 
     def _count_names(self, number: int) -> int:
         """Return how many of the parts and labels that a shot names are in its picture."""
@@ -112,9 +114,9 @@ class Drawing:
         named_parts = shot.visible.intersection((*shot.added, *shot.focus))
         if not shot.names and not named_parts:
             return 0
-        drawn = named_parts & self._parts.find_drawn(self.scenes[number].shapes)
+        drawn_parts = named_parts & self._parts.find_drawn(self.scenes[number].shapes)
         picture = Picture(self.scenes[number], self._parts, shot.place.time_us)
-        return len(drawn) + sum(1 for name in shot.names if picture.find_again(name))
+        return len(drawn_parts) + sum(1 for name in shot.names if picture.find_again(name))
 
     @cached_property
     def scenes(self) -> list[Scene]:
@@ -124,26 +126,26 @@ class Drawing:
     @cached_property
     def _layout(self) -> list[tuple[Scene, Box]]:
         """The scene and the view of each shot. The view narrows only when a part leaves."""
-        masked = iter(with_progress(map(self._draw_visible, self._shots), len(self._shots)))
+        masked_scenes = iter(with_progress(map(self._draw_visible, self._shots), len(self._shots)))
         extents = Extents(self._parts)
         layout: list[tuple[Scene, Box]] = []
-        before: frozenset[str] = frozenset()
+        previous_parts: frozenset[str] = frozenset()
         for visible, shots in groupby(self._shots, lambda shot: shot.visible):
-            scenes = [next(masked) for _ in shots]
-            paper = scenes[0]
-            earlier = layout[-1][1] if before and before <= visible else None
+            scenes = [next(masked_scenes) for _ in shots]
+            first_scene = scenes[0]
+            previous_area = layout[-1][1] if previous_parts and previous_parts <= visible else None
             if self._parts.is_whole(visible):
-                area = Box(0, 0, paper.width, paper.height)
+                area = Box(0, 0, first_scene.width, first_scene.height)
             elif self._parts.has_rows:
                 gaps = Gaps(scenes, extents)
                 scenes = list(map(gaps.close, scenes))
-                area = surround(gaps.edges, paper, earlier)
+                area = surround(gaps.edges, first_scene, previous_area)
             else:
-                area = find_viewport(scenes, earlier)
-            if paper.axis is not None:
-                area = area._replace(x=0, w=paper.width)  # a time keeps its place
+                area = find_viewport(scenes, previous_area)
+            if first_scene.axis is not None:
+                area = area._replace(x=0, w=first_scene.width)  # a time keeps its place
             layout += ((scene, area) for scene in scenes)
-            before = visible if any(scene.shapes for scene in scenes) else frozenset()
+            previous_parts = visible if any(scene.shapes for scene in scenes) else frozenset()
         return layout
 
     def _mask_step(self, visible: frozenset[str], step: int) -> Scene:

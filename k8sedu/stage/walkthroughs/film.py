@@ -50,22 +50,22 @@ def walk_through(
     Raises:
         WalkthroughError: a sentence does not fit the animation.
     """
-    given: object = film
-    if not isinstance(given, Document):
+    argument: object = film
+    if not isinstance(argument, Document):
         raise WalkthroughError(
-            f"got a {type(given).__name__}, expected a Document; stage.walkthrough(picture,"
+            f"got a {type(argument).__name__}, expected a Document; stage.walkthrough(picture,"
             " sentences) takes any picture"
         )
     playhead = Playhead(film, run, start_us=start_us or 0, end_us=end_us)
-    said = read_sentences(sentences)
-    places = list(find_places(said, playhead))
+    parsed_sentences = read_sentences(sentences)
+    places = list(find_places(parsed_sentences, playhead))
     period = choose_period(film, places, start_us=start_us, end_us=end_us)
     arrange = cache(partial(stage_frames, film))
 
     def stage(form: Form, visible: frozenset[str]) -> Sequence[Frame]:
         return arrange(Staging(form, visible & film.parts.arranged, period))
 
-    shots = list(plan_shots(film, said, places, stage))
+    shots = list(plan_shots(film, parsed_sentences, places, stage))
     times_us = [shot.place.time_us for shot in shots]
     page = Drawing(film, shots, PAGE, stage, title)
     phone = Drawing(film, shots, PHONE, stage, title)
@@ -103,10 +103,10 @@ def walk_through(
 
 def _report_empty_parts(shot: Shot, scene: Scene, parts: Parts) -> None:
     """Warn if a sentence adds nothing to the picture. Its author has probably missed the moment."""
-    wanted = shot.visible.intersection(shot.added) - {TITLE, CAPTION, parts.fleeting}
-    if wanted and wanted.isdisjoint(parts.find_drawn(scene.shapes)):
+    added_parts = shot.visible.intersection(shot.added) - {TITLE, CAPTION, parts.fleeting}
+    if added_parts and added_parts.isdisjoint(parts.find_drawn(scene.shapes)):
         warnings.warn(
-            f"the sentence {short(shot.caption.en)} shows {', '.join(sorted(wanted))}, but the"
+            f"the sentence {short(shot.caption.en)} shows {', '.join(sorted(added_parts))}, but the"
             f" picture has none at {with_unit(shot.place.time_us)}; choose another moment with at=",
             stacklevel=1,
         )

@@ -27,8 +27,8 @@ def choose_period(
         start_us = _choose_start(film, places[0], last_us)
     if end_us is not None:
         return start_us, end_us
-    if last_us == start_us and (usual := film.frames[places[0].frame].scene.axis):
-        return start_us, usual.end_us
+    if last_us == start_us and (default_axis := film.frames[places[0].frame].scene.axis):
+        return start_us, default_axis.end_us
     return start_us, last_us + math.ceil(RUN_ON * (last_us - start_us))
 
 
@@ -37,17 +37,17 @@ def _choose_start(film: Document, first: Place, last_us: int) -> int:
     start_us = film.time_of(0)
     if first.time_us - start_us <= RUN_ON * (last_us - start_us):
         return start_us
-    usual = film.frames[first.frame].scene.axis
-    return usual.start_us if usual else start_us
+    default_axis = film.frames[first.frame].scene.axis
+    return default_axis.start_us if default_axis else start_us
 
 
 def limit_zoom(scenes: Sequence[Scene], areas: Sequence[Box]) -> list[Box]:
     """Widen the closest views, so that a part which comes and goes does not halve the others."""
     pairs = list(zip(scenes, areas, strict=True))
-    least_scale = min(min(scene.width / area.w, scene.height / area.h) for scene, area in pairs)
-    most_scale = min(MOST_CLOSER * max(least_scale, 1), LARGEST)
-    return [_widen(area, round(scene.width / most_scale)) for scene, area in pairs]
+    min_scale = min(min(scene.width / area.w, scene.height / area.h) for scene, area in pairs)
+    max_scale = min(MOST_CLOSER * max(min_scale, 1), LARGEST)
+    return [_widen_area(area, round(scene.width / max_scale)) for scene, area in pairs]
 
 
-def _widen(area: Box, width: float) -> Box:
+def _widen_area(area: Box, width: float) -> Box:
     return area if area.w >= width else area._replace(x=round(area.middle - width / 2), w=width)

@@ -22,18 +22,20 @@ def hide_names(scene: Scene, names: Sequence[Name], parts: Parts, time_us: int) 
         return scene
     picture = Picture(scene, parts, time_us)
     shapes = list(walk((*scene.shapes, *scene.card)))
-    hidden = collect_ids(mark for name in names for mark in picture.find(name))
-    hidden |= {shape.id for shape in shapes for name in names if _has_name(shape, name, time_us)}
-    hidden -= collect_ids(line for name in names for line in picture.find_namesakes(name))
-    for label in [label for label in picture.labels if label.shape.id in hidden]:
-        hidden |= collect_ids(_list_belongings(picture, label, hidden))
+    hidden_ids = collect_ids(mark for name in names for mark in picture.find(name))
+    hidden_ids |= {
+        shape.id for shape in shapes for name in names if _has_name(shape, name, time_us)
+    }
+    hidden_ids -= collect_ids(line for name in names for line in picture.find_namesakes(name))
+    for label in [label for label in picture.labels if label.shape.id in hidden_ids]:
+        hidden_ids |= collect_ids(_list_dependent_shapes(picture, label, hidden_ids))
     for thing in (thing for name in names for thing in picture.find_things(name)):
-        owned = filter(compile_pattern(thing.ids).match, (shape.id for shape in shapes))
+        thing_ids = filter(compile_pattern(thing.ids).match, (shape.id for shape in shapes))
         # A thing's pattern includes the time axis, for highlighting, but others still need it.
-        hidden.update(own for own in owned if not own.startswith("axis/"))
+        hidden_ids.update(shape_id for shape_id in thing_ids if not shape_id.startswith("axis/"))
 
     def keep(shape: Shape) -> Shape | None:
-        return None if shape.id in hidden else shape
+        return None if shape.id in hidden_ids else shape
 
     rows = (_hide_facts(row, tuple(names)) for row in scene.description)
     return replace(
@@ -60,7 +62,9 @@ def _has_name(shape: Shape, name: Name, time_us: int) -> bool:
     return reads_as(text, name.text) if name.is_whole else mentions(text, name.text)
 
 
-def _list_belongings(picture: Picture, label: Footprint, hidden: set[str]) -> Iterator[Footprint]:
+def _list_dependent_shapes(
+    picture: Picture, label: Footprint, hidden_ids: set[str]
+) -> Iterator[Footprint]:
     """Yield the shapes to hide with a label. A box is hidden with its last text or with its title;
     in the second case, so are the lines that lead to it.
     """
@@ -71,7 +75,7 @@ def _list_belongings(picture: Picture, label: Footprint, hidden: set[str]) -> It
     contents = picture.list_contents(box)
     # An id that ends in "/title" marks a heading, which can be hidden without its box.
     is_title = picture.is_title(label, box) and not label.shape.id.endswith("/title")
-    if is_title or collect_ids(mark for mark in contents if mark.text) <= hidden:
+    if is_title or collect_ids(mark for mark in contents if mark.text) <= hidden_ids:
         yield from contents
     if is_title:
         yield from picture.list_links(box)
@@ -80,13 +84,17 @@ def _list_belongings(picture: Picture, label: Footprint, hidden: set[str]) -> It
 @lru_cache(maxsize=1024)
 def _hide_facts(row: StateRow, names: tuple[Name, ...]) -> StateRow | None:
     """Remove the facts that repeat a hidden label, because they could give an answer away."""
-    own = [name for name in names if not name.neighbor or mentions(row.text, name.neighbor)]
-    if _repeats(row.subject, own):
+    relevant_names = [
+        name for name in names if not name.neighbor or mentions(row.text, name.neighbor)
+    ]
+    if _mentions_any(row.subject, relevant_names):
         return None
-    return row._replace(facts=tuple(fact for fact in row.facts if not _repeats(fact.text, own)))
+    return row._replace(
+        facts=tuple(fact for fact in row.facts if not _mentions_any(fact.text, relevant_names))
+    )
 
 
-def _repeats(text: str | Words, names: Sequence[Name]) -> bool:
+def _mentions_any(text: str | Words, names: Sequence[Name]) -> bool:
     phrases = [name.text for name in names]
     for name in (name for name in names if not name.is_thing):
         phrases += [piece for wording in name.wordings for piece in wording.en.split(", ")]

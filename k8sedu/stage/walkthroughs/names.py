@@ -62,8 +62,8 @@ def normalize(text: str) -> str:
     >>> normalize("Kube-proxy’s  rules，v = 3")
     "kube-proxy's rules,v=3"
     """
-    plain = unicodedata.normalize("NFKC", text).translate(TYPED_FORMS).casefold()
-    return re.sub(r" ?([,=:\u2e80-\u9fff]) ?", r"\1", " ".join(plain.split()))
+    normalized = unicodedata.normalize("NFKC", text).translate(TYPED_FORMS).casefold()
+    return re.sub(r" ?([,=:\u2e80-\u9fff]) ?", r"\1", " ".join(normalized.split()))
 
 
 @lru_cache(maxsize=8192)
@@ -82,13 +82,13 @@ def mentions(text: str | Words | None, phrase: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def _compile_phrase(phrase: str) -> re.Pattern[str]:
-    plain = normalize(phrase)
-    before = r"(?<!\w)" if re.match(r"[\w/]", plain, re.ASCII) else ""
-    after = r"(?!\w)" if re.search(r"\w$", plain, re.ASCII) else ""
-    if plain.isdigit():
-        before = r"(?<![\w.-])"
-        after = r"(?!\w|\.\d)"
-    return re.compile(before + re.escape(plain) + after, re.ASCII)
+    normalized = normalize(phrase)
+    lookbehind = r"(?<!\w)" if re.match(r"[\w/]", normalized, re.ASCII) else ""
+    lookahead = r"(?!\w)" if re.search(r"\w$", normalized, re.ASCII) else ""
+    if normalized.isdigit():
+        lookbehind = r"(?<![\w.-])"
+        lookahead = r"(?!\w|\.\d)"
+    return re.compile(lookbehind + re.escape(normalized) + lookahead, re.ASCII)
 
 
 @lru_cache(maxsize=8192)
@@ -97,7 +97,7 @@ def reads_as(text: str | Words | None, name: str) -> bool:
     return bool(text) and normalize(name) in map(normalize, both(text or ""))
 
 
-def _abbreviates(label: Footprint, name: str) -> bool:
+def _is_abbreviation(label: Footprint, name: str) -> bool:
     """Return whether a label such as "web…5lptw" could be a shortened form of a name."""
     if label.shape.label:
         return False  # the tooltip has the whole name, so there is nothing to guess
@@ -148,15 +148,15 @@ class Picture:
 
     def look_up(self, text: str) -> Name | None:
         """Return what a text names here, if anything."""
-        whole = self._find_whole(text)
-        marks = whole or self._find_partly(text)
+        exact_matches = self._find_exact_matches(text)
+        marks = exact_matches or self._find_partial_matches(text)
         is_thing = bool(self.find_things(Name(text)))
         if not marks and not is_thing:
             return None
         return Name(
             text,
             frozenset(mark.shape.id for mark in marks),
-            is_whole=bool(whole),
+            is_whole=bool(exact_matches),
             is_thing=is_thing,
             wordings=tuple(dict.fromkeys(mark.text for mark in marks if mark.text)),
         )
@@ -168,9 +168,11 @@ class Picture:
         if not marks or not references:
             return None
         if neighbor.is_thing:
-            belongings = self.list_belongings(neighbor)
-            owned = [mark for mark in marks if mark in belongings]
-            marks = owned or [mark for mark in marks if self._stands_by(mark, references)]
+            neighbor_marks = self.list_belongings(neighbor)
+            neighbor_labels = [mark for mark in marks if mark in neighbor_marks]
+            marks = neighbor_labels or [
+                mark for mark in marks if self._is_near_thing(mark, references)
+            ]
         if not marks:
             return None
         nearest = min(marks, key=lambda mark: measure_gap(mark.box, references[0].box))
@@ -186,9 +188,11 @@ class Picture:
         patterns = [compile_pattern(thing.ids) for thing in self.find_things(name)]
         return [mark for mark in self.marks if any(ids.match(mark.shape.id) for ids in patterns)]
 
-    def _stands_by(self, label: Footprint, references: list[Footprint]) -> bool:
+    def _is_near_thing(self, label: Footprint, references: list[Footprint]) -> bool:
         """Return whether a label is in a thing's row, or nearer to it than to other things."""
-        if any(abs(label.box.level - own.box.level) < own.box.h for own in references):
+        if any(
+            abs(label.box.level - reference.box.level) < reference.box.h for reference in references
+        ):
             return True
         names = [
             mark
@@ -197,25 +201,25 @@ class Picture:
         ]
         nearest = min([*references, *names], key=lambda mark: measure_gap(mark.box, label.box))
         # A label above the first row of a table is a column heading, and not part of that row.
-        heads_row = any(mark.box.x == nearest.box.x for mark in names if mark is not nearest)
-        return nearest in references and not (heads_row and label.box.y < nearest.box.y)
+        is_row_heading = any(mark.box.x == nearest.box.x for mark in names if mark is not nearest)
+        return nearest in references and not (is_row_heading and label.box.y < nearest.box.y)
 
     def find_things(self, name: Name) -> list[Thing]:
         """Return the declared things with a name."""
         if name.is_single:
             return []
-        written = {label.shape.id for label in self.labels if reads_as(label.text, name.text)}
+        label_ids = {label.shape.id for label in self.labels if reads_as(label.text, name.text)}
         return [
             thing
             for thing in self.things
-            if thing.label in written or reads_as(Words(thing.name, thing.key), name.text)
+            if thing.label in label_ids or reads_as(Words(thing.name, thing.key), name.text)
         ]
 
     def find(self, name: Name) -> list[Footprint]:
         """Return the labels with a name, the most prominent first."""
-        marks = self._find_whole(name.text)
+        marks = self._find_exact_matches(name.text)
         if not marks and not name.is_whole:
-            marks = self._find_partly(name.text)
+            marks = self._find_partial_matches(name.text)
         return [mark for mark in marks if not name.is_single or mark.shape.id in name.ids]
 
     def find_again(self, name: Name) -> list[Footprint]:
@@ -225,25 +229,25 @@ class Picture:
         marks = self.find(name) or [mark for mark in self.marks if mark.shape.id in name.ids]
         if marks or name.is_single:
             return marks
-        return self._find_partly(name.text)
+        return self._find_partial_matches(name.text)
 
-    def _find_whole(self, text: str) -> list[Footprint]:
-        naming = {thing.label for thing in self.find_things(Name(text))}
+    def _find_exact_matches(self, text: str) -> list[Footprint]:
+        thing_label_ids = {thing.label for thing in self.find_things(Name(text))}
         labels = [
             label
             for label in self.labels
-            if label.shape.id in naming
+            if label.shape.id in thing_label_ids
             or reads_as(label.text, text)
             or reads_as(label.shape.label, text)
             or _omits_noun(label, text)
         ]
-        if not naming and any(TITLE_ID.fullmatch(label.shape.id) for label in labels):
+        if not thing_label_ids and any(TITLE_ID.fullmatch(label.shape.id) for label in labels):
             labels = [label for label in labels if not self._is_fragment(label)]
         return sorted(
             labels,
             key=lambda label: (
                 not reads_as(label.text, text),
-                label.shape.id not in naming,
+                label.shape.id not in thing_label_ids,
                 not label.shape.id.endswith("/name"),
                 -label.box.h,
             ),
@@ -251,11 +255,11 @@ class Picture:
 
     def find_namesakes(self, name: Name) -> list[Footprint]:
         """Return the lines of longer texts that only happen to read as a name."""
-        alike = (label for label in self.labels if reads_as(label.text, name.text))
+        matches = (label for label in self.labels if reads_as(label.text, name.text))
         return [
             line
-            for line in alike
-            if self._is_fragment(line) and line not in self._find_whole(name.text)
+            for line in matches
+            if self._is_fragment(line) and line not in self._find_exact_matches(name.text)
         ]
 
     def _is_fragment(self, label: Footprint) -> bool:
@@ -270,13 +274,13 @@ class Picture:
             if other.shape.id in neighbors
         )
 
-    def _find_partly(self, text: str) -> list[Footprint]:
+    def _find_partial_matches(self, text: str) -> list[Footprint]:
         """Return the labels that match a text in part, trying the strictest match first."""
         if containing := [label for label in self.labels if mentions(label.text, text)]:
             return containing
         if wrapped := list(self._find_wrapped(text)):
             return wrapped
-        if shortened := [label for label in self.labels if _abbreviates(label, text)]:
+        if shortened := [label for label in self.labels if _is_abbreviation(label, text)]:
             return shortened
         return [mark for mark in self.marks if mentions(mark.shape.label, text)]  # by tooltip
 
@@ -325,10 +329,10 @@ class Picture:
         marks = self.find_again(name)
         boxes = [mark.box for mark in marks if isinstance(mark.shape, Rect | Circle)]
         labels = [mark.box for mark in marks if mark.text]
-        boxed = [
+        labels_in_boxes = [
             label for label in labels if any(holds(grow(box, OVERHANG), label) for box in boxes)
         ]
-        if boxes and 2 * len(boxed) >= len(labels):
+        if boxes and 2 * len(labels_in_boxes) >= len(labels):
             return enclose(boxes)
         return enclose(mark.box for mark in marks)
 
@@ -343,32 +347,34 @@ class Picture:
                     yield from self._list_with_labels(line)
 
     def _list_with_labels(self, line: Footprint) -> list[Footprint]:
-        own = (label for label in self.labels if label.shape.id.rpartition("/")[0] == line.shape.id)
-        return [line, *own]
+        line_labels = (
+            label for label in self.labels if label.shape.id.rpartition("/")[0] == line.shape.id
+        )
+        return [line, *line_labels]
 
     def list_contents(self, box: Footprint) -> list[Footprint]:
         """Return a box and all that is drawn on it."""
-        room = grow(box.box, OVERHANG)
+        padded_box = grow(box.box, OVERHANG)
         return [
             mark
             for mark in (*self.marks, *self.card_marks)
-            if holds(room, mark.box) and holds(box.box, Box(*find_center(mark.box), 0, 0))
+            if holds(padded_box, mark.box) and holds(box.box, Box(*find_center(mark.box), 0, 0))
         ]
 
     def list_companions(self, label: Footprint) -> list[Footprint]:
         """Return a label with its icon, its arrow, and the shapes of which it is the only text."""
         all_icons = (mark for mark in self.marks if isinstance(mark.shape, Icon))
         icons = [icon for icon in all_icons if _is_beside(icon.box, label.box)]
-        family = []
+        related_marks = []
         if caption := CAPTION_ID.fullmatch(label.shape.id):
             stem = compile_pattern(re.escape(caption[1]))
-            family = [mark for mark in self.marks if stem.match(mark.shape.id)]
-        if any(mark.text and mark is not label for mark in family):
-            family = []
+            related_marks = [mark for mark in self.marks if stem.match(mark.shape.id)]
+        if any(mark.text and mark is not label for mark in related_marks):
+            related_marks = []
         stems = label.shape.id, label.shape.id.rpartition("/")[0]
         for line in (mark for mark in self.marks if mark.segments and mark.shape.id in stems):
-            family += self._list_with_labels(line)
-        return [label, *icons, *family]
+            related_marks += self._list_with_labels(line)
+        return [label, *icons, *related_marks]
 
 
 def _is_beside(icon: Box, label: Box) -> bool:

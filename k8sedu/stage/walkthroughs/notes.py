@@ -69,15 +69,18 @@ def draw_notes(
     picture: Picture, notes: Sequence[Note], neighbors: Neighbors
 ) -> tuple[list[Shape], Box, Placements]:
     """Return the shapes of notes, the view that contains them and the picture, and their places."""
-    pen = _Pen(picture, [*notes, *neighbors.later], neighbors.earlier)
+    drawer = _NoteDrawer(picture, [*notes, *neighbors.later], neighbors.earlier)
     # All lines come first, so that the texts can avoid them.
-    anchors = [pen.mark_targets(note) for note in notes]
-    pen.leave_room(neighbors.later)
-    places = [pen.write_text(note, own) for note, own in zip(notes, anchors, strict=True)]
-    for note, own, place in zip(notes, anchors, places, strict=True):
+    anchors = [drawer.mark_targets(note) for note in notes]
+    drawer.leave_room(neighbors.later)
+    places = [
+        drawer.write_text(note, note_anchors)
+        for note, note_anchors in zip(notes, anchors, strict=True)
+    ]
+    for note, note_anchors, place in zip(notes, anchors, places, strict=True):
         if place:
-            pen.draw_stems(note, own, place)
-    return pen.shapes, pen.room.view, pen.placements
+            drawer.draw_stems(note, note_anchors, place)
+    return drawer.shapes, drawer.room.view, drawer.placements
 
 
 def describe_note(note: Note) -> StateRow:
@@ -93,8 +96,8 @@ def describe_note(note: Note) -> StateRow:
 
 
 def _name_targets(note: Note) -> Words:
-    comma = both(" → ") if note.kind == "arrow" else Words(", ", "、")
-    return separated(map(_name_target, note.targets), comma)
+    separator = both(" → ") if note.kind == "arrow" else Words(", ", "、")
+    return separated(map(_name_target, note.targets), separator)
 
 
 def _name_target(target: Target) -> Words:
@@ -121,7 +124,7 @@ class _TextLayout(NamedTuple):
     lines: list[Words]
 
 
-class _Pen:
+class _NoteDrawer:
     """Collects the shapes of the notes on one picture."""
 
     def __init__(self, picture: Picture, notes: Sequence[Note], earlier: Placements) -> None:
@@ -136,23 +139,23 @@ class _Pen:
         self._earlier = earlier
         self._picture = picture
         self._arrows = [
-            tuple(map(self._locate, note.targets)) for note in notes if note.kind == "arrow"
+            tuple(map(self._locate_target, note.targets)) for note in notes if note.kind == "arrow"
         ]
         sizes = [mark.shape.size for mark in picture.marks if isinstance(mark.shape, Label)]
         self._size = max(median_low(sizes or [LETTER]), LETTER)
 
     def mark_targets(self, note: Note) -> list[Anchor]:
         """Draw a note's bracket, arrow or dot. Return what its text is attached to."""
-        anchors = list(filter(None, map(self._locate, note.targets)))
-        own = make_note_id(note)
+        anchors = list(filter(None, map(self._locate_target, note.targets)))
+        note_id = make_note_id(note)
         if len(anchors) < len(note.targets):
             return []
         if note.kind == "arrow":
-            return self._draw_arrow(own, anchors[0], anchors[1])
+            return self._draw_arrow(note_id, anchors[0], anchors[1])
         if all(anchor.is_moment for anchor in anchors):
-            return [self._mark_time(own, enclose(anchor.box for anchor in anchors))]
+            return [self._mark_time(note_id, enclose(anchor.box for anchor in anchors))]
         if note.kind == "bracket":
-            return self._draw_bracket(own, note, anchors)
+            return self._draw_bracket(note_id, note, anchors)
         return anchors
 
     def leave_room(self, notes: Iterable[Note]) -> None:
@@ -162,7 +165,7 @@ class _Pen:
             self.mark_targets(note)
         del self.shapes[count:]
 
-    def _locate(self, target: Target) -> Anchor | None:
+    def _locate_target(self, target: Target) -> Anchor | None:
         axis = self._picture.scene.axis
         if target.time_us is None:
             return self._locate_name(target.name) if target.name else None
@@ -171,7 +174,7 @@ class _Pen:
         x = axis.x(target.time_us)
         if not target.name:
             return Anchor(Box(x, axis.bottom, 0, 0), is_moment=True)
-        if heights := list(self._cross_curves(target.name, x)):
+        if heights := list(self._interpolate_series(target.name, x)):
             return Anchor(Box(x, min(heights), 0, 0), is_moment=True)
         labels = self._picture.find_again(target.name)
         rows = [label.box for label in labels if axis.top <= label.box.level <= axis.bottom]
@@ -186,9 +189,9 @@ class _Pen:
     def _locate_series(self, name: Name, box: Box) -> Anchor:
         axis = self._picture.scene.axis
         x = min(box.middle, axis.x(self._picture.time_us)) if axis else box.middle
-        return Anchor(Box(x, min(self._cross_curves(name, x), default=box.y), 0, 0))
+        return Anchor(Box(x, min(self._interpolate_series(name, x), default=box.y), 0, 0))
 
-    def _cross_curves(self, name: Name, x: float) -> Iterator[float]:
+    def _interpolate_series(self, name: Name, x: float) -> Iterator[float]:
         """Yield the heights of a chart's series at some x."""
         curves = self._list_series(name)
         for (x1, y1), (x2, y2) in (segment for curve in curves for segment in curve.segments):
@@ -216,14 +219,14 @@ class _Pen:
             body = label
         return Anchor(grow(body.box, 1), is_round=isinstance(body.shape, Circle))
 
-    def _mark_time(self, own: str, span: Box) -> Anchor:
+    def _mark_time(self, note_id: str, span: Box) -> Anchor:
         if not span.w and not span.h:
             for label in self._picture.labels:
                 if overlap(label.box, grow(span, DOT)):
                     span = span._replace(y=label.box.y - DOT)  # the time matters, not the height
-            self._add(
+            self._add_shape(
                 Circle(
-                    f"{own}/dot",
+                    f"{note_id}/dot",
                     span.x,
                     span.y,
                     DOT,
@@ -236,48 +239,48 @@ class _Pen:
             return Anchor(grow(span, DOT), is_round=True, is_moment=True)
         bracket = span._replace(y=span.y - BRACKET_DEPTH, h=span.h + BRACKET_DEPTH)
         top, right, _, left = list_sides(bracket)
-        self._draw_segments(f"{own}/bracket", [left, top, right], width=2)
+        self._draw_segments(f"{note_id}/bracket", [left, top, right], width=2)
         return Anchor(bracket, is_moment=True)
 
-    def _draw_bracket(self, own: str, note: Note, anchors: list[Anchor]) -> list[Anchor]:
+    def _draw_bracket(self, note_id: str, note: Note, anchors: list[Anchor]) -> list[Anchor]:
         """Frame all targets together, or each alone if a similar label lies between them."""
-        together = enclose(anchor.box for anchor in anchors)
-        centers = (find_center(stranger.box) for stranger in self._list_strangers(note))
-        strangers = [
+        bounds = enclose(anchor.box for anchor in anchors)
+        centers = (find_center(peer.box) for peer in self._list_peers(note))
+        peer_centers = [
             Box(*center, 0, 0)
             for center in centers
             if not any(anchor.touches(center) for anchor in anchors)
         ]
         frames = [grow(anchor.box, BRACKET_GAP) for anchor in anchors]
-        for frame in (self._fit_frame(together), grow(together, 1)):
-            if not any(holds(frame, stranger) for stranger in strangers):
+        for frame in (self._fit_frame(bounds), grow(bounds, 1)):
+            if not any(holds(frame, peer) for peer in peer_centers):
                 frames = [frame]
                 break
         sides = [side for frame in frames for side in list_sides(frame)]
-        self._draw_segments(f"{own}/bracket", sides, width=1.5)
+        self._draw_segments(f"{note_id}/bracket", sides, width=1.5)
         return [Anchor(frame) for frame in frames]
 
     def _fit_frame(self, box: Box) -> Box:
         """Return a frame that includes the short labels it would cut, such as a server's role."""
         frame = grow(box, BRACKET_GAP)
         reach = grow(frame, 2 * self._size)
-        near = frame._replace(y=frame.y - BRACKET_GAP, h=frame.h + 2 * BRACKET_GAP)
-        labels = [label.box for label in self._picture.labels if overlap(near, label.box)]
+        search_area = frame._replace(y=frame.y - BRACKET_GAP, h=frame.h + 2 * BRACKET_GAP)
+        labels = [label.box for label in self._picture.labels if overlap(search_area, label.box)]
         return grow(
             enclose([box, *(label for label in labels if holds(reach, label))]), BRACKET_GAP
         )
 
-    def _list_strangers(self, note: Note) -> Iterator[Footprint]:
+    def _list_peers(self, note: Note) -> Iterator[Footprint]:
         """Yield the other labels of the same kind as a note's targets, with their boxes."""
         picture = self._picture
         names = [target.name for target in note.targets if target.name]
-        members = {label.shape.id for name in names for label in picture.find_again(name)[:1]}
-        kinds = set(map(_classify_id, members))
+        target_ids = {label.shape.id for name in names for label in picture.find_again(name)[:1]}
+        kinds = set(map(_classify_id, target_ids))
         for label in picture.labels:
-            if label.shape.id not in members and _classify_id(label.shape.id) in kinds:
+            if label.shape.id not in target_ids and _classify_id(label.shape.id) in kinds:
                 yield picture.find_box(label) or label
 
-    def _draw_arrow(self, own: str, start: Anchor, end: Anchor) -> list[Anchor]:
+    def _draw_arrow(self, note_id: str, start: Anchor, end: Anchor) -> list[Anchor]:
         route = self._earlier.routes.get((start, end))
         if route is None or self.room.cut_line(route.points) != [route.points]:
             route = find_route(self.room, start, end, has_opposite=(end, start) in self._arrows)
@@ -287,15 +290,15 @@ class _Pen:
         self.room.take_arrow(route.points)
         if route.is_detour:
             self._draw_pieces(
-                f"{own}/ends", [*list_sides(start.box), *list_sides(end.box)], width=2
+                f"{note_id}/ends", [*list_sides(start.box), *list_sides(end.box)], width=2
             )
         pieces = self.room.cut_line(route.points)
         stride = 1 if route.is_detour else STRIDE
         thinned_pieces = [[*piece[:-1:stride], piece[-1]] for piece in pieces]
-        self._draw_pieces(f"{own}/arrow", thinned_pieces, width=2)
+        self._draw_pieces(f"{note_id}/arrow", thinned_pieces, width=2)
         *_, before, last = pieces[-1]
-        self._add(
-            Line(f"{own}/head", *before, *last, stroke="ink", width=2, arrow=True, layer=LAYER)
+        self._add_shape(
+            Line(f"{note_id}/head", *before, *last, stroke="ink", width=2, arrow=True, layer=LAYER)
         )
         longest = max(pieces, key=len)
         return [Anchor(Box(*longest[len(longest) // 2], 0, 0))]
@@ -311,19 +314,21 @@ class _Pen:
             # This form does not draw the target, so the note says what it is about.
             text = separated([_name_targets(note), text], COLON)
             target = Box(self.room.view.middle, self.room.view.y + self.room.view.h, 0, 0)
-        box, lines = self._lay_out(text, target, is_moment=any(own.is_moment for own in anchors))
+        box, lines = self._lay_out(
+            text, target, is_moment=any(anchor.is_moment for anchor in anchors)
+        )
         self.placements.texts[text, target] = box, lines
         self.room.reserve(box)
-        own = make_note_id(note)
+        note_id = make_note_id(note)
         fill = "paper" if note.kind == "step" else "tint:yellow"
         self.shapes.append(
-            Rect(f"{own}/box", *box, r=4, fill=fill, stroke="ink", width=1, layer=LAYER + 1)
+            Rect(f"{note_id}/box", *box, r=4, fill=fill, stroke="ink", width=1, layer=LAYER + 1)
         )
         for number, line in enumerate(lines):
             y = box.level + (number - (len(lines) - 1) / 2) * self._size * LINE_HEIGHT
             self.shapes.append(
                 Label(
-                    f"{own}/text/{number}",
+                    f"{note_id}/text/{number}",
                     box.middle,
                     y,
                     line,
@@ -339,18 +344,20 @@ class _Pen:
         if earlier and self.room.can_write(earlier[0]):
             return earlier
         layouts: list[_TextLayout] = []
-        for count in range(1, MOST_LINES + 1):
-            extra = (count - 1) * PRICE_OF_LINE
-            if layouts and (min(layouts).price <= extra or widest(text) < count * SHORTEST_LINE):
+        for line_count in range(1, MOST_LINES + 1):
+            wrap_price = (line_count - 1) * PRICE_OF_LINE
+            if layouts and (
+                min(layouts).price <= wrap_price or widest(text) < line_count * SHORTEST_LINE
+            ):
                 break
             pairs = zip_longest(
-                _break_lines(text.en, count), _break_lines(text.zh, count), fillvalue=""
+                _break_lines(text.en, line_count), _break_lines(text.zh, line_count), fillvalue=""
             )
             lines = [Words(*pair) for pair in pairs]
             width = max(widest(line, self._size, weight=WEIGHT) for line in lines) + 2 * PADDING
             height = len(lines) * self._size * LINE_HEIGHT + PADDING
             price, box = self.room.find_place(target, width, height, is_moment=is_moment)
-            layouts.append(_TextLayout(price + extra, box, lines))
+            layouts.append(_TextLayout(price + wrap_price, box, lines))
         best = min(layouts)
         return best.box, best.lines
 
@@ -364,18 +371,20 @@ class _Pen:
             stems.append((start, end))
         self._draw_segments(f"{make_note_id(note)}/stem", stems, width=1)
 
-    def _draw_segments(self, own: str, segments: Iterable[Segment], *, width: float) -> None:
+    def _draw_segments(self, shape_id: str, segments: Iterable[Segment], *, width: float) -> None:
         pieces = (
             piece for segment in segments for piece in self.room.cut_line(sample_line(*segment))
         )
-        self._draw_pieces(own, [[piece[0], piece[-1]] for piece in pieces], width=width)
+        self._draw_pieces(shape_id, [[piece[0], piece[-1]] for piece in pieces], width=width)
 
-    def _draw_pieces(self, own: str, pieces: Sequence[Sequence[Point]], *, width: float) -> None:
+    def _draw_pieces(
+        self, shape_id: str, pieces: Sequence[Sequence[Point]], *, width: float
+    ) -> None:
         strokes = ("L".join(f"{fixed(x)},{fixed(y)}" for x, y in piece) for piece in pieces)
         if outline := "".join(f"M{stroke}" for stroke in strokes):
-            self._add(Path(own, outline, stroke="ink", width=width, layer=LAYER))
+            self._add_shape(Path(shape_id, outline, stroke="ink", width=width, layer=LAYER))
 
-    def _add(self, shape: Shape) -> None:
+    def _add_shape(self, shape: Shape) -> None:
         (mark,) = list_footprints((shape,), 0)
         self.room.take([mark])
         self.room.include(mark.box)
@@ -384,9 +393,9 @@ class _Pen:
 
 def _classify_id(shape_id: str) -> tuple[str, int, str]:
     """Return what `node/n1/name` has in common with `node/n2/name`."""
-    words = shape_id.partition("#")[0].split("/")
-    suffix = words[-1] if len(words) > 2 and words[-1].isalpha() else ""
-    return words[0], len(words), suffix
+    segments = shape_id.partition("#")[0].split("/")
+    suffix = segments[-1] if len(segments) > 2 and segments[-1].isalpha() else ""
+    return segments[0], len(segments), suffix
 
 
 def _break_lines(text: str, count: int) -> list[str]:

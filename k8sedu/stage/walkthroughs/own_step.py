@@ -44,35 +44,38 @@ def uncover_step(picture: Picture, shot: Shot) -> Scene:
     if axis is None:
         return scene
     time_us = shot.place.time_us
-    opening = min(HEAD_START, axis.x(shot.next_us or axis.end_us) - axis.x(time_us) - 1)
-    if not shot.place.facts or opening < 0:
-        opening = 0
+    opening_px = min(HEAD_START, axis.x(shot.next_us or axis.end_us) - axis.x(time_us) - 1)
+    if not shot.place.facts or opening_px < 0:
+        opening_px = 0
     lines = tuple(shape for shape in scene.shapes if shape.id == "axis/playhead")
     playheads = list_footprints(lines, time_us)
     pieces = [piece for mark in playheads for piece in _cut_playhead(mark, picture)]
     if pieces:
         others = (shape for shape in scene.shapes if shape.id != "axis/playhead")
         scene = replace(scene, shapes=(*others, *pieces))
-    if not opening:
+    if not opening_px:
         return scene
-    ahead = find_labels_across(scene.shapes, time_us, (axis.x(time_us), scene.width))
-    riders = [label for label in ahead if _is_rider(label.shape, axis.end_us)]
+    labels_ahead = find_labels_across(scene.shapes, time_us, (axis.x(time_us), scene.width))
+    moving_labels = [
+        label for label in labels_ahead if _moves_with_curtain(label.shape, axis.end_us)
+    ]
     shifts = {
-        label.shape.id: min(opening, scene.width - label.box.x - label.box.w) for label in riders
+        label.shape.id: min(opening_px, scene.width - label.box.x - label.box.w)
+        for label in moving_labels
     }
 
     def rewrite(shape: Shape) -> Shape | None:
         if isinstance(shape, Label) and shifts.get(shape.id, 0) > 0:
             return replace(shape, x=number_at(shape.x, time_us) + shifts[shape.id])
         if shape.id == "axis/ahead" and isinstance(shape, Rect):
-            x = number_at(shape.x, time_us) + opening
-            return replace(shape, x=x, w=number_at(shape.w, time_us) - opening)
+            x = number_at(shape.x, time_us) + opening_px
+            return replace(shape, x=x, w=number_at(shape.w, time_us) - opening_px)
         return shape
 
     return replace(scene, shapes=rewrite_shapes(scene.shapes, rewrite))
 
 
-def _is_rider(shape: Shape, end_us: int) -> bool:
+def _moves_with_curtain(shape: Shape, end_us: int) -> bool:
     """Return whether a label moves along ahead of the curtain's edge."""
     if not isinstance(shape, Label) or shape.anchor != "start":
         return False
@@ -90,11 +93,11 @@ def _cut_playhead(playhead: Footprint, picture: Picture) -> Iterator[Shape]:
         return
     x, top, _, height = playhead.box
     bottom = top + height
-    own = line.id
+    piece_id = line.id
     for number, (gap_top, gap_bottom) in enumerate([*gaps, (bottom, bottom)]):
         if top < gap_top:
-            yield replace(line, id=own, x1=x, y1=top, x2=x, y2=gap_top)
-            own = f"{line.id}/{number}"
+            yield replace(line, id=piece_id, x1=x, y1=top, x2=x, y2=gap_top)
+            piece_id = f"{line.id}/{number}"
         top = max(top, gap_bottom)
 
 
@@ -109,15 +112,17 @@ def label_step(picture: Picture, shot: Shot) -> Iterator[Note]:
         return
     left = axis.x(cue.time_us) - REACH
     right = axis.x(place.time_us) + REACH
-    near = [mark for mark in picture.marks if mark.box.x < right and left < mark.box.x + mark.box.w]
-    signs = [mark for mark in near if _is_new_sign(mark.shape, cue.time_us)]
+    nearby_marks = [
+        mark for mark in picture.marks if mark.box.x < right and left < mark.box.x + mark.box.w
+    ]
+    signs = [mark for mark in nearby_marks if _is_new_sign(mark.shape, cue.time_us)]
     if cue.text:
         signs = [sign for sign in signs if mentions(sign.shape.label, cue.subject)]
-        is_labeled = any(_is_about(mark, cue) for mark in near)
+        is_labeled = any(_is_about(mark, cue) for mark in nearby_marks)
         text = both(cue.text)
     elif signs:
         is_labeled = any(
-            mark.text and overlap(grow(signs[0].box, REACH), mark.box) for mark in near
+            mark.text and overlap(grow(signs[0].box, REACH), mark.box) for mark in nearby_marks
         )
         text = both(signs[0].shape.label or "")
     else:

@@ -91,9 +91,9 @@ class Playhead:
 
     def _check_time(self, time_us: int) -> None:
         if not self.place.time_us <= time_us <= self._end_us:
-            since = "the sentence before" if self.place.frame else "the start"
+            lower_bound = "the sentence before" if self.place.frame else "the start"
             raise WalkthroughError(
-                f"at is {with_unit(time_us)}, expected a moment between {since}, at"
+                f"at is {with_unit(time_us)}, expected a moment between {lower_bound}, at"
                 f" {with_unit(self.place.time_us)}, and the end, at {with_unit(self._end_us)}"
             )
 
@@ -123,8 +123,8 @@ class Playhead:
         # A picture can have steps of its own, such as the stages of one scheduling cycle.
         for number in self._frames_ahead():
             frame = self._film.frames[number]
-            is_meant = frame.kind == kind and set(names) <= {frame.actor, write_value(frame.actor)}
-            if is_meant and frame.time_us >= self.place.time_us:
+            is_match = frame.kind == kind and set(names) <= {frame.actor, write_value(frame.actor)}
+            if is_match and frame.time_us >= self.place.time_us:
                 self._used_frame = number
                 facts = self._read_cycle(frame) | {"actor": frame.actor}
                 return Place(number, frame.time_us, facts)
@@ -175,19 +175,21 @@ class Playhead:
         kind = text.split(maxsplit=1)[0]
         steps = [step for step in self._steps_ahead() if step.kind == kind]
         frames = (self._film.frames[number] for number in self._frames_ahead())
-        ahead = [(each.kind, each.actor) for each in frames if each.time_us >= self.place.time_us]
-        ahead += [(step.kind, step.actor) for step in self._steps_ahead()]
-        actors = [write_value(actor) for each, actor in ahead if each == kind]
-        words = {name for step in steps for name in list_names(step)}
-        actors += sorted(name for name in words if KIND.match(name) and "=" not in name)
+        upcoming = [
+            (frame.kind, frame.actor) for frame in frames if frame.time_us >= self.place.time_us
+        ]
+        upcoming += [(step.kind, step.actor) for step in self._steps_ahead()]
+        actors = [write_value(actor) for next_kind, actor in upcoming if next_kind == kind]
+        step_names = {name for step in steps for name in list_names(step)}
+        actors += sorted(name for name in step_names if KIND.match(name) and "=" not in name)
         choices = [f"{kind} {actor}".strip() for actor in dict.fromkeys(actors)][:MOST_LISTED]
-        kinds = sorted({"end", *(each for each, _ in ahead if " " not in each)})
+        kinds = sorted({"end", *(next_kind for next_kind, _ in upcoming if " " not in next_kind)})
         lines = self._script.lines if self._script else []
         texts = [line.beginning for line in lines if (line.time_us or self._now_us) >= self._now_us]
-        known = list(dict.fromkeys([*texts, *kinds]))
+        candidates = list(dict.fromkeys([*texts, *kinds]))
         guess = ""
         if not choices:
-            choices = get_close_matches(text, known, MOST_LISTED, cutoff=0)
+            choices = get_close_matches(text, candidates, MOST_LISTED, cutoff=0)
             guess = did_you_mean("_".join(text.split()), kinds) or did_you_mean(text, texts)
         past_steps = self._steps[: self._used_step + 1]
         further = " further" if any(step.kind == kind for step in past_steps) else ""
@@ -200,21 +202,27 @@ class Playhead:
     def _enter_step(self, step: Step) -> Place:
         self._used_step = step.index
         # A picture may show a write only when the other members have it, too.
-        soon = range(step.time_us, step.time_us + SPREAD_US)
-        repeats = (each for each in self._find_repeats(step) if each.time_us in soon)
-        drawn = next(filter(self._has_frame, repeats), None) or self._skip_to_effect(step, soon)
-        self._used_frame = max(self._find_frame(drawn), self.place.frame)
+        window_us = range(step.time_us, step.time_us + SPREAD_US)
+        repeats = (repeat for repeat in self._find_repeats(step) if repeat.time_us in window_us)
+        drawn_step = next(filter(self._has_frame, repeats), None) or self._skip_to_effect(
+            step, window_us
+        )
+        self._used_frame = max(self._find_frame(drawn_step), self.place.frame)
         time_us = max(step.time_us, self.place.time_us, self._film.time_of(self._used_frame))
         facts = self._facts_of(step) if self._facts_of else step.detail
         cue = self._script.find_cue(step) if self._script else None
         return Place(self._used_frame, time_us, {"actor": step.actor, **facts}, cue)
 
-    def _skip_to_effect(self, step: Step, soon: range) -> Step:
+    def _skip_to_effect(self, step: Step, window_us: range) -> Step:
         """Return the step that carries out a decision, if the picture shows only that one."""
         if self._is_effect is None:
             return step
         for later in self._steps[step.index + 1 :]:
-            if later.time_us in soon and self._is_effect(step, later) and self._has_frame(later):
+            if (
+                later.time_us in window_us
+                and self._is_effect(step, later)
+                and self._has_frame(later)
+            ):
                 self._causes_us[later.time_us] = step.time_us
                 return later
         return step
@@ -224,7 +232,11 @@ class Playhead:
         event_of = self._event_of
         if event_of is None or (event := event_of(step)) is None:
             return [step]
-        return [each for each in self._steps if each.kind == step.kind and event_of(each) == event]
+        return [
+            other_step
+            for other_step in self._steps
+            if other_step.kind == step.kind and event_of(other_step) == event
+        ]
 
     def _has_frame(self, step: Step) -> bool:
         return self._film.time_of(self._film.step_at(step.time_us)) == step.time_us
@@ -236,8 +248,10 @@ class Playhead:
         first = min(film.steps_before(step.time_us), last)
         if first == last:
             return last
-        alike = [n for n in range(first, last + 1) if film.frames[n].kind == step.kind]
-        twins = [s.index for s in self._steps if (s.time_us, s.kind) == (step.time_us, step.kind)]
-        if len(alike) == len(twins) and step.index in twins:
-            return alike[twins.index(step.index)]
-        return next((n for n in alike if film.frames[n].actor in list_names(step)), last)
+        frame_numbers = [n for n in range(first, last + 1) if film.frames[n].kind == step.kind]
+        step_indexes = [
+            s.index for s in self._steps if (s.time_us, s.kind) == (step.time_us, step.kind)
+        ]
+        if len(frame_numbers) == len(step_indexes) and step.index in step_indexes:
+            return frame_numbers[step_indexes.index(step.index)]
+        return next((n for n in frame_numbers if film.frames[n].actor in list_names(step)), last)

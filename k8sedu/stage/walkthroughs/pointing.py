@@ -34,20 +34,20 @@ def point_at(
     widens if a note has no room in it.
     """
     time_us = shot.place.time_us
-    before = Picture(scene, parts, time_us)
-    notes = [*shot.notes, *label_step(before, shot)]
-    scene = uncover_step(before, shot)
-    picture = before if scene is before.scene else Picture(scene, parts, time_us)
+    original = Picture(scene, parts, time_us)
+    notes = [*shot.notes, *label_step(original, shot)]
+    scene = uncover_step(original, shot)
+    picture = original if scene is original.scene else Picture(scene, parts, time_us)
     if shot.focus:
-        scene = _focus(picture, shot)
+        scene = _apply_focus(picture, shot)
     if not notes:
         return scene, Placements()
     shapes, view, placements = draw_notes(picture, notes, neighbors)
-    is_whole = scene.viewport is None and view == Box(0, 0, scene.width, scene.height)
+    fills_paper = scene.viewport is None and view == Box(0, 0, scene.width, scene.height)
     scene = replace(
         scene,
         shapes=(*scene.shapes, *shapes),
-        viewport=None if is_whole else view,
+        viewport=None if fills_paper else view,
         description=(*(scene.description or _list_labels(picture)), *map(describe_note, notes)),
     )
     return scene, placements
@@ -59,11 +59,11 @@ def point_ahead(scene: Scene, shot: Shot, parts: Parts, goal: Scene) -> Scene:
     """
     picture = Picture(scene, parts, shot.place.time_us)
     if shot.focus:
-        scene = _focus(picture, shot)
+        scene = _apply_focus(picture, shot)
     if not shot.notes:
         return scene
-    kept = tuple(f"{make_note_id(note)}/" for note in shot.notes)
-    note_shapes = [shape for shape in goal.shapes if shape.id.startswith(kept)]
+    id_prefixes = tuple(f"{make_note_id(note)}/" for note in shot.notes)
+    note_shapes = [shape for shape in goal.shapes if shape.id.startswith(id_prefixes)]
     rows = scene.description or _list_labels(picture)
     return replace(
         scene,
@@ -81,10 +81,10 @@ def _list_labels(picture: Picture) -> list[StateRow]:
     return [StateRow(Words("Labels", "图中文字"), facts)] if facts else []
 
 
-def _focus(picture: Picture, shot: Shot) -> Scene:
+def _apply_focus(picture: Picture, shot: Shot) -> Scene:
     patterns: list[str] = []
     texts: list[str | Words | None] = []
-    links: Counter[str] = Counter()
+    link_ends: Counter[str] = Counter()
     for name in shot.highlighted:
         things = picture.find_things(name)
         patterns += [thing.ids for thing in things]
@@ -93,12 +93,12 @@ def _focus(picture: Picture, shot: Shot) -> Scene:
             marks = picture.list_companions(label)
             if box := picture.find_box(label):
                 marks += picture.list_contents(box)
-                links.update(mark.shape.id for mark in picture.list_links(box))
-            patterns += [f"{re.escape(own)}$" for own in sorted(collect_ids(marks))]
+                link_ends.update(mark.shape.id for mark in picture.list_links(box))
+            patterns += [f"{re.escape(shape_id)}$" for shape_id in sorted(collect_ids(marks))]
             if not things:
                 texts.append(label.text or label.shape.label)
     # A line between two highlighted boxes is highlighted, too.
-    patterns += [f"{re.escape(own)}$" for own, ends in links.items() if ends > 1]
+    patterns += [f"{re.escape(shape_id)}$" for shape_id, ends in link_ends.items() if ends > 1]
     parts = shot.visible.intersection(shot.focus)
     scene = add_row(picture.scene, HIGHLIGHTED, texts)
     # A phone may have no room for the thing.

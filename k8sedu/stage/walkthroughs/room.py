@@ -59,12 +59,12 @@ class _Cells:
         self._rows: defaultdict[int, int] = defaultdict(int)
 
     def add(self, box: Box) -> None:
-        rows, columns = self._locate(box)
+        rows, columns = self._find_cells(box)
         for row in rows:
             self._rows[row] |= columns
 
     def count(self, box: Box) -> int:
-        rows, columns = self._locate(box)
+        rows, columns = self._find_cells(box)
         return sum((self._rows[row] & columns).bit_count() for row in rows)
 
     def __contains__(self, point: Point) -> bool:
@@ -72,7 +72,7 @@ class _Cells:
         row_bits = self._rows[int(y // CELL)]
         return bool((row_bits >> self._find_column(x)) & 1)
 
-    def _locate(self, box: Box) -> tuple[range, int]:
+    def _find_cells(self, box: Box) -> tuple[range, int]:
         """Return the rows that a box covers, and its columns as a bit mask."""
         rows = range(int(box.y // CELL), int((box.y + box.h) // CELL) + 1)
         first_column = self._find_column(box.x)
@@ -151,27 +151,27 @@ class Room:
         best = Box(self.view.middle - width / 2, self.view.y + self.view.h, width, height)
         while not self.can_write(best):
             best = best._replace(y=best.y + CELL)
-        lowest = math.dist(*join_boxes(best, target)) + self._price_place(best, target)
+        best_price = math.dist(*join_boxes(best, target)) + self._price_place(best, target)
         for gap in GAPS:
             for shift in SHIFTS:
-                least = gap + abs(shift) * (PRICE_OF_SHIFT + gap / 2)
-                if least >= lowest:
+                base_price = gap + abs(shift) * (PRICE_OF_SHIFT + gap / 2)
+                if base_price >= best_price:
                     break
-                for box in _surround(grow(target, gap), width, height, shift):
+                for box in _list_boxes_around(grow(target, gap), width, height, shift):
                     if not self.can_write(box):
                         continue
-                    price = least + self._price_place(box, target)
+                    price = base_price + self._price_place(box, target)
                     if is_moment and not box.x < target.middle < box.x + box.w:
                         price += PRICE_OF_MISLEADING
-                    if price < lowest:
-                        lowest = price
+                    if price < best_price:
+                        best_price = price
                         best = box
-        return lowest, best
+        return best_price, best
 
     def _price_place(self, box: Box, target: Box) -> float:
         price = self.price_line(sample_line(*join_boxes(box, target)))
-        if covered := self._ink.count(grow(box, CLEARANCE)):
-            price += PRICE_OF_TOUCHING + covered * PRICE_OF_COVERED_CELL
+        if covered_cells := self._ink.count(grow(box, CLEARANCE)):
+            price += PRICE_OF_TOUCHING + covered_cells * PRICE_OF_COVERED_CELL
         if self._is_misleading(box, target):
             price += PRICE_OF_MISLEADING
         return price + self.price_view(box)
@@ -179,14 +179,14 @@ class Room:
     def _is_misleading(self, box: Box, target: Box) -> bool:
         if any(overlap(card, box) for card in self._list_other_cards([target])):
             return True
-        spot = find_center(target)
-        if not any(spot in points for points in self._arrow_points):
+        center = find_center(target)
+        if not any(center in points for points in self._arrow_points):
             return False
 
         def measure_distance(points: list[Point]) -> float:
             return min(math.dist(point, find_nearest(box, point)) for point in points[::CELL])
 
-        return spot not in min(self._arrow_points, key=measure_distance)
+        return center not in min(self._arrow_points, key=measure_distance)
 
     def _list_other_cards(self, targets: Sequence[Box]) -> list[Box]:
         return [card for card in self._cards if not any(overlap(card, box) for box in targets)]
@@ -227,7 +227,7 @@ class Room:
         return [piece for piece in pieces if len(piece) > 1]
 
 
-def _surround(target: Box, width: float, height: float, shift: float) -> Iterator[Box]:
+def _list_boxes_around(target: Box, width: float, height: float, shift: float) -> Iterator[Box]:
     """Yield a box above, to the right of, to the left of and below a target."""
     x = target.middle - width / 2 + shift * (target.w + width) / 2
     y = target.level - height / 2 + shift * (target.h + height) / 2
@@ -257,6 +257,6 @@ def sample_line(start: Point, end: Point, bend: float = 0) -> list[Point]:
     for number in range(count + 1):
         share = number / count
         # A parabola that is 0 at both ends and `bend` in the middle.
-        aside = 4 * share * (1 - share) * bend / length
-        points.append((start[0] + share * dx + aside * dy, start[1] + share * dy - aside * dx))
+        offset = 4 * share * (1 - share) * bend / length
+        points.append((start[0] + share * dx + offset * dy, start[1] + share * dy - offset * dx))
     return points

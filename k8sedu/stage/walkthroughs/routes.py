@@ -49,17 +49,17 @@ def find_route(room: Room, start: Anchor, end: Anchor, *, has_opposite: bool) ->
     """Return the cheapest route, or None if the ends overlap."""
     centers = find_center(start.box), find_center(end.box)
     if has_opposite:
-        centers = _keep_left(start.box, centers), _keep_left(end.box, centers)
+        centers = _shift_center_left(start.box, centers), _shift_center_left(end.box, centers)
     # Two wide rows that touch have room for an arrow only at their side.
     sides = (start.box.x + start.box.w, start.box.level), (end.box.x + end.box.w, end.box.level)
     routes = _list_curves(room, start, end, centers) or _list_curves(room, start, end, sides)
     best = min(routes, default=None)
-    if best and _are_in_other_rows(start, end) and _is_crowded(room, sample_line(*centers)):
+    if best and _are_in_different_rows(start, end) and _is_crowded(room, sample_line(*centers)):
         return min(_list_detours(room, start.box, end.box), default=best)
     return best
 
 
-def _keep_left(box: Box, line: Segment) -> Point:
+def _shift_center_left(box: Box, line: Segment) -> Point:
     """Return a box's center, shifted to the left of a line so that opposite arrows stay apart."""
     (x1, y1), (x2, y2) = line
     share = min(LANE, box.w / 2, box.h / 2) / max(math.dist(*line), 1)
@@ -88,7 +88,7 @@ def _is_message(start: Anchor, end: Anchor) -> bool:
     return start.is_moment and end.is_moment and start.box.y != end.box.y
 
 
-def _are_in_other_rows(start: Anchor, end: Anchor) -> bool:
+def _are_in_different_rows(start: Anchor, end: Anchor) -> bool:
     if not all(0 < anchor.box.h <= TALLEST_CELL for anchor in (start, end)):
         return False
     return abs(start.box.level - end.box.level) > abs(start.box.middle - end.box.middle)
@@ -101,11 +101,13 @@ def _is_crowded(room: Room, points: list[Point]) -> bool:
 def _list_detours(room: Room, start: Box, end: Box) -> Iterator[Route]:
     for distance in DETOURS:
         x = end.middle + distance
-        out, back = (
+        start_leg, end_leg = (
             list(takewhile(room.is_free, sample_line((x, box.level), find_center(box))))
             for box in (start, end)
         )
-        if min(len(out), len(back)) >= FEWEST_POINTS:
-            points = [*reversed(out), *sample_line(out[0], back[0]), *back]
-            price = abs(distance) + room.price_line(points) + room.price_view(Box(*out[0], 0, 0))
+        if min(len(start_leg), len(end_leg)) >= FEWEST_POINTS:
+            points = [*reversed(start_leg), *sample_line(start_leg[0], end_leg[0]), *end_leg]
+            price = (
+                abs(distance) + room.price_line(points) + room.price_view(Box(*start_leg[0], 0, 0))
+            )
             yield Route(price, points, is_detour=True)

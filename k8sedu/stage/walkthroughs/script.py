@@ -60,8 +60,8 @@ class Script:
     def lines(self) -> list[ScriptLine]:
         """All lines, in the order of time."""
         scripts = (self._run.parameters.get(name) for name in SCRIPTS)
-        stored = [line for script in scripts if isinstance(script, tuple) for line in script]
-        lines = [_read_line(line) for line in stored if isinstance(line, str) and line.strip()]
+        raw_lines = [line for script in scripts if isinstance(script, tuple) for line in script]
+        lines = [_read_line(line) for line in raw_lines if isinstance(line, str) and line.strip()]
         return sorted(lines, key=lambda line: line.time_us or 0)
 
     def find_lines(self, given: str) -> list[int]:
@@ -77,19 +77,19 @@ class Script:
             numbers, key=lambda number: _split_words(self.lines[number].text) not in texts
         )
 
-    def _list_spellings(self, given: str) -> list[ScriptLine]:
-        written = _read_line(given)
-        spellings = [written]
-        client, colon, command = written.text.partition(": ")
+    def _list_spellings(self, text: str) -> list[ScriptLine]:
+        parsed_line = _read_line(text)
+        spellings = [parsed_line]
+        client, colon, command = parsed_line.text.partition(": ")
         if colon:
-            spellings.append(written._replace(text=command, client=client))
+            spellings.append(parsed_line._replace(text=command, client=client))
         # A store without a cluster, "etcd-store", has the commands of "etcd".
         system = self._run.system.partition("-")[0]
         with suppress(K8sEduError):  # the beginning of a line need not be valid
-            faults = read_faults([given], system)
+            faults = read_faults([text], system)
             # `crash n1 n2` is complete with its last name, and `until` comes later.
             last = [fault for fault in faults if fault.at_us == faults[0].at_us][-1]
-            spellings.append(_read_line(last.format(system))._replace(time_us=written.time_us))
+            spellings.append(_read_line(last.format(system))._replace(time_us=parsed_line.time_us))
         return spellings
 
     def find_step(self, number: int) -> Step | None:
@@ -104,39 +104,39 @@ class Script:
     def _find_beginning(self, number: int) -> Step | None:
         line = self.lines[number]
         steps = self._run.steps
-        later = steps[bisect_left(steps, line.time_us or 0, key=attrgetter("time_us")) :]
-        if quoting := list(_find_quoting(later, line)):
-            beginnings = [step for step in quoting if step.kind == quoting[0].kind]
+        later_steps = steps[bisect_left(steps, line.time_us or 0, key=attrgetter("time_us")) :]
+        if quoting_steps := list(_find_quoting_steps(later_steps, line)):
+            beginnings = [step for step in quoting_steps if step.kind == quoting_steps[0].kind]
             # The nth of several equal lines belongs to the nth such step.
             repetition = self.lines[:number].count(line)
             return beginnings[min(repetition, len(beginnings) - 1)]
         if line.time_us is None:
-            return self._turns[number]
+            return self._untimed_steps[number]
         return max(
-            takewhile(lambda step: step.time_us == line.time_us, later),
+            takewhile(lambda step: step.time_us == line.time_us, later_steps),
             key=lambda step: _count_shared_words(step, line),
             default=None,
         )
 
     @cached_property
-    def _turns(self) -> list[Step | None]:
+    def _untimed_steps(self) -> list[Step | None]:
         """The step of each line without a time. Such a line begins with an actor or a kind."""
         first_words = [line.text.split()[0] for line in self.lines]
 
         def first_word_of(step: Step) -> str:
             return step.kind if step.kind in first_words else step.actor
 
-        turns = []
+        line_steps = []
         start = 0
         for word in first_words:
             # A watcher gets an event without having asked for it.
             steps = (step for step in self._run.steps[start:] if "event" not in step.detail)
             matches = (step for step in steps if word == first_word_of(step))
-            turn = next(matches, None)
-            turns.append(turn)
-            if turn:
-                start = turn.index + 1
-        return turns
+            line_step = next(matches, None)
+            line_steps.append(line_step)
+            if line_step:
+                start = line_step.index + 1
+        return line_steps
 
     def find_cue(self, step: Step) -> Cue:
         """Return the request or the line of which a step is a part."""
@@ -188,10 +188,10 @@ def _split_words(text: str) -> list[str]:
     return text.removeprefix("kubectl ").partition(" until ")[0].split()
 
 
-def _begins_with(line: ScriptLine, given: ScriptLine) -> bool:
-    if given.time_us not in {None, line.time_us} or given.client not in {"", line.client}:
+def _begins_with(line: ScriptLine, prefix: ScriptLine) -> bool:
+    if prefix.time_us not in {None, line.time_us} or prefix.client not in {"", line.client}:
         return False
-    beginning = _split_words(given.text)
+    beginning = _split_words(prefix.text)
     return _split_words(line.text)[: len(beginning)] == beginning
 
 
@@ -200,10 +200,10 @@ def _read_command(step: Step) -> str:
     return next((value.strip() for value in values if isinstance(value, str)), "")
 
 
-def _find_quoting(steps: Sequence[Step], line: ScriptLine) -> Iterator[Step]:
-    wanted = _split_words(line.text)
+def _find_quoting_steps(steps: Sequence[Step], line: ScriptLine) -> Iterator[Step]:
+    line_words = _split_words(line.text)
     for step in steps:
-        if line.client in {"", step.actor} and _split_words(_read_command(step)) == wanted:
+        if line.client in {"", step.actor} and _split_words(_read_command(step)) == line_words:
             yield step
 
 

@@ -72,7 +72,7 @@ def read_sentences(given: object) -> list[Say]:
             f"got {short(given)}, expected a list of sentences, such as [Say('…', at='1s')]"
         )
     limits.SENTENCES.check("the number of sentences", len(items))
-    return [each if isinstance(each, Say) else Say(each) for each in items]
+    return [item if isinstance(item, Say) else Say(item) for item in items]
 
 
 def write_words(
@@ -85,7 +85,10 @@ def write_words(
         WalkthroughError: there is no text.
     """
     pair = list(text) if isinstance(text, tuple | list) else [text, text]
-    texts = [" ".join(each.split()) if isinstance(each, str) else "" for each in pair]
+    texts = [
+        " ".join(translation.split()) if isinstance(translation, str) else ""
+        for translation in pair
+    ]
     if len(texts) != len(Words._fields) or not all(texts):
         raise WalkthroughError(f"got {short(text)}, expected a text or Words(english, chinese)")
     limit.check(what, max(map(len, texts)))
@@ -105,8 +108,10 @@ def fill_in(text: str, values: Mapping[str, object], language: str = "en") -> st
     def look_up(match: re.Match[str]) -> str:
         literal, name = match.groups()
         if name and name not in values:
-            known = ", ".join(f"{{{each}}}" for each in values)
-            raise WalkthroughError(f"there is no value {match[0]} here, expected one of {known}")
+            placeholders = ", ".join(f"{{{key}}}" for key in values)
+            raise WalkthroughError(
+                f"there is no value {match[0]} here, expected one of {placeholders}"
+            )
         # With a word joiner between them, the stars of a value do not turn the rest bold.
         return literal or re.sub(r"\*(?=\*)", "*\u2060", write_value(values[name], language))
 
@@ -122,7 +127,7 @@ def write_value(value: object, language: str = "en") -> str:
     if isinstance(value, Words):
         return value.in_(language)
     if isinstance(value, Mapping):
-        return ", ".join(f"{key}: {write_value(each)}" for key, each in value.items())
+        return ", ".join(f"{key}: {write_value(item)}" for key, item in value.items())
     if isinstance(value, tuple):
         return ", ".join(map(write_value, value))
     if isinstance(value, float):

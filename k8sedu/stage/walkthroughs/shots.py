@@ -72,13 +72,13 @@ def plan_shots(
     Raises:
         WalkthroughError: a sentence does not fit its picture.
     """
-    planner = _Planner(film, places, stage, _opening_parts(film.parts, sentences))
+    planner = _Planner(film, places, stage, _choose_opening_parts(film.parts, sentences))
     for number, sentence in enumerate(sentences):
         with _blame_sentence(number):
             planner.add_sentence(sentence)
     for number, shot in enumerate(planner.shots):
         if number:
-            yield from _plan_way(film, planner.shots[number - 1], shot)
+            yield from _plan_transition(film, planner.shots[number - 1], shot)
         yield shot
 
 
@@ -90,7 +90,7 @@ def _blame_sentence(number: int) -> Iterator[None]:
         raise WalkthroughError(f"sentence {number + 1}: {error}") from None
 
 
-def _opening_parts(parts: Parts, sentences: Sequence[Say]) -> frozenset[str]:
+def _choose_opening_parts(parts: Parts, sentences: Sequence[Say]) -> frozenset[str]:
     """Return the parts that no sentence introduces, or none if the first sentence names parts."""
     if any(is_part(name, parts) for name in split_names(sentences[0].show)):
         return frozenset()
@@ -121,22 +121,22 @@ class _Planner:
     def add_sentence(self, sentence: Say) -> None:
         number = len(self.shots)
         place = self._places[number]
-        anywhere = Reader(partial(self._list_all_pictures, number), self._parts, place)
-        shown = anywhere.list_meanings(sentence.show)
-        removed = self._remove_notes(sentence.hide, anywhere)
-        self._choose_parts(shown, removed)
-        for text in shown:
-            self._show_label(text, anywhere)
-        for text in removed:
+        reader = Reader(partial(self._list_all_pictures, number), self._parts, place)
+        to_show = reader.list_meanings(sentence.show)
+        to_hide = self._remove_notes(sentence.hide, reader)
+        self._choose_parts(to_show, to_hide)
+        for text in to_show:
+            self._show_label(text, reader)
+        for text in to_hide:
             if not is_part(text, self._parts):
-                self._hide_label(text, anywhere, place)
+                self._hide_label(text, reader, place)
         caption = write_words(sentence.text, place.values, limits.SENTENCE_LENGTH, "its length")
         later_times_us = (later.time_us for later in self._places if later.time_us > place.time_us)
         shot = Shot(
             place,
             caption,
             self._visible,
-            added=tuple(shown),
+            added=tuple(to_show),
             answer=sentence.answer,
             hidden=self._hidden,
             next_us=next(later_times_us, None),
@@ -147,47 +147,49 @@ class _Planner:
             needed = self._find_needed(error.name, number)
             if not needed:
                 raise
-            raise MissingNameError(error.name, self._advise(needed, removed)) from None
+            raise MissingNameError(error.name, self._write_advice(needed, to_hide)) from None
 
-    def _advise(self, needed: str, removed: list[str]) -> str:
+    def _write_advice(self, needed: str, to_hide: list[str]) -> str:
         """Advise showing a part, unless the sentence hides another part that it is drawn on."""
         for part in (name for name in split_names(needed) if name in self._parts.names):
             parts = self._parts.detach(self._visible | {part}, self._dismissed)
-            if grounds := sorted(parts.choose(show=part).intersection(removed) - {part}):
-                return f", because hide={grounds[0]!r} also hides {part}"
+            if hidden_bases := sorted(parts.choose(show=part).intersection(to_hide) - {part}):
+                return f", because hide={hidden_bases[0]!r} also hides {part}"
         return f"; add show={needed!r}"
 
-    def _choose_parts(self, shown: list[str], removed: list[str]) -> None:
+    def _choose_parts(self, to_show: list[str], to_hide: list[str]) -> None:
         parts = self._parts
-        new = parts.read(text for text in shown if is_part(text, parts))
-        if ALL in shown and TITLE not in shown:
-            new -= {TITLE}  # a headline would compete with the sentence
-        leaving = parts.read(text for text in removed if text != ALL and is_part(text, parts))
-        if ALL in removed:
-            self._dismissed = leaving
-            self._visible = parts.detach(new, leaving).choose(show=new)
+        new_parts = parts.read(text for text in to_show if is_part(text, parts))
+        if ALL in to_show and TITLE not in to_show:
+            new_parts -= {TITLE}  # a headline would compete with the sentence
+        hidden_parts = parts.read(text for text in to_hide if text != ALL and is_part(text, parts))
+        if ALL in to_hide:
+            self._dismissed = hidden_parts
+            self._visible = parts.detach(new_parts, hidden_parts).choose(show=new_parts)
             self._kept_notes = []
         else:
-            self._dismissed = (self._dismissed - self._visible - new) | leaving
-            wanted = self._visible | new
-            self._visible = parts.detach(wanted, self._dismissed).choose(show=wanted, hide=leaving)
+            self._dismissed = (self._dismissed - self._visible - new_parts) | hidden_parts
+            requested_parts = self._visible | new_parts
+            self._visible = parts.detach(requested_parts, self._dismissed).choose(
+                show=requested_parts, hide=hidden_parts
+            )
 
-    def _remove_notes(self, given: object, reader: Reader) -> list[str]:
+    def _remove_notes(self, hide: object, reader: Reader) -> list[str]:
         """Remove the kept notes that a `hide` names, and return its other names."""
-        is_one_note = isinstance(given, str) and any(
-            reads_as(note.text, given) for note in self._kept_notes
+        is_one_note = isinstance(hide, str) and any(
+            reads_as(note.text, hide) for note in self._kept_notes
         )
-        earlier = [note for shot in self.shots for note in shot.notes]
-        others = []
-        texts = [str(given)] if is_one_note else reader.list_meanings(given)
+        earlier_notes = [note for shot in self.shots for note in shot.notes]
+        other_names = []
+        texts = [str(hide)] if is_one_note else reader.list_meanings(hide)
         for text in texts:
-            named = [note for note in self._kept_notes if reads_as(note.text, text)]
-            if not named and not is_part(text, self._parts) and not reader.look_up(text):
-                named = [note for note in earlier if mentions(note.text, text)]
-            self._kept_notes = [note for note in self._kept_notes if note not in named]
-            if not named:
-                others.append(text)
-        return others
+            matching_notes = [note for note in self._kept_notes if reads_as(note.text, text)]
+            if not matching_notes and not is_part(text, self._parts) and not reader.look_up(text):
+                matching_notes = [note for note in earlier_notes if mentions(note.text, text)]
+            self._kept_notes = [note for note in self._kept_notes if note not in matching_notes]
+            if not matching_notes:
+                other_names.append(text)
+        return other_names
 
     def _show_label(self, text: str, reader: Reader) -> None:
         if text == ALL:
@@ -195,13 +197,13 @@ class _Planner:
         if is_part(text, self._parts):
             return
         name = reader.look_up(text)
-        returning = [
+        revealed_names = [
             hidden
             for hidden in self._hidden
             if reads_as(hidden.text, text) or (name and hidden.ids & name.ids)
         ]
-        if returning:
-            self._hidden = tuple(hidden for hidden in self._hidden if hidden not in returning)
+        if revealed_names:
+            self._hidden = tuple(hidden for hidden in self._hidden if hidden not in revealed_names)
             return
         if name is None or (not name.is_whole and did_you_mean(text, self._parts.names)):
             self._parts.read(text)  # raises the error for a misspelled part
@@ -224,14 +226,14 @@ class _Planner:
     def _add_pointers(self, shot: Shot, sentence: Say) -> Shot:
         pictures = partial(self._list_pictures, len(self.shots))
         reader = Reader(pictures, self._parts, shot.place)
-        new = list(reader.read_notes(sentence))
+        new_notes = list(reader.read_notes(sentence))
         notes = [
             note
             for note in self._kept_notes
-            if not any(note.address == other.address for other in new)
+            if not any(note.address == other.address for other in new_notes)
             and any(_has_targets(picture, note) for picture in pictures())
         ]
-        notes += new
+        notes += new_notes
         limits.NOTES.check("the number of its notes", len(notes))
         self._kept_notes = [note for note in notes if note.is_kept]
         focus = reader.list_meanings(sentence.focus)
@@ -248,13 +250,15 @@ class _Planner:
             if text in self._visible:
                 continue
             name = reader.look_up(text)
-            named = [note for note in notes if mentions(note.text, text)]
+            matching_notes = [note for note in notes if mentions(note.text, text)]
             if name and (name.is_whole or text not in self._parts.names):
                 yield name
             elif text in self._parts.names:
                 raise MissingNameError(text, "")
-            elif named:
-                yield from (target.name for note in named for target in note.targets if target.name)
+            elif matching_notes:
+                yield from (
+                    target.name for note in matching_notes for target in note.targets if target.name
+                )
             elif not place.cue or not mentions(place.cue.text, text):
                 yield reader.read_name(text)
 
@@ -264,9 +268,9 @@ class _Planner:
             return "" if text in self._visible else text
         if any(reads_as(name.text, text) for name in self._hidden):
             return text
-        whole = self._draw_picture_cached(number, PAGE, self._parts.choose(), ())
-        name = Reader(lambda: [whole], self._parts, self._places[number]).look_up(text)
-        labels = whole.find(name) if name else []
+        full_picture = self._draw_picture_cached(number, PAGE, self._parts.choose(), ())
+        name = Reader(lambda: [full_picture], self._parts, self._places[number]).look_up(text)
+        labels = full_picture.find(name) if name else []
         owners = self._parts.owners(labels[0].shape.id) if labels else frozenset()
         return ", ".join(sorted(owners - self._visible))
 
@@ -298,7 +302,7 @@ def _has_targets(picture: Picture, note: Note) -> bool:
     return all(picture.find_again(target.name) for target in note.targets if target.name)
 
 
-def _plan_way(film: Document, before: Shot, after: Shot) -> Iterator[Shot]:
+def _plan_transition(film: Document, before: Shot, after: Shot) -> Iterator[Shot]:
     """Yield the frames between two sentences. They already have the later one's words and parts."""
     focus = after.focus if after.focus == before.focus else ()
     numbers = range(before.place.frame + 1, after.place.frame + 1)

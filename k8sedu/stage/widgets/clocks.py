@@ -57,31 +57,35 @@ def together(*players: Player) -> HBox:
     from ipywidgets import HBox
 
     name = uuid4().hex
-    for player, title in zip(players, _titles([player.film for player in players]), strict=True):
+    for player, title in zip(
+        players, _choose_titles([player.film for player in players]), strict=True
+    ):
         player.clock = name
         if title != player.film.title:
             player.show(replace(player.film, title=title))
     row = HBox(players)
     close_at_next_redraw(row)
-    row._ipython_display_ = lambda: show_beside(row, _page(players))
+    row._ipython_display_ = lambda: show_beside(row, _write_row_html(players))
     return row
 
 
-def _titles(films: list[Document]) -> list[str | Words]:
+def _choose_titles(films: list[Document]) -> list[str | Words]:
     """Return a title for each film. If several films have the same title, each gets the name of its
     first event that the others do not have, such as "n5 crashes".
     """
     titles = [film.title for film in films]
     labels = [[mark.label for mark in film.marks] for film in films]
-    for place, film in enumerate(films):
-        others = {label for other, found in enumerate(labels) if other != place for label in found}
-        own = [label for label in labels[place] if label not in others]
-        if own and [other.title for other in films].count(film.title) > 1:
-            titles[place] = own[0]
+    for index, film in enumerate(films):
+        other_labels = {
+            label for other, texts in enumerate(labels) if other != index for label in texts
+        }
+        unique_labels = [label for label in labels[index] if label not in other_labels]
+        if unique_labels and [other.title for other in films].count(film.title) > 1:
+            titles[index] = unique_labels[0]
     return titles
 
 
-def _page(players: tuple[Player, ...]) -> str:
+def _write_row_html(players: tuple[Player, ...]) -> str:
     """Return the row of players as HTML for a page without a kernel."""
     parts = (player.page_part(beside=True, picture=player.still()) for player in players)
     films = "".join(f'<div style="flex: 1 1 0; min-width: 0">{part}</div>' for part in parts)

@@ -269,12 +269,12 @@ class Explorer(Player):
         """Mark that an event is being handled, so that its consequences do not count as separate
         events.
         """
-        before = self._is_acting
+        was_acting = self._is_acting
         self._is_acting = True
         try:
             yield
         finally:
-            self._is_acting = before
+            self._is_acting = was_acting
 
     def start_as_before(self) -> None:
         """Replace the opening run by that of release 0.3.0, to which its stored actions belong. A
@@ -287,8 +287,8 @@ class Explorer(Player):
         if not getattr(method, "is_told", False):
             raise K8sEduError(f"a lab has no action {event.shape!r}")
         self.step = min(event.step, len(self.film.frames) - 1)
-        positional, named = json.loads(str(event.value))
-        method(self, *positional, **named)
+        positional, keywords = json.loads(str(event.value))
+        method(self, *positional, **keywords)
         return None
 
     def save(
@@ -388,7 +388,7 @@ class Explorer(Player):
     def start_afresh(self) -> None:
         """Undo everything since the laboratory was first shown, and delete the stored actions."""
         start = self._beginning
-        self.__dict__.update(_copied(start.state))
+        self.__dict__.update(_copy_state(start.state))
         del self.events[start.events :]
         self.kept = 0
         self._actions = []
@@ -413,20 +413,20 @@ class Explorer(Player):
         super()._ipython_display_()
 
     def _now(self) -> Beginning:
-        state = _copied({name: vars(self)[name] for name in self._own})
+        state = _copy_state({name: vars(self)[name] for name in self._own})
         return Beginning(state, self.film, self.step, len(self.events))
 
     def _signature(self) -> str:
         """Return a short text that is the same whenever the same code opens the laboratory."""
         # Times are left out, because a new version may change them.
-        code = [(event.action, event.shape, event.control, event.value) for event in self.events]
+        actions = [(event.action, event.shape, event.control, event.value) for event in self.events]
         name = self.opened.name if self.opened else type(self).__name__
         pairs = self.opened.named.items() if self.opened else ()
         ignored = {"parts", *self.picture_arguments}
-        named = {key: value for key, value in pairs if key not in ignored}
-        arguments = (self.opened.positional, named) if self.opened else None
-        given = json.dumps([arguments, code], sort_keys=True)
-        return f"{name} {sha256(given.encode()).hexdigest()[:8]}"
+        keywords = {key: value for key, value in pairs if key not in ignored}
+        arguments = (self.opened.positional, keywords) if self.opened else None
+        serialized = json.dumps([arguments, actions], sort_keys=True)
+        return f"{name} {sha256(serialized.encode()).hexdigest()[:8]}"
 
     def _is_repeatable(self) -> bool:
         """Return whether the events since the beginning are exactly the reader's stored actions."""
@@ -492,7 +492,7 @@ def told(
     """
 
     @wraps(method)
-    def called(laboratory: Opened, /, *args: P.args, **kwargs: P.kwargs) -> Result:
+    def wrapper(laboratory: Opened, /, *args: P.args, **kwargs: P.kwargs) -> Result:
         if laboratory._is_acting:
             return method(laboratory, *args, **kwargs)
         event = Event(
@@ -507,11 +507,11 @@ def told(
         laboratory._acted(event)
         return result
 
-    called.is_told = True  # type: ignore[attr-defined]  # marks it for `Explorer.act`, which calls only marked methods
-    return called
+    wrapper.is_told = True  # type: ignore[attr-defined]  # marks it for `Explorer.act`, which calls only marked methods
+    return wrapper
 
 
-def _copied(state: dict[str, Any]) -> dict[str, Any]:
+def _copy_state(state: dict[str, Any]) -> dict[str, Any]:
     """Copy a laboratory's attributes. Only dicts and the history are really copied, because all
     other values are replaced and never modified.
     """
@@ -521,12 +521,12 @@ def _copied(state: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def _as_it_is(argument: object) -> object:
+def _keep_unchanged(argument: object) -> object:
     return argument
 
 
 def opens(
-    name: str, plain: Callable[[object], object] = _as_it_is
+    name: str, plain: Callable[[object], object] = _keep_unchanged
 ) -> Callable[[Callable[P, Opened]], Callable[P, Opened]]:
     """Store the recipe in each laboratory that a function opens, and accept `parts` and `hide`.
 
@@ -545,22 +545,22 @@ def opens(
     '["example.lab", [], {"size": 3}, "en", []]'
     """
 
-    def decorated(function: Callable[P, Opened]) -> Callable[P, Opened]:
+    def decorate(function: Callable[P, Opened]) -> Callable[P, Opened]:
         @wraps(function)
-        def opened(*args: P.args, **kwargs: P.kwargs) -> Opened:
-            choice: dict[str, Any] = {
+        def open_lab(*args: P.args, **kwargs: P.kwargs) -> Opened:
+            part_options: dict[str, Any] = {
                 key: kwargs.pop(key) for key in sorted({"parts", "hide"} & {*kwargs})
             }
             laboratory = function(*args, **kwargs)
             positional = tuple(map(plain, args))
-            named = {key: plain(value) for key, value in kwargs.items()}
-            if _is_json([*positional, named]):
-                laboratory.opened = Recipe(name, positional, named)
-            return laboratory.show_parts(**choice) if choice else laboratory
+            keywords = {key: plain(value) for key, value in kwargs.items()}
+            if _is_json([*positional, keywords]):
+                laboratory.opened = Recipe(name, positional, keywords)
+            return laboratory.show_parts(**part_options) if part_options else laboratory
 
-        return opened
+        return open_lab
 
-    return decorated
+    return decorate
 
 
 def _is_json(value: object) -> bool:

@@ -132,8 +132,10 @@ def dropped(count: int) -> str | Words:
     """
     if count <= 0:
         return ""
-    what, them = ("1 later action", "it") if count == 1 else (f"{count} later actions", "them")
+    actions, pronoun = (
+        ("1 later action", "it") if count == 1 else (f"{count} later actions", "them")
+    )
     return Words(
-        f"This replaced {what}. Undo brings {them} back.",
+        f"This replaced {actions}. Undo brings {pronoun} back.",
         f"这一步取代了之后的 {count} 个操作。点击“撤销”可以恢复。",
     )

@@ -44,9 +44,9 @@ def shown_part(trace: Trace, film: Document, step: int) -> Trace:
     """
     if step + 1 >= len(film.frames):
         return trace
-    frame, following = film.frames[step : step + 2]
+    frame, next_frame = film.frames[step : step + 2]
     count = frame.reached
     if count is None:
-        ahead_us = max(following.time_us, frame.time_us + 1)
-        count = max(bisect_left(trace.steps, ahead_us, key=lambda each: each.time_us), 1)
+        ahead_us = max(next_frame.time_us, frame.time_us + 1)
+        count = max(bisect_left(trace.steps, ahead_us, key=lambda run_step: run_step.time_us), 1)
     return replace(trace, steps=trace.steps[:count])

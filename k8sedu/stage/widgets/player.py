@@ -113,13 +113,13 @@ class Player(anywidget.AnyWidget):
     def __init__(self, document: Document, *, step: int = 0) -> None:
         """Show a document, starting at a step."""
         self.film = document
-        place = _known(document, step or document.start or 0)
+        first_step = _check_step(document, step or document.start or 0)
         # A JupyterLab that is still starting can miss updates, so the first state is complete.
         key = os.urandom(16).hex()
         layout = {"width": "100%"}  # equal widths in a row
         # Sending a film draws all its frames, which a still or the short version does not need.
         self._is_unsent = self._can_wait and isinstance(document.frames, FramesOnDemand)
-        super().__init__(model_id=key, key=key, step=place, layout=layout)
+        super().__init__(model_id=key, key=key, step=first_step, layout=layout)
         self.on_msg(self._answered)
         close_at_next_redraw(self)
 
@@ -187,7 +187,7 @@ class Player(anywidget.AnyWidget):
         with self.hold_sync():  # if the step arrived later than the film, the film would stop
             self._send_film(document)
             if document.start is not None:
-                self.step = _known(document, document.start)
+                self.step = _check_step(document, document.start)
 
     def _send_film(self, document: Document, *, is_whole: bool = False) -> None:
         """Send a film to the browser, as a patch if the browser has its first frames."""
@@ -357,7 +357,7 @@ class Player(anywidget.AnyWidget):
         number = self.step if step is None else step
         if -len(film.frames) <= number < 0:
             number += len(film.frames)
-        return film.frames[_known(film, number)]
+        return film.frames[_check_step(film, number)]
 
     def film_strip(
         self,
@@ -444,7 +444,7 @@ class Player(anywidget.AnyWidget):
             self.send({"error": str(error), "ticket": content.get("ticket")})
 
     def _send_stretch(self, request: dict[str, Any]) -> None:
-        step = _known(self.film, request["stretch"])
+        step = _check_step(self.film, request["stretch"])
         stretch = encode_stretch(
             self.film, step, words=request["words"], for_phone=request["for_phone"]
         )
@@ -467,15 +467,15 @@ def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Pla
             return cast(Player, Sentence(NO_RUN))
         with doing(DRAWING), guard_memory(), collector_asleep():
             player = Player(with_period(film)(*args, **options))
-        player.is_private = any(getattr(given, "is_private", False) for given in args)
+        player.is_private = any(getattr(argument, "is_private", False) for argument in args)
         return player
 
     play.__name__ = play.__qualname__ = name
     play.__module__ = film.__module__
-    summary, blank, more = (getdoc(film) or "").partition("\n\n")
-    play.__doc__ = f"{summary}\n\n{SAVES}{blank}{more}"
-    shape = signature(film).replace(return_annotation="Player")
-    vars(play)["__signature__"] = shape
+    summary, blank, details = (getdoc(film) or "").partition("\n\n")
+    play.__doc__ = f"{summary}\n\n{SAVES}{blank}{details}"
+    play_signature = signature(film).replace(return_annotation="Player")
+    vars(play)["__signature__"] = play_signature
     return play
 
 
@@ -510,7 +510,7 @@ def show_html(html: str, text: str) -> None:
     show({"text/html": html, "text/plain": text}, raw=True)
 
 
-def _known(document: Document, step: int) -> int:
+def _check_step(document: Document, step: int) -> int:
     if not 0 <= step < len(document.frames):
         raise DocumentError(
             f"step {step} is not in the animation, expected 0 to {len(document.frames) - 1}"

@@ -35,8 +35,8 @@ def cell_id() -> str:
     """
     shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
     message: dict[str, Any] = getattr(shell, "get_parent", dict)() or {}
-    sent = message.get("metadata", {}).get("cellId", "")
-    cell = getattr(shell, "k8sedu_cell_id", "") or sent
+    id_in_message = message.get("metadata", {}).get("cellId", "")
+    cell = getattr(shell, "k8sedu_cell_id", "") or id_in_message
     notebook_path = getattr(shell, "user_ns", {}).get("__session__", "")  # set by Jupyter
     notebook = Path(str(notebook_path)).name
     return f"{notebook} {cell}".strip() if cell else ""
@@ -62,23 +62,23 @@ class Session:
     def recall(self) -> list[Action]:
         """Return the stored actions. A damaged entry counts as empty."""
         try:
-            found = self._part("sessions").get(self.key)
+            entry = self._read_section("sessions").get(self.key)
         except OSError:
             return []
-        return found if isinstance(found, list) and all(map(_is_action, found)) else []
+        return entry if isinstance(entry, list) and all(map(_is_action, entry)) else []
 
     def keep(self, actions: Iterable[Iterable[Any]], digest: str = "") -> None:
         """Store the actions of this laboratory and the digest of their run; an empty list deletes
         its entry.
         """
-        told = [list(action) for action in actions]
+        rows = [list(action) for action in actions]
         try:
-            sessions = self._part("sessions")
-            runs = self._part("runs")
+            sessions = self._read_section("sessions")
+            runs = self._read_section("runs")
             sessions.pop(self.key, None)
             runs.pop(self.key, None)
-            if told:
-                sessions[self.key] = told
+            if rows:
+                sessions[self.key] = rows
                 runs[self.key] = digest
             record = {"format": FORMAT, "sessions": sessions, "runs": runs}
             write_whole(self._file, json.dumps(record, ensure_ascii=False) + "\n")
@@ -88,26 +88,26 @@ class Session:
     def had_other_run(self, digest: str) -> bool:
         """Return whether the stored actions led to a different run when they were stored."""
         try:
-            return self._part("runs").get(self.key, "") not in ("", digest)
+            return self._read_section("runs").get(self.key, "") not in ("", digest)
         except OSError:
             return False
 
     def is_from_before(self) -> bool:
         """Return whether release 0.3.0 stored the actions, which recorded nothing about the run."""
         try:
-            return self.key not in self._part("runs")
+            return self.key not in self._read_section("runs")
         except OSError:
             return False
 
-    def _part(self, name: str) -> dict[str, Any]:
+    def _read_section(self, name: str) -> dict[str, Any]:
         """Return one part of the file, which has an entry for each laboratory."""
         entries = read_progress(self._file, FORMAT).get(name)
         return entries if isinstance(entries, dict) else {}
 
 
-def _is_action(found: object) -> bool:
+def _is_action(entry: object) -> bool:
     """Return whether an entry has the first fields of an `Event`: its time and its step."""
-    if not isinstance(found, list) or not 2 <= len(found) <= 7:  # an `Event` has seven fields
+    if not isinstance(entry, list) or not 2 <= len(entry) <= 7:  # an `Event` has seven fields
         return False
-    time_us, step = found[:2]
+    time_us, step = entry[:2]
     return type(time_us) is int and type(step) is int

@@ -41,7 +41,7 @@ class SharedScripts:
 
     def begin_lesson(self) -> None:
         """Share the scripts from now on, except in Colab, where each output is its own page."""
-        shell = _shell()
+        shell = _find_ipython_shell()
         if "google.colab" in sys.modules or not hasattr(shell, "kernel"):
             return
         self._cells = defaultdict(set)
@@ -53,7 +53,7 @@ class SharedScripts:
         if self._cells is None:
             return script
         cells = self._cells[function]
-        cell = _lasting_cell()
+        cell = _find_permanent_cell()
         if cell and len(cells) < COPIES:
             cells.add(cell)
         call = f"<script>window.{function}?.()</script>"
@@ -68,18 +68,18 @@ def _compress_script(element: str) -> str:
     return f'<script type="module">{UNPACK.replace("PACKED", packed)}</script>'
 
 
-def _lasting_cell() -> str:
+def _find_permanent_cell() -> str:
     """Return the running cell, or an empty string if the output may be replaced or never shown,
     like the picture that an answer reveals.
     """
-    shell = _shell()
+    shell = _find_ipython_shell()
     request = shell.get_parent() or {}
     if request.get("msg_type") != "execute_request" or hasattr(shell.display_pub, "outputs"):
         return ""
     return cell_id() or str(request["msg_id"])
 
 
-def _shell() -> Any:
+def _find_ipython_shell() -> Any:
     return getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
 
 

@@ -30,10 +30,10 @@ class Laboratory(Explorer):
         self.language = language
         self.strategy = "spread"
         self.reschedules = False
-        self.history = History[tuple[Click, ...], Trace]((), self._run)
+        self.history = History[tuple[Click, ...], Trace]((), self._simulate_clicks)
         for click in (Click("small"), Click("large")):
-            self._click(click)
-        super().__init__(self.picture(), self._act)
+            self._add_click(click)
+        super().__init__(self.picture(), self._handle_event)
 
     def do(self, what: str, target: str = "") -> None:
         """Press a button: `do("small")`, `do("host", "m2")`, `do("manager")`, `do("undo")`,
@@ -56,17 +56,17 @@ class Laboratory(Explorer):
         """The run with these clicks, one per second."""
         return self.history.run
 
-    def _run(self, clicks: tuple[Click, ...]) -> Trace:
+    def _simulate_clicks(self, clicks: tuple[Click, ...]) -> Trace:
         return by_hand(clicks, strategy=self.strategy, reschedules=self.reschedules, seed=self.seed)
 
     def picture(self) -> Document:
         """Return the run as a film that opens at the last click, with the controls."""
         document = film(self.trace, language=self.language)
-        return replace(document, controls=self._controls(), start=len(document.frames) - 2)
+        return replace(document, controls=self._build_controls(), start=len(document.frames) - 2)
 
-    def _controls(self) -> tuple[Control, ...]:
-        down = self._down()
-        named = tuple((name, name) for name in STRATEGIES)
+    def _build_controls(self) -> tuple[Control, ...]:
+        down = self._list_stopped()
+        strategies = tuple((name, name) for name in STRATEGIES)
         hosts: list[Button] = []
         for name, _ in HOSTS:
             if name in down:
@@ -74,28 +74,32 @@ class Laboratory(Explorer):
             else:
                 label = Words(f"stop {name}", f"停止 {name}")
             hosts.append(Button(f"host/{name}", label))
-        manager = (
+        manager_label = (
             Words("start the manager", "启动管理者")
             if "manager" in down
             else Words("stop the manager", "停止管理者")
         )
-        strategy = Choice("strategy", Words("strategy", "策略"), options=named, value=self.strategy)
+        strategy = Choice(
+            "strategy", Words("strategy", "策略"), options=strategies, value=self.strategy
+        )
         reschedule_label = Words("reschedule on node failure", "节点失效时重新调度")
         reschedule = Toggle("reschedule", reschedule_label, self.reschedules)
         small = Button("small", Words("run a small container (1 core)", "运行小容器（1 核）"))
         large = Button("large", Words("run a large container (3 cores)", "运行大容器（3 核）"))
-        return strategy, reschedule, small, large, *hosts, Button("manager", manager), UNDO
+        return strategy, reschedule, small, large, *hosts, Button("manager", manager_label), UNDO
 
-    def _down(self) -> list[str]:
+    def _list_stopped(self) -> list[str]:
         """Return the hosts that are stopped after the last click, and the manager if it is
         stopped.
         """
-        state: dict[str, str] = {click.target: click.what for click in self.clicks if click.target}
-        return [target for target, state_kind in state.items() if state_kind == "crash"]
+        last_actions: dict[str, str] = {
+            click.target: click.what for click in self.clicks if click.target
+        }
+        return [target for target, action in last_actions.items() if action == "crash"]
 
-    def _act(self, event: Event) -> Document | None:
+    def _handle_event(self, event: Event) -> Document | None:
         name, _, target = (event.control or "").partition("/")
-        clicks = len(self.clicks)
+        old_click_count = len(self.clicks)
         if name == "strategy" and event.value in STRATEGIES:
             self.strategy = str(event.value)
             self.history.again()
@@ -103,19 +107,19 @@ class Laboratory(Explorer):
             self.reschedules = bool(event.value)
             self.history.again()
         elif name in SIZES:
-            self._click(Click(name))
+            self._add_click(Click(name))
         elif name in {"host", "manager"}:
             target = target or "manager"
-            self._click(Click("restart" if target in self._down() else "crash", target))
+            self._add_click(Click("restart" if target in self._list_stopped() else "crash", target))
         elif name != UNDO.id or not self.history.undo():
             return None
         document = self.picture()
-        if len(self.clicks) <= clicks:
+        if len(self.clicks) <= old_click_count:
             return document
         click_us = len(self.clicks) * GAP_MS * 1000
         return replace(document, start=max(document.steps_before(click_us) - 1, 0), plays=True)
 
-    def _click(self, click: Click) -> None:
+    def _add_click(self, click: Click) -> None:
         self.history.change((*self.history.done, click))
 
 

@@ -43,8 +43,8 @@ class RolloutLaboratory(Explorer):
         self.failure_action = "pause"
         self.order = "stop-first"
         self.bad = False
-        self._trace = self._run()
-        super().__init__(replace(self.picture(), plays=False), self._act)
+        self._trace = self._simulate_update()
+        super().__init__(replace(self.picture(), plays=False), self._handle_event)
 
     def set(self, name: str, value: float | str) -> None:
         """Set a control: "parallelism", "delay_ms", "max_failure_ratio" (as a percentage),
@@ -57,7 +57,7 @@ class RolloutLaboratory(Explorer):
         """The run with the current settings."""
         return self._trace
 
-    def _run(self) -> Trace:
+    def _simulate_update(self) -> Trace:
         """Simulate the update with the current settings."""
         web = Service("web", Spec("web:1", cpu_millicores=500), replicas=6)
         order = order_update(
@@ -77,9 +77,9 @@ class RolloutLaboratory(Explorer):
     def picture(self) -> Document:
         """Return the update as a film that starts to play at once, with the controls."""
         document = update_film(self.trace, language=self.language)
-        return replace(document, controls=self._controls(), plays=True)
+        return replace(document, controls=self._build_controls(), plays=True)
 
-    def _controls(self) -> tuple[Control, ...]:
+    def _build_controls(self) -> tuple[Control, ...]:
         def make_choice(name: str, values: tuple[str, ...], value: str) -> Choice:
             options = tuple((option, option) for option in values)
             return Choice(name, LABELS[name], options=options, value=value)
@@ -98,7 +98,7 @@ class RolloutLaboratory(Explorer):
         )
         return Toggle("bad", LABELS["bad"], self.bad), *choices, *sliders
 
-    def _act(self, event: Event) -> Document | None:
+    def _handle_event(self, event: Event) -> Document | None:
         name = event.control
         value = event.value
         if name == "bad":
@@ -113,7 +113,7 @@ class RolloutLaboratory(Explorer):
             setattr(self, name, round(value))
         else:
             return None
-        self._trace = self._run()
+        self._trace = self._simulate_update()
         return replace(self.picture(), start=0)
 
 
