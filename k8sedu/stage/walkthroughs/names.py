@@ -162,7 +162,7 @@ class Picture:
         )
 
     def single_out(self, name: Name, neighbor: Name) -> Name | None:
-        """Of several labels with a name, choose the one that belongs to a neighbor or is nearest."""
+        """Of several labels with a name, choose the neighbor's own, or else the nearest."""
         marks = self.find(name)
         references = self.find(neighbor)
         if not marks or not references:

@@ -60,7 +60,8 @@ class Constraint(NamedTuple):
         value = value_of(node, self.key)
         if value is None:
             return False
-        return (value.casefold() == self.value.casefold()) == (self.operator == "==")
+        is_equal = value.casefold() == self.value.casefold()
+        return is_equal if self.operator == "==" else not is_equal
 
 
 def value_of(node: Node, key: str) -> str | None:

@@ -44,7 +44,8 @@ class Manager:
 
     def __init__(self, store: Store, *, now_ms: int) -> None:
         self.store = store
-        self.restarts, self.failures = Restarts(), Failures()
+        self.restarts = Restarts()
+        self.failures = Failures()
         self.updaters: dict[str, Updater] = {}
         self.reports: dict[str, tuple[str, str]] = {}
         self.alive: dict[str, None] = {}
@@ -105,7 +106,7 @@ class Manager:
         def put(changes: Iterable[Change]) -> None:
             for change in changes:
                 draft.put(change)
-                touched[type(change), change[0]] = change
+                touched[type(change), change[0]] = change  # the first field is its name or id
                 self._look(change)
 
         put(self.orders)
@@ -114,11 +115,12 @@ class Manager:
         put(self.restarts.due(draft, now_ms=now_ms))
         news = self.looks
         self.looks = {}
-        for service in [
+        affected_services = [
             service
             for service in draft.services.values()
             if service.name in news or service.name in self.updaters
-        ]:
+        ]
+        for service in affected_services:
             put(reconcile(service, draft, self.restarts, self._new_id, now_ms=now_ms))
             put(self._update(service, draft, now_ms))
         put(self._allocate(draft))

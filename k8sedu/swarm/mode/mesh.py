@@ -80,12 +80,9 @@ class Mesh:
     def __init__(
         self, nodes: Iterable[str] | dict[str, str], *, client: str = "203.0.113.7"
     ) -> None:
-        given = (
-            nodes
-            if isinstance(nodes, dict)
-            else {name: f"192.168.99.{100 + n}" for n, name in enumerate(nodes)}
-        )
-        self.nodes = dict(given)
+        if not isinstance(nodes, dict):
+            nodes = {name: f"192.168.99.{100 + n}" for n, name in enumerate(nodes)}
+        self.nodes: dict[str, str] = dict(nodes)
         self.down: dict[str, None] = {}
         self.client = client
         self.services: dict[int, Published] = {}
@@ -98,11 +95,9 @@ class Mesh:
     def copy(self) -> Mesh:
         """Return a copy, which you can change without changing this mesh."""
         other = Mesh(self.nodes, client=self.client)
-        other.down, other.services, other.turns = (
-            dict(self.down),
-            dict(self.services),
-            dict(self.turns),
-        )
+        other.down = dict(self.down)
+        other.services = dict(self.services)
+        other.turns = dict(self.turns)
         other._requests = self._requests
         return other
 
@@ -177,19 +172,11 @@ class Mesh:
         to_task = Packet(
             _ingress_of(node, self.nodes), packet.source_port, backend.address, published.target
         )
+        dnat_rule = f"DNAT --dport {published.port} → {published.vip}:{published.port}"
+        ipvs_rule = f"IPVS rr {turn % len(backends) + 1}/{len(backends)}"
         hops = [
-            Hop(
-                node,
-                f"DNAT --dport {published.port} → {published.vip}:{published.port}",
-                to_vip,
-                _enters(node, published),
-            ),
-            Hop(
-                f"{node} ingress",
-                f"IPVS rr {turn % len(backends) + 1}/{len(backends)}",
-                to_task,
-                _chosen(backend, len(backends)),
-            ),
+            Hop(node, dnat_rule, to_vip, _enters(node, published)),
+            Hop(f"{node} ingress", ipvs_rule, to_task, _chosen(backend, len(backends))),
         ]
         if backend.node != node:
             outer = Packet(

@@ -21,6 +21,7 @@ from k8sedu.swarm.mode.task import Task
 
 HISTORY_MAX = 5
 Place = tuple[int, str]
+"""(slot, "") for a task of a replicated service, and (0, node) for one of a global service."""
 
 
 def reconcile(
@@ -81,7 +82,7 @@ def _replace_lost(
             changes.append(task._replace(desired="shutdown"))
             continue
         made = restarts.replace(task, service, store, new_id=new_id(), now_ms=now_ms)
-        if len(made) > 1:
+        if len(made) > 1:  # the old task's shutdown, and a replacement
             held.add(task.place)
         changes += made
     return changes
@@ -100,7 +101,7 @@ def _slots(
     filled = places(service, store)
     done = [place for place in _done(service, store, restarts, now_ms) if place not in filled]
     missing = service.replicas - len(filled) - len(done)
-    taken = {place[0] for place in (*filled, *done)}
+    taken = {slot for slot, _ in (*filled, *done)}
     free = (slot for slot in range(1, service.replicas + len(taken) + 1) if slot not in taken)
     made: list[Change] = [_new(service, new_id(), next(free), "", now_ms) for _ in range(missing)]
     return made + [
@@ -117,15 +118,13 @@ def _surplus(filled: dict[Place, list[Task]], count: int) -> list[Place]:
     per_node: dict[str, int] = {}
     for tasks in filled.values():
         per_node[tasks[-1].node] = per_node.get(tasks[-1].node, 0) + 1
-    order = sorted(
-        filled,
-        key=lambda place: (
-            filled[place][-1].state == "running",
-            -per_node[filled[place][-1].node],
-            -place[0],
-        ),
-    )
-    return order[: max(0, count)]
+
+    def removal_order(place: Place) -> tuple[bool, int, int]:
+        slot, _ = place
+        newest_task = filled[place][-1]
+        return newest_task.state == "running", -per_node[newest_task.node], -slot
+
+    return sorted(filled, key=removal_order)[: max(0, count)]
 
 
 def _done(service: Service, store: Store, restarts: Restarts, now_ms: int) -> list[Place]:
@@ -145,11 +144,8 @@ def _per_node(
     filled = places(service, store)
     done = _done(service, store, restarts, now_ms)
     suitable = [(0, node.name) for node in store.nodes.values() if is_suitable(node, service)]
-    made: list[Change] = [
-        _new(service, new_id(), 0, place[1], now_ms)
-        for place in suitable
-        if place not in filled and place not in done
-    ]
+    vacant = [place for place in suitable if place not in filled and place not in done]
+    made: list[Change] = [_new(service, new_id(), slot, node, now_ms) for slot, node in vacant]
     left = [task for place, tasks in filled.items() for task in tasks if place not in suitable]
     return made + [task._replace(desired="shutdown") for task in left]
 

@@ -29,7 +29,8 @@ class NodeInfo:
 
     def __init__(self, node: Node) -> None:
         self.node = node
-        self.cpu_millicores, self.memory_bytes = node.cpu_millicores, node.memory_bytes
+        self.cpu_millicores = node.cpu_millicores
+        self.memory_bytes = node.memory_bytes
         self.tasks = 0
         self.by_service: dict[str, int] = {}
         self.ports: list[tuple[int, str]] = []
@@ -56,6 +57,7 @@ class Filter(NamedTuple):
     keeps: Callable[[Task, NodeInfo], bool]
     one: str
     many: str
+    """The messages for one rejected node and for several."""
 
     def explain(self, nodes: int) -> str:
         """Return Docker's message for this number of rejected nodes."""
@@ -81,6 +83,7 @@ class Pipeline:
     def __init__(self, task: Task) -> None:
         self.task = task
         self.sent_away: dict[str, int] = {}
+        """The name of a filter → the number of nodes that it has rejected."""
 
     def passes(self, info: NodeInfo) -> bool:
         """Return whether the node is suitable. A suitable node resets the counts."""
@@ -98,12 +101,9 @@ class Pipeline:
         >>> [pipeline.passes(NodeInfo(Node(name))) for name in "ab"], pipeline.explain()
         ([False, False], 'insufficient resources on 2 nodes')
         """
-        counted = [
-            (rule, self.sent_away[rule.name]) for rule in FILTERS if rule.name in self.sent_away
-        ]
-        return "; ".join(
-            rule.explain(nodes) for rule, nodes in sorted(counted, key=lambda pair: -pair[1])
-        )
+        rejecting_rules = [rule for rule in FILTERS if rule.name in self.sent_away]
+        rejecting_rules.sort(key=lambda rule: -self.sent_away[rule.name])
+        return "; ".join(rule.explain(self.sent_away[rule.name]) for rule in rejecting_rules)
 
 
 def host_ports(spec: Spec) -> list[Port]:

@@ -46,6 +46,7 @@ class Failures:
 
     def __init__(self) -> None:
         self.when: dict[tuple[str, str, int], list[int]] = {}
+        """(node, service, version) → the times of the failures."""
 
     def add(self, task: Task, *, now_ms: int) -> None:
         """Record that a task failed on its node or was rejected there."""
@@ -67,6 +68,7 @@ class Branch:
     def __init__(self) -> None:
         self.tasks = 0
         self.next: dict[str, Branch] = {}
+        """A label's value → the branch below this one."""
         self.nodes: list[NodeInfo] = []
 
 
@@ -142,8 +144,11 @@ class Group:
     """Tasks of one service and version, which are placed together."""
 
     def __init__(self, around: Round, tasks: list[Task]) -> None:
-        self.round, self.left = around, list(tasks)
+        self.round = around
+        self.left = list(tasks)
+        """The tasks that have no node yet."""
         self.like = tasks[0]
+        """The task that represents the whole group in the filters."""
         self.pipeline = Pipeline(self.like)
         self.decisions: list[Decision] = []
 
@@ -183,6 +188,7 @@ class Group:
         held = branch.tasks
         full = list[str]()
         while dealt < count and len(full) < len(branch.next):
+            # Each open branch should end up with an equal share, and some with one task more.
             share, more = divmod(held + count - dealt, len(branch.next) - len(full))
             for value, below in branch.next.items():
                 if value in full or below.tasks > share or (below.tasks == share and not more):
@@ -241,8 +247,11 @@ class Group:
         ]
         if max(failures) >= FAILURES_MAX and failures[0] != failures[1]:
             return failures[0] - failures[1]
-        mine, theirs = ((self._count(info), info.tasks) for info in (a, b))
-        return (mine > theirs) - (mine < theirs)
+        load_a = self._count(a), a.tasks
+        load_b = self._count(b), b.tasks
+        if load_a == load_b:
+            return 0
+        return -1 if load_a < load_b else 1
 
     def _count(self, info: NodeInfo) -> int:
         return info.by_service.get(self.like.service, 0)

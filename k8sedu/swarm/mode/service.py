@@ -169,12 +169,10 @@ class Service(NamedTuple):
         known = [
             ("mode", self.mode, ("replicated", "global")),
             ("restart condition", self.restart.condition, CONDITIONS),
-            *(
-                (f"{kind} order", settings.order, ORDERS)
-                for kind, settings in (("update", self.update), ("rollback", self.rollback))
-            ),
+            ("update order", self.update.order, ORDERS),
+            ("rollback order", self.rollback.order, ORDERS),
             ("update failure action", self.update.failure_action, ACTIONS),
-            ("rollback failure action", self.rollback.failure_action, ACTIONS[:2]),
+            ("rollback failure action", self.rollback.failure_action, ("pause", "continue")),
         ]
         for field, met, expected in known:
             if met not in expected:

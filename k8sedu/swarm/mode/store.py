@@ -103,11 +103,9 @@ class Store:
     def copy(self) -> Store:
         """Return a new store with the same objects, which are immutable."""
         other = Store()
-        other.services, other.tasks, other.nodes = (
-            dict(self.services),
-            dict(self.tasks),
-            dict(self.nodes),
-        )
+        other.services = dict(self.services)
+        other.tasks = dict(self.tasks)
+        other.nodes = dict(self.nodes)
         return other
 
 

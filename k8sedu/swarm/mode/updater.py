@@ -54,7 +54,9 @@ class Updater:
     """
 
     def __init__(self, service: Service, places: list[Place], restarts: Restarts) -> None:
-        self.name, self.version, self.replicas = service.name, service.version, service.replicas
+        self.name = service.name
+        self.version = service.version
+        self.replicas = service.replicas
         self.is_rollback = service.is_rolling_back
         self.config: Update = service.rollback if self.is_rollback else service.update
         self.restarts = restarts
@@ -83,7 +85,8 @@ class Updater:
     def next_ms(self, now_ms: int) -> int | None:
         """Return the time of the next step that depends only on the clock."""
         times = [worker.until_ms for worker in self.workers if worker.until_ms is not None]
-        times += [self.monitor_until_ms] if self.monitor_until_ms is not None else []
+        if self.monitor_until_ms is not None:
+            times.append(self.monitor_until_ms)
         return min((time_ms for time_ms in times if time_ms > now_ms), default=None)
 
     # -- monitoring --------------------------------------------------------------------------------
@@ -171,19 +174,20 @@ class Updater:
             if clean is not None:  # the previous leader had already created it
                 changes += [_shut_down(task) for task in old if task is not clean]
                 continue
-            changes += self._replace(service, place, old, new_id(), now_ms)
+            changes += self._replace_tasks(service, place, old, new_id(), now_ms)
         return changes
 
-    def _replace(
+    def _replace_tasks(
         self, service: Service, place: Place, old: list[Task], task_id: str, now_ms: int
     ) -> list[Change]:
+        slot, node = place
         fresh = Task(
             task_id,
             service=service.name,
             version=service.version,
             spec=service.spec,
-            slot=place[0],
-            node=place[1],
+            slot=slot,
+            node=node,
             desired="ready",
             since_ms=now_ms,
         )

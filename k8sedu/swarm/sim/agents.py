@@ -30,6 +30,7 @@ class Around(Protocol):
     env: simpy.Environment
     manager: Manager | None
     chosen: dict[str, Any]
+    """The settings of the run."""
 
     def kick(self, delay_us: int = 0) -> None:
         """Make the leader process its input."""
@@ -47,6 +48,7 @@ class Container:
     def __init__(self, task: Task, env: simpy.Environment) -> None:
         self.task = task
         self.news = env.event()
+        """Fires when the desired state changes."""
         self.runs = False
 
 
@@ -59,6 +61,7 @@ class Agent:
         self.rng = rng
         self.is_up = True
         self.life = 1
+        """Incremented at each crash and restart, so that older processes know to stop."""
         self.containers: dict[str, Container] = {}
         self.unsent: dict[str, tuple[str, str]] = {}
         self.over: dict[str, None] = {}
@@ -179,9 +182,9 @@ class Agent:
         env = self.around.env
         due_us = None if time_ms is None else int(env.now) + time_ms * 1_000
         while container.task.is_wanted:
-            waits = [container.news] + (
-                [env.timeout(max(0, due_us - int(env.now)))] if due_us is not None else []
-            )
+            waits = [container.news]
+            if due_us is not None:
+                waits.append(env.timeout(max(0, due_us - int(env.now))))
             asked = container.task.desired
             yield env.any_of(waits)
             if self.life != life:

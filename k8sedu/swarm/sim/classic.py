@@ -122,6 +122,7 @@ class World:
         self.env = simpy.Environment()
         self.workload = workload
         self.chosen = chosen
+        """The settings of the run."""
         self.scribe = Scribe(recorder, Cluster(workload.machines, overcommit=True), actor=MANAGER)
         self.jobs = {job.name: job for job in workload.jobs}
         self.rng: Random = stream(recorder.seed, "strategy")
@@ -140,7 +141,9 @@ class World:
         self.waiting: list[str] = []
         self.manager_up = True
         self.said: dict[str, str] = {}
+        """Task → its last error message, which is not recorded twice in a row."""
         self.lives: dict[str, int] = dict.fromkeys(self.hosts, 0)
+        """Host → its number of crashes and restarts, so that older processes know to stop."""
         self.manager_lives = 0
         self._redraw()
 
@@ -219,13 +222,14 @@ class World:
 
     def wanted(self, task: str, job: Job) -> Wanted:
         """Return the `docker run` request for a task."""
+        constraints = tuple(f"{key}=={value}" for key, value in job.constraints.items())
         return Wanted(
             job.request.cpu_millicores,
             job.request.memory_bytes,
             name=task,
             image=job.name,
             labels={"user": job.user},
-            constraints=tuple(f"{key}=={value}" for key, value in job.constraints.items()),
+            constraints=constraints,
             reschedule=self.chosen["reschedule"],
         )
 

@@ -38,6 +38,7 @@ class Frames:
 
     def __init__(self, around: Seen) -> None:
         self.kept: dict[str, tuple[object, Frozen]] = {}
+        """Key → an object and its frozen form."""
         self.mark(around)
 
     def mark(self, around: Seen) -> None:
@@ -47,26 +48,23 @@ class Frames:
         members = around.replicas.members
         managers = {name: _manager(member) for name, member in members.items()}
         view = around.view
+        nodes = {
+            name: Frozen(status=node.status, availability=node.availability)
+            for name, node in view.nodes.items()
+        }
+        services = {
+            name: self._same("service " + name, service, _service)
+            for name, service in view.services.items()
+        }
+        tasks = {task_id: self._same(task_id, task, _task) for task_id, task in view.tasks.items()}
         around.scribe.more = Frozen(
             mode="swarm",
             managers=freeze(managers),
             leader=around.leader,
             quorum=around.replicas.has_quorum,
-            nodes=Frozen(
-                {
-                    name: Frozen(status=node.status, availability=node.availability)
-                    for name, node in view.nodes.items()
-                }
-            ),
-            services=Frozen(
-                {
-                    name: self._same("service " + name, service, _service)
-                    for name, service in view.services.items()
-                }
-            ),
-            tasks=Frozen(
-                {task_id: self._same(task_id, task, _task) for task_id, task in view.tasks.items()}
-            ),
+            nodes=Frozen(nodes),
+            services=Frozen(services),
+            tasks=Frozen(tasks),
         )
 
     def _same(self, key: str, value: Any, picture: Any) -> Frozen:

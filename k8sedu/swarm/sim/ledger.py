@@ -12,8 +12,6 @@ steps.
 
 from __future__ import annotations
 
-from typing import Any
-
 from k8sedu.swarm.mode.service import Service
 from k8sedu.swarm.mode.task import Task
 from k8sedu.workload.jobs import Job
@@ -57,11 +55,9 @@ class Ledger:
         job = self.job_of(task.service, task.version)
         index = task.slot - 1 if task.slot else self.nodes.index(task.node)
         taken = [*self.names.values(), *self.scribe.queue]
+        candidates = (f"{job.name}/{index}{letter}" for letter in LETTERS)
         name = next(
-            name
-            for letter in LETTERS
-            for name in [f"{job.name}/{index}{letter}"]
-            if name not in taken and name not in self.scribe.cluster
+            name for name in candidates if name not in taken and name not in self.scribe.cluster
         )
         self.names[task.task_id] = name
         self.scribe.enqueue(name, job)
@@ -73,7 +69,7 @@ class Ledger:
         name = self.names.get(task.task_id, "")
         if name not in self.scribe.queue or not self.scribe.cluster.is_up(task.node):
             return False
-        self._consider(name, verdicts, chosen=task.node)
+        self._consider(name, verdicts, chosen_node=task.node)
         more = {"id": task.task_id, "message": task.message}
         self.scribe.place(now_us, name, self.job_of(task.service, task.version), task.node, **more)
         return True
@@ -108,11 +104,11 @@ class Ledger:
         gone = {placed.task: None for placed in lost}
         self.names = {task_id: name for task_id, name in self.names.items() if name not in gone}
 
-    def _consider(self, name: str, verdicts: dict[str, str], *, chosen: str = "") -> None:
+    def _consider(self, name: str, verdicts: dict[str, str], *, chosen_node: str = "") -> None:
         seen: dict[str, tuple[str, float | None]] = {
-            node: (out, None) for node, out in verdicts.items() if node != chosen
+            node: (out, None) for node, out in verdicts.items() if node != chosen_node
         }
-        self.scribe.consider(name, seen, chosen=chosen)
+        self.scribe.consider(name, seen, chosen=chosen_node)
 
 
 def with_versions(jobs: dict[str, Job], versions: dict[str, int]) -> dict[str, Job]:
@@ -122,9 +118,9 @@ def with_versions(jobs: dict[str, Job], versions: dict[str, int]) -> dict[str, J
     >>> list(with_versions({"web": Job("web", "ann", Resources())}, {"web": 2}))
     ['web', 'web@2', 'web@3']
     """
-    more: dict[str, Any] = {
-        f"{name}@{version}": jobs[name]._replace(name=f"{name}@{version}")
-        for name, count in versions.items()
-        for version in range(2, count + 2)
-    }
-    return {**jobs, **more}
+    all_jobs = dict(jobs)
+    for name, update_count in versions.items():
+        for version in range(2, update_count + 2):
+            versioned_name = f"{name}@{version}"
+            all_jobs[versioned_name] = jobs[name]._replace(name=versioned_name)
+    return all_jobs

@@ -37,12 +37,11 @@ class Order(NamedTuple):
         >>> update("web", image="web:2", at_ms=9_000).text
         'at 9000 service update --image web:2 web'
         """
-        flags = [
-            *self.spec,
-            *self.config,
-            *((("replicas", self.replicas),) if self.replicas is not None else ()),
-        ]
-        flags += [("availability", self.availability)] if self.availability else []
+        flags = [*self.spec, *self.config]
+        if self.replicas is not None:
+            flags.append(("replicas", self.replicas))
+        if self.availability:
+            flags.append(("availability", self.availability))
         options = " ".join(f"--{name.replace('_', '-')} {value}" for name, value in flags)
         noun = "node" if self.availability else "service"
         verb = "update" if self.availability else self.kind

@@ -131,10 +131,8 @@ def _check_orders(orders: list[Order], world: World) -> None:
         names = list(world.agents) if order.kind == "drain" else known
         kind = "node" if order.kind == "drain" else "service"
         if order.target not in names:
-            raise SwarmError(
-                f"{order.text!r} names the unknown {kind} {order.target!r}"
-                f"{choices(names, nothing=f'there are no {kind}s')}"
-            )
+            hint = choices(names, nothing=f"there are no {kind}s")
+            raise SwarmError(f"{order.text!r} names the unknown {kind} {order.target!r}{hint}")
 
 
 class World:
@@ -149,6 +147,7 @@ class World:
     ) -> None:
         self.env = simpy.Environment(initial_time=0)
         self.chosen = chosen
+        """The settings of the run."""
         names = [f"manager-{number}" for number in range(1, chosen["managers"] + 1)]
         self.replicas = Replicas(
             self.env,
@@ -158,7 +157,8 @@ class World:
             config=RAFT,
             tick_us=chosen["tick_ms"] * 1_000,
         )
-        self.replicas.on_applied, self.replicas.on_event = self._applied, self._raft_event
+        self.replicas.on_applied = self._applied
+        self.replicas.on_event = self._raft_event
         self.manager: Manager | None = None
         self.leader = ""
         self.view = Store()
@@ -169,13 +169,16 @@ class World:
         }
         self.machines = {machine.name: machine for machine in machines}
         self.luck = stream(recorder.seed, "tell")
+        """The random generator for the delays of assignments."""
         self.scribe = Scribe(recorder, Cluster(machines), actor="scheduler")
         self.ledger = Ledger(self.scribe, jobs, list(self.machines))
         self.frames = Frames(self)
         self.seen: dict[str, Task] = {}
+        """Task id → the task as it was last committed."""
         self.seen_services: dict[str, Service] = {}
         self.verdicts: dict[str, dict[str, str]] = {}
         self.in_flight = 0
+        """The number of batches that are proposed, but not applied yet."""
         self._kicks = 0
 
     @property
@@ -225,6 +228,7 @@ class World:
         self.env.process(self._work(delay_us, self.manager, self._kicks))
 
     def _work(self, delay_us: int, manager: Manager | None, _kick: int) -> Any:
+        """Propose the leader's changes, or if there are none, wait for its next deadline."""
         yield self.env.timeout(delay_us)
         if manager is None or manager is not self.manager or self.in_flight:
             return
@@ -261,11 +265,8 @@ class World:
     def _raft_event(self, name: str, kind: str, detail: Mapping[str, Any]) -> None:
         if kind == "become_leader":
             member = self.replicas.members[name]
-            self.env.process(
-                self._take_office(
-                    name, member.epoch, member.node.last_index, detail.get("term", member.node.term)
-                )
-            )
+            term = detail.get("term", member.node.term)
+            self.env.process(self._take_office(name, member.epoch, member.node.last_index, term))
         elif kind == "become_follower" and name == self.leader:
             self._lose_leader(name, "manager_resigned")
 
@@ -433,13 +434,8 @@ class World:
             self.frames.mark(self)
             self.ledger.machine_down(self.now_us, name)
         elif fault.kind == "restart" and not agent.is_up:
-            agent.restart(
-                [
-                    task
-                    for task in self.view.tasks.values()
-                    if task.node == name and not task.is_over
-                ]
-            )
+            tasks = self.view.tasks.values()
+            agent.restart([task for task in tasks if task.node == name and not task.is_over])
             self.frames.mark(self)
             self.scribe.machine_up(self.now_us, name)
 
