@@ -72,7 +72,7 @@ def value_of(node: Node, key: str) -> str | None:
     for prefix, labels in ((NODE_LABELS, node.labels), (ENGINE_LABELS, node.engine_labels)):
         if name.startswith(prefix) and len(name) > len(prefix):
             return dict(labels).get(key[len(prefix) :], "")
-    known = {
+    built_in_values = {
         "node.id": node.name,
         "node.hostname": node.name,
         "node.ip": node.address,
@@ -80,4 +80,4 @@ def value_of(node: Node, key: str) -> str | None:
         "node.platform.os": node.platform[0],
         "node.platform.arch": node.platform[1],
     }
-    return known.get(name)
+    return built_in_values.get(name)

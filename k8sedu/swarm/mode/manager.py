@@ -87,7 +87,7 @@ class Manager:
     def committed(self, changes: Iterable[Change], *, now_ms: int) -> None:
         """Handle a committed batch. The scheduler runs after a short time without changes."""
         for change in changes:
-            self._look(change)
+            self._mark_affected_services(change)
         if self.schedule_ms is None:
             self._debouncing_since_ms = now_ms
             self.schedule_ms = now_ms + DEBOUNCE_MS
@@ -101,33 +101,35 @@ class Manager:
     def work(self, *, now_ms: int) -> list[Change]:
         """Run all control loops once, and return the changed objects."""
         draft = self.store.copy()
-        touched = dict[tuple[type, str], Change]()
+        latest_changes = dict[tuple[type, str], Change]()
 
         def put(changes: Iterable[Change]) -> None:
             for change in changes:
                 draft.put(change)
-                touched[type(change), change[0]] = change  # the first field is its name or id
-                self._look(change)
+                latest_changes[type(change), change[0]] = (
+                    change  # the first field is its name or id
+                )
+                self._mark_affected_services(change)
 
         put(self.orders)
-        put(self._nodes(draft, now_ms))
-        put(self._reports(draft, now_ms))
+        put(self._update_node_statuses(draft, now_ms))
+        put(self._apply_reports(draft, now_ms))
         put(self.restarts.due(draft, now_ms=now_ms))
-        news = self.looks
+        changed_names = self.looks
         self.looks = {}
         affected_services = [
             service
             for service in draft.services.values()
-            if service.name in news or service.name in self.updaters
+            if service.name in changed_names or service.name in self.updaters
         ]
         for service in affected_services:
             put(reconcile(service, draft, self.restarts, self._new_id, now_ms=now_ms))
-            put(self._update(service, draft, now_ms))
-        put(self._allocate(draft))
-        put(self._schedule(draft, now_ms))
+            put(self._run_updater(service, draft, now_ms))
+        put(self._allocate_tasks(draft))
+        put(self._run_scheduler(draft, now_ms))
         put(reap(draft))
         self.orders = []
-        return list(touched.values())
+        return list(latest_changes.values())
 
     def next_ms(self, now_ms: int) -> int | None:
         """Return the time at which the control loops must run again if no input arrives earlier."""
@@ -141,7 +143,7 @@ class Manager:
 
     # -- the loops ---------------------------------------------------------------------------------
 
-    def _look(self, change: Change) -> None:
+    def _mark_affected_services(self, change: Change) -> None:
         """Mark the services that a change affects. A changed node affects all services."""
         if isinstance(change, Task):
             self.looks[change.service] = None
@@ -150,7 +152,7 @@ class Manager:
         elif not isinstance(change, Removed):
             self.looks |= dict.fromkeys(self.store.services)
 
-    def _nodes(self, draft: Store, now_ms: int) -> list[Change]:
+    def _update_node_statuses(self, draft: Store, now_ms: int) -> list[Change]:
         """Mark nodes that have sent a heartbeat as ready, and nodes that have not sent one for too
         long as down.
         """
@@ -164,7 +166,7 @@ class Manager:
         self.alive.clear()
         return changes
 
-    def _reports(self, draft: Store, now_ms: int) -> list[Change]:
+    def _apply_reports(self, draft: Store, now_ms: int) -> list[Change]:
         """Apply the reported states. A state only goes forward, so outdated reports are ignored."""
         changes: list[Change] = []
         for task_id, (state, message) in self.reports.items():
@@ -177,7 +179,7 @@ class Manager:
         self.reports.clear()
         return changes
 
-    def _update(self, service: Service, draft: Store, now_ms: int) -> list[Change]:
+    def _run_updater(self, service: Service, draft: Store, now_ms: int) -> list[Change]:
         """Start, continue or cancel the update of a service."""
         service = draft.services[service.name]
         updater = self.updaters.get(service.name)
@@ -191,22 +193,24 @@ class Manager:
             return []
         if updater is None:
             places = dirty(service, draft)
-            under_way = service.status in {"updating", "rollback_started"}
-            if not places and not under_way:
+            is_in_progress = service.status in {"updating", "rollback_started"}
+            if not places and not is_in_progress:
                 return []
             updater = self.updaters[service.name] = Updater(service, places, self.restarts)
         return updater.step(draft, self._new_id, now_ms=now_ms)
 
-    def _allocate(self, draft: Store) -> list[Change]:
+    def _allocate_tasks(self, draft: Store) -> list[Change]:
         """Allocate the network resources of committed tasks, so that they can be scheduled."""
-        new = [
+        new_tasks = [
             task
             for task in draft.tasks.values()
             if task.state == "new" and task.task_id in self.store.tasks
         ]
-        return [task._replace(state="pending", message="pending task scheduling") for task in new]
+        return [
+            task._replace(state="pending", message="pending task scheduling") for task in new_tasks
+        ]
 
-    def _schedule(self, draft: Store, now_ms: int) -> list[Change]:
+    def _run_scheduler(self, draft: Store, now_ms: int) -> list[Change]:
         self.decisions = []
         if self.schedule_ms is None or now_ms < self.schedule_ms:
             return []
@@ -221,9 +225,9 @@ class Manager:
 
 def without_noise(changes: Iterable[Change], store: Store) -> list[Change]:
     """Return only the changes that differ from the store, so that the log has no empty entries."""
-    kept: list[Change] = []
+    real_changes: list[Change] = []
     for change in changes:
         table = {Service: store.services, Task: store.tasks}.get(type(change), store.nodes)
         if isinstance(change, Removed) or table.get(change[0]) != change:  # type: ignore[attr-defined]  # three tables of three kinds of object
-            kept.append(change)
-    return kept
+            real_changes.append(change)
+    return real_changes

@@ -116,10 +116,10 @@ class Mesh:
                 f"port '{port}' is already in use by service '{old.service}' as an ingress port"
             )
         for node in tasks.values():
-            self._known(node)
+            self._check_node(node)
         vip = old.vip if old is not None else str(INGRESS + 2 + len(self.services))
         backends = tuple(
-            Backend(name, node, self._address(name, number))
+            Backend(name, node, self._assign_address(name, number))
             for number, (name, node) in enumerate(tasks.items())
         )
         self.services[port] = Published(service, vip, port, target, mode, backends)
@@ -131,22 +131,22 @@ class Mesh:
         Raises:
             SwarmError: the node does not exist.
         """
-        self._known(node)
+        self._check_node(node)
         source = 50_000 + self._requests
         self._requests += 1
         packet = Packet(self.client, source, self.nodes[node], port)
         if node in self.down:
-            return Route((Hop(node, "", packet, _down(node)),), node, None)
+            return Route((Hop(node, "", packet, _explain_node_down(node)),), node, None)
         published = self.services.get(port)
         if published is None:
-            return Route((Hop(node, "", packet, _closed(port)),), node, None)
-        return self._through(node, packet, published)
+            return Route((Hop(node, "", packet, _explain_closed_port(port)),), node, None)
+        return self._route_to_backend(node, packet, published)
 
     def fail(self, node: str) -> None:
         """Simulate the failure of a node. It no longer answers, and its tasks are removed from all
         services.
         """
-        self._known(node)
+        self._check_node(node)
         self.down[node] = None
         for port, published in self.services.items():
             self.services[port] = published._replace(
@@ -155,19 +155,19 @@ class Mesh:
 
     # -- hops --------------------------------------------------------------------------------------
 
-    def _through(self, node: str, packet: Packet, published: Published) -> Route:
+    def _route_to_backend(self, node: str, packet: Packet, published: Published) -> Route:
         backends = [
             candidate
             for candidate in published.backends
             if published.mode == "ingress" or candidate.node == node
         ]
         if not backends:
-            return Route((Hop(node, "", packet, _nobody(published, node)),), node, None)
+            return Route((Hop(node, "", packet, _explain_no_backend(published, node)),), node, None)
         turn = self.turns.get((node, published.port), 0)
         self.turns[node, published.port] = turn + 1
         backend = backends[turn % len(backends)]
         if published.mode == "host":
-            return self._direct(node, packet, published, backend)
+            return self._route_in_host_mode(node, packet, published, backend)
         to_vip = packet._replace(destination=published.vip)
         to_task = Packet(
             _ingress_of(node, self.nodes), packet.source_port, backend.address, published.target
@@ -175,8 +175,8 @@ class Mesh:
         dnat_rule = f"DNAT --dport {published.port} → {published.vip}:{published.port}"
         ipvs_rule = f"IPVS rr {turn % len(backends) + 1}/{len(backends)}"
         hops = [
-            Hop(node, dnat_rule, to_vip, _enters(node, published)),
-            Hop(f"{node} ingress", ipvs_rule, to_task, _chosen(backend, len(backends))),
+            Hop(node, dnat_rule, to_vip, _explain_entry(node, published)),
+            Hop(f"{node} ingress", ipvs_rule, to_task, _explain_balancing(backend, len(backends))),
         ]
         if backend.node != node:
             outer = Packet(
@@ -186,13 +186,15 @@ class Mesh:
                 destination_port=VXLAN_PORT,
                 protocol="udp",
             )
-            hops.append(Hop(backend.node, "VXLAN", outer, _wrapped(node, backend)))
-        hops.append(Hop(backend.name, "", to_task, _arrives(backend, published)))
+            hops.append(Hop(backend.node, "VXLAN", outer, _explain_encapsulation(node, backend)))
+        hops.append(Hop(backend.name, "", to_task, _explain_arrival(backend, published)))
         return Route(tuple(hops), node, backend)
 
-    def _direct(self, node: str, packet: Packet, published: Published, backend: Backend) -> Route:
+    def _route_in_host_mode(
+        self, node: str, packet: Packet, published: Published, backend: Backend
+    ) -> Route:
         to_task = packet._replace(destination=backend.address, destination_port=published.target)
-        says = Words(
+        explanation = Words(
             f"**Host mode:** the port belongs to {node} alone and maps to the task there.",
             f"**host 模式：** 端口属于 {node} 自己，直接映射到那里的任务。",
         )
@@ -201,23 +203,23 @@ class Mesh:
                 node,
                 f"DNAT --dport {published.port} → {backend.address}:{published.target}",
                 to_task,
-                says,
+                explanation,
             ),
-            Hop(backend.name, "", to_task, _arrives(backend, published)),
+            Hop(backend.name, "", to_task, _explain_arrival(backend, published)),
         )
         return Route(hops, node, backend)
 
-    def _address(self, name: str, number: int) -> str:
-        known = {
+    def _assign_address(self, name: str, number: int) -> str:
+        addresses = {
             backend.name: backend.address
             for published in self.services.values()
             for backend in published.backends
         }
-        if name in known:
-            return known[name]
-        return str(INGRESS + FIRST_TASK + len(known) + number)
+        if name in addresses:
+            return addresses[name]
+        return str(INGRESS + FIRST_TASK + len(addresses) + number)
 
-    def _known(self, node: str) -> None:
+    def _check_node(self, node: str) -> None:
         if node not in self.nodes:
             raise SwarmError(f"unknown node {node!r}, expected one of {', '.join(self.nodes)}")
 
@@ -229,21 +231,21 @@ def _ingress_of(node: str, nodes: dict[str, str]) -> str:
     return str(INGRESS + 200 + list(nodes).index(node))
 
 
-def _down(node: str) -> Words:
+def _explain_node_down(node: str) -> Words:
     return Words(
         f"**{node} is down:** no response. Any other node would have accepted the request.",
         f"**{node} 已失效：** 没有响应。换一个节点就能到达。",
     )
 
 
-def _closed(port: int) -> Words:
+def _explain_closed_port(port: int) -> Words:
     return Words(
         f"**Refused:** no service has published port {port}.",
         f"**拒绝：** 没有服务发布过端口 {port}。",
     )
 
 
-def _nobody(published: Published, node: str) -> Words:
+def _explain_no_backend(published: Published, node: str) -> Words:
     where = Words(f" on {node}", f"在 {node} 上") if published.mode == "host" else Words("", "")
     return Words(
         f"**Refused:** no task of {published.service} runs{where.en}.",
@@ -251,7 +253,7 @@ def _nobody(published: Published, node: str) -> Words:
     )
 
 
-def _enters(node: str, published: Published) -> Words:
+def _explain_entry(node: str, published: Published) -> Words:
     return Words(
         f"**{node} listens on {published.port}** like every node. The packet is sent to"
         f" {published.service}'s virtual address.",
@@ -259,14 +261,14 @@ def _enters(node: str, published: Published) -> Words:
     )
 
 
-def _chosen(backend: Backend, count: int) -> Words:
+def _explain_balancing(backend: Backend, count: int) -> Words:
     return Words(
         f"**The load balancer chooses {backend.name},** the next of {count} (round robin).",
         f"**负载均衡器选中 {backend.name}，** {count} 个任务轮流到它。",
     )
 
 
-def _wrapped(node: str, backend: Backend) -> Words:
+def _explain_encapsulation(node: str, backend: Backend) -> Words:
     return Words(
         f"**The task is on {backend.node}:** {node} encapsulates the packet (VXLAN, UDP 4789) and"
         " sends it there.",
@@ -274,7 +276,7 @@ def _wrapped(node: str, backend: Backend) -> Words:
     )
 
 
-def _arrives(backend: Backend, published: Published) -> Words:
+def _explain_arrival(backend: Backend, published: Published) -> Words:
     return Words(
         f"**{backend.name} answers on port {published.target}.** The client does not know where it"
         " runs.",

@@ -29,12 +29,12 @@ def reconcile(
 ) -> list[Change]:
     """Return the changes that bring a service closer to its desired state, except for updates."""
     changes = _replace_lost(service, store, restarts, new_id, now_ms)
-    after = store.copy() if changes else store
+    draft = store.copy() if changes else store
     for change in changes:
-        after.put(change)
+        draft.put(change)
     if service.mode == "global":
-        return [*changes, *_per_node(service, after, restarts, new_id, now_ms)]
-    return [*changes, *_slots(service, after, restarts, new_id, now_ms)]
+        return [*changes, *_reconcile_global(service, draft, restarts, new_id, now_ms)]
+    return [*changes, *_reconcile_replicated(service, draft, restarts, new_id, now_ms)]
 
 
 def places(service: Service, store: Store) -> dict[Place, list[Task]]:
@@ -70,21 +70,25 @@ def _replace_lost(
     task per slot or node.
     """
     changes: list[Change] = []
-    lost = [
+    lost_tasks = [
         task for task in store.tasks_of(service.name) if task.is_wanted and _is_lost(task, store)
     ]
-    held = {
-        task.place for task in store.tasks_of(service.name) if task.is_wanted and task not in lost
+    filled_places = {
+        task.place
+        for task in store.tasks_of(service.name)
+        if task.is_wanted and task not in lost_tasks
     }
-    for task in lost:
-        moves = service.mode == "global" and not task.is_over  # other nodes have their own tasks
-        if moves or task.place in held:
+    for task in lost_tasks:
+        is_tied_to_node = (
+            service.mode == "global" and not task.is_over
+        )  # other nodes have their own tasks
+        if is_tied_to_node or task.place in filled_places:
             changes.append(task._replace(desired="shutdown"))
             continue
-        made = restarts.replace(task, service, store, new_id=new_id(), now_ms=now_ms)
-        if len(made) > 1:  # the old task's shutdown, and a replacement
-            held.add(task.place)
-        changes += made
+        restart_changes = restarts.replace(task, service, store, new_id=new_id(), now_ms=now_ms)
+        if len(restart_changes) > 1:  # the old task's shutdown, and a replacement
+            filled_places.add(task.place)
+        changes += restart_changes
     return changes
 
 
@@ -95,62 +99,78 @@ def _is_lost(task: Task, store: Store) -> bool:
     )
 
 
-def _slots(
+def _reconcile_replicated(
     service: Service, store: Store, restarts: Restarts, new_id: Callable[[], str], now_ms: int
 ) -> list[Change]:
-    filled = places(service, store)
-    done = [place for place in _done(service, store, restarts, now_ms) if place not in filled]
-    missing = service.replicas - len(filled) - len(done)
-    taken = {slot for slot, _ in (*filled, *done)}
-    free = (slot for slot in range(1, service.replicas + len(taken) + 1) if slot not in taken)
-    made: list[Change] = [_new(service, new_id(), next(free), "", now_ms) for _ in range(missing)]
-    return made + [
+    tasks_by_place = places(service, store)
+    finished_places = [
+        place
+        for place in _list_finished_places(service, store, restarts, now_ms)
+        if place not in tasks_by_place
+    ]
+    missing_count = service.replicas - len(tasks_by_place) - len(finished_places)
+    used_slots = {slot for slot, _ in (*tasks_by_place, *finished_places)}
+    free_slots = (
+        slot for slot in range(1, service.replicas + len(used_slots) + 1) if slot not in used_slots
+    )
+    new_tasks: list[Change] = [
+        _create_task(service, new_id(), next(free_slots), "", now_ms) for _ in range(missing_count)
+    ]
+    return new_tasks + [
         task._replace(desired="shutdown")
-        for place in _surplus(filled, -missing)
-        for task in filled[place]
+        for place in _choose_surplus_slots(tasks_by_place, -missing_count)
+        for task in tasks_by_place[place]
     ]
 
 
-def _surplus(filled: dict[Place, list[Task]], count: int) -> list[Place]:
+def _choose_surplus_slots(tasks_by_place: dict[Place, list[Task]], count: int) -> list[Place]:
     """Return the slots to remove: first those that are not running yet, then those on the nodes
     with the most tasks, then the highest numbers.
     """
     per_node: dict[str, int] = {}
-    for tasks in filled.values():
+    for tasks in tasks_by_place.values():
         per_node[tasks[-1].node] = per_node.get(tasks[-1].node, 0) + 1
 
     def removal_order(place: Place) -> tuple[bool, int, int]:
         slot, _ = place
-        newest_task = filled[place][-1]
+        newest_task = tasks_by_place[place][-1]
         return newest_task.state == "running", -per_node[newest_task.node], -slot
 
-    return sorted(filled, key=removal_order)[: max(0, count)]
+    return sorted(tasks_by_place, key=removal_order)[: max(0, count)]
 
 
-def _done(service: Service, store: Store, restarts: Restarts, now_ms: int) -> list[Place]:
+def _list_finished_places(
+    service: Service, store: Store, restarts: Restarts, now_ms: int
+) -> list[Place]:
     """Return the slots or nodes whose newest task has ended and must not be replaced."""
     newest = {task.place: task for task in store.tasks_of(service.name)}
-    ended = ("complete", "failed", "rejected")
+    final_states = ("complete", "failed", "rejected")
     return [
-        p
-        for p, task in newest.items()
-        if task.state in ended and not restarts.should_restart(task, service, now_ms=now_ms)
+        place
+        for place, task in newest.items()
+        if task.state in final_states and not restarts.should_restart(task, service, now_ms=now_ms)
     ]
 
 
-def _per_node(
+def _reconcile_global(
     service: Service, store: Store, restarts: Restarts, new_id: Callable[[], str], now_ms: int
 ) -> list[Change]:
-    filled = places(service, store)
-    done = _done(service, store, restarts, now_ms)
+    tasks_by_place = places(service, store)
+    finished_places = _list_finished_places(service, store, restarts, now_ms)
     suitable = [(0, node.name) for node in store.nodes.values() if is_suitable(node, service)]
-    vacant = [place for place in suitable if place not in filled and place not in done]
-    made: list[Change] = [_new(service, new_id(), slot, node, now_ms) for slot, node in vacant]
-    left = [task for place, tasks in filled.items() for task in tasks if place not in suitable]
-    return made + [task._replace(desired="shutdown") for task in left]
+    vacant = [
+        place for place in suitable if place not in tasks_by_place and place not in finished_places
+    ]
+    new_tasks: list[Change] = [
+        _create_task(service, new_id(), slot, node, now_ms) for slot, node in vacant
+    ]
+    misplaced_tasks = [
+        task for place, tasks in tasks_by_place.items() for task in tasks if place not in suitable
+    ]
+    return new_tasks + [task._replace(desired="shutdown") for task in misplaced_tasks]
 
 
-def _new(service: Service, task_id: str, slot: int, node: str, now_ms: int) -> Task:
+def _create_task(service: Service, task_id: str, slot: int, node: str, now_ms: int) -> Task:
     return Task(
         task_id,
         service=service.name,

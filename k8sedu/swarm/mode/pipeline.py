@@ -114,41 +114,44 @@ def host_ports(spec: Spec) -> list[Port]:
 # -- the seven filters -----------------------------------------------------------------------------
 
 
-def _ready(_: Task, info: NodeInfo) -> bool:
+def _is_ready(_: Task, info: NodeInfo) -> bool:
     return info.node.status == "ready" and info.node.availability == "active"
 
 
-def _resource(task: Task, info: NodeInfo) -> bool:
+def _has_resources(task: Task, info: NodeInfo) -> bool:
     return (
         task.spec.cpu_millicores <= info.cpu_millicores
         and task.spec.memory_bytes <= info.memory_bytes
     )
 
 
-def _plugin(task: Task, info: NodeInfo) -> bool:
-    has = [(kind, name.removesuffix(":latest")) for kind, name in info.node.plugins]
-    return all((kind, name.removesuffix(":latest")) in has for kind, name in task.spec.plugins)
-
-
-def _constraint(task: Task, info: NodeInfo) -> bool:
-    return all(Constraint.parse(text).matches(info.node) for text in task.spec.constraints)
-
-
-def _platform(task: Task, info: NodeInfo) -> bool:
-    """Check the platform. An empty string matches every operating system or architecture."""
-    os, architecture = info.node.platform
-    here = NORMAL.get(architecture, architecture)
-    return any(
-        (not want or want == os) and (not arch or NORMAL.get(arch, arch) == here)
-        for want, arch in task.spec.platforms
+def _has_plugins(task: Task, info: NodeInfo) -> bool:
+    node_plugins = [(kind, name.removesuffix(":latest")) for kind, name in info.node.plugins]
+    return all(
+        (kind, name.removesuffix(":latest")) in node_plugins for kind, name in task.spec.plugins
     )
 
 
-def _host_port(task: Task, info: NodeInfo) -> bool:
+def _meets_constraints(task: Task, info: NodeInfo) -> bool:
+    return all(Constraint.parse(text).matches(info.node) for text in task.spec.constraints)
+
+
+def _supports_platform(task: Task, info: NodeInfo) -> bool:
+    """Check the platform. An empty string matches every operating system or architecture."""
+    node_os, architecture = info.node.platform
+    node_arch = NORMAL.get(architecture, architecture)
+    return any(
+        (not image_os or image_os == node_os)
+        and (not image_arch or NORMAL.get(image_arch, image_arch) == node_arch)
+        for image_os, image_arch in task.spec.platforms
+    )
+
+
+def _has_free_host_ports(task: Task, info: NodeInfo) -> bool:
     return not any((port.published, port.protocol) in info.ports for port in host_ports(task.spec))
 
 
-def _max_replicas(task: Task, info: NodeInfo) -> bool:
+def _is_below_max_replicas(task: Task, info: NodeInfo) -> bool:
     return info.by_service.get(task.service, 0) < task.spec.max_replicas_per_node
 
 
@@ -156,49 +159,49 @@ FILTERS = (
     Filter(
         "Ready",
         lambda _: True,
-        _ready,
+        _is_ready,
         "1 node not available for new tasks",
         "{} nodes not available for new tasks",
     ),
     Filter(
         "Resource",
         lambda task: bool(task.spec.cpu_millicores or task.spec.memory_bytes),
-        _resource,
+        _has_resources,
         "insufficient resources on 1 node",
         "insufficient resources on {} nodes",
     ),
     Filter(
         "Plugin",
         lambda task: bool(task.spec.plugins),
-        _plugin,
+        _has_plugins,
         "missing plugin on 1 node",
         "missing plugin on {} nodes",
     ),
     Filter(
         "Constraint",
         lambda task: bool(task.spec.constraints),
-        _constraint,
+        _meets_constraints,
         "scheduling constraints not satisfied on 1 node",
         "scheduling constraints not satisfied on {} nodes",
     ),
     Filter(
         "Platform",
         lambda task: bool(task.spec.platforms),
-        _platform,
+        _supports_platform,
         "unsupported platform on 1 node",
         "unsupported platform on {} nodes",
     ),
     Filter(
         "HostPort",
         lambda task: bool(host_ports(task.spec)),
-        _host_port,
+        _has_free_host_ports,
         "host-mode port already in use on 1 node",
         "host-mode port already in use on {} nodes",
     ),
     Filter(
         "MaxReplicas",
         lambda task: task.spec.max_replicas_per_node > 0,
-        _max_replicas,
+        _is_below_max_replicas,
         "max replicas per node limit exceed",
         "max replicas per node limit exceed",
     ),

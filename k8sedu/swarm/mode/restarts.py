@@ -50,10 +50,10 @@ class Restarts:
         if not self.should_restart(task, service, now_ms=now_ms):
             return changes
         node = store.nodes.get(task.node)
-        drained = node is not None and node.availability == "drain"
-        dead = task.is_over or node is None or node.status == "down"
-        delay_ms = 0 if drained else service.restart.delay_ms
-        fresh = Task(
+        is_drained = node is not None and node.availability == "drain"
+        is_dead = task.is_over or node is None or node.status == "down"
+        delay_ms = 0 if is_drained else service.restart.delay_ms
+        replacement = Task(
             task_id=new_id,
             service=service.name,
             version=service.version,
@@ -63,12 +63,15 @@ class Restarts:
             since_ms=now_ms,
         )
         if not task.slot:
-            fresh = fresh._replace(node=task.node)
+            replacement = replacement._replace(node=task.node)
         self.delay(
-            fresh.task_id, now_ms=now_ms, delay_ms=delay_ms, after="" if dead else task.task_id
+            replacement.task_id,
+            now_ms=now_ms,
+            delay_ms=delay_ms,
+            after="" if is_dead else task.task_id,
         )
         self.history.setdefault((service.name, service.version, *task.place), []).append(now_ms)
-        return [*changes, fresh]
+        return [*changes, replacement]
 
     def should_restart(self, task: Task, service: Service, *, now_ms: int) -> bool:
         """Return whether the restart policy allows replacing a task that has ended.
@@ -122,11 +125,11 @@ class Restarts:
         if now_ms < waiting.due_ms:
             return False
         old = store.tasks.get(waiting.after)
-        gone = old is None or old.is_over or STATES[old.state] < STATES["assigned"]
-        lost = (
+        is_inactive = old is None or old.is_over or STATES[old.state] < STATES["assigned"]
+        is_node_down = (
             old is not None and old.node in store.nodes and store.nodes[old.node].status == "down"
         )
-        return gone or lost or now_ms >= waiting.at_last_ms
+        return is_inactive or is_node_down or now_ms >= waiting.at_last_ms
 
     def next_ms(self, now_ms: int) -> int | None:
         """Return the time at which the next task becomes due."""
@@ -150,9 +153,9 @@ class Restarts:
                     for other in store.tasks_of(task.service)
                     if other.place == task.place and other.task_id != task.task_id
                 ]
-                running = next(
+                running_id = next(
                     (other.task_id for other in reversed(older) if not other.is_over), ""
                 )
                 self.delay(
-                    task.task_id, now_ms=now_ms, delay_ms=service.restart.delay_ms, after=running
+                    task.task_id, now_ms=now_ms, delay_ms=service.restart.delay_ms, after=running_id
                 )

@@ -102,7 +102,7 @@ class Round:
         waiting = [
             task for task in self.store.tasks.values() if task.state == "pending" and task.is_wanted
         ]
-        decisions = [self._confirm(task) for task in waiting if task.node]
+        decisions = [self._confirm_preassigned(task) for task in waiting if task.node]
         groups: dict[tuple[str, int], list[Task]] = {}
         for task in waiting:
             if not task.node:
@@ -113,11 +113,11 @@ class Round:
 
     def assigned(self, task: Task, info: NodeInfo, message: str) -> Task:
         """Assign a task to a node."""
-        placed = task._replace(
+        assigned_task = task._replace(
             node=info.node.name, state="assigned", message=message, since_ms=self.now_ms
         )
-        info.add(placed)
-        return placed
+        info.add(assigned_task)
+        return assigned_task
 
     def verdicts(self, task: Task) -> dict[str, str]:
         """Return node → the filter that rejects it, or an empty string."""
@@ -126,7 +126,7 @@ class Round:
             for name, info in self.infos.items()
         }
 
-    def _confirm(self, task: Task) -> Decision:
+    def _confirm_preassigned(self, task: Task) -> Decision:
         info = self.infos.get(task.node)
         pipeline = Pipeline(task)
         if info is None or not pipeline.passes(info):
@@ -157,18 +157,21 @@ class Group:
         suitable.
         """
         verdicts = self.round.verdicts(self.like)
-        self._deal(len(self.left), self._tree())
+        self._place_in_subtree(len(self.left), self._build_tree())
         explanation = self.pipeline.explain()
-        sorry = f"no suitable node ({explanation})" if explanation else "no suitable node"
-        now = self.round.verdicts(self.like)
-        placed = [decision._replace(verdicts=verdicts) for decision in self.decisions]
-        return [*placed, *(Decision(task._replace(message=sorry), now) for task in self.left)]
+        message = f"no suitable node ({explanation})" if explanation else "no suitable node"
+        final_verdicts = self.round.verdicts(self.like)
+        placements = [decision._replace(verdicts=verdicts) for decision in self.decisions]
+        return [
+            *placements,
+            *(Decision(task._replace(message=message), final_verdicts) for task in self.left),
+        ]
 
-    def _tree(self) -> Branch:
+    def _build_tree(self) -> Branch:
         root = Branch()
         for info in self.round.infos.values():
             branch = root
-            count = self._count(info)
+            count = self._count_service_tasks(info)
             for preference in self.like.spec.preferences:
                 value = value_of(info.node, preference)
                 branch.tasks += count
@@ -178,32 +181,38 @@ class Group:
                 branch.nodes.append(info)
         return root
 
-    def _deal(self, count: int, branch: Branch) -> int:
+    def _place_in_subtree(self, count: int, branch: Branch) -> int:
         """Distribute tasks evenly below a branch and return how many were placed. Full branches are
         skipped.
         """
         if not branch.next:
-            return self._fill(count, branch.nodes)
-        dealt = 0
-        held = branch.tasks
-        full = list[str]()
-        while dealt < count and len(full) < len(branch.next):
+            return self._place_on_nodes(count, branch.nodes)
+        placed_count = 0
+        existing_count = branch.tasks
+        full_branches = list[str]()
+        while placed_count < count and len(full_branches) < len(branch.next):
             # Each open branch should end up with an equal share, and some with one task more.
-            share, more = divmod(held + count - dealt, len(branch.next) - len(full))
-            for value, below in branch.next.items():
-                if value in full or below.tasks > share or (below.tasks == share and not more):
+            share, remainder = divmod(
+                existing_count + count - placed_count, len(branch.next) - len(full_branches)
+            )
+            for value, child in branch.next.items():
+                if (
+                    value in full_branches
+                    or child.tasks > share
+                    or (child.tasks == share and not remainder)
+                ):
                     continue
-                wanted = share - below.tasks + (1 if more else 0)
-                done = self._deal(wanted, below)
-                if done < wanted:
-                    full.append(value)
-                    held -= below.tasks
+                quota = share - child.tasks + (1 if remainder else 0)
+                placed_in_child = self._place_in_subtree(quota, child)
+                if placed_in_child < quota:
+                    full_branches.append(value)
+                    existing_count -= child.tasks
                 else:
-                    more = max(0, more - 1)
-                dealt += done
-        return dealt
+                    remainder = max(0, remainder - 1)
+                placed_count += placed_in_child
+        return placed_count
 
-    def _fill(self, count: int, nodes: list[NodeInfo]) -> int:
+    def _place_on_nodes(self, count: int, nodes: list[NodeInfo]) -> int:
         """Place tasks on the nodes of a branch: first on those with the fewest tasks, then round
         robin.
 
@@ -211,35 +220,38 @@ class Group:
         So if some nodes already have tasks of the service, the result may be uneven: with 0, 0 and
         2 tasks, four more give 1, 3 and 2.
         """
-        ordered = sorted(
-            (info for info in nodes if self.pipeline.passes(info)), key=cmp_to_key(self._compare)
+        ranking = sorted(
+            (info for info in nodes if self.pipeline.passes(info)),
+            key=cmp_to_key(self._compare_nodes),
         )
-        full = list[int]()
-        at = 0
-        dealt = 0
-        while ordered and self.left and dealt < count and at >= 0:
-            info = ordered[at % len(ordered)]
+        full_indexes = list[int]()
+        index = 0
+        placed_count = 0
+        while ranking and self.left and placed_count < count and index >= 0:
+            info = ranking[index % len(ranking)]
             task = self.round.assigned(self.left.pop(0), info, "scheduler assigned task to node")
             self.decisions.append(Decision(task, {}))
-            dealt += 1
-            if dealt < count:
-                if at + 1 >= len(ordered) or self._compare(ordered[at + 1], info) < 0:
-                    at += 1
-                at = self._next_open(at, ordered, full)
-        return dealt
+            placed_count += 1
+            if placed_count < count:
+                if index + 1 >= len(ranking) or self._compare_nodes(ranking[index + 1], info) < 0:
+                    index += 1
+                index = self._find_next_suitable(index, ranking, full_indexes)
+        return placed_count
 
-    def _next_open(self, at: int, ordered: list[NodeInfo], full: list[int]) -> int:
+    def _find_next_suitable(
+        self, start: int, ranking: list[NodeInfo], full_indexes: list[int]
+    ) -> int:
         """Return the index of the next suitable node, or -1. Unsuitable nodes are not checked
         again.
         """
-        for place in range(at, at + len(ordered)):
-            if place % len(ordered) not in full:
-                if self.pipeline.passes(ordered[place % len(ordered)]):
-                    return place
-                full.append(place % len(ordered))
+        for index in range(start, start + len(ranking)):
+            if index % len(ranking) not in full_indexes:
+                if self.pipeline.passes(ranking[index % len(ranking)]):
+                    return index
+                full_indexes.append(index % len(ranking))
         return -1
 
-    def _compare(self, a: NodeInfo, b: NodeInfo) -> int:
+    def _compare_nodes(self, a: NodeInfo, b: NodeInfo) -> int:
         """Return a negative number if the first node is preferred."""
         failures = [
             self.round.failures.count(info.node.name, self.like, now_ms=self.round.now_ms)
@@ -247,13 +259,13 @@ class Group:
         ]
         if max(failures) >= FAILURES_MAX and failures[0] != failures[1]:
             return failures[0] - failures[1]
-        load_a = self._count(a), a.tasks
-        load_b = self._count(b), b.tasks
+        load_a = self._count_service_tasks(a), a.tasks
+        load_b = self._count_service_tasks(b), b.tasks
         if load_a == load_b:
             return 0
         return -1 if load_a < load_b else 1
 
-    def _count(self, info: NodeInfo) -> int:
+    def _count_service_tasks(self, info: NodeInfo) -> int:
         return info.by_service.get(self.like.service, 0)
 
 

@@ -166,7 +166,7 @@ class Service(NamedTuple):
         Raises:
             SwarmError: a name or value is not valid in Docker.
         """
-        known = [
+        choices = [
             ("mode", self.mode, ("replicated", "global")),
             ("restart condition", self.restart.condition, CONDITIONS),
             ("update order", self.update.order, ORDERS),
@@ -174,10 +174,10 @@ class Service(NamedTuple):
             ("update failure action", self.update.failure_action, ACTIONS),
             ("rollback failure action", self.rollback.failure_action, ("pause", "continue")),
         ]
-        for field, met, expected in known:
-            if met not in expected:
+        for field, value, expected in choices:
+            if value not in expected:
                 raise SwarmError(
-                    f"service {self.name!r} has {field} {met!r}, expected one of"
+                    f"service {self.name!r} has {field} {value!r}, expected one of"
                     f" {', '.join(expected)}"
                 )
         if not self.name or "/" in self.name or "@" in self.name:

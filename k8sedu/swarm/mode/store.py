@@ -118,7 +118,7 @@ def written(changes: Iterable[Change]) -> str:
 
 def read(data: str) -> list[Change]:
     """Parse a batch from a line that `written` returned."""
-    return [_READ[kind](fields) for kind, *fields in json.loads(data)]
+    return [_DECODERS[kind](fields) for kind, *fields in json.loads(data)]
 
 
 def batches(changes: list[Change]) -> Iterator[list[Change]]:
@@ -127,56 +127,56 @@ def batches(changes: list[Change]) -> Iterator[list[Change]]:
         yield changes[start : start + CHANGES_MAX]
 
 
-def _pairs(rows: list[list[Any]]) -> tuple[tuple[Any, ...], ...]:
+def _to_tuples(rows: list[list[Any]]) -> tuple[tuple[Any, ...], ...]:
     return tuple(tuple(row) for row in rows)
 
 
-def _spec(fields: list[Any] | None) -> Spec | None:
+def _decode_spec(fields: list[Any] | None) -> Spec | None:
     if fields is None:
         return None
     spec = Spec(*fields)
     return spec._replace(
         constraints=tuple(spec.constraints),
         preferences=tuple(spec.preferences),
-        platforms=_pairs(spec.platforms),  # type: ignore[arg-type]  # JSON gives lists
-        plugins=_pairs(spec.plugins),  # type: ignore[arg-type]  # JSON gives lists
+        platforms=_to_tuples(spec.platforms),  # type: ignore[arg-type]  # JSON gives lists
+        plugins=_to_tuples(spec.plugins),  # type: ignore[arg-type]  # JSON gives lists
         ports=tuple(Port(*port) for port in spec.ports),
     )
 
 
-def _service(fields: list[Any]) -> Service:
+def _decode_service(fields: list[Any]) -> Service:
     service = Service(*fields)
-    spec = _spec(fields[1])
+    spec = _decode_spec(fields[1])
     assert spec is not None
     return service._replace(
         spec=spec,
-        previous=_spec(service.previous),  # type: ignore[arg-type]  # JSON gives lists
+        previous=_decode_spec(service.previous),  # type: ignore[arg-type]  # JSON gives lists
         update=Update(*service.update),
         rollback=Update(*service.rollback),
         restart=Restart(*service.restart),
     )
 
 
-def _task(fields: list[Any]) -> Task:
-    spec = _spec(fields[3])
+def _decode_task(fields: list[Any]) -> Task:
+    spec = _decode_spec(fields[3])
     assert spec is not None
     return Task(*fields)._replace(spec=spec)
 
 
-def _node(fields: list[Any]) -> Node:
+def _decode_node(fields: list[Any]) -> Node:
     node = Node(*fields)
     return node._replace(
-        labels=_pairs(node.labels),  # type: ignore[arg-type]  # JSON gives lists
-        engine_labels=_pairs(node.engine_labels),  # type: ignore[arg-type]  # JSON gives lists
+        labels=_to_tuples(node.labels),  # type: ignore[arg-type]  # JSON gives lists
+        engine_labels=_to_tuples(node.engine_labels),  # type: ignore[arg-type]  # JSON gives lists
         platform=tuple(node.platform),  # type: ignore[arg-type]  # JSON gives lists
-        plugins=_pairs(node.plugins),  # type: ignore[arg-type]  # JSON gives lists
+        plugins=_to_tuples(node.plugins),  # type: ignore[arg-type]  # JSON gives lists
     )
 
 
 KINDS: dict[type, str] = {Service: "service", Task: "task", Node: "node", Removed: "removed"}
-_READ: dict[str, Any] = {
-    "service": _service,
-    "task": _task,
-    "node": _node,
+_DECODERS: dict[str, Any] = {
+    "service": _decode_service,
+    "task": _decode_task,
+    "node": _decode_node,
     "removed": lambda fields: Removed(*fields),
 }

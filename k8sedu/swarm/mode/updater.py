@@ -72,14 +72,14 @@ class Updater:
     def step(self, store: Store, new_id: Callable[[], str], *, now_ms: int) -> list[Change]:
         """Run the next steps of the update and return the changed objects."""
         self._note_starts(store, now_ms)
-        stopped = self._judge(store, now_ms)
-        if stopped is not None:
+        aborted_service = self._check_failures(store, now_ms)
+        if aborted_service is not None:
             self.is_done = True
-            return [stopped]
-        changes = self._advance(store, now_ms)
-        changes += self._begin(store, new_id, now_ms)
+            return [aborted_service]
+        changes = self._advance_workers(store, now_ms)
+        changes += self._start_workers(store, new_id, now_ms)
         if not self.queue and not self.workers:
-            changes += self._finish(store, now_ms)
+            changes += self._finish_update(store, now_ms)
         return changes
 
     def next_ms(self, now_ms: int) -> int | None:
@@ -97,7 +97,7 @@ class Updater:
             if since_ms is None and task is not None and STATES[task.state] >= STATES["running"]:
                 self.started[task_id] = now_ms
 
-    def _judge(self, store: Store, now_ms: int) -> Service | None:
+    def _check_failures(self, store: Store, now_ms: int) -> Service | None:
         """Return the service with its update paused or rolled back if too many tasks have
         failed.
         """
@@ -116,10 +116,10 @@ class Updater:
                     self.config.failure_action != "continue"
                     and len(self.failed) > self.config.max_failure_ratio * self.total
                 ):
-                    return self._stopped(store.services[self.name], task_id)
+                    return self._pause_or_roll_back(store.services[self.name], task_id)
         return None
 
-    def _stopped(self, service: Service, task_id: str) -> Service:
+    def _pause_or_roll_back(self, service: Service, task_id: str) -> Service:
         update = "rollback" if self.is_rollback else "update"
         if (
             self.config.failure_action == "rollback"
@@ -135,12 +135,12 @@ class Updater:
 
     # -- updating the slots ------------------------------------------------------------------------
 
-    def _advance(self, store: Store, now_ms: int) -> list[Change]:
+    def _advance_workers(self, store: Store, now_ms: int) -> list[Change]:
         """Continue with the slots whose new task is running: with start-first, stop the old task;
         then wait for the delay.
         """
         changes: list[Change] = []
-        still = []
+        busy_workers = []
         for worker in self.workers:
             task = store.tasks.get(worker.task_id)
             if (
@@ -151,16 +151,16 @@ class Updater:
                 if task.state == "running":
                     changes += [
                         _shut_down(old)
-                        for old in self._wanted(store, worker.place)
+                        for old in self._list_desired_tasks(store, worker.place)
                         if old.task_id != worker.task_id
                     ]
                 worker = worker._replace(until_ms=now_ms + self.config.delay_ms)  # noqa: PLW2901  # the same worker, one step further
             if worker.until_ms is None or worker.until_ms > now_ms:
-                still.append(worker)
-        self.workers = still
+                busy_workers.append(worker)
+        self.workers = busy_workers
         return changes
 
-    def _begin(self, store: Store, new_id: Callable[[], str], now_ms: int) -> list[Change]:
+    def _start_workers(self, store: Store, new_id: Callable[[], str], now_ms: int) -> list[Change]:
         """Start updating the next slots, up to the parallelism."""
         changes: list[Change] = []
         service = store.services[self.name]
@@ -169,19 +169,19 @@ class Updater:
                 service = service._replace(status="updating", message="update in progress")
                 changes.append(service)
             place = self.queue.pop(0)
-            old = self._wanted(store, place)
-            clean = next((task for task in old if task.version == self.version), None)
-            if clean is not None:  # the previous leader had already created it
-                changes += [_shut_down(task) for task in old if task is not clean]
+            old_tasks = self._list_desired_tasks(store, place)
+            updated_task = next((task for task in old_tasks if task.version == self.version), None)
+            if updated_task is not None:  # the previous leader had already created it
+                changes += [_shut_down(task) for task in old_tasks if task is not updated_task]
                 continue
-            changes += self._replace_tasks(service, place, old, new_id(), now_ms)
+            changes += self._replace_tasks(service, place, old_tasks, new_id(), now_ms)
         return changes
 
     def _replace_tasks(
-        self, service: Service, place: Place, old: list[Task], task_id: str, now_ms: int
+        self, service: Service, place: Place, old_tasks: list[Task], task_id: str, now_ms: int
     ) -> list[Change]:
         slot, node = place
-        fresh = Task(
+        new_task = Task(
             task_id,
             service=service.name,
             version=service.version,
@@ -195,12 +195,12 @@ class Updater:
         self.workers.append(Worker(place, task_id))
         if self.config.order == "start-first":
             self.restarts.delay(task_id, now_ms=now_ms)
-            return [fresh]
-        running = next((task.task_id for task in reversed(old) if not task.is_over), "")
-        self.restarts.delay(task_id, now_ms=now_ms, after=running)
-        return [fresh, *map(_shut_down, old)]
+            return [new_task]
+        running_id = next((task.task_id for task in reversed(old_tasks) if not task.is_over), "")
+        self.restarts.delay(task_id, now_ms=now_ms, after=running_id)
+        return [new_task, *map(_shut_down, old_tasks)]
 
-    def _finish(self, store: Store, now_ms: int) -> list[Change]:
+    def _finish_update(self, store: Store, now_ms: int) -> list[Change]:
         """Monitor the last tasks, then complete the update."""
         if self.monitor_until_ms is None:
             self.monitor_until_ms = now_ms + (self.config.monitor_ms if self.total else 0)
@@ -212,7 +212,7 @@ class Updater:
             return [service._replace(status="rollback_completed", message="rollback completed")]
         return [service._replace(status="completed", message="update completed")]
 
-    def _wanted(self, store: Store, place: Place) -> list[Task]:
+    def _list_desired_tasks(self, store: Store, place: Place) -> list[Task]:
         return [
             task for task in store.tasks_of(self.name) if task.place == place and task.is_wanted
         ]

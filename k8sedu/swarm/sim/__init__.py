@@ -65,7 +65,7 @@ READER = Reader(
 @READER.serves(
     Need(
         "strategy reschedule",
-        lambda _, given: given["mode"] == "classic",
+        lambda _, arguments: arguments["mode"] == "classic",
         "it is for classic Swarm",
     ),
     more=dict.fromkeys((*classic.SETTINGS, *services.SETTINGS)),
@@ -114,33 +114,37 @@ def simulate(
     check_run(workload, duration_ms=duration_ms)
     if workload is None:
         workload = make_default(seed)
-    planned = read_faults(lines) + read_faults(faults)
+    planned_faults = read_faults(lines) + read_faults(faults)
     common = {
         "duration_ms": duration_ms,
         "mode": mode,
-        "faults": tuple(fault.format() for fault in planned),
+        "faults": tuple(fault.format() for fault in planned_faults),
     }
     if mode == "classic":
-        chosen = classic.settings(strategy=strategy, reschedule=reschedule, **settings)
+        all_settings = classic.settings(strategy=strategy, reschedule=reschedule, **settings)
         recorder = Recorder(
             "swarm",
             seed=seed,
-            parameters=parameters_of(workload, **common, **chosen),
+            parameters=parameters_of(workload, **common, **all_settings),
             frames=frames,
         )
-        return classic.run(workload, recorder, chosen, planned, duration_ms)
-    chosen = services.settings(**settings)
+        return classic.run(workload, recorder, all_settings, planned_faults, duration_ms)
+    all_settings = services.settings(**settings)
     recorder = Recorder(
-        "swarm", seed=seed, parameters=parameters_of(workload, **common, **chosen), frames=frames
+        "swarm",
+        seed=seed,
+        parameters=parameters_of(workload, **common, **all_settings),
+        frames=frames,
     )
     orders = [
-        Order(job.arrival_ms, "create", job.name, service=_service(job)) for job in workload.jobs
+        Order(job.arrival_ms, "create", job.name, service=_convert_to_service(job))
+        for job in workload.jobs
     ]
     jobs = {job.name: job for job in workload.jobs}
     return services.run(
-        services.World(workload.machines, jobs, recorder, chosen),
+        services.World(workload.machines, jobs, recorder, all_settings),
         orders,
-        planned,
+        planned_faults,
         duration_ms=duration_ms,
     )
 
@@ -187,13 +191,13 @@ def simulate_services(
         key=lambda order: order.at_ms,
     )
     duration_ms = override_duration(duration, duration_ms, default=60_000, unit="ms")
-    planned = read_faults(script) + read_faults(faults)
-    chosen = services.settings(**{"tells_states": True, **settings})
+    planned_faults = read_faults(script) + read_faults(faults)
+    all_settings = services.settings(**{"tells_states": True, **settings})
     jobs = services.jobs_of(plan, machines)
-    more = {
+    common = {
         "duration_ms": duration_ms,
         "mode": "swarm",
-        "faults": tuple(fault.format() for fault in planned),
+        "faults": tuple(fault.format() for fault in planned_faults),
     }
     commands = tuple(order.text for order in plan)
     workload = Workload(machines, tuple(jobs.values()))
@@ -201,11 +205,14 @@ def simulate_services(
     recorder = Recorder(
         "swarm",
         seed=seed,
-        parameters=parameters_of(workload, **more, **chosen, orders=commands),
+        parameters=parameters_of(workload, **common, **all_settings, orders=commands),
         frames=frames,
     )
     return services.run(
-        services.World(machines, jobs, recorder, chosen), plan, planned, duration_ms=duration_ms
+        services.World(machines, jobs, recorder, all_settings),
+        plan,
+        planned_faults,
+        duration_ms=duration_ms,
     )
 
 
@@ -218,14 +225,16 @@ def fleet(
     ['a', 'b', 'a']
     """
     MACHINES.check("the number of nodes", count)
-    zone = [chr(ord("a") + number % zones) for number in range(count)]
+    zone_names = [chr(ord("a") + number % zones) for number in range(count)]
     return tuple(
-        Machine(f"n{number + 1}", Resources.of(cpu=cpu, memory=memory), Frozen(zone=zone[number]))
+        Machine(
+            f"n{number + 1}", Resources.of(cpu=cpu, memory=memory), Frozen(zone=zone_names[number])
+        )
         for number in range(count)
     )
 
 
-def _service(job: Job) -> Service:
+def _convert_to_service(job: Job) -> Service:
     """Convert a job to a service whose finished tasks are not restarted."""
     spec = Spec(
         job.name,

@@ -71,30 +71,30 @@ class Agent:
 
     def call(self) -> Any:
         """Find a leader and send it heartbeats."""
-        life = self.life
-        known = None
-        while self.is_up and self.life == life:
+        incarnation = self.life
+        last_manager = None
+        while self.is_up and self.life == incarnation:
             manager = self.around.manager
             if manager is None:
-                known = None
-                yield self._wait(self.rng.randint(*BACKOFF_MS) * 1_000)
+                last_manager = None
+                yield self._sleep_us(self.rng.randint(*BACKOFF_MS) * 1_000)
                 continue
-            if manager is not known:
-                known = manager
-                yield self._wait(self.rng.randint(*BACKOFF_MS) * 1_000)
-                if self.around.manager is not manager or self.life != life or not self.is_up:
+            if manager is not last_manager:
+                last_manager = manager
+                yield self._sleep_us(self.rng.randint(*BACKOFF_MS) * 1_000)
+                if self.around.manager is not manager or self.life != incarnation or not self.is_up:
                     continue
             manager.heartbeat(self.name, now_ms=self._now_ms)
-            self._flush()
+            self._send_reports()
             self.around.kick()
-            yield self._wait((HEARTBEAT_MS + self.rng.randint(-EPSILON_MS, EPSILON_MS)) * 1_000)
+            yield self._sleep_us((HEARTBEAT_MS + self.rng.randint(-EPSILON_MS, EPSILON_MS)) * 1_000)
 
     def report(self, task_id: str, state: str, message: str) -> None:
         """Report a task's state to the leader, or store the report until there is one."""
         self.unsent[task_id] = (state, message)
-        self._flush()
+        self._send_reports()
 
-    def _flush(self) -> None:
+    def _send_reports(self) -> None:
         manager = self.around.manager
         if manager is None or not self.is_up:
             return
@@ -114,15 +114,15 @@ class Agent:
         if container is None:
             if task.is_wanted:
                 container = self.containers[task.task_id] = Container(task, self.around.env)
-                self.around.env.process(self._live(container, self.life))
+                self.around.env.process(self._run_container(container, self.life))
             else:
-                self._end(task, "shutdown", "shutdown")
+                self._end_task(task, "shutdown", "shutdown")
             return
         if container.task.desired != task.desired:
             container.task = task
-            news = container.news
+            change_event = container.news
             container.news = self.around.env.event()
-            news.succeed()
+            change_event.succeed()
 
     def crash(self) -> None:
         """Simulate the failure of the machine, which ends all its containers."""
@@ -139,75 +139,81 @@ class Agent:
         self.life += 1
         for task in assigned:
             self.over[task.task_id] = None
-            had_run = "failed" if STATES[task.state] >= STATES["starting"] else "rejected"
-            state = had_run if task.is_wanted else "shutdown"
+            failure_state = "failed" if STATES[task.state] >= STATES["starting"] else "rejected"
+            state = failure_state if task.is_wanted else "shutdown"
             self.unsent[task.task_id] = (state, "the node was restarted")
         self.around.env.process(self.call())
 
     # -- a container -------------------------------------------------------------------------------
 
-    def _live(self, container: Container, life: int) -> Any:
+    def _run_container(self, container: Container, incarnation: int) -> Any:
         """Run a container, from the acceptance of its task to its end, according to the desired
         state.
         """
         spec = container.task.spec
-        chosen = self.around.chosen
-        for state, time_ms in (("accepted", 10), ("preparing", chosen["prepare_ms"]), ("ready", 0)):
-            self._say(container, state)
-            if not (yield from self._stay(container, life, time_ms)):
+        settings = self.around.chosen
+        for state, time_ms in (
+            ("accepted", 10),
+            ("preparing", settings["prepare_ms"]),
+            ("ready", 0),
+        ):
+            self._enter_state(container, state)
+            if not (yield from self._wait_unless_stopped(container, incarnation, time_ms)):
                 return
         while container.task.desired == "ready":
-            if not (yield from self._stay(container, life, None)):
+            if not (yield from self._wait_unless_stopped(container, incarnation, None)):
                 return
-        self._say(container, "starting")
-        if not (yield from self._stay(container, life, chosen["start_ms"])):
+        self._enter_state(container, "starting")
+        if not (yield from self._wait_unless_stopped(container, incarnation, settings["start_ms"])):
             return
         container.runs = True
-        self._say(container, "running")
+        self._enter_state(container, "running")
         self.around.running(container.task)
-        ends = [
+        endings = [
             (time_ms, state)
             for time_ms, state in ((spec.fails_after_ms, "failed"), (spec.runs_ms, "complete"))
             if time_ms is not None
         ]
-        time_ms, state = min(ends, default=(None, ""))
-        if (yield from self._stay(container, life, time_ms)):
+        time_ms, state = min(endings, default=(None, ""))
+        if (yield from self._wait_unless_stopped(container, incarnation, time_ms)):
             message = "task: non-zero exit (1)" if state == "failed" else "finished"
-            self._end(container.task, state, message)
+            self._end_task(container.task, state, message)
 
-    def _stay(self, container: Container, life: int, time_ms: int | None) -> Any:
+    def _wait_unless_stopped(
+        self, container: Container, incarnation: int, time_ms: int | None
+    ) -> Any:
         """Wait for `time_ms` or, if it is None, until the desired state changes. Return False if
         the container has ended in the meantime.
         """
         env = self.around.env
         due_us = None if time_ms is None else int(env.now) + time_ms * 1_000
         while container.task.is_wanted:
-            waits = [container.news]
+            events = [container.news]
             if due_us is not None:
-                waits.append(env.timeout(max(0, due_us - int(env.now))))
-            asked = container.task.desired
-            yield env.any_of(waits)
-            if self.life != life:
+                events.append(env.timeout(max(0, due_us - int(env.now))))
+            old_desired = container.task.desired
+            yield env.any_of(events)
+            if self.life != incarnation:
                 return False
             task = container.task
-            is_due = int(env.now) >= due_us if due_us is not None else task.desired != asked
+            is_due = int(env.now) >= due_us if due_us is not None else task.desired != old_desired
             if is_due and task.is_wanted:
                 return True
-        if self.life != life:
+        if self.life != incarnation:
             return False
         if container.runs:
             spec = container.task.spec
             yield env.timeout(min(spec.stop_ms, spec.stop_grace_ms) * 1_000)
-            if self.life != life:
+            if self.life != incarnation:
                 return False
-        self._end(container.task, "shutdown", "shutdown")
+        self._end_task(container.task, "shutdown", "shutdown")
         return False
 
-    def _say(self, container: Container, state: str) -> None:
+    def _enter_state(self, container: Container, state: str) -> None:
         container.task = container.task._replace(state=state)
         self.report(container.task.task_id, state, MESSAGES.get(state, state))
 
-    def _end(self, task: Task, state: str, message: str) -> None:
+    def _end_task(self, task: Task, state: str, message: str) -> None:
         self.containers.pop(task.task_id, None)
         self.over[task.task_id] = None
         self.around.stopped(task, state, message)
@@ -219,7 +225,7 @@ class Agent:
     def _now_ms(self) -> int:
         return int(self.around.env.now) // 1_000
 
-    def _wait(self, delay_us: int) -> Any:
+    def _sleep_us(self, delay_us: int) -> Any:
         return self.around.env.timeout(delay_us)
 
 

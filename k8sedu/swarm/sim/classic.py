@@ -66,8 +66,8 @@ def settings(*, strategy: str, reschedule: str, **more: Any) -> dict[str, Any]:
         )
     for name in more:
         if name not in SETTINGS:
-            end = expected(name, SETTINGS, also=("seed", "duration_ms", "faults", "frames"))
-            raise SwarmError(f"unknown setting {name!r}{end}")
+            hint = expected(name, SETTINGS, also=("seed", "duration_ms", "faults", "frames"))
+            raise SwarmError(f"unknown setting {name!r}{hint}")
     return {"strategy": strategy, "reschedule": reschedule, **SETTINGS, **more}
 
 
@@ -145,7 +145,7 @@ class World:
         self.lives: dict[str, int] = dict.fromkeys(self.hosts, 0)
         """Host → its number of crashes and restarts, so that older processes know to stop."""
         self.manager_lives = 0
-        self._redraw()
+        self._update_frame()
 
     @property
     def now_us(self) -> int:
@@ -160,65 +160,73 @@ class World:
             yield self.env.timeout(max(0, job.arrival_ms * 1_000 - self.now_us))
             self.waiting.extend(job.task_names)
             self.scribe.submit(self.now_us, job)
-            self._try(list(job.task_names))
+            self._try_to_run(list(job.task_names))
 
     def try_again(self) -> Any:
         """Retry the failed commands of users."""
         while True:
             yield self.env.timeout(self.chosen["retry_every_ms"] * 1_000)
-            self._try(list(self.waiting))
+            self._try_to_run(list(self.waiting))
 
-    def _try(self, tasks: list[str]) -> None:
+    def _try_to_run(self, tasks: list[str]) -> None:
         if self.manager_up and self.known:
             for task in tasks:
-                self._run(task)
+                self._handle_docker_run(task)
             return
         message = NO_HOST if self.manager_up else NO_MANAGER
-        news = [task for task in tasks if self.said.get(task) != message]
-        if news:
-            self.said |= dict.fromkeys(news, message)
+        unreported_tasks = [task for task in tasks if self.said.get(task) != message]
+        if unreported_tasks:
+            self.said |= dict.fromkeys(unreported_tasks, message)
             self.scribe.note(
                 self.now_us,
                 "no_answer",
-                self._job(news[0]).user,
-                {"tasks": len(news), "message": message},
+                self._job_of(unreported_tasks[0]).user,
+                {"tasks": len(unreported_tasks), "message": message},
             )
 
-    def _run(self, task: str, **more: Any) -> bool:
+    def _handle_docker_run(self, task: str, **more: Any) -> bool:
         """Handle `docker run`: apply filters and strategy, then start the container or return an
         error.
         """
-        job = self._job(task)
-        wanted = self.wanted(task, job)
-        out = verdicts(wanted, self.known.values())
+        job = self._job_of(task)
+        request = self.wanted(task, job)
+        rejections = verdicts(request, self.known.values())
         try:
-            ranked = select(wanted, self.known.values(), self.chosen["strategy"], rng=self.rng)
+            ranking = select(request, self.known.values(), self.chosen["strategy"], rng=self.rng)
         except SwarmError as error:
-            self._sorry(task, str(error), out)
+            self._record_refusal(task, str(error), rejections)
             return False
-        engine = next((host for host in ranked if self.scribe.cluster.is_up(host.name)), None)
+        engine = next((host for host in ranking if self.scribe.cluster.is_up(host.name)), None)
         if engine is None:  # the manager does not know yet that the host is gone
-            self._sorry(task, f"{ranked[0].name} does not answer", {ranked[0].name: "no answer"})
+            self._record_refusal(
+                task, f"{ranking[0].name} does not answer", {ranking[0].name: "no answer"}
+            )
             return False
-        self._start(task, job, wanted, engine.name, out, **more)
+        self._start_container(task, job, request, engine.name, rejections, **more)
         return True
 
-    def _start(
-        self, task: str, job: Job, wanted: Wanted, host: str, out: dict[str, str], **more: Any
+    def _start_container(
+        self,
+        task: str,
+        job: Job,
+        request: Wanted,
+        host: str,
+        rejections: dict[str, str],
+        **more: Any,
     ) -> None:
-        self.hosts[host] = put(wanted, self.hosts[host])
-        self.known[host] = put(wanted, self.known[host])
+        self.hosts[host] = put(request, self.hosts[host])
+        self.known[host] = put(request, self.known[host])
         self.waiting.remove(task)
         self.said.pop(task, None)
         self.scribe.consider(
             task,
-            {name: (reason, None) for name, reason in out.items() if name != host},
+            {name: (reason, None) for name, reason in rejections.items() if name != host},
             chosen=host,
         )
-        self._redraw()
+        self._update_frame()
         self.scribe.place(self.now_us, task, job, host, **more)
         if job.duration_ms is not None:
-            self.env.process(self._live(task, job.duration_ms, host, self.lives[host]))
+            self.env.process(self._run_container(task, job.duration_ms, host, self.lives[host]))
 
     def wanted(self, task: str, job: Job) -> Wanted:
         """Return the `docker run` request for a task."""
@@ -233,23 +241,23 @@ class World:
             reschedule=self.chosen["reschedule"],
         )
 
-    def _sorry(self, task: str, message: str, out: dict[str, str]) -> None:
+    def _record_refusal(self, task: str, message: str, rejections: dict[str, str]) -> None:
         """Record a failed command, unless its last attempt failed with the same message."""
         if self.said.get(task) == message:
             return
         self.said[task] = message
-        self.scribe.consider(task, {name: (reason, None) for name, reason in out.items()})
-        self.scribe.refuse(self.now_us, task, reasons_of(out.values()))
+        self.scribe.consider(task, {name: (reason, None) for name, reason in rejections.items()})
+        self.scribe.refuse(self.now_us, task, reasons_of(rejections.values()))
 
-    def _live(self, task: str, duration_ms: int, host: str, life: int) -> Any:
+    def _run_container(self, task: str, duration_ms: int, host: str, incarnation: int) -> Any:
         yield self.env.timeout(duration_ms * 1_000)
-        if self.lives[host] != life:
+        if self.lives[host] != incarnation:
             return
-        end = remove if self.chosen["removes_finished"] else stop
-        self.hosts[host] = end(task, self.hosts[host])
+        end_container = remove if self.chosen["removes_finished"] else stop
+        self.hosts[host] = end_container(task, self.hosts[host])
         if self.manager_up and host in self.known:
-            self.known[host] = end(task, self.known[host])
-        self._redraw()
+            self.known[host] = end_container(task, self.known[host])
+        self._update_frame()
         self.scribe.finish(self.now_us, task)
 
     # -- failures ----------------------------------------------------------------------------------
@@ -262,7 +270,7 @@ class World:
             if fault.kind == "crash" and self.manager_up:
                 self._lose_manager()
             elif fault.kind == "restart" and not self.manager_up:
-                yield from self._rebuild()
+                yield from self._rebuild_manager()
         elif fault.kind == "crash" and self.scribe.cluster.is_up(name):
             yield from self._lose_host(name)
         elif fault.kind == "restart" and not self.scribe.cluster.is_up(name):
@@ -272,7 +280,7 @@ class World:
         self.manager_up = False
         self.manager_lives += 1
         self.known = {}
-        self._redraw()
+        self._update_frame()
         self.scribe.note(
             self.now_us,
             "manager_down",
@@ -280,19 +288,19 @@ class World:
             {"running": sum(1 for _ in self.scribe.cluster.placed())},
         )
 
-    def _rebuild(self) -> Any:
+    def _rebuild_manager(self) -> Any:
         """Rebuild the manager's state by reading the hosts one by one."""
         self.manager_up = True
-        life = self.manager_lives
-        self._redraw()
+        incarnation = self.manager_lives
+        self._update_frame()
         self.scribe.note(self.now_us, "manager_up", MANAGER, {"known": 0})
         for name in self.hosts:
             yield self.env.timeout(self.chosen["refresh_ms"] * 1_000)
-            if not self.manager_up or self.manager_lives != life:
+            if not self.manager_up or self.manager_lives != incarnation:
                 return
             if self.scribe.cluster.is_up(name):
                 self.known[name] = self.hosts[name]._replace(is_healthy=True)
-                self._redraw()
+                self._update_frame()
                 self.scribe.note(
                     self.now_us,
                     "refresh",
@@ -301,33 +309,37 @@ class World:
                 )
 
     def _lose_host(self, name: str) -> Any:
-        lost = [placed.task for placed in self.scribe.cluster.on(name)]
+        lost_tasks = [placement.task for placement in self.scribe.cluster.on(name)]
         self.lives[name] += 1
-        life = self.lives[name]
-        for task in lost:
+        incarnation = self.lives[name]
+        for task in lost_tasks:
             self.hosts[name] = stop(task, self.hosts[name])
-        self._redraw()
+        self._update_frame()
         self.scribe.machine_down(self.now_us, name, requeue=False)
         yield self.env.timeout(self.chosen["detect_ms"] * 1_000)
-        if self.lives[name] != life or not self.manager_up or name not in self.known:
+        if self.lives[name] != incarnation or not self.manager_up or name not in self.known:
             return
         self.known[name] = self.known[name]._replace(is_healthy=False, health=0)
-        self._redraw()
-        detail = {"machine": name, "containers": len(lost), "policy": self.chosen["reschedule"]}
+        self._update_frame()
+        detail = {
+            "machine": name,
+            "containers": len(lost_tasks),
+            "policy": self.chosen["reschedule"],
+        }
         self.scribe.note(self.now_us, "engine_lost", MANAGER, detail)
         if self.chosen["reschedule"] == "on-node-failure":
-            self._reschedule(name, lost)
+            self._reschedule_containers(name, lost_tasks)
 
-    def _reschedule(self, name: str, lost: list[str]) -> None:
+    def _reschedule_containers(self, name: str, lost_tasks: list[str]) -> None:
         """Try once to reschedule each lost container, as Swarm's watchdog does. A container that
         fits nowhere stays on its old host, where it is stopped.
         """
-        for task in lost:
-            job = self._job(task)
+        for task in lost_tasks:
+            job = self._job_of(task)
             self.known[name] = remove(task, self.known[name])
             self.scribe.enqueue(task, job)
             self.waiting.append(task)
-            if not self._run(task, rescheduled=True):
+            if not self._handle_docker_run(task, rescheduled=True):
                 self.waiting.remove(task)
                 self.scribe.withdraw(task)
                 self.known[name] = put(self.wanted(task, job), self.known[name])
@@ -342,25 +354,25 @@ class World:
                 self.hosts[name] = remove(container.wanted.name, self.hosts[name])
         if self.manager_up:
             self.known[name] = self.hosts[name]._replace(is_healthy=True, health=100)
-        self._redraw()
+        self._update_frame()
         self.scribe.machine_up(self.now_us, name)
 
     # -- the trace ---------------------------------------------------------------------------------
 
-    def _job(self, task: str) -> Job:
+    def _job_of(self, task: str) -> Job:
         return self.jobs[task.rpartition("/")[0]]
 
-    def _redraw(self) -> None:
+    def _update_frame(self) -> None:
         """Update the parts of the frame that are specific to Swarm: whether the manager is up, the
         hosts that it knows, and the stopped containers.
         """
         if not self.scribe.recorder.frames:
             return
-        known = {
+        known_hosts = {
             name: {"containers": len(engine.containers), "healthy": engine.is_healthy}
             for name, engine in self.known.items()
         }
-        stopped = {
+        stopped_counts = {
             name: sum(not container.is_running for container in engine.containers)
             for name, engine in self.hosts.items()
         }
@@ -369,7 +381,7 @@ class World:
                 "mode": "classic",
                 "strategy": self.chosen["strategy"],
                 "manager": self.manager_up,
-                "known": known,
-                "stopped": stopped,
+                "known": known_hosts,
+                "stopped": stopped_counts,
             }
         )

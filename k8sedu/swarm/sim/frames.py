@@ -46,17 +46,20 @@ class Frames:
         if not around.scribe.recorder.frames:
             return
         members = around.replicas.members
-        managers = {name: _manager(member) for name, member in members.items()}
+        managers = {name: _describe_manager(member) for name, member in members.items()}
         view = around.view
         nodes = {
             name: Frozen(status=node.status, availability=node.availability)
             for name, node in view.nodes.items()
         }
         services = {
-            name: self._same("service " + name, service, _service)
+            name: self._freeze_cached("service " + name, service, _freeze_service)
             for name, service in view.services.items()
         }
-        tasks = {task_id: self._same(task_id, task, _task) for task_id, task in view.tasks.items()}
+        tasks = {
+            task_id: self._freeze_cached(task_id, task, _freeze_task)
+            for task_id, task in view.tasks.items()
+        }
         around.scribe.more = Frozen(
             mode="swarm",
             managers=freeze(managers),
@@ -67,20 +70,20 @@ class Frames:
             tasks=Frozen(tasks),
         )
 
-    def _same(self, key: str, value: Any, picture: Any) -> Frozen:
-        old = self.kept.get(key)
-        if old is None or old[0] is not value:
-            old = self.kept[key] = (value, picture(value))
-        return old[1]
+    def _freeze_cached(self, key: str, value: Any, freeze_value: Any) -> Frozen:
+        entry = self.kept.get(key)
+        if entry is None or entry[0] is not value:
+            entry = self.kept[key] = (value, freeze_value(value))
+        return entry[1]
 
 
-def _manager(member: Any) -> dict[str, Any]:
+def _describe_manager(member: Any) -> dict[str, Any]:
     if not hasattr(member, "node") or not member.is_up:
         return {"up": False, "role": "", "term": 0}
     return {"up": True, "role": member.node.role, "term": member.node.term}
 
 
-def _service(service: Service) -> Frozen:
+def _freeze_service(service: Service) -> Frozen:
     ports = tuple((port.published, port.target, port.mode) for port in service.spec.ports)
     return Frozen(
         version=service.version,
@@ -93,7 +96,7 @@ def _service(service: Service) -> Frozen:
     )
 
 
-def _task(task: Task) -> Frozen:
+def _freeze_task(task: Task) -> Frozen:
     return Frozen(
         name=task.name,
         service=task.service,

@@ -54,10 +54,12 @@ class Ledger:
         """Record a new task."""
         job = self.job_of(task.service, task.version)
         index = task.slot - 1 if task.slot else self.nodes.index(task.node)
-        taken = [*self.names.values(), *self.scribe.queue]
+        used_names = [*self.names.values(), *self.scribe.queue]
         candidates = (f"{job.name}/{index}{letter}" for letter in LETTERS)
         name = next(
-            name for name in candidates if name not in taken and name not in self.scribe.cluster
+            name
+            for name in candidates
+            if name not in used_names and name not in self.scribe.cluster
         )
         self.names[task.task_id] = name
         self.scribe.enqueue(name, job)
@@ -69,16 +71,18 @@ class Ledger:
         name = self.names.get(task.task_id, "")
         if name not in self.scribe.queue or not self.scribe.cluster.is_up(task.node):
             return False
-        self._consider(name, verdicts, chosen_node=task.node)
-        more = {"id": task.task_id, "message": task.message}
-        self.scribe.place(now_us, name, self.job_of(task.service, task.version), task.node, **more)
+        self._record_verdicts(name, verdicts, chosen_node=task.node)
+        detail = {"id": task.task_id, "message": task.message}
+        self.scribe.place(
+            now_us, name, self.job_of(task.service, task.version), task.node, **detail
+        )
         return True
 
     def refused(self, now_us: int, task: Task, verdicts: dict[str, str]) -> None:
         """Record that no node can take a task now."""
         name = self.names.get(task.task_id, "")
         if name in self.scribe.queue:
-            self._consider(name, verdicts)
+            self._record_verdicts(name, verdicts)
             self.scribe.refuse(now_us, name, reasons_of(verdicts.values()))
 
     def ended(self, now_us: int, task: Task, state: str) -> None:
@@ -100,15 +104,19 @@ class Ledger:
 
     def machine_down(self, now_us: int, node: str) -> None:
         """Record the loss of a machine with its tasks."""
-        lost = self.scribe.machine_down(now_us, node, requeue=False)
-        gone = {placed.task: None for placed in lost}
-        self.names = {task_id: name for task_id, name in self.names.items() if name not in gone}
-
-    def _consider(self, name: str, verdicts: dict[str, str], *, chosen_node: str = "") -> None:
-        seen: dict[str, tuple[str, float | None]] = {
-            node: (out, None) for node, out in verdicts.items() if node != chosen_node
+        placements = self.scribe.machine_down(now_us, node, requeue=False)
+        lost_names = {placement.task: None for placement in placements}
+        self.names = {
+            task_id: name for task_id, name in self.names.items() if name not in lost_names
         }
-        self.scribe.consider(name, seen, chosen=chosen_node)
+
+    def _record_verdicts(
+        self, name: str, verdicts: dict[str, str], *, chosen_node: str = ""
+    ) -> None:
+        other_nodes: dict[str, tuple[str, float | None]] = {
+            node: (reason, None) for node, reason in verdicts.items() if node != chosen_node
+        }
+        self.scribe.consider(name, other_nodes, chosen=chosen_node)
 
 
 def with_versions(jobs: dict[str, Job], versions: dict[str, int]) -> dict[str, Job]:

@@ -52,7 +52,7 @@ class Order(NamedTuple):
 
 def create(service: Service, *, at_ms: int) -> Order:
     """Return the command `docker service create`."""
-    return Order(_time(at_ms), "create", service.name, service=service.checked())
+    return Order(_check_time(at_ms), "create", service.name, service=service.checked())
 
 
 def update(name: str, *, at_ms: int, **changes: Any) -> Order:
@@ -63,21 +63,25 @@ def update(name: str, *, at_ms: int, **changes: Any) -> Order:
         SwarmError: a field is unknown.
     """
     settings = {key: value for key, value in changes.items() if key in Update._fields}
-    from_spec = {key: value for key, value in changes.items() if key not in settings}
-    for key in from_spec:
+    spec_changes = {key: value for key, value in changes.items() if key not in settings}
+    for key in spec_changes:
         if key not in SPEC_FIELDS:
             raise SwarmError(
                 f"unknown field {key!r} in an update, expected one of"
                 f" {', '.join((*SPEC_FIELDS, *Update._fields))}"
             )
     return Order(
-        _time(at_ms), "update", name, spec=tuple(from_spec.items()), config=tuple(settings.items())
+        _check_time(at_ms),
+        "update",
+        name,
+        spec=tuple(spec_changes.items()),
+        config=tuple(settings.items()),
     )
 
 
 def rollback(name: str, *, at_ms: int) -> Order:
     """Return the command `docker service rollback`, which restores the previous version."""
-    return Order(_time(at_ms), "rollback", name)
+    return Order(_check_time(at_ms), "rollback", name)
 
 
 def scale(name: str, replicas: int, *, at_ms: int) -> Order:
@@ -85,7 +89,7 @@ def scale(name: str, replicas: int, *, at_ms: int) -> Order:
     version.
     """
     REPLICAS.check(f"the number of replicas of {name!r}", replicas)
-    return Order(_time(at_ms), "scale", name, replicas=replicas)
+    return Order(_check_time(at_ms), "scale", name, replicas=replicas)
 
 
 @suggests_keywords
@@ -95,10 +99,10 @@ def drain(node: str, *, at_ms: int, availability: str = "drain") -> Order:
     """
     if availability not in {"active", "pause", "drain"}:
         raise SwarmError(f"unknown availability {availability!r}, expected active, pause or drain")
-    return Order(_time(at_ms), "drain", node, availability=availability)
+    return Order(_check_time(at_ms), "drain", node, availability=availability)
 
 
-def _time(at_ms: int) -> int:
+def _check_time(at_ms: int) -> int:
     check_numbers(at_ms=at_ms)
     if at_ms < 0:
         raise SwarmError(f"at_ms is {at_ms}, expected 0 or later")

@@ -82,11 +82,11 @@ def settings(**more: Any) -> dict[str, Any]:
     """
     for name in more:
         if name not in SETTINGS:
-            end = expected(name, SETTINGS, also=("seed", "duration_ms", "faults", "frames"))
-            raise SwarmError(f"unknown setting {name!r}{end}")
-    chosen = {**SETTINGS, **more}
-    SERVERS.check("managers", chosen["managers"])
-    return chosen
+            hint = expected(name, SETTINGS, also=("seed", "duration_ms", "faults", "frames"))
+            raise SwarmError(f"unknown setting {name!r}{hint}")
+    all_settings = {**SETTINGS, **more}
+    SERVERS.check("managers", all_settings["managers"])
+    return all_settings
 
 
 def jobs_of(orders: Iterable[Order], machines: tuple[Machine, ...]) -> dict[str, Job]:
@@ -126,9 +126,9 @@ def run(world: World, orders: list[Order], faults: tuple[Fault, ...], *, duratio
 
 
 def _check_orders(orders: list[Order], world: World) -> None:
-    known = [order.target for order in orders if order.kind == "create"]
+    service_names = [order.target for order in orders if order.kind == "create"]
     for order in orders:
-        names = list(world.agents) if order.kind == "drain" else known
+        names = list(world.agents) if order.kind == "drain" else service_names
         kind = "node" if order.kind == "drain" else "service"
         if order.target not in names:
             hint = choices(names, nothing=f"there are no {kind}s")
@@ -157,8 +157,8 @@ class World:
             config=RAFT,
             tick_us=chosen["tick_ms"] * 1_000,
         )
-        self.replicas.on_applied = self._applied
-        self.replicas.on_event = self._raft_event
+        self.replicas.on_applied = self._handle_applied_entry
+        self.replicas.on_event = self._handle_raft_event
         self.manager: Manager | None = None
         self.leader = ""
         self.view = Store()
@@ -197,21 +197,21 @@ class World:
         """
         self.replicas.start()
         first = self.replicas.members["manager-1"]
-        self.env.process(self._init(first.name))
+        self.env.process(self._init_swarm(first.name))
         for agent in self.agents.values():
             self.env.process(agent.call())
         self.note("start", "", {"managers": len(self.replicas.members), "nodes": len(self.agents)})
 
-    def _init(self, name: str) -> Any:
+    def _init_swarm(self, name: str) -> Any:
         yield self.env.timeout(1_000)
         if self.replicas.members[name].is_up:
             self.replicas.campaign(name)
         yield self.env.timeout(50_000)
         self.replicas.propose(
-            written([self._joined(machine) for machine in self.machines.values()])
+            written([self._make_node(machine) for machine in self.machines.values()])
         )
 
-    def _joined(self, machine: Machine) -> Node:
+    def _make_node(self, machine: Machine) -> Node:
         labels = tuple((str(key), str(value)) for key, value in machine.attributes.items())
         return Node(
             machine.name,
@@ -225,9 +225,9 @@ class World:
     def kick(self, delay_us: int = 0) -> None:
         """Make the leader process its input after a delay."""
         self._kicks += 1
-        self.env.process(self._work(delay_us, self.manager, self._kicks))
+        self.env.process(self._run_control_loops(delay_us, self.manager, self._kicks))
 
-    def _work(self, delay_us: int, manager: Manager | None, _kick: int) -> Any:
+    def _run_control_loops(self, delay_us: int, manager: Manager | None, _kick: int) -> Any:
         """Propose the leader's changes, or if there are none, wait for its next deadline."""
         yield self.env.timeout(delay_us)
         if manager is None or manager is not self.manager or self.in_flight:
@@ -244,9 +244,11 @@ class World:
             return
         due_ms = manager.next_ms(self.now_ms)
         if due_ms is not None:
-            self.env.process(self._work(max(1_000, due_ms * 1_000 - self.now_us), manager, 0))
+            self.env.process(
+                self._run_control_loops(max(1_000, due_ms * 1_000 - self.now_us), manager, 0)
+            )
 
-    def _applied(self, name: str, _index: int, data: str, _outcome: object) -> None:
+    def _handle_applied_entry(self, name: str, _index: int, data: str, _outcome: object) -> None:
         """Handle an entry that a server has applied. Entries take effect in the cluster when the
         leader applies them.
         """
@@ -255,22 +257,22 @@ class World:
         if self.manager is None and name != self.replicas.leader:
             return
         changes = read(data)
-        self._observe(changes)
+        self._observe_changes(changes)
         if self.manager is not None:
             self.in_flight = max(0, self.in_flight - 1)
             self.manager.committed(changes, now_ms=self.now_ms)
             if not self.in_flight:
                 self.kick()
 
-    def _raft_event(self, name: str, kind: str, detail: Mapping[str, Any]) -> None:
+    def _handle_raft_event(self, name: str, kind: str, detail: Mapping[str, Any]) -> None:
         if kind == "become_leader":
             member = self.replicas.members[name]
             term = detail.get("term", member.node.term)
-            self.env.process(self._take_office(name, member.epoch, member.node.last_index, term))
+            self.env.process(self._start_leading(name, member.epoch, member.node.last_index, term))
         elif kind == "become_follower" and name == self.leader:
             self._lose_leader(name, "manager_resigned")
 
-    def _take_office(self, name: str, epoch: int, index: int, term: int) -> Any:
+    def _start_leading(self, name: str, epoch: int, index: int, term: int) -> Any:
         """Start a new leader after it has applied all entries of its predecessors."""
         member = self.replicas.members[name]
         while (
@@ -287,7 +289,7 @@ class World:
         self.view = store
         self.in_flight = 0
         self.manager = Manager(store, now_ms=self.now_ms)
-        self._observe([*store.services.values(), *store.tasks.values()])
+        self._observe_changes([*store.services.values(), *store.tasks.values()])
         self.note("become_leader", name, {"term": term, "tasks": len(store.tasks)})
         self.kick()
 
@@ -300,7 +302,7 @@ class World:
 
     # -- committed changes -------------------------------------------------------------------------
 
-    def _observe(self, changes: Iterable[Change]) -> None:
+    def _observe_changes(self, changes: Iterable[Change]) -> None:
         """Record the changes and send them to the nodes."""
         for change in changes:
             if isinstance(change, Task):
@@ -329,11 +331,11 @@ class World:
         if not task.is_wanted and STATES[task.state] < STATES["assigned"]:
             self.ledger.given_up(task)
         if self.chosen["tells_states"] and old is not None and task.state != "assigned":
-            self._tell_state(old, task)
+            self._record_state_change(old, task)
         if task.node:
-            self.env.process(self._tell(task))
+            self.env.process(self._send_assignment(task))
 
-    def _tell_state(self, old: Task, task: Task) -> None:
+    def _record_state_change(self, old: Task, task: Task) -> None:
         detail = {
             "task": task.name,
             "id": task.task_id,
@@ -364,7 +366,7 @@ class World:
                 "scale", service.name, {"service": service.name, "replicas": service.replicas}
             )
 
-    def _tell(self, task: Task) -> Any:
+    def _send_assignment(self, task: Task) -> Any:
         """Send a task's desired state to its node."""
         yield self.env.timeout(self.luck.randint(*TELL_US))
         self.agents[task.node].told(self.seen[task.task_id])
@@ -390,20 +392,20 @@ class World:
     def obey(self, order: Order) -> Any:
         """Send a user's command to the leader, and retry until it is committed."""
         yield self.env.timeout(order.at_ms * 1_000)
-        refused = False
+        was_refused = False
         while True:
             manager = self.manager
             if manager is None or (
                 order.kind != "create"
                 and order.target not in {**self.view.services, **self.view.nodes}
             ):
-                if not refused and manager is None:
+                if not was_refused and manager is None:
                     self.note(
                         "order_refused",
                         self.chosen["user"],
                         {"order": order.text, "message": NO_LEADER},
                     )
-                refused = True
+                was_refused = True
                 yield self.env.timeout(RETRY_US)
                 continue
             try:
@@ -418,7 +420,7 @@ class World:
             manager.order([change])
             self.kick()
             yield self.env.timeout(RETRY_US)
-            if self.manager is manager or _is_there(order, change, self.view):
+            if self.manager is manager or _is_committed(order, change, self.view):
                 return
 
     def happen(self, fault: Fault) -> Any:
@@ -426,7 +428,7 @@ class World:
         yield self.env.timeout(fault.at_us)
         name = fault.arguments.node
         if name in self.replicas.members:
-            self._fault_of_manager(name, fault.kind)
+            self._apply_manager_fault(name, fault.kind)
             return
         agent = self.agents[name]
         if fault.kind == "crash" and agent.is_up:
@@ -439,17 +441,19 @@ class World:
             self.frames.mark(self)
             self.scribe.machine_up(self.now_us, name)
 
-    def _fault_of_manager(self, name: str, kind: str) -> None:
+    def _apply_manager_fault(self, name: str, kind: str) -> None:
         member = self.replicas.members[name]
         if kind == "crash" and member.is_up:
-            led = name == self.leader
+            was_leader = name == self.leader
             self.replicas.crash(name)
-            if led:
+            if was_leader:
                 self.manager = None
                 self.leader = ""
                 self.in_flight = 0
-            self.note("manager_down", name, {"leader": led, "quorum": self.replicas.has_quorum})
-            if led:
+            self.note(
+                "manager_down", name, {"leader": was_leader, "quorum": self.replicas.has_quorum}
+            )
+            if was_leader:
                 self._lose_leader(name, "leader_lost")
         elif kind == "restart" and not member.is_up:
             self.replicas.restart(name)
@@ -490,25 +494,25 @@ def _check_ports(service: Service, store: Store) -> None:
     """Raise an error if a different service in the cluster already uses an ingress port."""
     for port in service.spec.ports:
         for other in store.services.values():
-            held = [
-                published.published
-                for published in other.spec.ports
-                if "ingress" in {published.mode, port.mode}
+            used_ports = [
+                other_port.published
+                for other_port in other.spec.ports
+                if "ingress" in {other_port.mode, port.mode}
             ]
-            if other.name != service.name and port.published in held:
+            if other.name != service.name and port.published in used_ports:
                 raise SwarmError(
                     f"port '{port.published}' is already in use by service '{other.name}' as an"
                     f" {port.mode} port"
                 )
 
 
-def _is_there(order: Order, change: Change, store: Store) -> bool:
+def _is_committed(order: Order, change: Change, store: Store) -> bool:
     """Return whether a command was committed even though the leader that received it has failed."""
     if isinstance(change, Node):
         return store.nodes[order.target].availability == order.availability
-    known = store.services.get(order.target)
+    service = store.services.get(order.target)
     return (
         isinstance(change, Service)
-        and known is not None
-        and (known.newest, known.replicas) == (change.newest, change.replicas)
+        and service is not None
+        and (service.newest, service.replicas) == (change.newest, change.replicas)
     )
