@@ -9,6 +9,7 @@ order, which agrees with the order in each scene, including shapes that appear l
 
 The keys of a frame are t (time), k (kind), a (actor), c (caption), e (description), p (panels),
 s (new and changed shapes), x (removed shapes), r (reset), and those of `Encoder.sayings`.
+`decoding` reverses the encoding in Python.
 """
 
 from __future__ import annotations

@@ -328,13 +328,14 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
     role = "".join(f' {key}="{shape.ph.get(key)}"' for key in ("type", "idx") if shape.ph.get(key))
     box = Box(*(length / EMU_PER_PX for length in inner_box_emu))
     size_px = float(inherit_style("a:defRPr/@sz", 1800)) / 75  # from hundredths of a point
+    has_bullets = bullet is not None and not bullet.tag.endswith("buNone")
     return Placeholder(
         role=role,
         box=box,
         size=size_px,
         font=str(inherit_style("a:defRPr/a:latin/@typeface", "+mn-lt")),
         spacing=_read_share(inherit_style("a:lnSpc/a:spcPct/@val", "100%")),
-        has_bullets=bullet is not None and not bullet.tag.endswith("buNone"),
+        has_bullets=has_bullets,
         has_capitals=inherit_style("a:defRPr/@cap", "none") != "none",
     )
 

@@ -65,8 +65,9 @@ def named_box(box: Rect, *rows: TextRow, size: float = 13) -> Iterator[Shape]:
             anchor = "end"
             text_x = x + w - row.right
         top = h / 2 if row.top is None else row.top
+        label_id = f"{box.id}/{row.part}"
         yield Label(
-            f"{box.id}/{row.part}",
+            label_id,
             text_x,
             y + top,
             row.text,

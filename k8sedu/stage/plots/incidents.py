@@ -170,14 +170,16 @@ def _draw_mark(
     x = incident.time_us / unit_us
     line = ax.axvline(x, color=color, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
     line.set_gid(f"{name}/{incident.time_us}")
+    text = in_language(incident.text, language)
+    text_color = colour(f"text:{role}", theme)
     return ax.annotate(
-        in_language(incident.text, language),
+        text,
         (x, 1),
         xycoords=ax.get_xaxis_transform(),
         xytext=(0, 3),
         textcoords="offset points",
         verticalalignment="bottom",
-        color=colour(f"text:{role}", theme),
+        color=text_color,
         fontsize=charts.scale_pt(SIZE_PT),
         parse_math=False,
         annotation_clip=False,
