@@ -78,12 +78,12 @@ def page_part(
     removes the scripts of an untrusted notebook, and then shows the rest of this HTML.
     """
     text = _dump_compact_json(encoded or encode(document))
-    packed = base64.b64encode(gzip.compress(text.encode(), compression, mtime=0)).decode()
+    payload = base64.b64encode(gzip.compress(text.encode(), compression, mtime=0)).decode()
     summary = escape(summary_of(document))
     fallback = _write_image(picture, summary) if picture else NOTICE.format(summary)
     return (
         f'<div class="k8sedu-film"{attributes}><script type="text/plain"'
-        f' class="k8sedu-data">{packed}</script>{script or script_element()}{fallback}</div>'
+        f' class="k8sedu-data">{payload}</script>{script or script_element()}{fallback}</div>'
     )
 
 
@@ -95,8 +95,8 @@ def _write_image(picture: str, summary: str) -> str:
 
 def read_page_part(html: str) -> dict[str, Any]:
     """Return the encoded film in a result of `page_part`; nothing if its scripts were removed."""
-    packed = re.search(r'class="k8sedu-data">([^<]+)', html)
-    return json.loads(gzip.decompress(base64.b64decode(packed[1]))) if packed else {}
+    match = re.search(r'class="k8sedu-data">([^<]+)', html)
+    return json.loads(gzip.decompress(base64.b64decode(match[1]))) if match else {}
 
 
 def script_element() -> str:

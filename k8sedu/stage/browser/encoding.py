@@ -359,11 +359,11 @@ class Encoder:
         """Return a shape with its contents, in order; `key` is as in `_index_by_identity`."""
         if key not in self._parts:
             part = self._parts[key] = {}
-            for name, placed in self.walk((shape,), {"card": True} if key < 0 else {}):
-                member = placed[0]
+            for name, placement in self.walk((shape,), {"card": True} if key < 0 else {}):
+                member = placement[0]
                 if name in part or ((member.details or member.menu) and not member.label):
                     Scene(shapes=(shape,)).check()  # raises an error that names the shape
-                part[name] = placed
+                part[name] = placement
         return self._parts[key]
 
     def walk(
@@ -384,10 +384,10 @@ class Encoder:
         """Return new shapes in full and changed ones with only their changed fields. `written`
         contains the last encoded state of each shape.
         """
-        for key, placed in shapes.items():
-            if before.get(key) == placed:
+        for key, placement in shapes.items():
+            if before.get(key) == placement:
                 continue
-            shape, parent = placed
+            shape, parent = placement
             if id(shape) not in self._shapes:
                 self._shapes[id(shape)] = self.shape(shape)
             new = self._shapes[id(shape)] | parent
@@ -500,19 +500,21 @@ def arranged(scenes: Iterable[Scene]) -> list[str]:
     ['dot', 'ring', 'name']
     """
     next_id: dict[str | None, str | None] = {None: None}  # a linked list that begins at None
-    seen: dict[int, tuple[Shape, str]] = {}  # shapes of earlier scenes, each with its last id
+    earlier_shapes: dict[
+        int, tuple[Shape, str]
+    ] = {}  # shapes of earlier scenes, each with its last id
     for scene in scenes:
         parts = (*scene.shapes, *scene.card)
-        is_new = map(not_, map(seen.__contains__, map(id, parts)))
+        is_new = map(not_, map(earlier_shapes.__contains__, map(id, parts)))
         for index in compress(count(), is_new):
-            previous_id = seen[id(parts[index - 1])][1] if index else None
+            previous_id = earlier_shapes[id(parts[index - 1])][1] if index else None
             part = parts[index]
             for shape in walk((part,)) if type(part) is Group else (part,):
                 if shape.id not in next_id:
                     next_id[shape.id] = next_id[previous_id]
                     next_id[previous_id] = shape.id
                 previous_id = shape.id
-            seen[id(part)] = part, previous_id or ""
+            earlier_shapes[id(part)] = part, previous_id or ""
     order: list[str] = []
     key = next_id[None]
     while key is not None:

@@ -72,7 +72,7 @@ SPACED_OPERATOR = re.compile(
 @cache
 def module() -> str:
     """Return the module for the live widget, which exports `{initialize, render}`."""
-    parts = "\n".join(_minify(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
+    parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
     parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
     render = "(view) => player.render(view, Stretches)"
     return f"{_bundle_player()}\n{parts}\nexport default {{ render: {render}, initialize: surviveStall }};\n"
@@ -81,19 +81,19 @@ def module() -> str:
 @cache
 def page_script() -> str:
     """Return the script for a page without a kernel. It starts every film on the page."""
-    return f"{{\n{_bundle_player()}\n{_minify(_read_source('static.js'))}\n}}\n"
+    return f"{{\n{_bundle_player()}\n{_strip_comments(_read_source('static.js'))}\n}}\n"
 
 
 @cache
 def live_script() -> str:
     """Return the script for a page with its own Python in a web worker."""
     worker, unpacker = (
-        json.dumps(_minify(_read_source(f"{name}.js"))) for name in ("worker", "unpacker")
+        json.dumps(_strip_comments(_read_source(f"{name}.js"))) for name in ("worker", "unpacker")
     )
-    parts = "\n".join(_minify(_read_source(f"{name}.js")) for name in LIVE_PARTS)
+    parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in LIVE_PARTS)
     parts = re.sub(r"^export ", "", parts, flags=re.MULTILINE)
     return (
-        f"{{\n{_bundle_player()}\n{_minify(_read_source('static.js'))}\n{{\nconst WORKER ="
+        f"{{\n{_bundle_player()}\n{_strip_comments(_read_source('static.js'))}\n{{\nconst WORKER ="
         f" {worker}, UNPACKER = {unpacker};\n{parts}\n}}\n}}\n"
     )
 
@@ -103,18 +103,18 @@ def follow_script() -> str:
     """Return the script for a growing film. The page regularly requests new steps from the film's
     source.
     """
-    return f"{{\n{_bundle_player()}\n{{\n{_minify(_read_source('follow.js'))}\n}}\n}}\n"
+    return f"{{\n{_bundle_player()}\n{{\n{_strip_comments(_read_source('follow.js'))}\n}}\n}}\n"
 
 
 def repeats_script() -> str:
     """Return the script for a page that stores equal films once."""
-    return f"{{\n{_minify(_read_source('repeats.js'))}\n}}"
+    return f"{{\n{_strip_comments(_read_source('repeats.js'))}\n}}"
 
 
 @cache
 def frame_script() -> str:
     """Return the script that fits a saved film into an iframe, and follows a talk's clicker."""
-    return f"{{\n{_minify(_read_source('frame.js'))}\n{_minify(_read_source('clicker.js'))}\n}}"
+    return f"{{\n{_strip_comments(_read_source('frame.js'))}\n{_strip_comments(_read_source('clicker.js'))}\n}}"
 
 
 @cache
@@ -122,7 +122,7 @@ def style() -> str:
     """Return the player's style sheet, starting with the colors of both themes."""
     rules = re.sub(r"/\*.*?\*/", "", _read_source("player.css"), flags=re.DOTALL)
     rules = _tighten_style(rules).replace(" * var(", "*var(")
-    return _minify(
+    return _strip_comments(
         f"{_write_color_variables('light')}\n{_write_color_variables('dark')}\n{rules}"
     ).replace("}\n", "}")
 
@@ -132,7 +132,7 @@ def _tighten_style(rules: str) -> str:
 
 
 def _bundle_player() -> str:
-    script = "\n".join(_minify(_read_source(f"{name}.js")) for name in MODULES)
+    script = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in MODULES)
     script = script.replace("export default {", "const player = {")
     script = re.sub(r"^import .*\n", "", script, flags=re.MULTILINE)
     script = re.sub(r"^export ", "", script, flags=re.MULTILINE)
@@ -165,10 +165,10 @@ def _write_color_variables(theme: Theme) -> str:
     return f"{selector}{{{colors}}}{selector} .dim{{{grays}}}"
 
 
-def _minify(text: str) -> str:
+def _strip_comments(text: str) -> str:
     """Remove comments, indentation and blank lines."""
-    untyped = re.sub(r"/\*\*\s.*?\*/", "", text, flags=re.DOTALL)
-    lines = (LAST_COMMENT.sub("", line).strip() for line in untyped.splitlines())
+    without_jsdoc = re.sub(r"/\*\*\s.*?\*/", "", text, flags=re.DOTALL)
+    lines = (LAST_COMMENT.sub("", line).strip() for line in without_jsdoc.splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("//"))
 
 

@@ -45,9 +45,9 @@ def _encode_blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
     for marks, ticks in playback.shots(PER_SECOND):
         # View the four bytes of each RGBA pixel as one integer.
         colors = np.asarray(picture(marks, size, zoom)).view("<u4")[..., 0]
-        changed = np.ones(colors.shape, bool) if previous is None else colors != previous
-        left, top, right, bottom = Image.fromarray(changed).getbbox() or (0, 0, 1, 1)
-        image = palette.image(colors[top:bottom, left:right], changed[top:bottom, left:right])
+        change_mask = np.ones(colors.shape, bool) if previous is None else colors != previous
+        left, top, right, bottom = Image.fromarray(change_mask).getbbox() or (0, 0, 1, 1)
+        image = palette.image(colors[top:bottom, left:right], change_mask[top:bottom, left:right])
         if previous is None:
             header_info = {"loop": 0, "optimize": False, "comment": b"k8sedu"}
             yield from GifImagePlugin.getheader(image, info=header_info)[0]
@@ -87,8 +87,10 @@ class _Palette:
         # A translucent mark has a color on the paper that no mark has.
         areas: list[Any] = sorted(sheet.getcolors(1 << 24) or (), reverse=True)[:MOST_OF_AREAS]
         exact = dict.fromkeys([*_find_common_colors(pages), *(bytes(rgb) for _, rgb in areas)])
-        mixed = sheet.quantize(UNCHANGED - len(exact), Image.Quantize.MAXCOVERAGE).getpalette()
-        self._channels = b"".join([*exact, bytes(mixed or ())])[: 3 * UNCHANGED]
+        blend_colors = sheet.quantize(
+            UNCHANGED - len(exact), Image.Quantize.MAXCOVERAGE
+        ).getpalette()
+        self._channels = b"".join([*exact, bytes(blend_colors or ())])[: 3 * UNCHANGED]
         self._table = np.frombuffer(self._channels, np.uint8).reshape(-1, 3).astype(np.int32)
         # Pillow's own search for the nearest color is coarse: it turns white into 252.
         self._index_of = np.full(1 << 24, UNCHANGED, np.uint8)

@@ -272,10 +272,10 @@ class Pages:
 
 def _make_ids_unique(marks: Iterator[Mark]) -> Iterator[Mark]:
     """Rename a mark whose id is taken, since a scene of your own need not have unique ids."""
-    seen: set[str] = set()
+    used_ids: set[str] = set()
     for mark in marks:
         name = mark.id
-        while name in seen:
+        while name in used_ids:
             name += "+"
-        seen.add(name)
+        used_ids.add(name)
         yield mark if name == mark.id else mark._replace(id=name)

@@ -73,16 +73,16 @@ def label_names(
     >>> list(label_names(["db-0", "web-7d69448768-5lptw", "web-7d69448768-x2k9p"], 80).values())
     ['db-0', 'web…5lptw', 'web…x2k9p']
     """
-    ordered = sorted(set(names))
+    sorted_names = sorted(set(names))
     max_width = width * 13 / size / (BOLD if weight >= 600 else 1)
-    shortest = ordered
-    for texts in _drop_shared_words(ordered):
-        if len(set(texts)) == len(ordered):
+    shortest = sorted_names
+    for texts in _drop_shared_words(sorted_names):
+        if len(set(texts)) == len(sorted_names):
             shortest = texts
             if all(text_width(text) <= max_width for text in texts):
                 break
     cuts = _shorten_distinctly(shortest, max_width)
-    return Labels(zip(ordered, (cuts[text] for text in shortest), strict=True))
+    return Labels(zip(sorted_names, (cuts[text] for text in shortest), strict=True))
 
 
 @lru_cache(maxsize=1024)
@@ -116,12 +116,12 @@ def fit_sentence(
     distinct_names = frozenset(names)
 
     def fit_text(text: str) -> str:
-        fitted = text
+        short_text = text
         for name_width in _WIDTHS_IN_SENTENCE:
-            if widest(fitted, size, weight=weight) <= width:
+            if widest(short_text, size, weight=weight) <= width:
                 break
-            fitted = _label_names_cached(distinct_names, name_width).rewrite(both(text)).en
-        return fitted
+            short_text = _label_names_cached(distinct_names, name_width).rewrite(both(text)).en
+        return short_text
 
     # A Chinese sentence is often shorter, and then has room for longer names.
     return Words(fit_text(sentence.en), fit_text(sentence.zh))

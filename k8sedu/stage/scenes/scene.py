@@ -112,9 +112,9 @@ class Scene:
 
     def check(self) -> None:
         """Raise an error if an id occurs twice or a clickable shape has no label. O(shapes)."""
-        seen: set[str] = set()
+        used_ids: set[str] = set()
         for shape in walk((*self.shapes, *self.card)):
-            if shape.id in seen:
+            if shape.id in used_ids:
                 raise SceneError(
                     f"two shapes of one scene have the id {shape.id!r}; ids must be unique"
                 )
@@ -123,7 +123,7 @@ class Scene:
                     f"the shape {shape.id!r} can be clicked but has no label; screen readers need"
                     " one"
                 )
-            seen.add(shape.id)
+            used_ids.add(shape.id)
 
 
 def walk(shapes: tuple[Shape, ...]) -> Iterator[Shape]:

@@ -86,8 +86,8 @@ class Reader:
             return False
         if all(name and name.is_whole for name in names):
             return self._is_whole_label(", ".join(pieces))
-        joined = self.look_up(", ".join(pieces))
-        return bool(joined and joined.wordings)
+        whole_name = self.look_up(", ".join(pieces))
+        return bool(whole_name and whole_name.wordings)
 
     def _is_whole_label(self, text: str) -> bool:
         return any(reads_as(label.text, text) for label in next(iter(self._pictures())).labels)
@@ -95,10 +95,10 @@ class Reader:
     def list_meanings(self, given: object) -> list[str]:
         """Return the names in a text. "n1, n2" means two servers, and any label with this text."""
         names = self.split(given)
-        joined = ", ".join(names)
+        whole_text = ", ".join(names)
         has_labels = not all(is_part(name, self._parts) for name in names)
-        if len(names) > 1 and has_labels and self._is_whole_label(joined):
-            names.append(joined)
+        if len(names) > 1 and has_labels and self._is_whole_label(whole_text):
+            names.append(whole_text)
         return names
 
     def look_up(self, text: str) -> Name | None:

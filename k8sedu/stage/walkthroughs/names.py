@@ -291,8 +291,8 @@ class Picture:
             paragraphs.setdefault(label.shape.id.rpartition("/")[0], []).append(label)
         for lines in paragraphs.values():
             texts = [line.text for line in lines if line.text]
-            joined = Words(" ".join(en for en, _ in texts), " ".join(zh for _, zh in texts))
-            if mentions(joined, text):
+            paragraph = Words(" ".join(en for en, _ in texts), " ".join(zh for _, zh in texts))
+            if mentions(paragraph, text):
                 yield from lines
 
     def find_box(self, label: Footprint) -> Footprint | None:

@@ -104,8 +104,8 @@ class Playhead:
 
     def _steps_ahead(self) -> list[Step]:
         now_us = self._now_us
-        unused = self._steps[self._used_step + 1 :]
-        return [step for step in unused if now_us <= step.time_us <= self._end_us]
+        remaining_steps = self._steps[self._used_step + 1 :]
+        return [step for step in remaining_steps if now_us <= step.time_us <= self._end_us]
 
     def _frames_ahead(self) -> range:
         return range(max(self.place.frame, self._used_frame + 1), len(self._film.frames))
@@ -217,14 +217,14 @@ class Playhead:
         """Return the step that carries out a decision, if the picture shows only that one."""
         if self._is_effect is None:
             return step
-        for later in self._steps[step.index + 1 :]:
+        for later_step in self._steps[step.index + 1 :]:
             if (
-                later.time_us in window_us
-                and self._is_effect(step, later)
-                and self._has_frame(later)
+                later_step.time_us in window_us
+                and self._is_effect(step, later_step)
+                and self._has_frame(later_step)
             ):
-                self._causes_us[later.time_us] = step.time_us
-                return later
+                self._causes_us[later_step.time_us] = step.time_us
+                return later_step
         return step
 
     def _find_repeats(self, step: Step) -> list[Step]:

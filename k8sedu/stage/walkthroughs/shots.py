@@ -131,7 +131,11 @@ class _Planner:
             if not is_part(text, self._parts):
                 self._hide_label(text, reader, place)
         caption = write_words(sentence.text, place.values, limits.SENTENCE_LENGTH, "its length")
-        later_times_us = (later.time_us for later in self._places if later.time_us > place.time_us)
+        later_times_us = (
+            other_place.time_us
+            for other_place in self._places
+            if other_place.time_us > place.time_us
+        )
         shot = Shot(
             place,
             caption,
@@ -144,18 +148,18 @@ class _Planner:
         try:
             self.shots.append(self._add_pointers(shot, sentence))
         except MissingNameError as error:
-            needed = self._find_needed(error.name, number)
-            if not needed:
+            missing_parts = self._find_needed(error.name, number)
+            if not missing_parts:
                 raise
-            raise MissingNameError(error.name, self._write_advice(needed, to_hide)) from None
+            raise MissingNameError(error.name, self._write_advice(missing_parts, to_hide)) from None
 
-    def _write_advice(self, needed: str, to_hide: list[str]) -> str:
+    def _write_advice(self, missing_parts: str, to_hide: list[str]) -> str:
         """Advise showing a part, unless the sentence hides another part that it is drawn on."""
-        for part in (name for name in split_names(needed) if name in self._parts.names):
+        for part in (name for name in split_names(missing_parts) if name in self._parts.names):
             parts = self._parts.detach(self._visible | {part}, self._dismissed)
             if hidden_bases := sorted(parts.choose(show=part).intersection(to_hide) - {part}):
                 return f", because hide={hidden_bases[0]!r} also hides {part}"
-        return f"; add show={needed!r}"
+        return f"; add show={missing_parts!r}"
 
     def _choose_parts(self, to_show: list[str], to_hide: list[str]) -> None:
         parts = self._parts
@@ -209,8 +213,8 @@ class _Planner:
             self._parts.read(text)  # raises the error for a misspelled part
         name = reader.add_wordings(reader.read_name(text))
         if not any(picture.find(name) for picture in self._list_pictures(len(self.shots))):
-            needed = self._find_needed(text, len(self.shots))
-            raise MissingNameError(text, f"; add show={needed!r}" if needed else "")
+            missing_parts = self._find_needed(text, len(self.shots))
+            raise MissingNameError(text, f"; add show={missing_parts!r}" if missing_parts else "")
         # Like a part, a label stays hidden until the first sentence that introduces it.
         was_added = any(text in shot.added for shot in self.shots)
         was_target = any(text == target.text for shot in self.shots for target in shot.names)
@@ -284,8 +288,8 @@ class _Planner:
             yield self._draw_picture_cached(number, form, self._visible, ())
         if self.shots:
             yield self._draw_picture_cached(number - 1, PAGE, self.shots[-1].visible, ())
-        for later in range(number, len(self._places)):
-            yield self._draw_picture_cached(later, PAGE, self._parts.choose(), ())
+        for later_number in range(number, len(self._places)):
+            yield self._draw_picture_cached(later_number, PAGE, self._parts.choose(), ())
 
     def _draw_picture(
         self, number: int, form: Form, visible: frozenset[str], hidden: tuple[Name, ...]

@@ -422,8 +422,8 @@ class Explorer(Player):
         actions = [(event.action, event.shape, event.control, event.value) for event in self.events]
         name = self.opened.name if self.opened else type(self).__name__
         pairs = self.opened.named.items() if self.opened else ()
-        ignored = {"parts", *self.picture_arguments}
-        keywords = {key: value for key, value in pairs if key not in ignored}
+        ignored_keys = {"parts", *self.picture_arguments}
+        keywords = {key: value for key, value in pairs if key not in ignored_keys}
         arguments = (self.opened.positional, keywords) if self.opened else None
         serialized = json.dumps([arguments, actions], sort_keys=True)
         return f"{name} {sha256(serialized.encode()).hexdigest()[:8]}"

@@ -184,7 +184,7 @@ class World:
                 {"tasks": len(unreported_tasks), "message": message},
             )
 
-    def _handle_docker_run(self, task: str, **more: Any) -> bool:
+    def _handle_docker_run(self, task: str, **detail: Any) -> bool:
         """Handle `docker run`: apply filters and strategy, then start the container or return an
         error.
         """
@@ -202,7 +202,7 @@ class World:
                 task, f"{ranking[0].name} does not answer", {ranking[0].name: "no answer"}
             )
             return False
-        self._start_container(task, job, request, engine.name, rejections, **more)
+        self._start_container(task, job, request, engine.name, rejections, **detail)
         return True
 
     def _start_container(
@@ -212,7 +212,7 @@ class World:
         request: Wanted,
         host: str,
         rejections: dict[str, str],
-        **more: Any,
+        **detail: Any,
     ) -> None:
         self.hosts[host] = put(request, self.hosts[host])
         self.known[host] = put(request, self.known[host])
@@ -224,7 +224,7 @@ class World:
             chosen=host,
         )
         self._update_frame()
-        self.scribe.place(self.now_us, task, job, host, **more)
+        self.scribe.place(self.now_us, task, job, host, **detail)
         if job.duration_ms is not None:
             self.env.process(self._run_container(task, job.duration_ms, host, self.lives[host]))
 
