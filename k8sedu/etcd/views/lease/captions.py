@@ -71,8 +71,8 @@ def count_leases(moment: Moment) -> Words:
 
 
 def headline(moment: Moment, earlier: Words | None) -> Words | None:
-    """Return the latest turning point up to a moment, given that up to the moment before. None
-    means that `state` says enough.
+    """Return the latest turning point up to a moment. `earlier` is the result for the previous
+    moment. None means that the headline should just describe the state.
     """
     kind = moment.kind
     lease = moment.lease
@@ -134,7 +134,10 @@ def key_count(count: int) -> Words:
 
 
 def _said(bold: tuple[str, str], why: tuple[str, str]) -> Words:
-    return Words(f"**{bold[0]}:** {why[0]}.", f"**{bold[1]}：**{why[1]}。")
+    """Join a bold statement and its reason, each given in English and Chinese."""
+    bold_en, bold_zh = bold
+    why_en, why_zh = why
+    return Words(f"**{bold_en}:** {why_en}.", f"**{bold_zh}：**{why_zh}。")
 
 
 # -- headlines -------------------------------------------------------------------------------------
@@ -152,7 +155,7 @@ def _end_headline(m: Moment) -> Words:
         )
     if not m.detail["changed"]:
         return Words(f"Lease {lease} {en} with no keys attached", f"租约 {lease} {zh}，上面没有键")
-    if not count:  # a run without frames does not tell which keys they were
+    if not count:  # a run without frames does not record which keys they were
         return Words(
             f"Lease {lease} {en}, and its keys were deleted", f"租约 {lease} {zh}，它的键被删除"
         )
@@ -283,8 +286,8 @@ def _keys_change(m: Moment) -> Words:
     revision = m.detail["revision"]
     key = spell_out(last.key)
     lease = last.lease
-    if len({change.key for change in m.changes}) > 1:
-        count = len({change.key for change in m.changes})
+    count = len({change.key for change in m.changes})
+    if count > 1:
         return _said(
             (f"{count} keys join or leave a lease", f"{count} 个键绑定或脱离租约"),
             (f"one request changes them in revision {revision}", f"同属修订版本 {revision}"),
@@ -328,14 +331,15 @@ def _free_key(m: Moment) -> Words:
 def _kept(m: Moment) -> Words:
     lease = m.lease
     ttl_s = m.detail["ttl_s"]
-    sender = f" from {m.detail['client']}" if m.detail["client"] else ""
-    return _said(
-        (
-            f"A KeepAlive{sender} renews lease {lease}",
-            f"{m.detail['client'] or '客户端'} 的 KeepAlive 为租约 {lease} 续约",
-        ),
-        (f"the TTL is {ttl_s} s again, with no log entry", f"TTL 回到 {ttl_s} 秒，不写日志"),
+    client = m.detail["client"]
+    sender_en = f" from {client}" if client else ""
+    sender_zh = client or "客户端"
+    bold = (
+        f"A KeepAlive{sender_en} renews lease {lease}",
+        f"{sender_zh} 的 KeepAlive 为租约 {lease} 续约",
     )
+    why = f"the TTL is {ttl_s} s again, with no log entry", f"TTL 回到 {ttl_s} 秒，不写日志"
+    return _said(bold, why)
 
 
 def _lost(m: Moment) -> Words:
@@ -410,8 +414,10 @@ def _line(m: Moment) -> Words:
 def _find_overdue(shown: Sequence[Moment]) -> Moment | None:
     """Return an expiry whose revocation was proposed a while ago, and is still not committed."""
     last = shown[-1]
+    if last.kind == "violation":
+        return None
     latest = {m.lease: m for m in shown if m.kind == "lease_expired"}
-    for lease, held in last.leases.items() if last.kind != "violation" else ():
+    for lease, held in last.leases.items():
         # A new leader starts the countdown again.
         is_stuck = held.endings and (held.has_expired or not last.leader)
         if is_stuck and lease in latest and last.time_us - latest[lease].time_us > SECOND_US:
@@ -425,10 +431,11 @@ def _explain_overdue(expiry: Moment) -> tuple[Title, Words]:
         f"Lease {lease} expired, but its revocation is not committed",
         f"租约 {lease} 已到期，但撤销尚未提交",
     )
-    return _fit_title(Title(title, lease), expiry), _said(
+    explanation = _said(
         (f"Lease {lease} still exists", f"租约 {lease} 仍然存在"),
         ("deleting it and its keys needs a quorum", "删除它和它的键需要法定人数"),
     )
+    return _fit_title(Title(title, lease), expiry), explanation
 
 
 def explain_end(shown: Sequence[Moment]) -> tuple[Title, Words]:
@@ -438,7 +445,7 @@ def explain_end(shown: Sequence[Moment]) -> tuple[Title, Words]:
     if overdue := _find_overdue(shown):
         return _explain_overdue(overdue)
     if not ends or last.kind == "violation" or (last.leases and not last.leader):
-        # That a lease was granted does not say what became of it.
+        # A headline about a grant would not say what became of the lease.
         return list_titles(shown, has_grants=False)[-1], caption(last)
     end = ends[-1]
     lease = end.lease
@@ -457,9 +464,8 @@ def explain_end(shown: Sequence[Moment]) -> tuple[Title, Words]:
             f"Lease {lease} was removed at {time}; only then was its ID free",
             f"租约 {lease} 在 {time} 被移除，此后它的 ID 才能再用",
         )
-    return _fit_title(Title(title, lease), end), _said(
-        (f"Lease {lease} ended at {time}", f"租约 {lease} 在 {time} 结束"), why
-    )
+    bold = f"Lease {lease} ended at {time}", f"租约 {lease} 在 {time} 结束"
+    return _fit_title(Title(title, lease), end), _said(bold, why)
 
 
 def _revoked(m: Moment) -> Words:
@@ -539,6 +545,7 @@ def _fault(m: Moment) -> Words:
     if m.kind == "partition" and (held := m.leases.get(m.lease)):
         en, zh = _silence(held)
     elif not en.startswith(m.actor or m.detail.get("sender", " ")):
+        # Capitalize the sentence, unless it begins with a name such as n1.
         en = en[:1].upper() + en[1:]
     return _said((en, zh), _consequence(m))
 

@@ -36,7 +36,7 @@ BAND_PX = 28
 FAULTS_PX = 32
 """The room for the names of faults below the band."""
 LANE_PX = 96
-"""The least height of a lease with one row of keys."""
+"""The minimum height of a lease with one row of keys."""
 
 
 class Countdown(NamedTuple):
@@ -55,7 +55,7 @@ def countdowns(trace: Trace) -> tuple[Countdown, ...]:
     new leader is longer than the TTL by the election timeout.
     """
     result: list[Countdown] = []
-    running: dict[int, tuple[int, int]] = {}
+    running: dict[int, tuple[int, int]] = {}  # lease → its start time and its TTL at that time
     ttls_s: dict[int, int] = {}
     checkpoints_s: dict[int, int] = {}
     settings = trace.parameters
@@ -221,12 +221,16 @@ def _saving(rows: list[Any]) -> Words:
         )
     few = min(rows, key=lambda row: row.renewals)
     many = max(rows, key=lambda row: row.renewals)
-    return Words(
-        f"{few.keys} keys cost {few.renewals} keep-alives on {plural(few.leases, 'lease')},"
-        f" {many.renewals} on {many.leases}",
-        f"{few.keys} 个键：{few.leases} 个租约续约 {few.renewals} 次，{many.leases} 个租约"
-        f" {many.renewals} 次",
+    leases = plural(few.leases, "lease")
+    en = (
+        f"{few.keys} keys cost {few.renewals} keep-alives on {leases},"
+        f" {many.renewals} on {many.leases}"
     )
+    zh = (
+        f"{few.keys} 个键：{few.leases} 个租约续约 {few.renewals} 次，{many.leases} 个租约"
+        f" {many.renewals} 次"
+    )
+    return Words(en, zh)
 
 
 def keep_alive_bars(

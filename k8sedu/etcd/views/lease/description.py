@@ -76,7 +76,7 @@ class Describer:
     def __init__(
         self, lives: Mapping[int, Life], leaders: Leadership, period: tuple[int, int]
     ) -> None:
-        """Write the history of the leaders and faults. That of a lease waits until it is shown."""
+        """Describe the leaders and faults. A lease's history is built when it is first shown."""
         self._lives = lives
         self._period = period
         self._events = []
@@ -171,6 +171,7 @@ def _describe_countdown(held: Held, now_us: int) -> StateRow:
 
 
 def _find_spell(spells: Sequence[Spell], now_us: int) -> Spell | None:
+    """Return the latest period that has begun by a time."""
     count = bisect_right(spells, now_us, key=_START)
     return spells[count - 1] if count else None
 
@@ -181,6 +182,7 @@ def _describe_key(life: Life, key: str, now_us: int) -> Fact:
     state = spell.how if spell.end_us <= now_us else ""
     free = _find_spell(life.free.get(key, ()), now_us)
     if state and free and free.start_us >= spell.end_us:
+        # After leaving the lease, the key has existed without one.
         if free.how and free.end_us <= now_us:
             spell = free
             state = free.how

@@ -54,8 +54,10 @@ FAULTS = frozenset(KINDS)
 TITLE = Words(
     "Leases: keys that exist while a client renews them", "租约：客户端持续续约，键才存在"
 )
-TICKS, TICKS_PER_TTL = 36, 15
-"""The length of a window in ticks. A tick is a second, or more if a TTL would be too many ticks."""
+TICKS = 36
+"""The length of a window in ticks."""
+TICKS_PER_TTL = 15
+"""A tick is a second, or longer if a TTL would otherwise have more ticks than this."""
 TALL_PHONE = PHONE._replace(height=560.0)
 WITH_KEY_NAMES = MEASURES["slide"]._replace(pitch=15, rows=(6, 4, 3))
 """The measures of a walkthrough's slide."""
@@ -103,7 +105,8 @@ class Reading(NamedTuple):
         released = {f"leave {m.lease}" for m in run if m.kind == "renewal_ends"}
         for result in find_results(trace, run[0].key_labels):
             if own := [places[step] for step in result.steps if step in places]:
-                run[own[0]] = run[own[0]]._replace(result=result)
+                first = own[0]
+                run[first] = run[first]._replace(result=result)
             elif result.command not in released:
                 last = self.moments[bisect_right(self.moments, result.time_us, key=_TIME) - 1]
                 run.append(_moment_of_line(result, last))
@@ -231,7 +234,8 @@ class _Film:
         ending = explain_end(whole) if whole else None
         self.subject = ending[0].lease if ending else 0
         half_us = TICKS * reading.tick_us // 2
-        first, last = (max((each - start_us - 1) // half_us - 1, 0) for each in (from_us, end_us))
+        first = _find_window_number(from_us - start_us, half_us)
+        last = _find_window_number(end_us - start_us, half_us)
         for number in range(first, last + 1):
             low_us = start_us + number * half_us
             high_us = low_us + 2 * half_us if last else end_us
@@ -251,6 +255,7 @@ class _Film:
     def document(self, trace: Trace) -> Document:
         """Return the film for a page and a phone."""
         shown = [step.moment for step in self.steps]
+        key_steps = frozenset(point.place for point in self.story)
         return Document(
             title=TITLE,
             frames=self._frames(PAGE),
@@ -262,7 +267,7 @@ class _Film:
             source=scenario_text(trace),
             spotlight=False,
             slowdown=0.4,
-            key_steps=frozenset(point.place for point in self.story),
+            key_steps=key_steps,
         )
 
     def slides(self) -> list[Frame]:
@@ -270,14 +275,15 @@ class _Film:
         return [self._frame(self.steps[p.place], SLIDE, p.full_caption) for p in self.story]
 
     def _choose(self, after_us: int, *, is_last: bool) -> None:
-        """Add the steps of the newest window."""
+        """Add the steps of the newest window. The previous one has those up to `after_us`."""
         number = len(self.periods) - 1
-        shown = self.periods[number][0]
+        shown, _ = self.periods[number]
         chosen = self._window(number, PAGE).chosen
         for moment, title in zip(shown, list_titles(shown), strict=True):
             is_hidden = moment.kind in ROUTINE and moment.lease not in chosen
-            is_over = moment.kind == "end"
-            if (is_last if is_over else moment.time_us > after_us) and not is_hidden:
+            # Every window has an "end" moment, but only the last one is a step.
+            is_step = is_last if moment.kind == "end" else moment.time_us > after_us
+            if is_step and not is_hidden:
                 self.steps.append(_Step(number, moment, title, caption(moment)))
 
     def _window(self, number: int, form: Form) -> Window:
@@ -324,14 +330,23 @@ class _Film:
         )
 
     def _grips(self, number: int, form: Form) -> Iterator[tuple[int, Handle]]:
-        """Yield the handles of a window, each with the step from which it is there."""
-        for moment in self.periods[number][0] if self.handles else ():
-            handle = self.handles and self.handles(self._window(number, form), moment)
+        """Yield the handles of a window, each with the step at which it appears."""
+        if not self.handles:
+            return
+        window_moments, _ = self.periods[number]
+        for moment in window_moments:
+            handle = self.handles(self._window(number, form), moment)
             if handle:
                 yield moment.step, handle
 
     def _frame(self, step: _Step, form: Form, words: Words) -> Frame:
         return _draw_step(step, self._window(step.window, form), words)
+
+
+def _find_window_number(elapsed_us: int, half_us: int) -> int:
+    """Return the first window that contains a time. A new window begins every `half_us`."""
+    halves_before = (elapsed_us - 1) // half_us
+    return max(halves_before - 1, 0)
 
 
 def _draw_step(step: _Step, window: Window, words: Words) -> Frame:
@@ -345,7 +360,8 @@ def _draw_step(step: _Step, window: Window, words: Words) -> Frame:
 def _tick_us(trace: Trace) -> int:
     """Return a whole number of seconds with which a window is long enough for the longest TTL."""
     ttl_s = max((step.detail["ttl_s"] for step in trace.where("lease_grant")), default=0)
-    return max(-(-ttl_s // TICKS_PER_TTL), 1) * SECOND_US
+    tick_s = -(-ttl_s // TICKS_PER_TTL)  # rounded up
+    return max(tick_s, 1) * SECOND_US
 
 
 def _still(m: Moment, time_us: int, kind: str) -> Moment:
@@ -366,16 +382,17 @@ def _still(m: Moment, time_us: int, kind: str) -> Moment:
 def _moment_of_line(result: Result, last: Moment) -> Moment:
     """Return a line that changes no lease. It has a mark if it asks for a TTL or is rejected."""
     is_query = result.command.startswith("time_to_live") and "ttl_s" in result.answer
-    return _still(last, result.time_us, "line")._replace(
-        step=max((last.step, *result.steps)),
-        lease=lease_of(result.command) if is_query or find_error(result.answer) else 0,
-        detail=Frozen({**result.answer, "command": result.command}),
-        result=result,
-    )
+    lease = lease_of(result.command) if is_query or find_error(result.answer) else 0
+    step = max((last.step, *result.steps))
+    detail = Frozen({**result.answer, "command": result.command})
+    idle = _still(last, result.time_us, "line")
+    return idle._replace(step=step, lease=lease, detail=detail, result=result)
 
 
 def _find_points(steps: Sequence[_Step]) -> Iterator[Point]:
-    """Say what each step is. What clients do on their own is a detail, unless it fails."""
+    """Yield each step's role in the story. What clients do on their own is a detail, unless it
+    fails.
+    """
     for place, step in enumerate(steps[:-1]):
         m = step.moment
         role: Role = "outcome" if m.kind in OUTCOMES else "detail"
@@ -414,15 +431,16 @@ def _jumps(shown: Sequence[Moment]) -> tuple[Jump, ...]:
         return tuple(place for place, moment in enumerate(shown) if moment.kind in kinds)
 
     ends = places("lease_expired", "lease_revoke")
-    return (
-        Jump(Words("next KeepAlive", "下次续约"), places("keep_alive"), Words("KeepAlive", "续约")),
-        Jump(Words("next lease expiry", "下个租约结束"), ends, Words("end", "结束")),
-        Jump(Words("next fault", "下个故障"), places(*KINDS), Words("fault", "故障")),
+    keep_alive = Jump(
+        Words("next KeepAlive", "下次续约"), places("keep_alive"), Words("KeepAlive", "续约")
     )
+    expiry = Jump(Words("next lease expiry", "下个租约结束"), ends, Words("end", "结束"))
+    fault = Jump(Words("next fault", "下个故障"), places(*KINDS), Words("fault", "故障"))
+    return keep_alive, expiry, fault
 
 
 ROUTINE = ("keep_alive", "keep_alive_lost", "old_deadline")
-"""The kinds of moments that are no step if their lease has no lane."""
+"""The kinds of moments that are skipped if their lease has no lane."""
 ICONS = {"lessor_promoted": "crown", "lease_expired": "clock", "old_deadline": "flag"}
 ANSWERS = APPLIED | {"rewrite", "free_key", "request_failed"}
 """The kinds of moments that show the result of a command."""

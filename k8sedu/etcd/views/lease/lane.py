@@ -18,7 +18,7 @@ from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.leadership import KINDS, REPAIRS
 from k8sedu.etcd.views.lease.lives import Life, Slope, Spell
 from k8sedu.etcd.views.lease.moments import SECOND_US, Moment
-from k8sedu.etcd.views.lease.spots import ABOVE, AROUND, spans_any
+from k8sedu.etcd.views.lease.spots import ABOVE, AROUND, BEFORE_EXPIRY, STACKED_ABOVE, spans_any
 from k8sedu.language import Words, say
 from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
 from k8sedu.stage.layout.signs import Point, thread
@@ -32,6 +32,7 @@ from k8sedu.stage.scenes.text_metrics import widest
 LINE = 16.0
 """The distance between two lines of a label."""
 DOT = 4.5
+"""The radius of a moment's dot."""
 KEYS_GAP = 6
 """The room between a plot and its first row of keys."""
 BAR_GAP = 3
@@ -39,8 +40,21 @@ MAX_BAR_HEIGHT = 11
 PAST_BAR_END = 20
 """The offset of a label from the end of a bar, which leaves room for the icon."""
 MIN_ARROW_LENGTH = 18
-NOTE_RISE, MIN_RISE = 12, 7
-"""How far above the zero line a note on a period is, and how far a mark's label must be."""
+ARROW_WIDTH = 6
+MAX_END_ICON_SIZE = 15
+FAULT_ICON_SIZE = 18
+FAULT_CLEARANCE = 7
+"""How far labels stay from the center of a fault's icon."""
+END_LABEL_DROP = 9
+"""How far below the last row of keys the end of a lease is labeled."""
+END_LABEL_GAP = 4
+GAP_LABEL_INDENT = 5
+MAX_LABEL_CANDIDATES = 6
+"""How many marks of one kind are tried in the search for room for their label."""
+NOTE_RISE = 12
+"""How far above the zero line a note on a period is."""
+MIN_RISE = 7
+"""How far above the zero line a mark's label must be."""
 STEM_RISE = 20
 """An expiry's label that is farther above the zero line gets a line to its dot."""
 NO_LEASE = Words("exists without a lease", "键仍存在，没有租约")
@@ -52,7 +66,9 @@ GREEN = "text:green"
 
 
 class Slot(NamedTuple):
-    """The room of a lane from top to bottom: labels, the plot, and `rows` of keys."""
+    """The vertical space of a lane: labels from `top`, the plot from `peak` down to `zero`, and
+    `rows` of keys, each `pitch` high.
+    """
 
     top: float
     peak: float
@@ -83,19 +99,23 @@ class _Notes(Notes):
 
 def _crosses(start: Point, end: Point, box: Box) -> bool:
     """Return whether a line that runs to the right or straight up or down touches a box."""
-    left = max(start[0], box.x - 2)
-    right = min(end[0], box.x + box.w + 2)
+    start_x, start_y = start
+    end_x, end_y = end
+    margin_x = 2
+    margin_y = 1
+    left = max(start_x, box.x - margin_x)
+    right = min(end_x, box.x + box.w + margin_x)
     if left > right:
         return False
-    heights = [start[1], end[1]]
-    if end[0] > start[0]:
-        slope = (end[1] - start[1]) / (end[0] - start[0])
-        heights = [start[1] + slope * (x - start[0]) for x in (left, right)]
-    return min(heights) <= box.y + box.h + 1 and max(heights) >= box.y - 1
+    heights = [start_y, end_y]
+    if end_x > start_x:
+        slope = (end_y - start_y) / (end_x - start_x)
+        heights = [start_y + slope * (x - start_x) for x in (left, right)]
+    return min(heights) <= box.y + box.h + margin_y and max(heights) >= box.y - margin_y
 
 
 class Lane:
-    """The shapes of one life in a slot.
+    """The shapes of one lease in a slot.
 
     Attributes:
         shapes: what the playhead uncovers, and the marks and labels above it.
@@ -115,7 +135,7 @@ class Lane:
         self.places: dict[tuple[int, str], Point] = {}
         self.faults: set[int] = set()
         self.named_faults: set[int] = set()
-        self._own = f"lane/{life.lease}"
+        self._id_prefix = f"lane/{life.lease}"
         self._gaps = gaps
         self._notes = _Notes(
             Box(axis.left + 2, slot.top, axis.right - axis.left - 2, slot.bottom - slot.top)
@@ -131,8 +151,8 @@ class Lane:
         self._draw_marks()
         self._draw_labels()
         self.shapes = (
-            Group(self._own, 0, 0, ground, layer=1),
-            Group(f"{self._own}/notes", 0, 0, (*self._marks, *self._labels), layer=NOTES),
+            Group(self._id_prefix, 0, 0, ground, layer=1),
+            Group(f"{self._id_prefix}/notes", 0, 0, (*self._marks, *self._labels), layer=NOTES),
         )
 
     def y(self, left_us: float) -> float:
@@ -144,9 +164,10 @@ class Lane:
         keys = list(self.life.keys)
         return keys if len(keys) <= self.slot.rows else keys[: self.slot.rows - 1]
 
-    # -- below the curtain -------------------------------------------------------------------------
+    # -- shapes that the playhead uncovers ---------------------------------------------------------
 
     def _points(self, slope: Slope) -> list[Point]:
+        """Return the corners of a countdown, which runs flat once it has reached zero."""
         zero_us = min(max(slope.expiry_us, slope.start_us), slope.end_us)
         times = dict.fromkeys((slope.start_us, zero_us, slope.end_us))
         right = self.axis.right - 1.5  # the round end of a line must stay behind the curtain
@@ -160,9 +181,11 @@ class Lane:
             runs[-1] += self._points(slope)
         for number, run in enumerate(runs):
             self._notes.lines += pairwise(run)
-            area = [(run[0][0], self.slot.zero), *run, (run[-1][0], self.slot.zero)]
-            yield Path(f"{self._own}/area/{number}", _outline(area) + "Z", fill="wash:blue")
-            yield Path(f"{self._own}/ttl/{number}", _outline(run), stroke="ink", width=2)
+            start_x, _ = run[0]
+            end_x, _ = run[-1]
+            area = [(start_x, self.slot.zero), *run, (end_x, self.slot.zero)]
+            yield Path(f"{self._id_prefix}/area/{number}", _outline(area) + "Z", fill="wash:blue")
+            yield Path(f"{self._id_prefix}/ttl/{number}", _outline(run), stroke="ink", width=2)
 
     def _draw_ghosts(self) -> Iterator[Shape]:
         for number, ghost in enumerate(self.life.ghosts):
@@ -170,22 +193,21 @@ class Lane:
             start = points[0]
             end = points[-1]
             self._notes.lines.append((start, end))
-            yield Line(f"{self._own}/old/{number}", *start, *end, stroke="muted", dashed=True)
+            yield Line(f"{self._id_prefix}/old/{number}", *start, *end, stroke="muted", dashed=True)
 
     def _draw_bars(self) -> Iterator[Shape]:
         named = self.named_keys()
         keys = self.life.keys
         rows = [keys[key] for key in named]
         if len(named) < len(keys):
-            rows.append(
-                _merge_spells([spell for key in list(keys)[len(named) :] for spell in keys[key]])
-            )
+            unnamed = list(keys)[len(named) :]
+            rows.append(_merge_spells([spell for key in unnamed for spell in keys[key]]))
         high = min(self.slot.pitch - BAR_GAP, MAX_BAR_HEIGHT)
         for row, spells in enumerate(rows):
             y = self.slot.row_y(row)
             label = named[row] if row < len(named) else None
             for number, spell in enumerate(spells):
-                name = f"{self._own}/key/{row}/{number}"
+                name = f"{self._id_prefix}/key/{row}/{number}"
                 left = self.axis.x(spell.start_us)
                 box = Box(left, y - high / 2, max(self.axis.x(spell.end_us) - left, 1), high)
                 self._notes.keep_clear(box)
@@ -194,19 +216,19 @@ class Lane:
                 yield Rect(name, *box, r=3, fill="sky", label=label)
 
     def _draw_free_keys(self) -> Iterator[Shape]:
-        """Draw a gray bar while a key exists without a lease. Labels may stand on it."""
+        """Draw a gray bar while a key exists without a lease. Labels may overlap it."""
         named = self.named_keys()
         free = self.life.free
         others = [
             spell for key in self.life.keys if key not in named for spell in free.get(key, ())
         ]
         high = self.slot.pitch - BAR_GAP
-        for row, spells in enumerate(
-            [*(free.get(key, []) for key in named), _merge_spells(others)]
-        ):
+        rows = [free.get(key, []) for key in named]
+        rows.append(_merge_spells(others))
+        for row, spells in enumerate(rows):
             y = self.slot.row_y(row)
             for number, spell in enumerate(spells):
-                name = f"{self._own}/free/{row}/{number}"
+                name = f"{self._id_prefix}/free/{row}/{number}"
                 left = self.axis.x(spell.start_us)
                 wide = max(min(self.axis.x(spell.end_us), self.axis.right - 1) - left, 1)
                 if spell.how:
@@ -217,7 +239,7 @@ class Lane:
     # -- marks -------------------------------------------------------------------------------------
 
     def _draw_bar_end(self, name: str, spell: Spell, y: float) -> None:
-        size = min(self.slot.pitch + 3, 15)
+        size = min(self.slot.pitch + BAR_GAP, MAX_END_ICON_SIZE)
         x = min(self.axis.x(spell.end_us) + size / 2, self.axis.right - size / 2)
         icon, role = ("cross", "vermillion") if spell.how == "deleted" else ("arrow", "muted")
         self._notes.keep_clear(Box(x - size / 2, y - size / 2, size, size))
@@ -257,11 +279,12 @@ class Lane:
         return self.y(held.ttl_s * SECOND_US)
 
     def _draw_dot(self, m: Moment, at: Point, *, fill: str, stroke: str, width: float) -> None:
-        if m.is_expiry and at[1] == self.slot.zero:
+        x, y = at
+        if m.is_expiry and y == self.slot.zero:
             return  # the dot of the expiry is next to it
         self.places[m.step, m.kind] = at
-        self._notes.keep_clear(Box(at[0] - DOT, at[1] - DOT, 2 * DOT, 2 * DOT))
-        name = f"{self._own}/{m.kind}/{m.time_us}/{m.step}"
+        self._notes.keep_clear(Box(x - DOT, y - DOT, 2 * DOT, 2 * DOT))
+        name = f"{self._id_prefix}/{m.kind}/{m.time_us}/{m.step}"
         shown = since(m.time_us)
         self._marks.append(
             Circle(name, *at, DOT, fill=fill, stroke=stroke, width=width, opacity=shown)
@@ -273,28 +296,29 @@ class Lane:
             return
         x = self.axis.x(m.time_us)
         tip = self.y(held.expiry_us - m.time_us) - 2
+        old_remaining_us = max((held.old_expiry_us or 0) - m.time_us, 0)
         # Just after a KeepAlive the jump is tiny, and the arrow must still look like one.
-        foot = max(self.y(max((held.old_expiry_us or 0) - m.time_us, 0)), tip + MIN_ARROW_LENGTH)
+        foot = max(self.y(old_remaining_us), tip + MIN_ARROW_LENGTH)
         self.places[m.step, m.kind] = x, tip
-        self._notes.keep_clear(Box(x - 3, tip, 6, foot - tip))
-        name = f"{self._own}/reset/{m.time_us}"
+        self._notes.keep_clear(Box(x - ARROW_WIDTH / 2, tip, ARROW_WIDTH, foot - tip))
+        name = f"{self._id_prefix}/reset/{m.time_us}"
         points = [(x, foot), (x, tip)]
         self._marks.append(thread(name, points, role=PURPLE, width=4, opacity=since(m.time_us)))
 
     def _draw_fault(self, m: Moment) -> None:
-        at = self.places[m.step, m.kind] = self.axis.x(m.time_us), self._level(m)
+        x = self.axis.x(m.time_us)
+        y = self._level(m)
+        self.places[m.step, m.kind] = x, y
         self.faults.add(m.step)
-        self._notes.keep_clear(Box(at[0] - 7, at[1] - 7, 14, 14))
+        side = 2 * FAULT_CLEARANCE
+        self._notes.keep_clear(Box(x - FAULT_CLEARANCE, y - FAULT_CLEARANCE, side, side))
+        name = f"fault/{m.time_us}/{m.step}/{self.life.lease}"
+        icon = KINDS[m.kind].icon or "bolt"
+        fill = "green" if m.kind in REPAIRS else "vermillion"
+        opacity = since(m.time_us)
+        label = self._fault_words(m)
         self._marks.append(
-            Icon(
-                f"fault/{m.time_us}/{m.step}/{self.life.lease}",
-                *at,
-                KINDS[m.kind].icon or "bolt",
-                size=18,
-                fill="green" if m.kind in REPAIRS else "vermillion",
-                opacity=since(m.time_us),
-                label=self._fault_words(m),
-            )
+            Icon(name, x, y, icon, size=FAULT_ICON_SIZE, fill=fill, opacity=opacity, label=label)
         )
 
     def _fault_words(self, m: Moment) -> Words:
@@ -331,13 +355,14 @@ class Lane:
         """Name each kind of routine mark once, where there is room, and every old deadline."""
         for kind, (words, role) in NAMES.items():
             wordings = [words, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [words]
-            for text, m in product(wordings, [m for m in marked if m.kind == kind][:6]):
+            candidates = [m for m in marked if m.kind == kind][:MAX_LABEL_CANDIDATES]
+            for text, m in product(wordings, candidates):
                 if kind == "old_deadline":
                     self._draw_deadline_label(m, weight=400)
-                elif kind != "lease_expired" and self._draw_label_near(
-                    m, [[text]], role, weight=400
-                ):
-                    break
+                elif kind != "lease_expired":  # expiries already have their labels
+                    had_room = self._draw_label_near(m, [[text]], role, weight=400)
+                    if had_room:
+                        break
 
     def _draw_request_label(self, m: Moment) -> None:
         verb = m.detail["command"].partition(" ")[0]
@@ -360,13 +385,13 @@ class Lane:
         self._draw_label_near(m, [[words, time], [joined], [last]], role, weight=weight)
 
     def _draw_gap_labels(self) -> None:
-        """Say beside each gap for how long no member has counted."""
+        """Label each period without a leader with its length."""
         starts = {after.start_us: before.end_us for before, after in pairwise(self.life.slopes)}
         for m in self.life.moments:
             if m.leader and not m.former and m.time_us in starts and m.lease == 0:
                 length = duration(m.time_us - starts[m.time_us])
                 words = Words(f"no leader for {length}", f"{length} 内没有领导者")
-                spot = Spot(self.axis.x(m.time_us) + 5, self.slot.zero - NOTE_RISE)
+                spot = Spot(self.axis.x(m.time_us) + GAP_LABEL_INDENT, self.slot.zero - NOTE_RISE)
                 is_whole = starts[m.time_us] > self.life.since_us
                 if is_whole:
                     self._draw_label(m, "gap", [[words]], [spot], RED, weight=400)
@@ -418,14 +443,19 @@ class Lane:
                 [Words(f"lease ends at {time}", f"租约在 {time} 结束")] if m.is_expiry else []
             )
         x = self.axis.x(m.time_us)
-        y = slot.row_y(slot.rows - 0.5) + 9
-        spots = [Spot(x - 4, y, "end"), Spot(x + 4, y), Spot(self.axis.left + 4, y)]
+        y = slot.row_y(slot.rows - 0.5) + END_LABEL_DROP
+        spots = [
+            Spot(x - END_LABEL_GAP, y, "end"),
+            Spot(x + END_LABEL_GAP, y),
+            Spot(self.axis.left + END_LABEL_GAP, y),
+        ]
         self._draw_label(m, "deleted", [[each] for each in wordings], spots, RED, weight=600)
 
     def _draw_reset_label(self, m: Moment) -> None:
         held = m.leases[self.life.lease]
-        extra_us = (held.expiry_us or 0) - m.time_us - (held.checkpoint_s or held.ttl_s) * SECOND_US
-        extra = duration(round(extra_us, -4))
+        ttl_us = (held.checkpoint_s or held.ttl_s) * SECOND_US
+        extra_us = (held.expiry_us or 0) - m.time_us - ttl_us
+        extra = duration(round(extra_us, -4))  # to the nearest 10 ms
         en, zh = ("checkpoint", "检查点") if held.checkpoint_s else ("TTL", "TTL")
         level = Words(f"to {en} + {extra}", f"到 {zh} + {extra}")
         why = Words(f"{level.en} (election timeout)", f"{level.zh}（选举超时）")
@@ -445,19 +475,16 @@ class Lane:
         """Write a label beside the mark of a moment; return whether it had room."""
         x, y = self.places[m.step, m.kind]
         offers = ABOVE if y == self.slot.zero else AROUND
-        if m.kind == "lease_expired":  # the playhead stops just after it, and must not cut it
-            # A steep line leaves room only high above the dot, or under itself.
-            high = (Spot(-4, -rise, "end") for rise in range(14, 141, 7))
-            under = (Spot(-back, -9, "end") for back in range(16, 81, 8))
-            offers = (*high, *under, *offers)
-        elif m.kind in REQUESTS and y == self.slot.zero:  # they crowd around the expiry
-            offers = (*(Spot(4, -rise) for rise in range(14, 99, 14)), *offers)
+        if m.kind == "lease_expired":
+            offers = (*BEFORE_EXPIRY, *offers)
+        elif m.kind in REQUESTS and y == self.slot.zero:
+            offers = (*STACKED_ABOVE, *offers)
         spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offers]
         # Below the sawtooth, this label would seem to name a green dot.
         lowest = y + 1 if m.kind == "keep_alive_lost" else self.slot.zero - MIN_RISE
         spots = [spot for spot in spots if self.slot.top < spot.y < lowest]
         if opposite := OPPOSITES.get(m.kind):
-            xs = [place[0] for (_, kind), place in self.places.items() if kind == opposite]
+            xs = [dot_x for (_, kind), (dot_x, _) in self.places.items() if kind == opposite]
             spots = [spot for spot in spots if not spans_any(wordings[0][0], spot, xs)]
         return self._draw_label(m, m.kind, wordings, spots, role, weight=weight)
 
@@ -487,7 +514,7 @@ class Lane:
     def _draw_stem(self, m: Moment, y: float) -> None:
         """Connect the dot of an expiry with its label."""
         x = self.axis.x(m.time_us)
-        name = f"{self._own}/stem/{m.time_us}"
+        name = f"{self._id_prefix}/stem/{m.time_us}"
         shown = since(m.time_us)
         self._marks.append(
             Line(name, x, y - LINE, x, self.slot.zero, stroke="vermillion", width=1, opacity=shown)
@@ -499,14 +526,10 @@ class Lane:
         for number, (label, box) in enumerate(placed):
             self._notes.keep_clear(box)
             is_on_gap = any(gap.x < box.x + box.w and box.x < gap.x + gap.w for gap in self._gaps)
+            name = f"{self._id_prefix}/{what}/{m.time_us}/{m.step}/text/{number}"
+            halo = "wash:vermillion" if is_on_gap else None
             self._labels.append(
-                replace(
-                    label,
-                    id=f"{self._own}/{what}/{m.time_us}/{m.step}/text/{number}",
-                    fill=role,
-                    halo="wash:vermillion" if is_on_gap else None,
-                    opacity=since(m.time_us),
-                )
+                replace(label, id=name, fill=role, halo=halo, opacity=since(m.time_us))
             )
 
 
@@ -565,7 +588,7 @@ NAMES = {
 """Kind of moment → the label of its dot and the color, the most important first."""
 BRIEF_NAMES = {"keep_alive": Words("renewed", "续约"), "keep_alive_lost": Words("lost", "失败")}
 OPPOSITES = {"keep_alive": "keep_alive_lost", "keep_alive_lost": "keep_alive"}
-"""Kind of moment → the kind over whose dots its label would be false."""
+"""Kind of moment → the kind of dots that its label must avoid, because it would mislabel them."""
 VERBS = {
     "client_crash": ("crashes", "崩溃"),
     "client_restart": ("restarts", "重启"),

@@ -34,7 +34,7 @@ class Slope(NamedTuple):
 
 
 class Spell(NamedTuple):
-    """A period in which a key is attached. `how` it ends is empty if it does not."""
+    """A period in which a key is attached. `how` says how it ends; empty if it does not end."""
 
     start_us: int
     end_us: int
@@ -54,7 +54,7 @@ class Life:
     ghosts: list[Slope] = field(default_factory=list)
     """The slopes that former leaders would have counted."""
     keys: dict[str, list[Spell]] = field(default_factory=dict)
-    """The spells of each key, in the order in which the keys were attached."""
+    """The periods of each key, in the order in which the keys were attached."""
     free: dict[str, list[Spell]] = field(default_factory=dict)
     """The periods in which one of these keys exists without a lease."""
 
@@ -165,7 +165,8 @@ def _follow(life: Life, moment: Moment, was: Held | None, end_us: int) -> None:
             life.slopes[-1] = life.slopes[-1]._replace(end_us=now_us)
         if expiry_us is not None:
             life.slopes.append(Slope(now_us, end_us, expiry_us))
-    old_us, was_old_us = (each.old_expiry_us if each else None for each in (held, was))
+    old_us = held.old_expiry_us if held else None
+    was_old_us = was.old_expiry_us if was else None
     if old_us == was_old_us:
         return
     if was_old_us is not None and moment.kind != "old_deadline":

@@ -1,10 +1,10 @@
 """The moments of a cluster's run that matter for leases, each with the state of all leases.
 
 A trace has thousands of steps, most of them heartbeats. A log entry is a moment once, when the
-first member applies it. Some moments are no step of the trace, because only time passes: a TTL
+first member applies it. Some moments have no step in the trace, because only time passes: a TTL
 reaches zero, or a deadline that no longer counts goes by.
 
-A moment holds everything that is needed to read on from it, so a fork reads only its future.
+A moment holds all the state needed to continue reading, so a fork reads only its new steps.
 
 Left out: the countdowns of a deposed leader that has not heard of its successor yet.
 """
@@ -130,7 +130,7 @@ def moments(
     reader = _Reader(trace, known[-1], tick_us)
     for step in trace[known[-1].step + 1 :]:
         reader.read(step)
-    return _add_labels((*known, *reader.found))
+    return _add_labels((*known, *reader.moments))
 
 
 def lease_of(command: str) -> int:
@@ -164,6 +164,14 @@ def counting(frame: ClusterFrame) -> MemberFrame | None:
     return max(leaders, key=lambda node: node["term"], default=None)
 
 
+class _DueMoment(NamedTuple):
+    """A future moment that is caused by the passing of time alone."""
+
+    time_us: int
+    kind: str
+    lease: int
+
+
 class _Reader:
     """Follows the leases through the steps of a run."""
 
@@ -171,7 +179,7 @@ class _Reader:
         self.trace = trace
         self.last = last
         self.tick_us = tick_us
-        self.found: list[Moment] = []
+        self.moments: list[Moment] = []
         self.leases = dict(last.leases)
         self.former_keys = last.former_keys
         self.free_keys = last.free_keys
@@ -184,7 +192,7 @@ class _Reader:
 
     def read(self, step: Step) -> None:
         """Add the moments up to a step."""
-        while self.due is not None and self.due[0] <= step.time_us:
+        while self.due is not None and self.due.time_us <= step.time_us:
             self._pass(*self.due, self.trace[step.index - 1])
         kind = step.kind
         frame = cluster_frame_of(step)
@@ -231,7 +239,7 @@ class _Reader:
             free_keys=self.free_keys,
             **more,
         )
-        self.found.append(self.last)
+        self.moments.append(self.last)
         self.due = self._next_due()
 
     def _set(self, lease: int, **fields: Any) -> None:
@@ -239,7 +247,7 @@ class _Reader:
 
     # -- time that passes --------------------------------------------------------------------------
 
-    def _next_due(self) -> tuple[int, str, int] | None:
+    def _next_due(self) -> _DueMoment | None:
         """Return the time, kind and lease of the next moment that needs no step."""
         now_us = self.last.time_us
         due = []
@@ -249,9 +257,10 @@ class _Reader:
             if held.old_expiry_us is not None:
                 due.append((held.old_expiry_us, "old_deadline", held.lease))
         if any(held.renewal != "renewed" for held in self.leases.values()):
+            # The next tick that is more than half a tick away.
             ticks = (now_us + self.tick_us // 2) // self.tick_us + 1
             due.append((ticks * self.tick_us, "tick", 0))
-        return min(due, default=None)
+        return _DueMoment(*min(due)) if due else None
 
     def _pass(self, time_us: int, kind: str, lease: int, last: Step) -> None:
         if kind == "lease_expired":
@@ -272,7 +281,8 @@ class _Reader:
         node = counting(frame)
         if node is not None and node["term"] < self.term:
             node = None
-        leader, term = ("", self.term) if node is None else (node["id"], node["term"])
+        leader = "" if node is None else node["id"]
+        term = self.term if node is None else node["term"]
         has_changed = (leader, term) != (self.leader, self.term)
         # A paused leader that resumes still has its deadlines.
         has_resumed = has_changed and bool(leader) and term == self.term
@@ -373,6 +383,7 @@ class _Reader:
         self.free_keys = frozenset(key for key, *_ in rows if key in self.former_keys)
 
     def _updated(self, lease: int, fields: LeaseFrame, frame: ClusterFrame) -> Held:
+        """Return a lease's state with a member's fields; the same object if nothing changed."""
         held = self.leases.get(lease)
         if held is None:
             asking = (
@@ -380,7 +391,9 @@ class _Reader:
                 for name, client in frame["clients"].items()
                 if client["request"].startswith(f"grant {lease} ")
             )
-            client, renewal = (self.renewers or {}).get(lease, (next(asking, ""), "unwanted"))
+            renewers = self.renewers or {}
+            requester = next(asking, "")
+            client, renewal = renewers.get(lease, (requester, "unwanted"))
             held = Held(
                 lease,
                 ttl_s=fields["ttl_s"],
@@ -399,7 +412,9 @@ def _key_changes(
 ) -> Iterator[KeyChange]:
     """Yield the keys that leave a lease, and then those that join one."""
     for lease, held in before.items():
-        gone = set() if after.get(lease) is held else set(held.keys).difference(_keys(after, lease))
+        if after.get(lease) is held:
+            continue
+        gone = set(held.keys).difference(_keys(after, lease))
         existing = {row[0] for row in node["kvs"]} if gone else set()
         for key in sorted(gone):
             yield KeyChange(lease, key, "detached" if key in existing else "deleted")

@@ -1,4 +1,4 @@
-"""Frames for the chart of a run that was recorded without them, as far as its steps tell.
+"""Frames for the chart of a run that was recorded without them, reconstructed from its steps.
 
 The steps say who leads, when leases are granted, renewed and revoked, and which client sends their
 KeepAlives.

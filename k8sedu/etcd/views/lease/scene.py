@@ -41,8 +41,11 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Detail, Group, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width, widest
 
-BAND, FOOT = 24.0, 18.0
-"""The heights of the leader's band, and of the line that says in which revision keys went."""
+BAND = 24.0
+"""The height of the leader's band."""
+FOOT = 18.0
+"""The height of the line that says in which revision the keys were deleted."""
+EMPTY_FOOT = 2.0
 MARGIN = 8
 """The room to the right of the time axis."""
 FLATTEST = 6
@@ -52,16 +55,35 @@ CHIPS = 5
 CHIP_HEIGHT = 18
 CHIP_PADDING = 8
 CHIP_GAP = 3
+CHIPS_Y = BAND + 12
 CHIPS_ROOM = 6
 """How far the lanes of a lab move down for the members' buttons."""
 LABEL_GAP = 6
 """The room between a plot and the labels to its left."""
-NAME_Y, CLIENT_Y, TTL_Y = 2, 22, 42
-"""The three lines beside a plot, measured from its top."""
+TICK_LENGTH = 3
+ZERO_LABEL_RISE = 3
+MIN_TTL_LABEL_RISE = 18
+"""How far above the zero line the label of a short TTL is, so that it stays clear of "0 s"."""
+KEYS_HEADING_WIDTH = 40
+KEY_COUNT_DROP = 12
+"""The minimum distance from the zero line down to the number of keys, on a slide."""
+CHART_NAME_RISE = 16
+EMPTY_PLOT_RISE = 60
+"""How far above the time axis the plot ends if there is no lease."""
+RING_RADIUS = 10
+# The three lines beside a plot, measured from its top.
+NAME_Y = 2
+CLIENT_Y = 22
+TTL_Y = 42
 TALL_PLOT = 72
 """A plot of this height has room for a fourth line, which names the remaining TTL."""
-PHONE_HEAD, PHONE_HEAD_RISE = 22, 10
-"""On a phone, name, client and TTL share a line above the lane: its height and its offset."""
+TTL_HEADING_DROP = 4
+TTL_VALUE_DROP = 22
+PHONE_HEAD = 22
+"""On a phone, name, client and TTL share a line of this height above the lane."""
+PHONE_HEAD_RISE = 10
+PHONE_HIDDEN_COUNT_Y = BAND + 14
+HIDDEN_COUNT_DROP = 15
 PHONE_CLIENT_X = 108.0
 STRIP_RISE = {"page": 2, "slide": 0, "phone": 4}
 """How far the strip of faults begins above the place of the first lane."""
@@ -112,9 +134,9 @@ class Window:
         self.form = form
         self.is_live = is_live
         self.measures = measures or MEASURES[form.name]
-        self._first = shown[0]
+        self._first_moment = shown[0]
         if form.name == "phone":
-            room = max(self.measures.left, self._first.key_labels.width + 7)
+            room = max(self.measures.left, self._first_moment.key_labels.width + 7)
             self.measures = self.measures._replace(left=room)
         bottom = form.height - time_axis.HEIGHT
         left = self.measures.left
@@ -129,11 +151,7 @@ class Window:
         self._strip = NoteStrip()
         self._slots = list(self._divide_height())
         self._scale_us = max((life.peak_us for life in self.lives.values()), default=0)
-        self._gaps = [
-            Box(self.axis.x(reign.start_us), 0, self.axis.x(end) - self.axis.x(reign.start_us), 0)
-            for reign, end in leaders.spans(self.axis.start_us, end_us)
-            if reign.is_gap
-        ]
+        self._gaps = list(self._find_gaps(leaders, end_us))
         self._lanes: dict[int, tuple[Lane, Group]] = {}
         self._heads: dict[tuple[object, ...], tuple[Shape, ...]] = {}
         self._leaders = leaders
@@ -184,7 +202,7 @@ class Window:
         ]
         for lane in lanes:
             shapes += (*lane.shapes, *self._draw_scale(lane))
-            names += _draw_lane_names(lane, self._first, self.axis.end_us)
+            names += _draw_lane_names(lane, self._first_moment, self.axis.end_us)
         if self._has_client_row:
             names.append(self._draw_client_row_name(0))
         if hidden := len(self.lives) - len(lanes):
@@ -204,8 +222,15 @@ class Window:
     def _describer(self) -> Describer:
         return Describer(self.lives, self._leaders, (self.axis.start_us, self.axis.end_us))
 
+    def _find_gaps(self, leaders: Leadership, end_us: int) -> Iterator[Box]:
+        """Yield the horizontal extent of each period without a leader."""
+        for reign, reign_end_us in leaders.spans(self.axis.start_us, end_us):
+            if reign.is_gap:
+                left = self.axis.x(reign.start_us)
+                yield Box(left, 0, self.axis.x(reign_end_us) - left, 0)
+
     def _make_room_for_faults(self) -> None:
-        """Name faults in a strip. That makes the lanes lower, so further labels may have to go."""
+        """Name faults in a strip. That shrinks the lanes, which may push out more labels."""
         unnamed: set[Incident] = set()
         while self._incidents and (more := self._find_unnamed() - unnamed):
             unnamed |= more
@@ -230,7 +255,7 @@ class Window:
         if not shown:
             return
         wanted = [len(life.keys) for life in shown]
-        feet = [FOOT if life.ends else 2.0 for life in shown]
+        feet = [FOOT if life.ends else EMPTY_FOOT for life in shown]
         if len(self.lives) > len(shown):  # any lease may borrow the last lane
             wanted[-1] = max(wanted[-1], 1)
             feet[-1] = FOOT
@@ -244,6 +269,8 @@ class Window:
         plot = (bottom - top - sum(below)) / len(shown) - measures.head
         for place, (count, rest) in enumerate(zip(rows, below, strict=True)):
             zero = top + measures.head + plot
+            has_reset_above = any(life.is_reset for life in shown[:place])
+            is_last = place == len(rows) - 1
             yield Slot(
                 top,
                 peak=zero - plot,
@@ -251,8 +278,8 @@ class Window:
                 rows=count,
                 pitch=measures.pitch,
                 bottom=zero + rest,
-                is_first=not any(life.is_reset for life in shown[:place]),
-                is_last=place == len(rows) - 1,
+                is_first=not has_reset_above,
+                is_last=is_last,
             )
             top = zero + rest
 
@@ -288,15 +315,12 @@ class Window:
         if marked not in self._bands:
             unmarked = [each for each in self._incidents if each.step not in marked]
             of_members = [each for each in unmarked if not is_of_client(each)]
-            self._bands[marked] = (
-                *leader_band(
-                    self._leaders, self.axis, height=BAND, incidents=of_members, has_terms=False
-                ),
-                *self._strip.shapes,
-                *draw_client_faults(
-                    list(filter(is_of_client, unmarked)), self.axis, self.axis.bottom - ROW
-                ),
+            client_faults = list(filter(is_of_client, unmarked))
+            band = leader_band(
+                self._leaders, self.axis, height=BAND, incidents=of_members, has_terms=False
             )
+            client_row = draw_client_faults(client_faults, self.axis, self.axis.bottom - ROW)
+            self._bands[marked] = (*band, *self._strip.shapes, *client_row)
         return self._bands[marked]
 
     def _draw_names(self) -> Iterator[Shape]:
@@ -308,7 +332,7 @@ class Window:
         if self.lives:
             return
         top = self.measures.top + self.measures.head
-        zero = axis.bottom - 60
+        zero = axis.bottom - EMPTY_PLOT_RISE
         yield Line("empty/scale", axis.left, top, axis.left, zero, stroke="grey", width=1)
         yield Line("empty/zero", axis.left, zero, axis.right, zero, stroke="grey", layer=NOTES)
         yield muted_right("empty/ttl", axis.left - 8, top + 8, "TTL")
@@ -327,10 +351,10 @@ class Window:
         yield Line(own, left, slot.peak, left, slot.zero, stroke="grey", width=1)
         ttl_s = lane.life.ttl_s
         y = lane.y(ttl_s * SECOND_US)
-        yield Line(f"{own}/tick", left - 3, y, left, y, stroke="grey", width=1)
-        # The label of a short TTL moves up, so that it stays clear of "0 s".
-        yield muted_right(f"{own}/ttl", left - LABEL_GAP, min(y, slot.zero - 18), _seconds(ttl_s))
-        yield muted_right(f"{own}/0", left - LABEL_GAP, slot.zero - 3, "0 s")
+        yield Line(f"{own}/tick", left - TICK_LENGTH, y, left, y, stroke="grey", width=1)
+        label_y = min(y, slot.zero - MIN_TTL_LABEL_RISE)
+        yield muted_right(f"{own}/ttl", left - LABEL_GAP, label_y, _seconds(ttl_s))
+        yield muted_right(f"{own}/0", left - LABEL_GAP, slot.zero - ZERO_LABEL_RISE, "0 s")
 
     def _draw_key_names(self, lane: Lane) -> Iterator[Shape]:
         if self.form.is_brief:
@@ -340,11 +364,11 @@ class Window:
         for row, key in enumerate(lane.named_keys()):
             y = lane.slot.row_y(row)
             shown = since(lane.life.keys[key][0].start_us)
-            name = self._first.key_labels[key]
-            tip = self._first.key_labels.tooltip(key)
+            name = self._first_moment.key_labels[key]
+            tip = self._first_moment.key_labels.tooltip(key)
             yield body_right(f"{own}/{row}/name", right, y, name, opacity=shown, label=tip)
             is_below_ttl = self.form.name == "phone" or y > lane.slot.peak + TTL_Y + LETTER
-            if not row and is_below_ttl and text_width(name) < right - 40:
+            if not row and is_below_ttl and text_width(name) < right - KEYS_HEADING_WIDTH:
                 word = Words("keys", "键")
                 yield muted_text(f"{own}s", 0, y, word, opacity=shown)
 
@@ -367,40 +391,33 @@ class Window:
         asked_us = m.time_us if m.kind == "line" and m.lease == life.lease else None
         key = (
             held,
-            end and end.step,
+            end.step if end else None,
             client == "stopped",
             is_repeated,
             asked_us,
             _count_attached(life, m.time_us, 0),
         )
         if key not in self._heads:
-            self._heads[key] = (
-                self._draw_lease_name(lane, held, is_alive=end is None),
-                *self._draw_client(lane, held, client, is_repeated=is_repeated),
-                *self._draw_remaining_ttl(lane, held, end, asked_us),
-                *self._draw_key_count(lane, m.time_us),
-            )
+            name = self._draw_lease_name(lane, held, is_alive=end is None)
+            client_shapes = self._draw_client(lane, held, client, is_repeated=is_repeated)
+            ttl = self._draw_remaining_ttl(lane, held, end, asked_us)
+            self._heads[key] = (name, *client_shapes, *ttl, *self._draw_key_count(lane, m.time_us))
         return self._heads[key]
 
     def _draw_lease_name(self, lane: Lane, held: Held, *, is_alive: bool) -> Group:
         is_phone = self.form.name == "phone"
         own = f"lease/{held.lease}"
         room = self.axis.left - 8 - text_width(_seconds(lane.life.ttl_s))
-        number = self._first.label(held.lease)
+        number = self._first_moment.label(held.lease)
         name = Words(f"Lease {number}", f"租约 {number}")
         has_room = is_phone or widest(name, LARGE_LETTER, weight=600) <= room
         size = LARGE_LETTER if has_room else LETTER
         parts = (bold_text(f"{own}/name", 0, 0, name, size=size),)
-        return Group(
-            own,
-            0,
-            lane.slot.top - PHONE_HEAD_RISE if is_phone else lane.slot.peak + NAME_Y,
-            parts,
-            layer=NOTES,
-            label=Words(f"lease {held.lease}", f"租约 {held.lease}"),
-            details=_details(held) if is_alive else (),
-            menu="lease" if self.is_live and is_alive else None,
-        )
+        y = lane.slot.top - PHONE_HEAD_RISE if is_phone else lane.slot.peak + NAME_Y
+        label = Words(f"lease {held.lease}", f"租约 {held.lease}")
+        details = _details(held) if is_alive else ()
+        menu = "lease" if self.is_live and is_alive else None
+        return Group(own, 0, y, parts, layer=NOTES, label=label, details=details, menu=menu)
 
     def _draw_client(
         self, lane: Lane, held: Held, status: str, *, is_repeated: bool
@@ -455,8 +472,8 @@ class Window:
             anchor = "end"
         elif is_tall:
             name = Words("remaining TTL", "剩余 TTL")
-            yield muted_text(f"{own}/what", 0, y + 4, name)
-            y += 22
+            yield muted_text(f"{own}/what", 0, y + TTL_HEADING_DROP, name)
+            y += TTL_VALUE_DROP
         size = LARGE_LETTER if is_tall and held.ttl_s < 10**6 else LETTER
         style = {"size": size, "weight": 600, "anchor": anchor, "fill": role, "halo": self._halo()}
         yield Label(f"{own}/rest", x, y, text, layer=NOTES, **style)  # type: ignore[arg-type]  # fields of a label
@@ -469,7 +486,7 @@ class Window:
         text = key_count(count)
         if self.form.is_brief:
             count = _count_attached(lane.life, now_us, 0)
-            y = max(slot.row_y((slot.rows - 1) / 2), slot.zero + 12)
+            y = max(slot.row_y((slot.rows - 1) / 2), slot.zero + KEY_COUNT_DROP)
             text = key_count(count)
         elif slot.rows > 1:
             text = Words(f"+{count} more", f"另有 {count} 个")
@@ -481,30 +498,26 @@ class Window:
             more = "" if self.form.name == "phone" else " more"
             text = Words(f"+{count}{more} {inflected(count, 'lease')}", f"+{count} 个租约")
             x = 0.0
-            y = self.axis.bottom + 15
+            y = self.axis.bottom + HIDDEN_COUNT_DROP
             if self.form.name == "phone":
                 x = self.axis.right - widest(text, weight=600)
-                y = BAND + 14
+                y = PHONE_HIDDEN_COUNT_Y
             yield bold_text("leases/more", x, y, text, halo=self._halo(), layer=NOTES)
 
     def _draw_members(self, m: Moment) -> Iterator[Shape]:
         """Draw the members as buttons. Of many, the leader and the stopped ones come first."""
         nodes = m.frame["nodes"]
         first = sorted(nodes, key=lambda name: name != m.leader and nodes[name]["status"] == "up")
+        visible = [name for name in nodes if name in first[:CHIPS]]
         x = 0.0
-        for name in (name for name in nodes if name in first[:CHIPS]):
+        for name in visible:
             is_stopped = nodes[name]["status"] == "stopped"
             label = Words(f"member {name}", f"成员 {name}")
             if is_stopped:
                 label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
             menu = "stopped-member" if is_stopped else "member"
             yield _draw_chip(
-                f"member/{name}",
-                (x, BAND + 12),
-                name,
-                label=label,
-                menu=menu,
-                is_stopped=is_stopped,
+                f"member/{name}", (x, CHIPS_Y), name, label=label, menu=menu, is_stopped=is_stopped
             )
             x += widest(name) + (CHIP_PADDING + CHIP_GAP)
 
@@ -514,7 +527,7 @@ def _draw_lane_names(lane: Lane, m: Moment, end_us: int) -> Iterator[Label]:
     own = f"lease/{lane.life.lease}"
     number = m.label(lane.life.lease)
     name = Words(f"Lease {number}", f"租约 {number}")
-    yield body_right(own, -LABEL_GAP, lane.slot.peak - 16, name, weight=700)
+    yield body_right(own, -LABEL_GAP, lane.slot.peak - CHART_NAME_RISE, name, weight=700)
     height = lane.slot.zero - lane.y(lane.life.ttl_s * SECOND_US)
     if height > 3 * LETTER:
         yield muted_right(
@@ -533,6 +546,7 @@ def _share_rows(wanted: Sequence[int], total: int) -> list[int]:
     >>> _share_rows([30, 1, 4], 6)
     [3, 1, 2]
     """
+    # Deal the rows out in rounds, one to each lane that still wants one.
     turns = (place for row in range(total) for place, count in enumerate(wanted) if count > row)
     given = list(islice(turns, total))
     return [given.count(place) for place in range(len(wanted))]
@@ -550,7 +564,9 @@ def _count_folded(lane: Lane, now_us: int) -> int:
 
 def _draw_ring(m: Moment, place: tuple[float, float]) -> Circle:
     """Draw the ring around the mark that appears in this step."""
-    return Circle(f"now/{m.step}/{m.kind}", *place, 10, stroke="orange", width=2.5, layer=NOTES)
+    return Circle(
+        f"now/{m.step}/{m.kind}", *place, RING_RADIUS, stroke="orange", width=2.5, layer=NOTES
+    )
 
 
 def _draw_chip(
@@ -586,5 +602,5 @@ def _seconds(ttl_s: int) -> str:
     ('600 s', '24 h', '285 y')
     """
     units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))
-    size, unit = next(each for each in units if ttl_s < 1_000 * each[0])
+    size, unit = next((size, unit) for size, unit in units if ttl_s < 1_000 * size)
     return f"{round(ttl_s / size)} {unit}"

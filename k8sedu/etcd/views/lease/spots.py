@@ -1,4 +1,4 @@
-"""The places at which the label of a mark on a lease's lane may stand."""
+"""Where the label of a mark on a lease's lane can go."""
 
 from __future__ import annotations
 
@@ -36,10 +36,18 @@ AROUND = (
     Spot(10, 54),
 )
 """The places of a label, relative to any other mark."""
+BEFORE_EXPIRY = (
+    *(Spot(-4, -rise, "end") for rise in range(14, 141, 7)),
+    *(Spot(-distance, -9, "end") for distance in range(16, 81, 8)),
+)
+"""The preferred places for an expiry's label: to the left, because the playhead stops just after
+the dot. A steep countdown leaves room only high above the dot, or under its own line."""
+STACKED_ABOVE = tuple(Spot(4, -rise) for rise in range(14, 99, 14))
+"""The preferred places for the labels of requests, which crowd around an expiry."""
 
 
 def spans_any(text: str | Words, spot: Spot, xs: Sequence[float]) -> bool:
-    """Return whether a label would stand above or below one of these places."""
+    """Return whether a label would cover one of these x coordinates."""
     width = widest(text)
     left = spot.x - width * BEFORE[spot.anchor]
     return any(left < x < left + width for x in xs)

@@ -26,30 +26,31 @@ def sentence(steps: Sequence[Step]) -> Words | None:
         first = applied[0].detail["index"]
         last = applied[-1].detail["index"]
         revision = applied[-1].detail["revision"]
+        actor = applied[0].actor
         return Words(
-            f"**{applied[0].actor} applies entries {first} to {last}**: revision {revision}.",
-            f"**{applied[0].actor} 应用第 {first} 到 {last} 条日志**：修订版本 {revision}。",
+            f"**{actor} applies entries {first} to {last}**: revision {revision}.",
+            f"**{actor} 应用第 {first} 到 {last} 条日志**：修订版本 {revision}。",
         )
     step = captioned[-1]
     return SENTENCES[step.kind](step.actor, step.detail)
 
 
 def _applied(command: str) -> Say:
-    """Return the caption of an applied entry: the command and the revision."""
+    """Return a function that captions an applied entry with its command and the revision."""
 
     def say(actor: str, d: Frozen) -> Words:
-        line = command.format(
-            **{"key": "", "value": "", "lease": 0, "ttl_s": 0, "at": 0, "remaining_s": 0, **d}
-        ).strip()
+        defaults = {"key": "", "value": "", "lease": 0, "ttl_s": 0, "at": 0, "remaining_s": 0}
+        line = command.format(**{**defaults, **d}).strip()
         if "error" in d:
             return Words(
                 f"**{actor} rejects {line}**: {d['error']}.",
                 f"**{actor} 拒绝 {line}**：{d['error']}。",
             )
-        stays = ("is now", "变为") if d["changed"] else ("stays", "仍是")
+        verb_en, verb_zh = ("is now", "变为") if d["changed"] else ("stays", "仍是")
+        revision = d["revision"]
         return Words(
-            f"**{actor} applies {line}**; its revision {stays[0]} {d['revision']}.",
-            f"**{actor} 应用 {line}**；它的修订版本 {stays[1]} {d['revision']}。",
+            f"**{actor} applies {line}**; its revision {verb_en} {revision}.",
+            f"**{actor} 应用 {line}**；它的修订版本 {verb_zh} {revision}。",
         )
 
     return say
@@ -62,13 +63,14 @@ def _txn(actor: str, d: Frozen) -> Words:
             f"**{actor} 拒绝该事务**：{d['error']}。",
         )
     rows = d["account"]["txn"]["compare"]
-    asked = compare_text(rows[0]) + (" …" if len(rows) > 1 else "") if rows else "nothing"
+    asked = compare_text(rows[0]) if rows else "nothing"
+    if len(rows) > 1:
+        asked += " …"
     branch = "then" if d["succeeded"] else "else"
-    return Words(
-        f"**{actor} applies a transaction**: if {asked}, so {branch} runs; revision"
-        f" {d['revision']}.",
-        f"**{actor} 应用一个事务**：if {asked}，执行 {branch}；修订版本 {d['revision']}。",
-    )
+    revision = d["revision"]
+    en = f"**{actor} applies a transaction**: if {asked}, so {branch} runs; revision {revision}."
+    zh = f"**{actor} 应用一个事务**：if {asked}，执行 {branch}；修订版本 {revision}。"
+    return Words(en, zh)
 
 
 def _empty(actor: str, d: Frozen) -> Words:
@@ -79,15 +81,16 @@ def _empty(actor: str, d: Frozen) -> Words:
 
 
 def _keep_alive(actor: str, d: Frozen) -> Words:
-    if not d["ttl_s"]:
+    ttl_s = d["ttl_s"]
+    lease = d["lease"]
+    if not ttl_s:
         return Words(
-            f"**Lease {d['lease']} no longer exists** on {actor}.",
-            f"**{actor} 上已没有租约 {d['lease']}**。",
+            f"**Lease {lease} no longer exists** on {actor}.",
+            f"**{actor} 上已没有租约 {lease}**。",
         )
     return Words(
-        f"**{actor} renews lease {d['lease']}** for {d['ttl_s']} s; this writes nothing to the"
-        " log.",
-        f"**{actor} 把租约 {d['lease']} 重新计时** {d['ttl_s']} 秒；不写日志。",
+        f"**{actor} renews lease {lease}** for {ttl_s} s; this writes nothing to the log.",
+        f"**{actor} 把租约 {lease} 重新计时** {ttl_s} 秒；不写日志。",
     )
 
 
@@ -103,27 +106,29 @@ def _event(actor: str, d: Frozen) -> Words:
     last = d["last"]
     first = d["first"]
     which = f"revision {first}" if first == last else f"revisions {first} to {last}"
+    member = d["member"]
     return Words(
-        f"**{actor} receives {which}** from {d['member']}.",
-        f"**{actor} 从 {d['member']} 收到**修订版本 {first} 到 {last} 的变化。",
+        f"**{actor} receives {which}** from {member}.",
+        f"**{actor} 从 {member} 收到**修订版本 {first} 到 {last} 的变化。",
     )
 
 
 def _revoked(actor: str, d: Frozen) -> Words:
+    lease = d["lease"]
     if "error" in d:
         return Words(
-            f"**{actor} cannot revoke lease {d['lease']}**: {d['error']}.",
-            f"**{actor} 无法结束租约 {d['lease']}**：{d['error']}。",
+            f"**{actor} cannot revoke lease {lease}**: {d['error']}.",
+            f"**{actor} 无法结束租约 {lease}**：{d['error']}。",
         )
     if not d["changed"]:
         return Words(
-            f"**{actor} revokes lease {d['lease']}**; it had no keys.",
-            f"**{actor} 结束租约 {d['lease']}**；它没有键。",
+            f"**{actor} revokes lease {lease}**; it had no keys.",
+            f"**{actor} 结束租约 {lease}**；它没有键。",
         )
+    revision = d["revision"]
     return Words(
-        f"**{actor} revokes lease {d['lease']}**: all its keys are deleted as revision"
-        f" {d['revision']}.",
-        f"**{actor} 结束租约 {d['lease']}**：其上的键在修订版本 {d['revision']} 中一起删除。",
+        f"**{actor} revokes lease {lease}**: all its keys are deleted as revision {revision}.",
+        f"**{actor} 结束租约 {lease}**：其上的键在修订版本 {revision} 中一起删除。",
     )
 
 

@@ -71,15 +71,14 @@ def _details(server: NodeFrame) -> Detail:
     count = len(node["leases"])
     if not count:
         return "revision", str(node["revision"])
-    counts = (
-        ("counting down here", "在此倒计时")
-        if node["is_primary"]
-        else ("not counting down here", "不在此倒计时")
-    )
-    some = plural(count, "lease")
+    if node["is_primary"]:
+        countdown = Words("counting down here", "在此倒计时")
+    else:
+        countdown = Words("not counting down here", "不在此倒计时")
+    leases = plural(count, "lease")
     return "revision", Words(
-        f"{node['revision']}; {some}, {counts[0]}",
-        f"{node['revision']}；{count} 个租约，{counts[1]}",
+        f"{node['revision']}; {leases}, {countdown.en}",
+        f"{node['revision']}；{count} 个租约，{countdown.zh}",
     )
 
 

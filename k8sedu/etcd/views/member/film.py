@@ -118,39 +118,38 @@ def _frames(
         node = frame["nodes"][member]
         is_of_client = step.kind in ("client_request", "client_reply")
         client = step.actor if is_of_client else str(step.detail.get("client", ""))
+        if not any("client" in hop for hop in way.hops):
+            client = ""
+        subtitle = say(
+            "term {term} · revision {revision}",
+            "任期 {term} · 修订版本 {revision}",
+            term=node["term"],
+            revision=node["revision"],
+        )
         scene = member_scene(
-            frame,
-            member,
-            way.hops,
-            client=client if any("client" in hop for hop in way.hops) else "",
-            caption=way.said,
-            subtitle=say(
-                "term {term} · revision {revision}",
-                "任期 {term} · 修订版本 {revision}",
-                term=node["term"],
-                revision=node["revision"],
-            ),
+            frame, member, way.hops, client=client, caption=way.said, subtitle=subtitle
         )
-        yield Frame(
-            step.time_us, step.kind, step.actor, scene, is_key=(step.time_us, step.kind) in keys
-        )
+        is_key = (step.time_us, step.kind) in keys
+        yield Frame(step.time_us, step.kind, step.actor, scene, is_key=is_key)
 
 
 def _bands(shown: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Band, ...]:
     """Return the bands of the member's status and role."""
-    bands: list[tuple[int, int, str]] = []
+    starts_us: list[int] = []
+    states: list[tuple[int, str]] = []
     for step, _ in shown:
         node = cluster_frame_of(step)["nodes"][member]
-        standing = (node["term"], node["role"] if node["status"] == "up" else "stopped")
-        if not bands or bands[-1][1:] != standing:
-            bands.append((step.time_us, *standing))
-    ends = [*(start for start, *_ in bands[1:]), end_us]
-    return tuple(
-        Band(
-            start, max(end, start), _standing(term, role), _role(term, role), faint=role != "leader"
-        )
-        for (start, term, role), end in zip(bands, ends, strict=True)
-    )
+        state = (node["term"], node["role"] if node["status"] == "up" else "stopped")
+        if not states or states[-1] != state:
+            starts_us.append(step.time_us)
+            states.append(state)
+    ends_us = [*starts_us[1:], end_us]
+    bands = []
+    for start, end, (term, role) in zip(starts_us, ends_us, states, strict=True):
+        label = _standing(term, role)
+        color = _role(term, role)
+        bands.append(Band(start, max(end, start), label, color, faint=role != "leader"))
+    return tuple(bands)
 
 
 def _role(term: int, role: str) -> str:
@@ -174,20 +173,18 @@ def _marks(shown: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
 
 
 def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
-    wanted = (
-        (
-            Words("next request", "下个请求"),
-            Words("request", "请求"),
-            frozenset({"receive_client_request"}),
-        ),
-        (Words("next applied entry", "下个应用的条目"), Words("applied", "应用"), APPLIED),
-        (Words("next fault", "下个故障"), Words("fault", "故障"), frozenset({"crash", "restart"})),
+    def make_jump(label: Words, short_label: Words, *kinds: str) -> Jump:
+        steps = tuple(number for number, frame in enumerate(frames) if frame.kind in kinds)
+        return Jump(label, steps, short_label)
+
+    request = make_jump(
+        Words("next request", "下个请求"), Words("request", "请求"), "receive_client_request"
     )
-    jumps = (
-        (label, short, tuple(n for n, frame in enumerate(frames) if frame.kind in kinds))
-        for label, short, kinds in wanted
+    entry = make_jump(
+        Words("next applied entry", "下个应用的条目"), Words("applied", "应用"), *APPLIED
     )
-    return tuple(Jump(label, steps, short) for label, short, steps in jumps if steps)
+    fault = make_jump(Words("next fault", "下个故障"), Words("fault", "故障"), "crash", "restart")
+    return tuple(jump for jump in (request, entry, fault) if jump.steps)
 
 
 LEGEND = (

@@ -36,6 +36,9 @@ PLACES = {
 }
 """The parts of a member and its surroundings, with their places."""
 FLOOR_Y = 290.0
+"""The line between memory and disk."""
+FLOOR_LEFT = 510
+FLOOR_RIGHT = 1250
 FAULTS = ("crash", "restart")
 ROLES: dict[str, Role] = {
     **dict.fromkeys(FAULTS, "line"),
@@ -51,7 +54,8 @@ def member_lecture(shown: Sequence[tuple[Step, Way]], title: str | Words) -> Doc
     for point in choose_steps(list(_find_points(shown))):
         step, way = shown[point.place]
         faults = [each.kind for each, _ in shown[: point.place + 1] if each.kind in FAULTS]
-        scene = picture(tuple(_picture(way, is_up=faults[-1:] != ["crash"])), point.full_caption)
+        is_up = not faults or faults[-1] != "crash"
+        scene = picture(tuple(_picture(way, is_up=is_up)), point.full_caption)
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
@@ -69,17 +73,16 @@ def _find_points(shown: Sequence[tuple[Step, Way]]) -> Iterator[Point]:
 
 def _picture(way: Way, *, is_up: bool) -> Iterator[Shape]:
     """Draw the parts, and the path of this step. A crash empties the memory."""
-    yield Line("floor", 510, FLOOR_Y, 1250, FLOOR_Y, stroke="muted", width=2)
-    for number, (text, y) in enumerate(
-        ((Words("memory", "内存"), FLOOR_Y - 24), (Words("disk", "磁盘"), FLOOR_Y + 26))
-    ):
-        yield muted_right(f"floor/{number}", 1250, y, text, size=SMALLEST)
+    yield Line("floor", FLOOR_LEFT, FLOOR_Y, FLOOR_RIGHT, FLOOR_Y, stroke="muted", width=2)
+    yield muted_right("floor/0", FLOOR_RIGHT, FLOOR_Y - 24, Words("memory", "内存"), size=SMALLEST)
+    yield muted_right("floor/1", FLOOR_RIGHT, FLOOR_Y + 26, Words("disk", "磁盘"), size=SMALLEST)
     hops = [tuple(hop.split(">")) for hop in way.hops]
     lit = {name for hop in hops for name in hop}
     for start, end in hops:
         if start in PLACES and end in PLACES:
-            ends = (*PLACES[start][:2], *PLACES[end][:2])
-            yield Line(f"way/{start}/{end}", *ends, stroke="orange", width=8)
+            x1, y1, _ = PLACES[start]
+            x2, y2, _ = PLACES[end]
+            yield Line(f"way/{start}/{end}", x1, y1, x2, y2, stroke="orange", width=8)
     for name, (x, y, text) in PLACES.items():
         if is_up or y > FLOOR_Y or name == "client":
             yield part(name, (x, y), text, w=260 if name == "peers" else 200, is_lit=name in lit)

@@ -29,10 +29,11 @@ def _asks(actor: str, d: Frozen) -> Words:
         return Words(f"**{line}** reaches no member: {why}.", f"**{line}** 无人受理：{why}。")
     if "to" not in d or "attempt" not in d:
         return Words(f"**{actor} receives a request:** {line}.", f"**{actor} 收到请求：** {line}。")
-    again = (" again", "再次") if d["attempt"] > 1 else ("", "")
+    again_en, again_zh = (" again", "再次") if d["attempt"] > 1 else ("", "")
+    member = d["to"]
     return Words(
-        f"**{actor} sends a request to {d['to']}{again[0]}:** {line}.",
-        f"**{actor} {again[1]}请求 {d['to']}：** {line}。",
+        f"**{actor} sends a request to {member}{again_en}:** {line}.",
+        f"**{actor} {again_zh}请求 {member}：** {line}。",
     )
 
 
@@ -55,16 +56,18 @@ def _takes(actor: str, d: Frozen) -> Words:
             f"**{actor} 不知道谁是领导者**，{client} 的请求先等待：{line}。",
         )
     if "to" in d:
+        leader = d["to"]
         return Words(
-            f"**{actor} is not the leader**, so it forwards {client}'s request to {d['to']}:"
+            f"**{actor} is not the leader**, so it forwards {client}'s request to {leader}:"
             f" {line}.",
-            f"**{actor} 不是领导者**，把 {client} 的请求转给 {d['to']}：{line}。",
+            f"**{actor} 不是领导者**，把 {client} 的请求转给 {leader}：{line}。",
         )
     if "index" in d:
+        index = d["index"]
         return Words(
-            f"**{actor} is leader:** it appends {client}'s request as entry {d['index']} and"
+            f"**{actor} is leader:** it appends {client}'s request as entry {index} and"
             f" replicates it: {line}.",
-            f"**{actor} 是领导者：** 把 {client} 的请求追加为第 {d['index']} 条日志，"
+            f"**{actor} 是领导者：** 把 {client} 的请求追加为第 {index} 条日志，"
             f"并发给所有成员：{line}。",
         )
     return _reads(actor, client, line)
@@ -93,38 +96,42 @@ def _reads(actor: str, client: str, line: str) -> Words:
 
 
 def _proposed(actor: str, d: Frozen) -> Words:
+    sender = d["sender"]
     if d.get("accepted") is False:
         return Words(
-            f"**{actor} drops a write** that {d['sender']} forwarded, because it cannot append"
+            f"**{actor} drops a write** that {sender} forwarded, because it cannot append"
             " entries now.",
-            f"**{actor} 丢弃 {d['sender']} 转来的写入**：它现在不能追加日志。",
+            f"**{actor} 丢弃 {sender} 转来的写入**：它现在不能追加日志。",
         )
     if d.get("waits"):
         return Words(
-            f"**{actor} has no leader**, so the write that {d['sender']} forwarded waits.",
-            f"**{actor} 不知道谁是领导者**，{d['sender']} 转来的写入先等待。",
+            f"**{actor} has no leader**, so the write that {sender} forwarded waits.",
+            f"**{actor} 不知道谁是领导者**，{sender} 转来的写入先等待。",
         )
     if "to" in d:
         return Words(
-            f"**{actor} is no longer leader**, so it passes {d['sender']}'s write on to {d['to']}.",
-            f"**{actor} 已不是领导者**，把 {d['sender']} 转来的写入再转给 {d['to']}。",
+            f"**{actor} is no longer leader**, so it passes {sender}'s write on to {d['to']}.",
+            f"**{actor} 已不是领导者**，把 {sender} 转来的写入再转给 {d['to']}。",
         )
+    index = d["index"]
     return Words(
-        f"**{actor} is leader:** the write that {d['sender']} forwarded becomes entry"
-        f" {d['index']}.",
-        f"**{actor} 是领导者：** {d['sender']} 转来的写入成为第 {d['index']} 条日志。",
+        f"**{actor} is leader:** the write that {sender} forwarded becomes entry {index}.",
+        f"**{actor} 是领导者：** {sender} 转来的写入成为第 {index} 条日志。",
     )
 
 
 def _describe_lease_retry(actor: str, d: Frozen) -> Words:
+    client = d["client"]
+    command = _line(d)
     if "to" in d:
+        leader = d["to"]
         return Words(
-            f"**{actor} forwards {d['client']}'s waiting request** to {d['to']}: {_line(d)}.",
-            f"**{actor} 把 {d['client']} 等待中的请求转给 {d['to']}：** {_line(d)}。",
+            f"**{actor} forwards {client}'s waiting request** to {leader}: {command}.",
+            f"**{actor} 把 {client} 等待中的请求转给 {leader}：** {command}。",
         )
     return Words(
-        f"**{actor} is now leader**, and answers {d['client']}'s waiting request: {_line(d)}.",
-        f"**{actor} 已成为领导者**，回复 {d['client']} 等待中的请求：{_line(d)}。",
+        f"**{actor} is now leader**, and answers {client}'s waiting request: {command}.",
+        f"**{actor} 已成为领导者**，回复 {client} 等待中的请求：{command}。",
     )
 
 

@@ -31,10 +31,21 @@ WIDTH = 590.0
 HEIGHT = 412.0
 CARD_HEIGHT = 226.0
 LETTERS = 13.0
+"""The font size."""
 DISK_Y = 316.0
 """The line between memory and disk."""
 CELLS = 6
+"""How many entries of Raft's log are drawn."""
 CELL = 34.0
+"""The width of an entry."""
+CLIENT_X = 36
+PEERS_X = 550
+PEERS_CENTER_Y = 121
+PEER_PITCH = 48
+PEER_RADIUS = 19
+MAX_SHORT_ARROW = 60
+NUMBER_OFFSET = 16
+"""The distance between a short arrow and its number."""
 
 
 class Box(NamedTuple):
@@ -116,25 +127,22 @@ def member_scene(
     """
     frame = cast("ClusterFrame", frame)
     node = frame["nodes"][name]
-    shapes = (
-        *_ground(),
-        *_around(frame, name, client, hops),
-        *(shape for part in BOXES for shape in _box(part, node, hops)),
-        *_log(node),
-        *_hops(hops),
+    shapes = [*_ground(), *_draw_client(client, hops), *_draw_peers(frame, name)]
+    for part in BOXES:
+        shapes += _box(part, node, hops)
+    shapes += _log(node)
+    shapes += _hops(hops)
+    card = numbered_steps(
+        "write",
+        Words("The path of a write", "一次写入的路径"),
+        STAGES,
+        current=frozenset(hops.values()),
+        row_height=25,
+        size=LETTERS,
     )
     return Scene(
-        shapes=shapes,
-        card=tuple(
-            numbered_steps(
-                "write",
-                Words("The path of a write", "一次写入的路径"),
-                STAGES,
-                current=frozenset(hops.values()),
-                row_height=25,
-                size=LETTERS,
-            )
-        ),
+        shapes=tuple(shapes),
+        card=tuple(card),
         card_height=CARD_HEIGHT,
         caption=caption,
         subtitle=subtitle,
@@ -155,41 +163,34 @@ def _ground() -> Iterator[Shape]:
     yield muted_text("disk/below", 0, DISK_Y + 13, Words("disk", "磁盘"), size=LETTERS)
 
 
-def _around(frame: ClusterFrame, name: str, client: str, hops: Hops) -> Iterator[Shape]:
-    """Draw the clients on the left, and the other members on the right."""
+def _draw_client(client: str, hops: Hops) -> Iterator[Shape]:
     is_active = any("client" in hop for hop in hops)
-    yield Icon("client", 36, 18, "person", size=24, fill="ink" if is_active else "muted")
-    yield Label(
-        "client/name",
-        36,
-        42,
-        client or Words("clients", "客户端"),
-        size=LETTERS,
-        fill="ink" if is_active else "muted",
-    )
-    others = [other for other in frame["nodes"] if other != name]
-    for place, other in enumerate(others):
-        node = frame["nodes"][other]
-        y = 121 + 48 * (place - (len(others) - 1) / 2)
+    fill = "ink" if is_active else "muted"
+    name = client or Words("clients", "客户端")
+    yield Icon("client", CLIENT_X, 18, "person", size=24, fill=fill)
+    yield Label("client/name", CLIENT_X, 42, name, size=LETTERS, fill=fill)
+
+
+def _draw_peers(frame: ClusterFrame, name: str) -> Iterator[Shape]:
+    """Draw the other members in a column on the right."""
+    peers = [peer for peer in frame["nodes"] if peer != name]
+    for row, peer in enumerate(peers):
+        node = frame["nodes"][peer]
+        y = PEERS_CENTER_Y + PEER_PITCH * (row - (len(peers) - 1) / 2)
         is_up = node["status"] == "up"
-        leads = node["role"] == "leader" and node["status"] == "up"
-        fill, ink = (
-            (term_role(node["term"]), f"on:{term_role(node['term'])}")
-            if leads
-            else ("paper", "ink" if is_up else "muted")
-        )
+        if is_up and node["role"] == "leader":
+            fill = term_role(node["term"])
+            ink = f"on:{fill}"
+        else:
+            fill = "paper"
+            ink = "ink" if is_up else "muted"
+        stroke = "muted" if is_up else "grey"
         yield Circle(
-            f"peer/{other}",
-            550,
-            y,
-            19,
-            fill=fill,
-            stroke="muted" if is_up else "grey",
-            dashed=not is_up,
+            f"peer/{peer}", PEERS_X, y, PEER_RADIUS, fill=fill, stroke=stroke, dashed=not is_up
         )
-        yield Label(f"peer/{other}/name", 550, y, other, weight=600, fill=ink)
+        yield Label(f"peer/{peer}/name", PEERS_X, y, peer, weight=600, fill=ink)
         if not is_up:
-            yield Icon(f"peer/{other}/stopped", 568, y - 14, "cross", size=14, fill="bad")
+            yield Icon(f"peer/{peer}/stopped", PEERS_X + 18, y - 14, "cross", size=14, fill="bad")
 
 
 def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
@@ -198,6 +199,8 @@ def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
     is_gone = node["status"] != "up" and not box.is_disk
     is_active = any(part in hop.split(">") for hop in hops)
     stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
+    contents = _spoken(part, node)
+    label = Words(f"{box.name.en}: {contents.en}", f"{box.name.zh}：{contents.zh}")
     rect = Rect(
         own,
         box.x,
@@ -209,13 +212,12 @@ def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
         stroke="line" if is_gone else stroke,
         width=width,
         dashed=is_gone,
-        label=Words(
-            f"{box.name.en}: {_spoken(part, node).en}", f"{box.name.zh}：{_spoken(part, node).zh}"
-        ),
+        label=label,
         details=tuple(_details(part, node)),
     )
     name = TextRow("name", box.name, 17, left=10, weight=600, fill="muted" if is_gone else "ink")
-    yield from named_box(rect, name, *(() if is_gone else _rows(part, node)), size=LETTERS)
+    rows = () if is_gone else _rows(part, node)
+    yield from named_box(rect, name, *rows, size=LETTERS)
     if box.is_disk:
         yield Icon(f"{own}/disk", box.x + box.w - 16, box.y + 17, "disk", size=15, fill="muted")
     if part == "raft" and not is_gone and node["role"] == "leader":
@@ -235,41 +237,37 @@ def _rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
 
 def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
     """Return the text in a part: at most two short lines."""
-    leases = len(node["leases"])
-    watchers = len(node["watchers"])
-    index = node["snapshot_index"]
-    applied = node["consistent_index"]
-    records = node["wal"]["records"]
-    entries = node["wal"]["entries"]
-    lines: dict[str, tuple[str | Words, ...]] = {
-        "api": (),
-        "raft": (),
-        "store": (
+    if part == "store":
+        applied = node["consistent_index"]
+        return (
             say("revision {n}", "修订版本 {n}", n=node["revision"]),
             Words(f"applied entry {applied}", f"已应用条目 {applied}"),
-        ),
-        "hub": (str(watchers),),
-        "lessor": (
+        )
+    if part == "hub":
+        return (str(len(node["watchers"])),)
+    if part == "lessor":
+        leases = len(node["leases"])
+        return (
             Words(plural(leases, "lease"), f"{leases} 个租约"),
             Words("counts", "倒计时中") if node["is_primary"] else Words("idle", "不倒计时"),
-        ),
-        "wal": (
+        )
+    if part == "wal":
+        records = node["wal"]["records"]
+        entries = node["wal"]["entries"]
+        return (
             Words(plural(records, "record"), f"{records} 条记录"),
             Words(plural(entries, "entry", "entries"), f"{entries} 个条目"),
-        ),
-        "db": (Words(f"up to entry {node['database_index']}", f"到条目 {node['database_index']}"),),
-        "snap": (
-            (
-                Words(f"up to entry {index}", f"到条目 {index}")
-                if index
-                else Words("none yet", "还没有")
-            ),
-        ),
-    }
-    return lines[part]
+        )
+    if part == "snap" and not node["snapshot_index"]:
+        return (Words("none yet", "还没有"),)
+    if part in ("db", "snap"):
+        index = node["database_index"] if part == "db" else node["snapshot_index"]
+        return (Words(f"up to entry {index}", f"到条目 {index}"),)
+    return ()
 
 
 def _spoken(part: str, node: MemberFrame) -> Words:
+    """Return the contents of a part for a screen reader."""
     parts = [both(line) for line in _lines(part, node)]
     if part == "raft":
         parts = [
@@ -296,22 +294,15 @@ def _details(part: str, node: MemberFrame) -> Iterator[Detail]:
         yield "hash", "–" if node["hash"] is None else f"{node['hash']:08x}"
     elif part == "hub":
         for client, number, key, _, revision, group in node["watchers"][:3]:
-            yield (
-                f"{client}/{number}",
-                Words(
-                    f"{fit(key, 60, LETTERS) or 'all'}, {group}, next {revision}",
-                    f"{fit(key, 60, LETTERS) or '全部'}，{group}，下一个 {revision}",
-                ),
-            )
+            short_key = fit(key, 60, LETTERS)
+            en = f"{short_key or 'all'}, {group}, next {revision}"
+            zh = f"{short_key or '全部'}，{group}，下一个 {revision}"
+            yield f"{client}/{number}", Words(en, zh)
     elif part == "lessor":
         for lease, held in list(node["leases"].items())[:3]:
-            yield (
-                lease,
-                Words(
-                    f"{held['ttl_s']} s, {plural(len(held['keys']), 'key')}",
-                    f"{held['ttl_s']} 秒，{len(held['keys'])} 个键",
-                ),
-            )
+            ttl_s = held["ttl_s"]
+            count = len(held["keys"])
+            yield lease, Words(f"{ttl_s} s, {plural(count, 'key')}", f"{ttl_s} 秒，{count} 个键")
 
 
 # -- Raft's log ------------------------------------------------------------------------------------
@@ -347,11 +338,10 @@ def _log(node: MemberFrame) -> Iterator[Shape]:
     summary = Words(
         f"committed {committed}, applied {applied}", f"已提交 {committed}，已应用 {applied}"
     )
-    notes = [("entry/told", y + 50, summary)]
+    yield muted_text("entry/told", box.x + 12, y + 50, summary, size=LETTERS)
     if not entries:
-        notes.append(("entry/none", y + 12, Words("no entries in memory", "内存中没有条目")))
-    for own, at, text in notes:
-        yield muted_text(own, box.x + 12, at, text, size=LETTERS)
+        text = Words("no entries in memory", "内存中没有条目")
+        yield muted_text("entry/none", box.x + 12, y + 12, text, size=LETTERS)
 
 
 def _hops(hops: Hops) -> Iterator[Shape]:
@@ -370,8 +360,10 @@ def _beside(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
     """Return the position of an arrow's number: on a long arrow, beside a short one."""
     x = (x1 + x2) / 2
     y = (y1 + y2) / 2
-    if abs(x2 - x1) + abs(y2 - y1) > 60:
+    if abs(x2 - x1) + abs(y2 - y1) > MAX_SHORT_ARROW:
         return x, y
     if x1 == x2:
-        return x + 16, y
-    return x, max(y - 16, 6) if x2 > x1 else y + 16
+        return x + NUMBER_OFFSET, y
+    if x2 > x1:
+        return x, max(y - NUMBER_OFFSET, 6)
+    return x, y + NUMBER_OFFSET

@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
 from k8sedu.etcd.run_frames import cluster_frame_of
-from k8sedu.etcd.views.member.captions import SENTENCES as TOLD
+from k8sedu.etcd.views.member.captions import SENTENCES
 from k8sedu.language import Words, say
 from k8sedu.trace import Frozen, Step
 
@@ -59,6 +59,7 @@ class Way(NamedTuple):
 
     hops: Hops
     said: Words
+    """The caption."""
 
 
 Found = Callable[[Step, Frozen], Way | None]
@@ -67,9 +68,9 @@ Found = Callable[[Step, Frozen], Way | None]
 def way_of(step: Step, name: str) -> Way | None:
     """Return the path of a step in this member; None if the step is not shown."""
     if step.kind == "client_reply" and step.detail.get("member") == name:
-        return Way({"api>client": 6}, TOLD["client_reply"](step.actor, step.detail))
+        return Way({"api>client": 6}, SENTENCES["client_reply"](step.actor, step.detail))
     if step.kind == "client_request" and step.detail.get("to") == name:
-        return Way({"client>api": 0}, TOLD["client_request"](step.actor, step.detail))
+        return Way({"client>api": 0}, SENTENCES["client_request"](step.actor, step.detail))
     if step.kind == "end":
         return Way({}, _describe_end(step, name))
     if step.kind == "start":
@@ -101,15 +102,16 @@ def _describe_end(step: Step, name: str) -> Words:
 
 
 def _request(step: Step, d: Frozen) -> Way:
-    caption = TOLD["receive_client_request"](step.actor, d)
+    caption = SENTENCES["receive_client_request"](step.actor, d)
     line = str(d["command"])
     if d.get("accepted") is False:
         return Way({"client>api": 0}, caption)
     if "index" in d:
+        index = d["index"]
         explanation = Words(
-            f"**{step.actor} is leader: {line} becomes entry {d['index']}.** It does not count"
+            f"**{step.actor} is leader: {line} becomes entry {index}.** It does not count"
             " until it is in the WAL.",
-            f"**{step.actor} 是领导者：{line} 成为第 {d['index']} 条日志。** 先写进 WAL，才算数。",
+            f"**{step.actor} 是领导者：{line} 成为第 {index} 条日志。** 先写进 WAL，才算数。",
         )
         return Way({"client>api": 1, "api>raft": 2, "raft>wal": 3, "raft>peers": 0}, explanation)
     if line.startswith("keep_alive"):
@@ -118,9 +120,9 @@ def _request(step: Step, d: Frozen) -> Way:
         return Way({"client>api": 0, "api>hub": 0}, caption)
     if line.endswith(" serializable"):
         return Way({"client>api": 0}, caption)
-    return Way(
-        {"client>api": int("to" in d), "api>raft": 2 * int("to" in d), "raft>peers": 0}, caption
-    )
+    if "to" in d:  # a write that is forwarded to the leader
+        return Way({"client>api": 1, "api>raft": 2, "raft>peers": 0}, caption)
+    return Way({"client>api": 0, "api>raft": 0, "raft>peers": 0}, caption)
 
 
 def _proposal(step: Step, d: Frozen) -> Way:
@@ -129,16 +131,18 @@ def _proposal(step: Step, d: Frozen) -> Way:
         hops = {"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}
     elif "to" in d:
         hops = {"peers>raft": 0, "raft>peers": 0}
-    return Way(hops, TOLD["receive_propose"](step.actor, d))
+    return Way(hops, SENTENCES["receive_propose"](step.actor, d))
 
 
 def _append(step: Step, d: Frozen) -> Way | None:
     if not d.get("entries"):
         return None
+    count = d["entries"]
+    sender = d["sender"]
     caption = Words(
-        f"**{step.actor} receives {_count(d['entries'])} from {d['sender']}.** It flushes them to"
+        f"**{step.actor} receives {_count(count)} from {sender}.** It flushes them to"
         " the WAL before it acknowledges them.",
-        f"**{d['sender']} 发来 {d['entries']} 条日志。** {step.actor} 先写入 WAL 并落盘，然后才确认。",
+        f"**{sender} 发来 {count} 条日志。** {step.actor} 先写入 WAL 并落盘，然后才确认。",
     )
     return Way({"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}, caption)
 
@@ -159,33 +163,30 @@ def _count(entries: int) -> str:
 
 def _commit(_: Step, d: Frozen) -> Way:
     index = d["index"]
-    by = (
-        ("a majority has it on disk", "多数成员的磁盘上都有")
-        if d["by"] == "majority"
-        else ("the leader has confirmed it", "领导者已确认")
-    )
+    if d["by"] == "majority":
+        why = Words("a majority has it on disk", "多数成员的磁盘上都有")
+    else:
+        why = Words("the leader has confirmed it", "领导者已确认")
     text = Words(
-        f"**Entry {index} is committed:** {by[0]}. It can now be applied, and will never be lost.",
-        f"**第 {index} 条已提交：** {by[1]}。现在可以应用，永远不会丢失。",
+        f"**Entry {index} is committed:** {why.en}. It can now be applied, and will never be lost.",
+        f"**第 {index} 条已提交：** {why.zh}。现在可以应用，永远不会丢失。",
     )
     return Way({"peers>raft": 4}, text)
 
 
 def _applied(step: Step, d: Frozen) -> Way:
-    caption = TOLD[step.kind](step.actor, d)
+    caption = SENTENCES[step.kind](step.actor, d)
     text = Words(
         f"{caption.en} It reaches the database within a tenth of a second.",
         f"{caption.zh} 十分之一秒内写入数据库。",
     )
-    return Way(
-        {"raft>lessor" if step.kind in ("lease_grant", "lease_checkpoint") else "raft>store": 5},
-        text,
-    )
+    hop = "raft>lessor" if step.kind in ("lease_grant", "lease_checkpoint") else "raft>store"
+    return Way({hop: 5}, text)
 
 
 def _news(step: Step, d: Frozen) -> Way:
     return Way(
-        {"store>hub": 7, "hub>api": 0, "api>client": 0}, TOLD["watch_response"](step.actor, d)
+        {"store>hub": 7, "hub>api": 0, "api>client": 0}, SENTENCES["watch_response"](step.actor, d)
     )
 
 
@@ -208,7 +209,8 @@ def _snapshot(step: Step, d: Frozen) -> Way:
 
 
 def _simply(*hops: str) -> Found:
-    return lambda step, d: Way(dict.fromkeys(hops, 0), TOLD[step.kind](step.actor, d))
+    """Return a function that gives a step these unnumbered hops, and its usual caption."""
+    return lambda step, d: Way(dict.fromkeys(hops, 0), SENTENCES[step.kind](step.actor, d))
 
 
 def _crash(step: Step, _: Frozen) -> Way:
