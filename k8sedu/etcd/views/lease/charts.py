@@ -54,46 +54,52 @@ def countdowns(trace: Trace) -> tuple[Countdown, ...]:
     A countdown lasts until the next one begins, also through a time without a leader. That of a
     new leader is longer than the TTL by the election timeout.
     """
-    result: list[Countdown] = []
+    finished: list[Countdown] = []
     running: dict[int, tuple[int, int]] = {}  # lease → its start time and its TTL at that time
     ttls_s: dict[int, int] = {}
     checkpoints_s: dict[int, int] = {}
     settings = trace.parameters
     election_us = Parameters.thaw(settings).config.election_ticks_min * settings["tick_us"]
-    for step in _lease_steps(trace):
+    for step in _select_lease_steps(trace):
         lease = step.detail.get("lease", 0)
-        starts = {}
+        new_ttls_us = {}
         if step.kind == "lease_checkpoint":
             checkpoints_s[lease] = step.detail["remaining_s"]
         elif step.kind == "lessor_promoted":
-            for each in running:
-                starts[each] = (checkpoints_s.get(each) or ttls_s[each]) * SECOND_US + election_us
+            for lease_id in running:
+                new_ttls_us[lease_id] = (
+                    checkpoints_s.get(lease_id) or ttls_s[lease_id]
+                ) * SECOND_US + election_us
         elif step.kind == "lease_revoke" and lease in running:
-            result.append(_end(lease, running, step.time_us))
+            finished.append(_finish_countdown(lease, running, step.time_us))
             del running[lease]
         elif step.kind == "lease_grant" or (lease in running and step.detail.get("ttl_s")):
             ttls_s[lease] = max(step.detail["ttl_s"], settings["min_ttl_s"])
             checkpoints_s.pop(lease, None)
-            starts[lease] = ttls_s[lease] * SECOND_US
-        result += [_end(each, running, step.time_us) for each in starts if each in running]
-        running |= {each: (step.time_us, ttl_us) for each, ttl_us in starts.items()}
-    result += [_end(lease, running, trace.duration_us) for lease in running]
-    return tuple(sorted(result, key=lambda countdown: (countdown.start_us, countdown.lease)))
+            new_ttls_us[lease] = ttls_s[lease] * SECOND_US
+        finished += [
+            _finish_countdown(lease_id, running, step.time_us)
+            for lease_id in new_ttls_us
+            if lease_id in running
+        ]
+        running |= {lease_id: (step.time_us, ttl_us) for lease_id, ttl_us in new_ttls_us.items()}
+    finished += [_finish_countdown(lease, running, trace.duration_us) for lease in running]
+    return tuple(sorted(finished, key=lambda countdown: (countdown.start_us, countdown.lease)))
 
 
-def _lease_steps(trace: Trace) -> Iterator[Step]:
+def _select_lease_steps(trace: Trace) -> Iterator[Step]:
     """Yield the steps that start or end countdowns; of a log entry, only the first application."""
-    applied = 0
+    applied_index = 0
     for step in trace:
         if step.kind in ("keep_alive", "lessor_promoted"):
             yield step
-        elif step.kind in APPLIED and step.detail["index"] > applied:
-            applied = step.detail["index"]
+        elif step.kind in APPLIED and step.detail["index"] > applied_index:
+            applied_index = step.detail["index"]
             if step.kind.startswith("lease_") and "error" not in step.detail:
                 yield step
 
 
-def _end(lease: int, running: dict[int, tuple[int, int]], end_us: int) -> Countdown:
+def _finish_countdown(lease: int, running: dict[int, tuple[int, int]], end_us: int) -> Countdown:
     start_us, ttl_us = running[lease]
     return Countdown(lease, start_us, end_us, ttl_us)
 
@@ -131,33 +137,35 @@ def lease_chart(
     """
     reading = Reading.for_chart(trace)
     period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
-    known = {str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"}
-    chosen = () if only is None else choose_lanes(list(known), only)
+    granted_ids = {
+        str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"
+    }
+    chosen = () if only is None else choose_lanes(list(granted_ids), only)
     leases = _Leases(reading, tuple(map(int, chosen)))
     return _draw_leases(leases, period, ax=ax, language=language, theme=theme)
 
 
 def _draw_leases(leases: _Leases, period: tuple[int, int], **options: Any) -> Axes:
     """Draw a chart whose title is about one of its lanes. `options` are those of `time_chart`."""
-    shown = leases.reading.between(*period)
-    title, _ = explain_end(list(_keep_leases(shown, leases.only)) if leases.only else shown)
-    all_lives = lives(shown)
+    moments = leases.reading.between(*period)
+    title, _ = explain_end(list(_keep_leases(moments, leases.only)) if leases.only else moments)
+    all_lives = lives(moments)
     described = [lease for lease in leases.only if lease in all_lives]
     if not leases.only:
         described = choose_leases(all_lives, MOST_LISTED, title.lease)
-    others = [lease for lease in all_lives if lease not in described]
+    hidden = [lease for lease in all_lives if lease not in described]
     describer = Describer(all_lives, leases.reading.leaders, period)
-    rows = describer.describe(shown[-1], described, others)
+    rows = describer.describe(moments[-1], described, hidden)
     subject = leases._replace(subject=title.lease)
     return time_chart(subject, period, title=title.text, description=rows, **options)
 
 
-def _keep_leases(shown: Iterable[Moment], only: tuple[int, ...]) -> Iterator[Moment]:
+def _keep_leases(moments: Iterable[Moment], only: tuple[int, ...]) -> Iterator[Moment]:
     """Yield the moments as if there were no other leases."""
-    for moment in shown:
+    for moment in moments:
         if moment.lease in (0, *only):
-            kept = {lease: held for lease, held in moment.leases.items() if lease in only}
-            yield moment._replace(leases=kept)
+            leases = {lease: state for lease, state in moment.leases.items() if lease in only}
+            yield moment._replace(leases=leases)
 
 
 class _Leases(NamedTuple):
@@ -185,16 +193,16 @@ class _Leases(NamedTuple):
     def lay_out(self, period: tuple[int, int], *, width: float, height: float) -> Layout:
         """Draw as many lanes as fit. Further keys get half of the remaining height."""
         page = MEASURES["page"]
-        room = round(height) - self._head_px
+        lanes_height = round(height) - self._head_px
         rows = tuple(
-            lanes + int((room - lanes * LANE_PX) / 2 / page.pitch)
-            for lanes in range(1, room // LANE_PX + 1)
+            lanes + int((lanes_height - lanes * LANE_PX) / 2 / page.pitch)
+            for lanes in range(1, lanes_height // LANE_PX + 1)
         )
         form = PAGE._replace(width=page.left + width + MARGIN, height=height + HEIGHT)
-        shown = self.reading.between(*period)
+        moments = self.reading.between(*period)
         measures = page._replace(rows=rows)
         window = Window(
-            shown,
+            moments,
             period[1],
             self.reading.leaders,
             form,
@@ -205,30 +213,30 @@ class _Leases(NamedTuple):
         return Layout(window.axis, *window.chart())
 
 
-def _who(row: Any) -> Words:
+def _label_bar(row: Any) -> Words:
     return Words(
         f"{plural(row.leases, 'lease')}, {plural(row.keys, 'key')}",
         f"{row.leases} 个租约，{row.keys} 个键",
     )
 
 
-def _saving(rows: list[Any]) -> Words:
+def _describe_saving(rows: list[Any]) -> Words:
     """Return the title, which compares the lowest cost with the highest."""
     if len(rows) < 2:
         return Words(
             "The cost of keep-alives depends on the number of leases, not keys",
             "续约按租约计，不按键计",
         )
-    few = min(rows, key=lambda row: row.renewals)
-    many = max(rows, key=lambda row: row.renewals)
-    leases = plural(few.leases, "lease")
+    cheapest = min(rows, key=lambda row: row.renewals)
+    costliest = max(rows, key=lambda row: row.renewals)
+    leases = plural(cheapest.leases, "lease")
     en = (
-        f"{few.keys} keys cost {few.renewals} keep-alives on {leases},"
-        f" {many.renewals} on {many.leases}"
+        f"{cheapest.keys} keys cost {cheapest.renewals} keep-alives on {leases},"
+        f" {costliest.renewals} on {costliest.leases}"
     )
     zh = (
-        f"{few.keys} 个键：{few.leases} 个租约续约 {few.renewals} 次，{many.leases} 个租约"
-        f" {many.renewals} 次"
+        f"{cheapest.keys} 个键：{cheapest.leases} 个租约续约 {cheapest.renewals} 次，{costliest.leases} 个租约"
+        f" {costliest.renewals} 次"
     )
     return Words(en, zh)
 
@@ -247,28 +255,30 @@ def keep_alive_bars(
     leases, keys and renewals.
     """
     rows = list(costs)
-    axes = charts.axes(ax, title=_saving(rows).in_(language), size=(7.6, 2.4), theme=theme)
+    axes = charts.axes(ax, title=_describe_saving(rows).in_(language), size=(7.6, 2.4), theme=theme)
     with charts.style(theme):
-        places = range(len(rows))
+        positions = range(len(rows))
         axes.barh(
-            places,
+            positions,
             [row.renewals for row in rows],
             color=[colour(role, theme) for role in ROLES[: len(rows)]],
             height=0.55,
         )
-        for place, row in zip(places, rows, strict=True):
+        for position, row in zip(positions, rows, strict=True):
             axes.text(
                 row.renewals,
-                place,
+                position,
                 f" {row.renewals}",
                 va="center",
                 fontsize=11,
                 color=colour("ink", theme),
             )
-        axes.set_yticks(places, [_who(row).in_(language) for row in rows])
+        axes.set_yticks(positions, [_label_bar(row).in_(language) for row in rows])
         axes.invert_yaxis()
-    forms = "{n} keep-alives", "续约 {n} 次"
-    bars = tuple(StateRow(_who(row), (state_fact(*forms, n=row.renewals),)) for row in rows)
+    templates = "{n} keep-alives", "续约 {n} 次"
+    bars = tuple(
+        StateRow(_label_bar(row), (state_fact(*templates, n=row.renewals),)) for row in rows
+    )
     describe_axes(axes, bars, language)
     axes.set_xlabel(Words("keep-alives", "续约次数").in_(language))
     return axes

@@ -95,109 +95,113 @@ class Describer:
         for lease in lanes:
             rows += _describe_lane(self._lives[lease], m)
         if hidden:
-            facts = _add_rest([Fact(str(lease)) for lease in hidden[:MOST_LISTED]], len(hidden))
+            facts = _add_omitted_count(
+                [Fact(str(lease)) for lease in hidden[:MOST_LISTED]], len(hidden)
+            )
             rows.append(
                 StateRow(Words("Leases that are not drawn", "未画出的租约"), facts, "leases")
             )
-        return (*rows, *self._recall_history(tuple(lanes)).list_until(m.time_us))
+        return (*rows, *self._build_history(tuple(lanes)).list_until(m.time_us))
 
-    def _recall_history(self, lanes: tuple[int, ...]) -> History:
+    def _build_history(self, lanes: tuple[int, ...]) -> History:
         if lanes not in self._histories:
             rows = list(self._events)
             is_sampled = False
             for lease in lanes:
-                for alike in _group_events(self._lives[lease]):
-                    rows += sample_events(alike)
-                    is_sampled = is_sampled or len(alike) > MOST_EVENTS
+                for events_of_kind in _group_events(self._lives[lease]):
+                    rows += sample_events(events_of_kind)
+                    is_sampled = is_sampled or len(events_of_kind) > MOST_EVENTS
             period = describe_period(*self._period, is_sampled=is_sampled)
             self._histories[lanes] = History([TimedRow(0, period), *rows])
         return self._histories[lanes]
 
 
-def _describe_members(m: Moment) -> StateRow:
+def _describe_members(moment: Moment) -> StateRow:
     facts = [state_fact("no leader", "没有领导者")]
-    if m.leader:
-        facts = [state_fact("{n} leads", "领导者是 {n}", n=m.leader)]
-    for name, node in m.frame["nodes"].items():
+    if moment.leader:
+        facts = [state_fact("{n} leads", "领导者是 {n}", n=moment.leader)]
+    for name, node in moment.frame["nodes"].items():
         if node["status"] in ABSENCES:
             facts.append(state_fact(*ABSENCES[node["status"]], n=name))
     return StateRow(Words("Members", "成员"), tuple(facts), "leader")
 
 
-def _describe_lane(life: Life, m: Moment) -> Iterator[StateRow]:
-    held = m.leases.get(life.lease)
-    if held:
-        status = RENEWALS[held.renewal]
-    elif ends := [end for end in life.ends if end.step <= m.step]:
-        held = ends[-1].before[life.lease]
+def _describe_lane(life: Life, moment: Moment) -> Iterator[StateRow]:
+    lease_state = moment.leases.get(life.lease)
+    if lease_state:
+        status = RENEWALS[lease_state.renewal]
+    elif ends := [end for end in life.ends if end.step <= moment.step]:
+        lease_state = ends[-1].before[life.lease]
         status = state_fact("revoked and gone", "已撤销，不再存在")
         if ends[-1].is_expiry:
             status = state_fact("expired and gone", "已到期，不再存在")
     else:
         return
-    facts = [state_fact("TTL {t} s", "TTL 为 {t} 秒", t=held.ttl_s)]
-    if held.client:
-        facts.append(state_fact("client {n}", "客户端 {n}", "clients", n=held.client))
+    facts = [state_fact("TTL {t} s", "TTL 为 {t} 秒", t=lease_state.ttl_s)]
+    if lease_state.client:
+        facts.append(state_fact("client {n}", "客户端 {n}", "clients", n=lease_state.client))
     yield StateRow(say("Lease {n}", "租约 {n}", n=life.lease), (*facts, status), "leases")
-    if life.lease in m.leases:
-        yield _describe_countdown(held, m.time_us)
-    keys = [key for key, spells in life.keys.items() if spells[0].start_us <= m.time_us]
+    if life.lease in moment.leases:
+        yield _describe_countdown(lease_state, moment.time_us)
+    keys = [key for key, periods in life.keys.items() if periods[0].start_us <= moment.time_us]
     if keys:
-        facts = [_describe_key(life, key, m.time_us) for key in keys[:MOST_LISTED]]
+        facts = [_describe_key(life, key, moment.time_us) for key in keys[:MOST_LISTED]]
         subject = say("Keys of lease {n}", "租约 {n} 的键", n=life.lease)
-        yield StateRow(subject, _add_rest(facts, len(keys)), "keys")
-    yield from _describe_keep_alives(life, m.time_us)
+        yield StateRow(subject, _add_omitted_count(facts, len(keys)), "keys")
+    yield from _describe_keep_alives(life, moment.time_us)
 
 
-def _add_rest(facts: Sequence[Fact], total: int) -> tuple[Fact, ...]:
+def _add_omitted_count(facts: Sequence[Fact], total: int) -> tuple[Fact, ...]:
     if total == len(facts):
         return tuple(facts)
     return (*facts, state_fact("and {n} more", "另有 {n} 个", n=total - len(facts)))
 
 
-def _describe_countdown(held: Held, now_us: int) -> StateRow:
+def _describe_countdown(lease_state: Held, now_us: int) -> StateRow:
     """The remaining TTL has a row of its own, because it changes in every frame."""
     remaining: str | Words = Words("on hold", "暂停计时")
-    if held.expiry_us is not None:
-        remaining_us = max(held.expiry_us - now_us, 0)
+    if lease_state.expiry_us is not None:
+        remaining_us = max(lease_state.expiry_us - now_us, 0)
         remaining = duration(remaining_us)
         # The countdown in the picture shows whole seconds.
         seconds = ceil(remaining_us / SECOND_US)
         if remaining != duration(seconds * SECOND_US):
-            forms = "{s} s (rounded up from {t})", "{s} 秒（由 {t} 向上取整）"
-            remaining = say(*forms, s=seconds, t=remaining)
-    subject = say("Remaining TTL of lease {n}", "租约 {n} 的剩余 TTL", n=held.lease)
+            templates = "{s} s (rounded up from {t})", "{s} 秒（由 {t} 向上取整）"
+            remaining = say(*templates, s=seconds, t=remaining)
+    subject = say("Remaining TTL of lease {n}", "租约 {n} 的剩余 TTL", n=lease_state.lease)
     return StateRow(subject, (Fact(remaining),), "leases")
 
 
-def _find_spell(spells: Sequence[Spell], now_us: int) -> Spell | None:
+def _find_key_period(periods: Sequence[Spell], now_us: int) -> Spell | None:
     """Return the latest period that has begun by a time."""
-    count = bisect_right(spells, now_us, key=_START)
-    return spells[count - 1] if count else None
+    count = bisect_right(periods, now_us, key=_START)
+    return periods[count - 1] if count else None
 
 
 def _describe_key(life: Life, key: str, now_us: int) -> Fact:
-    spell = _find_spell(life.keys[key], now_us)
-    assert spell is not None
-    state = spell.how if spell.end_us <= now_us else ""
-    free = _find_spell(life.free.get(key, ()), now_us)
-    if state and free and free.start_us >= spell.end_us:
+    period = _find_key_period(life.keys[key], now_us)
+    assert period is not None
+    state = period.how if period.end_us <= now_us else ""
+    free_period = _find_key_period(life.free.get(key, ()), now_us)
+    if state and free_period and free_period.start_us >= period.end_us:
         # After leaving the lease, the key has existed without one.
-        if free.how and free.end_us <= now_us:
-            spell = free
-            state = free.how
-        elif now_us <= free.end_us:
-            spell = free
+        if free_period.how and free_period.end_us <= now_us:
+            period = free_period
+            state = free_period.how
+        elif now_us <= free_period.end_us:
+            period = free_period
             state = "free"
     return state_fact(
-        *SPELLS[state], key=spell_out(key), a=duration(spell.start_us), b=duration(spell.end_us)
+        *SPELLS[state], key=spell_out(key), a=duration(period.start_us), b=duration(period.end_us)
     )
 
 
 def _describe_keep_alives(life: Life, now_us: int) -> Iterator[StateRow]:
-    past = [m for m in life.moments if m.lease == life.lease and m.time_us <= now_us]
+    past = [
+        moment for moment in life.moments if moment.lease == life.lease and moment.time_us <= now_us
+    ]
     for kind, subject in KEEP_ALIVES.items():
-        times_us = [m.time_us for m in past if m.kind == kind]
+        times_us = [moment.time_us for moment in past if moment.kind == kind]
         if not times_us:
             continue
         facts = [
@@ -213,35 +217,37 @@ def _describe_keep_alives(life: Life, now_us: int) -> Iterator[StateRow]:
 def _group_events(life: Life) -> list[list[TimedRow]]:
     """Return the marks of a lane, kind by kind."""
     by_kind: dict[str, list[TimedRow]] = {}
-    for m in life.moments:
-        if row := _describe_mark(m, life.lease):
-            by_kind.setdefault(m.kind, []).append(row)
+    for moment in life.moments:
+        if row := _describe_mark(moment, life.lease):
+            by_kind.setdefault(moment.kind, []).append(row)
     return list(by_kind.values())
 
 
-def _describe_mark(m: Moment, lease: int) -> TimedRow | None:
-    if m.kind == "lessor_promoted" and (expiry_us := m.leases[lease].expiry_us):
-        forms = "the new leader resets lease {n} to {t}", "新领导者把租约 {n} 重置到 {t}"
-        fact = state_fact(*forms, n=lease, t=duration(expiry_us - m.time_us))
-        return describe_event(m.time_us, [fact], "resets")
-    if m.lease != lease:
+def _describe_mark(moment: Moment, lease: int) -> TimedRow | None:
+    if moment.kind == "lessor_promoted" and (expiry_us := moment.leases[lease].expiry_us):
+        templates = "the new leader resets lease {n} to {t}", "新领导者把租约 {n} 重置到 {t}"
+        fact = state_fact(*templates, n=lease, t=duration(expiry_us - moment.time_us))
+        return describe_event(moment.time_us, [fact], "resets")
+    if moment.lease != lease:
         return None
-    if m.kind in ("request_failed", "line"):
-        return describe_event(m.time_us, [_describe_answer(m)], "leases")
-    if m.kind not in EVENTS:
+    if moment.kind in ("request_failed", "line"):
+        return describe_event(moment.time_us, [_describe_answer(moment)], "leases")
+    if moment.kind not in EVENTS:
         return None
-    wording, part = EVENTS[m.kind]
+    wording, part = EVENTS[moment.kind]
     facts = [state_fact(*wording, n=lease)]
-    if m.kind == "lease_revoke" and m.detail["changed"]:
-        forms = "revision {n} deletes its keys", "它的键在修订版本 {n} 中被删除"
-        facts.append(state_fact(*forms, "notes keys", n=m.detail["revision"]))
-    return describe_event(m.time_us, facts, part)
+    if moment.kind == "lease_revoke" and moment.detail["changed"]:
+        templates = "revision {n} deletes its keys", "它的键在修订版本 {n} 中被删除"
+        facts.append(state_fact(*templates, "notes keys", n=moment.detail["revision"]))
+    return describe_event(moment.time_us, facts, part)
 
 
-def _describe_answer(m: Moment) -> Fact:
-    command = spell_out(m.detail["command"])
-    if find_error(m.detail):
+def _describe_answer(moment: Moment) -> Fact:
+    command = spell_out(moment.detail["command"])
+    if find_error(moment.detail):
         return state_fact("“{c}” is rejected", "“{c}”被拒绝", c=command)
-    if "ttl_s" in m.detail:
-        return state_fact("“{c}” returns {t} s", "“{c}”返回 {t} 秒", c=command, t=m.detail["ttl_s"])
+    if "ttl_s" in moment.detail:
+        return state_fact(
+            "“{c}” returns {t} s", "“{c}”返回 {t} 秒", c=command, t=moment.detail["ttl_s"]
+        )
     return state_fact("“{c}” gets no answer", "“{c}”没有回复", c=command)

@@ -89,7 +89,7 @@ class Reading(NamedTuple):
             raise LeaseFilmError(
                 f"got a trace of {trace.system!r}, expected a trace from etcd.simulate with frames."
             )
-        tick_us = _tick_us(trace)
+        tick_us = _choose_tick_us(trace)
         return cls(moments(trace, tick_us=tick_us), Leadership.of(trace), tick_us)
 
     @classmethod
@@ -100,28 +100,36 @@ class Reading(NamedTuple):
 
     def add_lines(self, trace: Trace) -> Reading:
         """Return the reading in which each line of the script has a moment."""
-        run = list(self.moments)
-        places = {m.step: place for place, m in enumerate(run) if m.kind in ANSWERS}
-        released = {f"leave {m.lease}" for m in run if m.kind == "renewal_ends"}
-        for result in find_results(trace, run[0].key_labels):
-            if own := [places[step] for step in result.steps if step in places]:
-                first = own[0]
-                run[first] = run[first]._replace(result=result)
+        all_moments = list(self.moments)
+        position_by_step = {
+            moment.step: position
+            for position, moment in enumerate(all_moments)
+            if moment.kind in ANSWERS
+        }
+        released = {
+            f"leave {moment.lease}" for moment in all_moments if moment.kind == "renewal_ends"
+        }
+        for result in find_results(trace, all_moments[0].key_labels):
+            if positions := [
+                position_by_step[step] for step in result.steps if step in position_by_step
+            ]:
+                first = positions[0]
+                all_moments[first] = all_moments[first]._replace(result=result)
             elif result.command not in released:
                 last = self.moments[bisect_right(self.moments, result.time_us, key=_TIME) - 1]
-                run.append(_moment_of_line(result, last))
-        run.sort(key=lambda m: (m.time_us, m.kind in ("end", "violation")))
-        return self._replace(moments=tuple(run))
+                all_moments.append(_moment_of_line(result, last))
+        all_moments.sort(key=lambda moment: (moment.time_us, moment.kind in ("end", "violation")))
+        return self._replace(moments=tuple(all_moments))
 
     def between(self, start_us: int, end_us: int) -> list[Moment]:
         """Return the moments of a period. The first one is the state just before it."""
         first = max(bisect_left(self.moments, start_us, key=_TIME), 1)
-        shown = self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
-        found = [_still(self.moments[first - 1], start_us, "start"), *shown]
+        inside = self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
+        period_moments = [_make_idle_moment(self.moments[first - 1], start_us, "start"), *inside]
         end_us = min(end_us, self.leaders.end_us)
-        if found[-1].kind not in ("end", "violation"):
-            found.append(_still(found[-1], end_us, "end"))
-        return found
+        if period_moments[-1].kind not in ("end", "violation"):
+            period_moments.append(_make_idle_moment(period_moments[-1], end_us, "end"))
+        return period_moments
 
 
 @animation
@@ -162,10 +170,10 @@ def lease_film(
 def whole_scene(trace: Trace) -> Scene:
     """Return the picture at the end of a run, with the whole run in one window."""
     reading = Reading.for_chart(trace)
-    shown = reading.between(0, trace.duration_us)
-    title, why = explain_end(shown)
-    window = Window(shown, trace.duration_us, reading.leaders, PAGE, subject=title.lease)
-    return window.scene(shown[-1], title=title.text, caption=why)
+    run_moments = reading.between(0, trace.duration_us)
+    title, why = explain_end(run_moments)
+    window = Window(run_moments, trace.duration_us, reading.leaders, PAGE, subject=title.lease)
+    return window.scene(run_moments[-1], title=title.text, caption=why)
 
 
 class LiveFilm(NamedTuple):
@@ -184,20 +192,20 @@ class LiveFilm(NamedTuple):
     def forked(self, trace: Trace, fork_us: int, handles: Handles) -> LiveFilm:
         """Return the film of a run that is the same as this one before a time."""
         old = self.reading
-        if _tick_us(trace) != old.tick_us:
+        if _choose_tick_us(trace) != old.tick_us:
             return self.of(trace, handles)
         # Whether a KeepAlive is lost depends on what follows it.
         fork_us = min(fork_us, old.leaders.end_us, trace.duration_us) - ANSWER_US
-        known = old.moments[: bisect_left(old.moments, fork_us, key=_TIME)]
+        shared_moments = old.moments[: bisect_left(old.moments, fork_us, key=_TIME)]
         reading = Reading(
-            moments(trace, tick_us=old.tick_us, known=known),
+            moments(trace, tick_us=old.tick_us, known=shared_moments),
             old.leaders.forked(trace, max(fork_us, 0)),
             old.tick_us,
         )
         film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles, from_us=fork_us)
-        rest = film.document(trace)
-        kept = self.document.steps_before(rest.frames[0].time_us)
-        return LiveFilm(reading, continued(self.document, rest, kept=kept))
+        continuation = film.document(trace)
+        shared_steps = self.document.steps_before(continuation.frames[0].time_us)
+        return LiveFilm(reading, continued(self.document, continuation, kept=shared_steps))
 
 
 class _Step(NamedTuple):
@@ -230,23 +238,25 @@ class _Film:
         self.windows: dict[tuple[int, str], Window] = {}
         self._window_in = cache(self._draw_period)
         self.steps: list[_Step] = []
-        whole = [] if is_live else reading.between(start_us, end_us)
-        ending = explain_end(whole) if whole else None
+        all_moments = [] if is_live else reading.between(start_us, end_us)
+        ending = explain_end(all_moments) if all_moments else None
         self.subject = ending[0].lease if ending else 0
         half_us = TICKS * reading.tick_us // 2
         first = _find_window_number(from_us - start_us, half_us)
         last = _find_window_number(end_us - start_us, half_us)
         for number in range(first, last + 1):
-            low_us = start_us + number * half_us
-            high_us = low_us + 2 * half_us if last else end_us
-            self.periods.append((reading.between(low_us, min(high_us, end_us)), high_us))
-            self._choose(low_us + half_us if number else -1, is_last=number == last)
+            window_start_us = start_us + number * half_us
+            window_end_us = window_start_us + 2 * half_us if last else end_us
+            self.periods.append(
+                (reading.between(window_start_us, min(window_end_us, end_us)), window_end_us)
+            )
+            self._add_steps(window_start_us + half_us if number else -1, is_last=number == last)
         self.story: list[Point] = []
         if ending:
             title, why = ending
-            if title.lease not in (0, *self._window(len(self.periods) - 1, PAGE).chosen):
+            if title.lease not in (0, *self._draw_window(len(self.periods) - 1, PAGE).chosen):
                 # The lease ended before the last window, so the last step shows the whole period.
-                self.periods.append((whole, end_us))
+                self.periods.append((all_moments, end_us))
             self.steps[-1] = _Step(len(self.periods) - 1, self.steps[-1].moment, title, why)
             self.story = choose_steps(list(_find_points(self.steps)))
         for point in self.story:
@@ -254,14 +264,14 @@ class _Film:
 
     def document(self, trace: Trace) -> Document:
         """Return the film for a page and a phone."""
-        shown = [step.moment for step in self.steps]
+        step_moments = [step.moment for step in self.steps]
         key_steps = frozenset(point.place for point in self.story)
         return Document(
             title=TITLE,
-            frames=self._frames(PAGE),
-            phone=self._frames(TALL_PHONE),
-            marks=tuple(_marks(shown)),
-            jumps=_jumps(shown),
+            frames=self._defer_frames(PAGE),
+            phone=self._defer_frames(TALL_PHONE),
+            marks=tuple(_make_marks(step_moments)),
+            jumps=_make_jumps(step_moments),
             legend=LEGEND,
             parts=PARTS,
             source=scenario_text(trace),
@@ -272,25 +282,28 @@ class _Film:
 
     def slides(self) -> list[Frame]:
         """Return the turning points for a slide. The last step says how the run has turned out."""
-        return [self._frame(self.steps[p.place], SLIDE, p.full_caption) for p in self.story]
+        return [
+            self._draw_frame(self.steps[point.place], SLIDE, point.full_caption)
+            for point in self.story
+        ]
 
-    def _choose(self, after_us: int, *, is_last: bool) -> None:
+    def _add_steps(self, after_us: int, *, is_last: bool) -> None:
         """Add the steps of the newest window. The previous one has those up to `after_us`."""
         number = len(self.periods) - 1
-        shown, _ = self.periods[number]
-        chosen = self._window(number, PAGE).chosen
-        for moment, title in zip(shown, list_titles(shown), strict=True):
+        window_moments, _ = self.periods[number]
+        chosen = self._draw_window(number, PAGE).chosen
+        for moment, title in zip(window_moments, list_titles(window_moments), strict=True):
             is_hidden = moment.kind in ROUTINE and moment.lease not in chosen
             # Every window has an "end" moment, but only the last one is a step.
             is_step = is_last if moment.kind == "end" else moment.time_us > after_us
             if is_step and not is_hidden:
                 self.steps.append(_Step(number, moment, title, caption(moment)))
 
-    def _window(self, number: int, form: Form) -> Window:
+    def _draw_window(self, number: int, form: Form) -> Window:
         if (number, form.name) not in self.windows:
-            shown, end_us = self.periods[number]
+            window_moments, end_us = self.periods[number]
             window = Window(
-                shown,
+                window_moments,
                 end_us,
                 self.reading.leaders,
                 form,
@@ -300,23 +313,25 @@ class _Film:
             self.windows[number, form.name] = window
         return self.windows[number, form.name]
 
-    def _frames(self, form: Form) -> FramesOnDemand:
-        grips = cache(lambda number: list(self._grips(number, form)))
+    def _defer_frames(self, form: Form) -> FramesOnDemand:
+        handles_of = cache(lambda number: list(self._find_handles(number, form)))
 
-        def draw(place: int) -> Frame:
-            step = self.steps[place]
-            frame = self._frame(step, form, step.caption)
-            is_borrowed = step.moment.lease not in (0, *self._window(step.window, form).chosen)
-            handles = [grip for index, grip in grips(step.window) if index <= step.moment.step]
+        def draw(position: int) -> Frame:
+            step = self.steps[position]
+            frame = self._draw_frame(step, form, step.caption)
+            is_borrowed = step.moment.lease not in (0, *self._draw_window(step.window, form).chosen)
+            handles = [
+                handle for index, handle in handles_of(step.window) if index <= step.moment.step
+            ]
             if handles and not is_borrowed:
                 frame = frame._replace(scene=replace(frame.scene, handles=tuple(handles)))
             return frame
 
         times_us = [step.moment.time_us for step in self.steps]
-        return FramesOnDemand(times_us, draw, None if self.is_live else self._redraw)
+        return FramesOnDemand(times_us, draw, None if self.is_live else self._redraw_frame)
 
-    def _redraw(self, staging: Staging, place: int) -> Frame:
-        step = self.steps[place]
+    def _redraw_frame(self, staging: Staging, position: int) -> Frame:
+        step = self.steps[position]
         return _draw_step(step, self._window_in(staging.form, staging.period), step.caption)
 
     def _draw_period(self, form: Form, period: Period) -> Window:
@@ -329,18 +344,18 @@ class _Film:
             subject=self.subject,
         )
 
-    def _grips(self, number: int, form: Form) -> Iterator[tuple[int, Handle]]:
+    def _find_handles(self, number: int, form: Form) -> Iterator[tuple[int, Handle]]:
         """Yield the handles of a window, each with the step at which it appears."""
         if not self.handles:
             return
         window_moments, _ = self.periods[number]
         for moment in window_moments:
-            handle = self.handles(self._window(number, form), moment)
+            handle = self.handles(self._draw_window(number, form), moment)
             if handle:
                 yield moment.step, handle
 
-    def _frame(self, step: _Step, form: Form, words: Words) -> Frame:
-        return _draw_step(step, self._window(step.window, form), words)
+    def _draw_frame(self, step: _Step, form: Form, caption_text: Words) -> Frame:
+        return _draw_step(step, self._draw_window(step.window, form), caption_text)
 
 
 def _find_window_number(elapsed_us: int, half_us: int) -> int:
@@ -349,30 +364,30 @@ def _find_window_number(elapsed_us: int, half_us: int) -> int:
     return max(halves_before - 1, 0)
 
 
-def _draw_step(step: _Step, window: Window, words: Words) -> Frame:
-    m = step.moment
-    is_in_view = step.title.lease in (0, *window.list_lanes(m))
-    title = step.title.text if is_in_view else count_leases(m)
-    scene = window.scene(m, title=title, caption=words)
-    return Frame(m.time_us, m.kind, m.actor, scene, is_key=step.is_key)
+def _draw_step(step: _Step, window: Window, caption_text: Words) -> Frame:
+    moment = step.moment
+    is_in_view = step.title.lease in (0, *window.list_lanes(moment))
+    title = step.title.text if is_in_view else count_leases(moment)
+    scene = window.scene(moment, title=title, caption=caption_text)
+    return Frame(moment.time_us, moment.kind, moment.actor, scene, is_key=step.is_key)
 
 
-def _tick_us(trace: Trace) -> int:
+def _choose_tick_us(trace: Trace) -> int:
     """Return a whole number of seconds with which a window is long enough for the longest TTL."""
     ttl_s = max((step.detail["ttl_s"] for step in trace.where("lease_grant")), default=0)
     tick_s = -(-ttl_s // TICKS_PER_TTL)  # rounded up
     return max(tick_s, 1) * SECOND_US
 
 
-def _still(m: Moment, time_us: int, kind: str) -> Moment:
+def _make_idle_moment(moment: Moment, time_us: int, kind: str) -> Moment:
     """Return the state after a moment at a later time, as a moment at which nothing happens."""
-    return m._replace(
+    return moment._replace(
         time_us=time_us,
         kind=kind,
         actor="",
         lease=0,
-        former=m.leader,
-        before=m.leases,
+        former=moment.leader,
+        before=moment.leases,
         changes=(),
         is_expiry=False,
         result=None,
@@ -385,7 +400,7 @@ def _moment_of_line(result: Result, last: Moment) -> Moment:
     lease = lease_of(result.command) if is_query or find_error(result.answer) else 0
     step = max((last.step, *result.steps))
     detail = Frozen({**result.answer, "command": result.command})
-    idle = _still(last, result.time_us, "line")
+    idle = _make_idle_moment(last, result.time_us, "line")
     return idle._replace(step=step, lease=lease, detail=detail, result=result)
 
 
@@ -393,49 +408,56 @@ def _find_points(steps: Sequence[_Step]) -> Iterator[Point]:
     """Yield each step's role in the story. What clients do on their own is a detail, unless it
     fails.
     """
-    for place, step in enumerate(steps[:-1]):
-        m = step.moment
-        role: Role = "outcome" if m.kind in OUTCOMES else "detail"
-        if not place:
+    for position, step in enumerate(steps[:-1]):
+        moment = step.moment
+        role: Role = "outcome" if moment.kind in OUTCOMES else "detail"
+        if not position:
             role = "opening"
-        elif m.result or m.kind in KINDS:
+        elif moment.result or moment.kind in KINDS:
             role = "line"
-        elif m.leader != m.former:
+        elif moment.leader != moment.former:
             role = "leader"
-        elif m.kind == "tick":
+        elif moment.kind == "tick":
             continue
         # The reason is a part of these answers.
-        words = step.caption if m.kind in (*REQUESTS, "lease_expired") else beginning(step.caption)
-        if m.kind == "lease_revoke" and not m.is_expiry and m.changes:
+        text = (
+            step.caption if moment.kind in (*REQUESTS, "lease_expired") else beginning(step.caption)
+        )
+        if moment.kind == "lease_revoke" and not moment.is_expiry and moment.changes:
             # No step before it has shown a cause.
-            words = say("**{title}.**", "**{title}。**", title=step.title.text)
-        ways = sorted({change.how for change in m.changes})
-        yield Point(place, role, words, f"{m.kind} {ways} {m.result.topic if m.result else ''}")
+            text = say("**{title}.**", "**{title}。**", title=step.title.text)
+        change_kinds = sorted({change.how for change in moment.changes})
+        yield Point(
+            position,
+            role,
+            text,
+            f"{moment.kind} {change_kinds} {moment.result.topic if moment.result else ''}",
+        )
     last = steps[-1]
-    words = say("**{title}.**", "**{title}。**", title=last.title.text)
-    yield Point(
-        len(steps) - 1, "ending", last.caption if last.moment.kind == "violation" else words
-    )
+    text = say("**{title}.**", "**{title}。**", title=last.title.text)
+    yield Point(len(steps) - 1, "ending", last.caption if last.moment.kind == "violation" else text)
 
 
-def _marks(shown: Sequence[Moment]) -> Iterator[Mark]:
-    for m in shown:
-        icon = KINDS[m.kind].icon if m.kind in KINDS else ICONS.get(m.kind)
+def _make_marks(step_moments: Sequence[Moment]) -> Iterator[Mark]:
+    for moment in step_moments:
+        icon = KINDS[moment.kind].icon if moment.kind in KINDS else ICONS.get(moment.kind)
         if icon:
-            label = Words(*(text.strip("*.。") for text in beginning(caption(m))))
-            yield Mark(m.time_us, icon, label)
+            label = Words(*(text.strip("*.。") for text in beginning(caption(moment))))
+            yield Mark(moment.time_us, icon, label)
 
 
-def _jumps(shown: Sequence[Moment]) -> tuple[Jump, ...]:
-    def places(*kinds: str) -> tuple[int, ...]:
-        return tuple(place for place, moment in enumerate(shown) if moment.kind in kinds)
+def _make_jumps(step_moments: Sequence[Moment]) -> tuple[Jump, ...]:
+    def find_steps(*kinds: str) -> tuple[int, ...]:
+        return tuple(
+            position for position, moment in enumerate(step_moments) if moment.kind in kinds
+        )
 
-    ends = places("lease_expired", "lease_revoke")
+    ends = find_steps("lease_expired", "lease_revoke")
     keep_alive = Jump(
-        Words("next KeepAlive", "下次续约"), places("keep_alive"), Words("KeepAlive", "续约")
+        Words("next KeepAlive", "下次续约"), find_steps("keep_alive"), Words("KeepAlive", "续约")
     )
     expiry = Jump(Words("next lease expiry", "下个租约结束"), ends, Words("end", "结束"))
-    fault = Jump(Words("next fault", "下个故障"), places(*KINDS), Words("fault", "故障"))
+    fault = Jump(Words("next fault", "下个故障"), find_steps(*KINDS), Words("fault", "故障"))
     return keep_alive, expiry, fault
 
 

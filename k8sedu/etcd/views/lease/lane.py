@@ -94,10 +94,10 @@ class _Notes(Notes):
 
     def is_free(self, box: Box) -> bool:
         """Return whether a box touches no label and no line."""
-        return super().is_free(box) and not any(_crosses(*line, box) for line in self.lines)
+        return super().is_free(box) and not any(_crosses_box(*line, box) for line in self.lines)
 
 
-def _crosses(start: Point, end: Point, box: Box) -> bool:
+def _crosses_box(start: Point, end: Point, box: Box) -> bool:
     """Return whether a line that runs to the right or straight up or down touches a box."""
     start_x, start_y = start
     end_x, end_y = end
@@ -142,16 +142,16 @@ class Lane:
         )
         self._marks: list[Shape] = []
         self._labels: list[Label] = []
-        ground = (
+        background = (
             *self._draw_sawtooth(),
-            *self._draw_ghosts(),
+            *self._draw_old_countdowns(),
             *self._draw_bars(),
             *self._draw_free_keys(),
         )
         self._draw_marks()
         self._draw_labels()
         self.shapes = (
-            Group(self._id_prefix, 0, 0, ground, layer=1),
+            Group(self._id_prefix, 0, 0, background, layer=1),
             Group(f"{self._id_prefix}/notes", 0, 0, (*self._marks, *self._labels), layer=NOTES),
         )
 
@@ -166,30 +166,36 @@ class Lane:
 
     # -- shapes that the playhead uncovers ---------------------------------------------------------
 
-    def _points(self, slope: Slope) -> list[Point]:
+    def _list_corners(self, slope: Slope) -> list[Point]:
         """Return the corners of a countdown, which runs flat once it has reached zero."""
         zero_us = min(max(slope.expiry_us, slope.start_us), slope.end_us)
         times = dict.fromkeys((slope.start_us, zero_us, slope.end_us))
         right = self.axis.right - 1.5  # the round end of a line must stay behind the curtain
-        return [(min(self.axis.x(each), right), self.y(slope.left_us(each))) for each in times]
+        return [
+            (min(self.axis.x(time_us), right), self.y(slope.left_us(time_us))) for time_us in times
+        ]
 
     def _draw_sawtooth(self) -> Iterator[Shape]:
-        runs: list[list[Point]] = []
+        polylines: list[list[Point]] = []
         for number, slope in enumerate(self.life.slopes):
             if not number or slope.start_us != self.life.slopes[number - 1].end_us:
-                runs.append([])
-            runs[-1] += self._points(slope)
-        for number, run in enumerate(runs):
-            self._notes.lines += pairwise(run)
-            start_x, _ = run[0]
-            end_x, _ = run[-1]
-            area = [(start_x, self.slot.zero), *run, (end_x, self.slot.zero)]
-            yield Path(f"{self._id_prefix}/area/{number}", _outline(area) + "Z", fill="wash:blue")
-            yield Path(f"{self._id_prefix}/ttl/{number}", _outline(run), stroke="ink", width=2)
+                polylines.append([])
+            polylines[-1] += self._list_corners(slope)
+        for number, polyline in enumerate(polylines):
+            self._notes.lines += pairwise(polyline)
+            start_x, _ = polyline[0]
+            end_x, _ = polyline[-1]
+            area = [(start_x, self.slot.zero), *polyline, (end_x, self.slot.zero)]
+            yield Path(
+                f"{self._id_prefix}/area/{number}", _format_path(area) + "Z", fill="wash:blue"
+            )
+            yield Path(
+                f"{self._id_prefix}/ttl/{number}", _format_path(polyline), stroke="ink", width=2
+            )
 
-    def _draw_ghosts(self) -> Iterator[Shape]:
-        for number, ghost in enumerate(self.life.ghosts):
-            points = self._points(ghost)
+    def _draw_old_countdowns(self) -> Iterator[Shape]:
+        for number, slope in enumerate(self.life.ghosts):
+            points = self._list_corners(slope)
             start = points[0]
             end = points[-1]
             self._notes.lines.append((start, end))
@@ -201,297 +207,332 @@ class Lane:
         rows = [keys[key] for key in named]
         if len(named) < len(keys):
             unnamed = list(keys)[len(named) :]
-            rows.append(_merge_spells([spell for key in unnamed for spell in keys[key]]))
-        high = min(self.slot.pitch - BAR_GAP, MAX_BAR_HEIGHT)
-        for row, spells in enumerate(rows):
+            rows.append(_merge_periods([period for key in unnamed for period in keys[key]]))
+        height = min(self.slot.pitch - BAR_GAP, MAX_BAR_HEIGHT)
+        for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
             label = named[row] if row < len(named) else None
-            for number, spell in enumerate(spells):
+            for number, period in enumerate(periods):
                 name = f"{self._id_prefix}/key/{row}/{number}"
-                left = self.axis.x(spell.start_us)
-                box = Box(left, y - high / 2, max(self.axis.x(spell.end_us) - left, 1), high)
+                left = self.axis.x(period.start_us)
+                box = Box(left, y - height / 2, max(self.axis.x(period.end_us) - left, 1), height)
                 self._notes.keep_clear(box)
-                if spell.how:
-                    self._draw_bar_end(f"{name}/{spell.how}", spell, y)
+                if period.how:
+                    self._draw_bar_end(f"{name}/{period.how}", period, y)
                 yield Rect(name, *box, r=3, fill="sky", label=label)
 
     def _draw_free_keys(self) -> Iterator[Shape]:
         """Draw a gray bar while a key exists without a lease. Labels may overlap it."""
         named = self.named_keys()
         free = self.life.free
-        others = [
-            spell for key in self.life.keys if key not in named for spell in free.get(key, ())
+        unnamed_periods = [
+            period for key in self.life.keys if key not in named for period in free.get(key, ())
         ]
-        high = self.slot.pitch - BAR_GAP
+        height = self.slot.pitch - BAR_GAP
         rows = [free.get(key, []) for key in named]
-        rows.append(_merge_spells(others))
-        for row, spells in enumerate(rows):
+        rows.append(_merge_periods(unnamed_periods))
+        for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
-            for number, spell in enumerate(spells):
+            for number, period in enumerate(periods):
                 name = f"{self._id_prefix}/free/{row}/{number}"
-                left = self.axis.x(spell.start_us)
-                wide = max(min(self.axis.x(spell.end_us), self.axis.right - 1) - left, 1)
-                if spell.how:
-                    self._draw_bar_end(f"{name}/{spell.how}", spell, y)
-                bar = f"M0,0H{fixed(wide)}V{fixed(high)}H0Z"
-                yield Path(name, bar, x=left, y=y - high / 2, fill="tint:grey", label=NO_LEASE)
+                left = self.axis.x(period.start_us)
+                width = max(min(self.axis.x(period.end_us), self.axis.right - 1) - left, 1)
+                if period.how:
+                    self._draw_bar_end(f"{name}/{period.how}", period, y)
+                bar = f"M0,0H{fixed(width)}V{fixed(height)}H0Z"
+                yield Path(name, bar, x=left, y=y - height / 2, fill="tint:grey", label=NO_LEASE)
 
     # -- marks -------------------------------------------------------------------------------------
 
-    def _draw_bar_end(self, name: str, spell: Spell, y: float) -> None:
+    def _draw_bar_end(self, name: str, period: Spell, y: float) -> None:
         size = min(self.slot.pitch + BAR_GAP, MAX_END_ICON_SIZE)
-        x = min(self.axis.x(spell.end_us) + size / 2, self.axis.right - size / 2)
-        icon, role = ("cross", "vermillion") if spell.how == "deleted" else ("arrow", "muted")
+        x = min(self.axis.x(period.end_us) + size / 2, self.axis.right - size / 2)
+        icon, role = ("cross", "vermillion") if period.how == "deleted" else ("arrow", "muted")
         self._notes.keep_clear(Box(x - size / 2, y - size / 2, size, size))
-        shown = since(spell.end_us)
-        self._marks.append(Icon(name, x, y, icon, size=size, fill=role, opacity=shown))
+        opacity = since(period.end_us)
+        self._marks.append(Icon(name, x, y, icon, size=size, fill=role, opacity=opacity))
 
     def _draw_marks(self) -> None:
-        last_dot = -DOT
-        for m in self.life.moments:
-            x = self.axis.x(m.time_us)
-            is_own = m.lease == self.life.lease
-            if m.kind == "keep_alive" and is_own:
-                at = x, self.y(m.detail["ttl_s"] * SECOND_US)
-                self.places[m.step, m.kind] = at
-                if x - last_dot >= DOT:  # closer dots would be one smear
-                    self._draw_dot(m, at, fill="green", stroke="paper", width=1)
-                    last_dot = x
-            elif m.kind == "lessor_promoted":
-                self._draw_reset_arrow(m)
-            elif self.life.is_hit_by(m):
-                self._draw_fault(m)
-            elif is_own and m.kind in DOTS and not self._is_first_grant(m):
-                fill, stroke = DOTS[m.kind]
-                self._draw_dot(m, (x, self._level(m)), fill=fill, stroke=stroke, width=1.5)
+        last_dot_x = -DOT
+        for moment in self.life.moments:
+            x = self.axis.x(moment.time_us)
+            is_this_lease = moment.lease == self.life.lease
+            if moment.kind == "keep_alive" and is_this_lease:
+                center = x, self.y(moment.detail["ttl_s"] * SECOND_US)
+                self.places[moment.step, moment.kind] = center
+                if x - last_dot_x >= DOT:  # closer dots would be one smear
+                    self._draw_dot(moment, center, fill="green", stroke="paper", width=1)
+                    last_dot_x = x
+            elif moment.kind == "lessor_promoted":
+                self._draw_reset_arrow(moment)
+            elif self.life.is_hit_by(moment):
+                self._draw_fault(moment)
+            elif is_this_lease and moment.kind in DOTS and not self._is_first_grant(moment):
+                fill, stroke = DOTS[moment.kind]
+                self._draw_dot(
+                    moment, (x, self._find_mark_y(moment)), fill=fill, stroke=stroke, width=1.5
+                )
 
-    def _is_first_grant(self, m: Moment) -> bool:
+    def _is_first_grant(self, moment: Moment) -> bool:
         """Return whether a moment begins the lane, which needs no mark."""
-        return m.kind == "lease_grant" and m.time_us == self.life.since_us
+        return moment.kind == "lease_grant" and moment.time_us == self.life.since_us
 
-    def _level(self, m: Moment) -> float:
+    def _find_mark_y(self, moment: Moment) -> float:
         """Return the height at which a moment is marked."""
-        held = m.leases.get(self.life.lease) or m.before.get(self.life.lease)
-        if held is None or m.kind in ("old_deadline", "lease_expired", "lease_lost"):
+        lease_state = moment.leases.get(self.life.lease) or moment.before.get(self.life.lease)
+        if lease_state is None or moment.kind in ("old_deadline", "lease_expired", "lease_lost"):
             return self.slot.zero
-        if m.kind in ("lease_revoke", "lease_checkpoint", "rewrite", *REQUESTS):
-            return self.y(max((held.expiry_us or 0) - m.time_us, 0))
-        return self.y(held.ttl_s * SECOND_US)
+        if moment.kind in ("lease_revoke", "lease_checkpoint", "rewrite", *REQUESTS):
+            return self.y(max((lease_state.expiry_us or 0) - moment.time_us, 0))
+        return self.y(lease_state.ttl_s * SECOND_US)
 
-    def _draw_dot(self, m: Moment, at: Point, *, fill: str, stroke: str, width: float) -> None:
-        x, y = at
-        if m.is_expiry and y == self.slot.zero:
+    def _draw_dot(
+        self, moment: Moment, center: Point, *, fill: str, stroke: str, width: float
+    ) -> None:
+        x, y = center
+        if moment.is_expiry and y == self.slot.zero:
             return  # the dot of the expiry is next to it
-        self.places[m.step, m.kind] = at
+        self.places[moment.step, moment.kind] = center
         self._notes.keep_clear(Box(x - DOT, y - DOT, 2 * DOT, 2 * DOT))
-        name = f"{self._id_prefix}/{m.kind}/{m.time_us}/{m.step}"
-        shown = since(m.time_us)
+        name = f"{self._id_prefix}/{moment.kind}/{moment.time_us}/{moment.step}"
+        opacity = since(moment.time_us)
         self._marks.append(
-            Circle(name, *at, DOT, fill=fill, stroke=stroke, width=width, opacity=shown)
+            Circle(name, *center, DOT, fill=fill, stroke=stroke, width=width, opacity=opacity)
         )
 
-    def _draw_reset_arrow(self, m: Moment) -> None:
-        held = m.leases[self.life.lease]
-        if held.expiry_us is None:
+    def _draw_reset_arrow(self, moment: Moment) -> None:
+        lease_state = moment.leases[self.life.lease]
+        if lease_state.expiry_us is None:
             return
-        x = self.axis.x(m.time_us)
-        tip = self.y(held.expiry_us - m.time_us) - 2
-        old_remaining_us = max((held.old_expiry_us or 0) - m.time_us, 0)
+        x = self.axis.x(moment.time_us)
+        tip_y = self.y(lease_state.expiry_us - moment.time_us) - 2
+        old_remaining_us = max((lease_state.old_expiry_us or 0) - moment.time_us, 0)
         # Just after a KeepAlive the jump is tiny, and the arrow must still look like one.
-        foot = max(self.y(old_remaining_us), tip + MIN_ARROW_LENGTH)
-        self.places[m.step, m.kind] = x, tip
-        self._notes.keep_clear(Box(x - ARROW_WIDTH / 2, tip, ARROW_WIDTH, foot - tip))
-        name = f"{self._id_prefix}/reset/{m.time_us}"
-        points = [(x, foot), (x, tip)]
-        self._marks.append(thread(name, points, role=PURPLE, width=4, opacity=since(m.time_us)))
+        tail_y = max(self.y(old_remaining_us), tip_y + MIN_ARROW_LENGTH)
+        self.places[moment.step, moment.kind] = x, tip_y
+        self._notes.keep_clear(Box(x - ARROW_WIDTH / 2, tip_y, ARROW_WIDTH, tail_y - tip_y))
+        name = f"{self._id_prefix}/reset/{moment.time_us}"
+        points = [(x, tail_y), (x, tip_y)]
+        self._marks.append(
+            thread(name, points, role=PURPLE, width=4, opacity=since(moment.time_us))
+        )
 
-    def _draw_fault(self, m: Moment) -> None:
-        x = self.axis.x(m.time_us)
-        y = self._level(m)
-        self.places[m.step, m.kind] = x, y
-        self.faults.add(m.step)
+    def _draw_fault(self, moment: Moment) -> None:
+        x = self.axis.x(moment.time_us)
+        y = self._find_mark_y(moment)
+        self.places[moment.step, moment.kind] = x, y
+        self.faults.add(moment.step)
         side = 2 * FAULT_CLEARANCE
         self._notes.keep_clear(Box(x - FAULT_CLEARANCE, y - FAULT_CLEARANCE, side, side))
-        name = f"fault/{m.time_us}/{m.step}/{self.life.lease}"
-        icon = KINDS[m.kind].icon or "bolt"
-        fill = "green" if m.kind in REPAIRS else "vermillion"
-        opacity = since(m.time_us)
-        label = self._fault_words(m)
+        name = f"fault/{moment.time_us}/{moment.step}/{self.life.lease}"
+        icon = KINDS[moment.kind].icon or "bolt"
+        fill = "green" if moment.kind in REPAIRS else "vermillion"
+        opacity = since(moment.time_us)
+        label = self._describe_fault(moment)
         self._marks.append(
             Icon(name, x, y, icon, size=FAULT_ICON_SIZE, fill=fill, opacity=opacity, label=label)
         )
 
-    def _fault_words(self, m: Moment) -> Words:
-        client = m.leases[self.life.lease].client
-        en, zh = VERBS[m.kind]
+    def _describe_fault(self, moment: Moment) -> Words:
+        client = moment.leases[self.life.lease].client
+        en, zh = VERBS[moment.kind]
         return Words(f"{client} {en}", f"{client} {zh}")
 
     # -- labels, the most important first ----------------------------------------------------------
 
     def _draw_labels(self) -> None:
-        for m in self.life.ends:
-            self._draw_end_label(m)
-        marked = [m for m in self.life.moments if (m.step, m.kind) in self.places]
-        marked = [m for m in marked if m.lease == self.life.lease or m.kind not in NAMES]
-        for m in marked:
-            if m.kind == "lease_expired":
-                self._draw_deadline_label(m, weight=600)
-        for m in marked:
-            if m.kind == "lessor_promoted":
-                self._draw_reset_label(m)
-            elif m.kind in KINDS:
-                role = GREEN if m.kind in REPAIRS else RED
-                if self._draw_label_near(m, [[self._fault_words(m)]], role, weight=600):
-                    self.named_faults.add(m.step)
-            elif m.kind in REQUESTS:
-                self._draw_request_label(m)
+        for moment in self.life.ends:
+            self._draw_end_label(moment)
+        marked = [
+            moment for moment in self.life.moments if (moment.step, moment.kind) in self.places
+        ]
+        marked = [
+            moment
+            for moment in marked
+            if moment.lease == self.life.lease or moment.kind not in NAMES
+        ]
+        for moment in marked:
+            if moment.kind == "lease_expired":
+                self._draw_deadline_label(moment, weight=600)
+        for moment in marked:
+            if moment.kind == "lessor_promoted":
+                self._draw_reset_label(moment)
+            elif moment.kind in KINDS:
+                role = GREEN if moment.kind in REPAIRS else RED
+                if self._draw_label_near(
+                    moment, [[self._describe_fault(moment)]], role, weight=600
+                ):
+                    self.named_faults.add(moment.step)
+            elif moment.kind in REQUESTS:
+                self._draw_request_label(moment)
         self._draw_routine_labels(marked)
         self._draw_detached_labels()
         if self.slot.is_last:
             self._draw_gap_labels()
-            self._draw_rhythm_label()
+            self._draw_interval_label()
 
     def _draw_routine_labels(self, marked: Sequence[Moment]) -> None:
         """Name each kind of routine mark once, where there is room, and every old deadline."""
-        for kind, (words, role) in NAMES.items():
-            wordings = [words, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [words]
-            candidates = [m for m in marked if m.kind == kind][:MAX_LABEL_CANDIDATES]
-            for text, m in product(wordings, candidates):
+        for kind, (full_name, role) in NAMES.items():
+            wordings = [full_name, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [full_name]
+            candidates = [moment for moment in marked if moment.kind == kind][:MAX_LABEL_CANDIDATES]
+            for text, moment in product(wordings, candidates):
                 if kind == "old_deadline":
-                    self._draw_deadline_label(m, weight=400)
+                    self._draw_deadline_label(moment, weight=400)
                 elif kind != "lease_expired":  # expiries already have their labels
-                    had_room = self._draw_label_near(m, [[text]], role, weight=400)
+                    had_room = self._draw_label_near(moment, [[text]], role, weight=400)
                     if had_room:
                         break
 
-    def _draw_request_label(self, m: Moment) -> None:
-        verb = m.detail["command"].partition(" ")[0]
-        if find_error(m.detail):
+    def _draw_request_label(self, moment: Moment) -> None:
+        verb = moment.detail["command"].partition(" ")[0]
+        if find_error(moment.detail):
             answer = Words("rejected", "被拒绝")
-        elif "ttl_s" in m.detail:
-            answer = say("returns {t} s", "返回 {t} 秒", t=m.detail["ttl_s"])
+        elif "ttl_s" in moment.detail:
+            answer = say("returns {t} s", "返回 {t} 秒", t=moment.detail["ttl_s"])
         else:
             answer = Words("no answer", "没有回复")
-        role = RED if m.kind == "request_failed" else "ink"
-        whole = say("{v}: {a}", "{v}：{a}", v=verb, a=answer)
-        self._draw_label_near(m, [[whole], [verb, answer], [answer]], role, weight=400)
+        role = RED if moment.kind == "request_failed" else "ink"
+        one_line = say("{v}: {a}", "{v}：{a}", v=verb, a=answer)
+        self._draw_label_near(moment, [[one_line], [verb, answer], [answer]], role, weight=400)
 
-    def _draw_deadline_label(self, m: Moment, *, weight: int) -> None:
+    def _draw_deadline_label(self, moment: Moment, *, weight: int) -> None:
         """Name the point at which a countdown reaches zero, with its time."""
-        words, role = NAMES[m.kind]
-        time = duration(m.time_us)
-        joined = Words(f"{words.en} at {time}", f"{time} {words.zh}")
-        last = time if m.kind == "lease_expired" else words
-        self._draw_label_near(m, [[words, time], [joined], [last]], role, weight=weight)
+        text, role = NAMES[moment.kind]
+        time = duration(moment.time_us)
+        one_line = Words(f"{text.en} at {time}", f"{time} {text.zh}")
+        shortest = time if moment.kind == "lease_expired" else text
+        self._draw_label_near(moment, [[text, time], [one_line], [shortest]], role, weight=weight)
 
     def _draw_gap_labels(self) -> None:
         """Label each period without a leader with its length."""
-        starts = {after.start_us: before.end_us for before, after in pairwise(self.life.slopes)}
-        for m in self.life.moments:
-            if m.leader and not m.former and m.time_us in starts and m.lease == 0:
-                length = duration(m.time_us - starts[m.time_us])
-                words = Words(f"no leader for {length}", f"{length} 内没有领导者")
-                spot = Spot(self.axis.x(m.time_us) + GAP_LABEL_INDENT, self.slot.zero - NOTE_RISE)
-                is_whole = starts[m.time_us] > self.life.since_us
+        gap_start_by_end = {
+            after.start_us: before.end_us for before, after in pairwise(self.life.slopes)
+        }
+        for moment in self.life.moments:
+            if (
+                moment.leader
+                and not moment.former
+                and moment.time_us in gap_start_by_end
+                and moment.lease == 0
+            ):
+                length = duration(moment.time_us - gap_start_by_end[moment.time_us])
+                text = Words(f"no leader for {length}", f"{length} 内没有领导者")
+                spot = Spot(
+                    self.axis.x(moment.time_us) + GAP_LABEL_INDENT, self.slot.zero - NOTE_RISE
+                )
+                is_whole = gap_start_by_end[moment.time_us] > self.life.since_us
                 if is_whole:
-                    self._draw_label(m, "gap", [[words]], [spot], RED, weight=400)
+                    self._draw_label(moment, "gap", [[text]], [spot], RED, weight=400)
 
-    def _draw_rhythm_label(self) -> None:
+    def _draw_interval_label(self) -> None:
         """Say how often the client renews the lease, once three KeepAlives have come evenly."""
-        kept = [
-            m for m in self.life.moments if (m.kind, m.lease) == ("keep_alive", self.life.lease)
+        keep_alives = [
+            moment
+            for moment in self.life.moments
+            if (moment.kind, moment.lease) == ("keep_alive", self.life.lease)
         ]
-        for first, second, third in zip(kept, kept[1:], kept[2:], strict=False):
+        for first, second, third in zip(
+            keep_alives, keep_alives[1:], keep_alives[2:], strict=False
+        ):
             # Intervals count as even if they round to the same tenth of a second.
-            every = duration(round(third.time_us - second.time_us, -5))
-            if every == duration(round(second.time_us - first.time_us, -5)):
-                words = Words(f"renewed every {every}", f"每 {every} 续约一次")
+            interval = duration(round(third.time_us - second.time_us, -5))
+            if interval == duration(round(second.time_us - first.time_us, -5)):
+                text = Words(f"renewed every {interval}", f"每 {interval} 续约一次")
                 spot = Spot(self.axis.x(first.time_us), self.slot.zero - NOTE_RISE)
-                self._draw_label(third, "rhythm", [[words]], [spot], GREEN, weight=400)
+                self._draw_label(third, "rhythm", [[text]], [spot], GREEN, weight=400)
                 return
 
     def _draw_detached_labels(self) -> None:
         """Label the keys that exist outside this lease."""
         rows = {key: row for row, key in enumerate(self.named_keys())}
-        for m in self.life.moments:
-            if m.kind == "free_key" and (key := m.detail["key"]) in m.free_keys and key in rows:
-                spot = Spot(self.axis.x(m.time_us) + PAST_BAR_END, self.slot.row_y(rows[key]))
+        for moment in self.life.moments:
+            if (
+                moment.kind == "free_key"
+                and (key := moment.detail["key"]) in moment.free_keys
+                and key in rows
+            ):
+                spot = Spot(self.axis.x(moment.time_us) + PAST_BAR_END, self.slot.row_y(rows[key]))
                 wordings = [[NO_LEASE], [Words("no lease", "无租约")]]
-                self._draw_label(m, f"free/{rows[key]}", wordings, [spot], "ink", weight=400)
-            for lease, key, how in m.changes:
-                if (lease, how) == (self.life.lease, "detached") and key in rows:
-                    spot = Spot(self.axis.x(m.time_us) + PAST_BAR_END, self.slot.row_y(rows[key]))
-                    words = (
-                        Words("moves", "改绑") if m.lease != lease else Words("detached", "已解绑")
+                self._draw_label(moment, f"free/{rows[key]}", wordings, [spot], "ink", weight=400)
+            for lease, key, action in moment.changes:
+                if (lease, action) == (self.life.lease, "detached") and key in rows:
+                    spot = Spot(
+                        self.axis.x(moment.time_us) + PAST_BAR_END, self.slot.row_y(rows[key])
+                    )
+                    text = (
+                        Words("moves", "改绑")
+                        if moment.lease != lease
+                        else Words("detached", "已解绑")
                     )
                     self._draw_label(
-                        m, f"detached/{rows[key]}", [[words]], [spot], "ink", weight=400
+                        moment, f"detached/{rows[key]}", [[text]], [spot], "ink", weight=400
                     )
 
-    def _draw_end_label(self, m: Moment) -> None:
-        revision = m.detail["revision"]
+    def _draw_end_label(self, moment: Moment) -> None:
+        revision = moment.detail["revision"]
         slot = self.slot
         jump = f"{revision - 1} → {revision}"
         wordings = [
             Words(f"deleted in one revision: {jump}", f"在同一个修订版本中删除：{jump}"),
             Words(f"revision {jump}", f"修订版本 {jump}"),
         ]
-        if not m.detail["changed"]:
+        if not moment.detail["changed"]:
             # No bar of a key shows that the lease outlasts its TTL until the leader's next check.
-            time = duration(m.time_us)
+            time = duration(moment.time_us)
             wordings = (
-                [Words(f"lease ends at {time}", f"租约在 {time} 结束")] if m.is_expiry else []
+                [Words(f"lease ends at {time}", f"租约在 {time} 结束")] if moment.is_expiry else []
             )
-        x = self.axis.x(m.time_us)
+        x = self.axis.x(moment.time_us)
         y = slot.row_y(slot.rows - 0.5) + END_LABEL_DROP
         spots = [
             Spot(x - END_LABEL_GAP, y, "end"),
             Spot(x + END_LABEL_GAP, y),
             Spot(self.axis.left + END_LABEL_GAP, y),
         ]
-        self._draw_label(m, "deleted", [[each] for each in wordings], spots, RED, weight=600)
+        self._draw_label(moment, "deleted", [[text] for text in wordings], spots, RED, weight=600)
 
-    def _draw_reset_label(self, m: Moment) -> None:
-        held = m.leases[self.life.lease]
-        ttl_us = (held.checkpoint_s or held.ttl_s) * SECOND_US
-        extra_us = (held.expiry_us or 0) - m.time_us - ttl_us
+    def _draw_reset_label(self, moment: Moment) -> None:
+        lease_state = moment.leases[self.life.lease]
+        ttl_us = (lease_state.checkpoint_s or lease_state.ttl_s) * SECOND_US
+        extra_us = (lease_state.expiry_us or 0) - moment.time_us - ttl_us
         extra = duration(round(extra_us, -4))  # to the nearest 10 ms
-        en, zh = ("checkpoint", "检查点") if held.checkpoint_s else ("TTL", "TTL")
-        level = Words(f"to {en} + {extra}", f"到 {zh} + {extra}")
-        why = Words(f"{level.en} (election timeout)", f"{level.zh}（选举超时）")
-        if len(m.leases) >= SPREAD_FROM:  # so many leases are also spread over time
-            why = level
+        en, zh = ("checkpoint", "检查点") if lease_state.checkpoint_s else ("TTL", "TTL")
+        new_ttl = Words(f"to {en} + {extra}", f"到 {zh} + {extra}")
+        explained_ttl = Words(f"{new_ttl.en} (election timeout)", f"{new_ttl.zh}（选举超时）")
+        if len(moment.leases) >= SPREAD_FROM:  # so many leases are also spread over time
+            explained_ttl = new_ttl
         reset = Words("Reset by the new leader", "新领导者重置")
-        joined = Words(f"Reset {level.en}", f"重置{level.zh}")
+        one_line = Words(f"Reset {new_ttl.en}", f"重置{new_ttl.zh}")
         short = Words("reset", "重置")
-        wordings = [[reset, why], [reset, level], [joined], [short, level], [short]]
-        if not (self.slot.is_first or held.checkpoint_s):
+        wordings = [[reset, explained_ttl], [reset, new_ttl], [one_line], [short, new_ttl], [short]]
+        if not (self.slot.is_first or lease_state.checkpoint_s):
             wordings = [[Words("reset too", "同样重置")], wordings[-1]]
-        self._draw_label_near(m, wordings, PURPLE, weight=600)
+        self._draw_label_near(moment, wordings, PURPLE, weight=600)
 
     def _draw_label_near(
-        self, m: Moment, wordings: Sequence[Sequence[str | Words]], role: str, *, weight: int
+        self, moment: Moment, wordings: Sequence[Sequence[str | Words]], role: str, *, weight: int
     ) -> bool:
         """Write a label beside the mark of a moment; return whether it had room."""
-        x, y = self.places[m.step, m.kind]
-        offers = ABOVE if y == self.slot.zero else AROUND
-        if m.kind == "lease_expired":
-            offers = (*BEFORE_EXPIRY, *offers)
-        elif m.kind in REQUESTS and y == self.slot.zero:
-            offers = (*STACKED_ABOVE, *offers)
-        spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offers]
+        x, y = self.places[moment.step, moment.kind]
+        offsets = ABOVE if y == self.slot.zero else AROUND
+        if moment.kind == "lease_expired":
+            offsets = (*BEFORE_EXPIRY, *offsets)
+        elif moment.kind in REQUESTS and y == self.slot.zero:
+            offsets = (*STACKED_ABOVE, *offsets)
+        spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offsets]
         # Below the sawtooth, this label would seem to name a green dot.
-        lowest = y + 1 if m.kind == "keep_alive_lost" else self.slot.zero - MIN_RISE
+        lowest = y + 1 if moment.kind == "keep_alive_lost" else self.slot.zero - MIN_RISE
         spots = [spot for spot in spots if self.slot.top < spot.y < lowest]
-        if opposite := OPPOSITES.get(m.kind):
+        if opposite := OPPOSITES.get(moment.kind):
             xs = [dot_x for (_, kind), (dot_x, _) in self.places.items() if kind == opposite]
             spots = [spot for spot in spots if not spans_any(wordings[0][0], spot, xs)]
-        return self._draw_label(m, m.kind, wordings, spots, role, weight=weight)
+        return self._draw_label(moment, moment.kind, wordings, spots, role, weight=weight)
 
     def _draw_label(
         self,
-        m: Moment,
-        what: str,
+        moment: Moment,
+        topic: str,
         wordings: Sequence[Sequence[str | Words]],
         spots: Sequence[Spot],
         role: str,
@@ -505,31 +546,33 @@ class Lane:
             for spot in spots:
                 placed = list(_draw_label_lines(lines, spot, weight))
                 if all(self._notes.is_free(box) for _, box in placed):
-                    self._add_labels(m, what, placed, role)
-                    if what == "lease_expired" and spot.y < self.slot.zero - STEM_RISE:
-                        self._draw_stem(m, spot.y)
+                    self._add_labels(moment, topic, placed, role)
+                    if topic == "lease_expired" and spot.y < self.slot.zero - STEM_RISE:
+                        self._draw_stem(moment, spot.y)
                     return True
         return False
 
-    def _draw_stem(self, m: Moment, y: float) -> None:
+    def _draw_stem(self, moment: Moment, y: float) -> None:
         """Connect the dot of an expiry with its label."""
-        x = self.axis.x(m.time_us)
-        name = f"{self._id_prefix}/stem/{m.time_us}"
-        shown = since(m.time_us)
+        x = self.axis.x(moment.time_us)
+        name = f"{self._id_prefix}/stem/{moment.time_us}"
+        opacity = since(moment.time_us)
         self._marks.append(
-            Line(name, x, y - LINE, x, self.slot.zero, stroke="vermillion", width=1, opacity=shown)
+            Line(
+                name, x, y - LINE, x, self.slot.zero, stroke="vermillion", width=1, opacity=opacity
+            )
         )
 
     def _add_labels(
-        self, m: Moment, what: str, placed: Sequence[tuple[Label, Box]], role: str
+        self, moment: Moment, topic: str, placed: Sequence[tuple[Label, Box]], role: str
     ) -> None:
         for number, (label, box) in enumerate(placed):
             self._notes.keep_clear(box)
             is_on_gap = any(gap.x < box.x + box.w and box.x < gap.x + gap.w for gap in self._gaps)
-            name = f"{self._id_prefix}/{what}/{m.time_us}/{m.step}/text/{number}"
+            name = f"{self._id_prefix}/{topic}/{moment.time_us}/{moment.step}/text/{number}"
             halo = "wash:vermillion" if is_on_gap else None
             self._labels.append(
-                replace(label, id=name, fill=role, halo=halo, opacity=since(m.time_us))
+                replace(label, id=name, fill=role, halo=halo, opacity=since(moment.time_us))
             )
 
 
@@ -537,25 +580,25 @@ def _draw_label_lines(
     lines: Sequence[str | Words], spot: Spot, weight: int
 ) -> Iterator[tuple[Label, Box]]:
     for number, text in enumerate(lines):
-        own_weight = 400 if number else weight
-        wide = widest(text, weight=own_weight)
+        line_weight = 400 if number else weight
+        width = widest(text, weight=line_weight)
         y = spot.y - LINE * (len(lines) - 1 - number)
-        box = Box(spot.x - wide * BEFORE[spot.anchor], y - LETTER / 2, wide, LETTER)
-        yield Label("", spot.x, y, text, anchor=spot.anchor, weight=own_weight), box
+        box = Box(spot.x - width * BEFORE[spot.anchor], y - LETTER / 2, width, LETTER)
+        yield Label("", spot.x, y, text, anchor=spot.anchor, weight=line_weight), box
 
 
-def _outline(points: Sequence[Point]) -> str:
+def _format_path(points: Sequence[Point]) -> str:
     return "M" + "L".join(f"{fixed(x)},{fixed(y)}" for x, y in points)
 
 
-def _merge_spells(spells: Sequence[Spell]) -> list[Spell]:
+def _merge_periods(periods: Sequence[Spell]) -> list[Spell]:
     """Return the periods in which at least one of several keys is attached."""
     merged: list[Spell] = []
-    for spell in sorted(spells):
-        if not merged or spell.start_us > merged[-1].end_us:
-            merged.append(spell)
-        elif spell.end_us > merged[-1].end_us:
-            merged[-1] = spell._replace(start_us=merged[-1].start_us)
+    for period in sorted(periods):
+        if not merged or period.start_us > merged[-1].end_us:
+            merged.append(period)
+        elif period.end_us > merged[-1].end_us:
+            merged[-1] = period._replace(start_us=merged[-1].start_us)
     return merged
 
 

@@ -80,12 +80,12 @@ class Life:
 
     def is_hit_by(self, m: Moment) -> bool:
         """Return whether a fault or its repair concerns the client of this lease."""
-        was = m.before.get(self.lease)
-        held = m.leases.get(self.lease)
-        if m.kind not in KINDS or was is None or held is None:
+        before = m.before.get(self.lease)
+        after = m.leases.get(self.lease)
+        if m.kind not in KINDS or before is None or after is None:
             return False
-        is_cut = (was.renewal == "cut") != (held.renewal == "cut")
-        return is_cut or (m.kind.startswith("client_") and m.actor == held.client)
+        has_link_changed = (before.renewal == "cut") != (after.renewal == "cut")
+        return has_link_changed or (m.kind.startswith("client_") and m.actor == after.client)
 
 
 def lives(shown: Sequence[Moment]) -> dict[int, Life]:
@@ -94,28 +94,28 @@ def lives(shown: Sequence[Moment]) -> dict[int, Life]:
     """
     first = shown[0]
     end_us = shown[-1].time_us
-    found: dict[int, Life] = {}
-    for held in first.leases.values():
-        life = found[held.lease] = Life(held.lease, first.time_us)
-        life.keys = {key: [Spell(first.time_us, end_us)] for key in held.keys}
-        _follow(life, first, None, end_us)
+    by_lease: dict[int, Life] = {}
+    for lease_state in first.leases.values():
+        life = by_lease[lease_state.lease] = Life(lease_state.lease, first.time_us)
+        life.keys = {key: [Spell(first.time_us, end_us)] for key in lease_state.keys}
+        _update_slopes(life, first, None, end_us)
     for moment in shown[1:]:
-        is_gone = moment.lease in found and moment.lease not in moment.leases
+        is_gone = moment.lease in by_lease and moment.lease not in moment.leases
         if is_gone and moment.kind in AFTER_THE_END:
-            found[moment.lease].moments.append(moment)
-        for lease in _concerned(moment):
-            life = found.setdefault(lease, Life(lease, moment.time_us))
+            by_lease[moment.lease].moments.append(moment)
+        for lease in _list_affected_leases(moment):
+            life = by_lease.setdefault(lease, Life(lease, moment.time_us))
             life.moments.append(moment)
-            _follow(life, moment, moment.before.get(lease), end_us)
-        for lease, key, how in moment.changes:
-            spells = found[lease].keys.setdefault(key, [])
-            if how == "attached":
-                spells.append(Spell(moment.time_us, end_us))
+            _update_slopes(life, moment, moment.before.get(lease), end_us)
+        for lease, key, action in moment.changes:
+            periods = by_lease[lease].keys.setdefault(key, [])
+            if action == "attached":
+                periods.append(Spell(moment.time_us, end_us))
             else:
-                spells[-1] = spells[-1]._replace(end_us=moment.time_us, how=how)
+                periods[-1] = periods[-1]._replace(end_us=moment.time_us, how=action)
     for before, moment in pairwise(shown):
-        _follow_free_keys(found, before, moment, end_us)
-    return found
+        _follow_free_keys(by_lease, before, moment, end_us)
+    return by_lease
 
 
 def choose_leases(candidates: Mapping[int, Life], most: int, subject: int) -> list[int]:
@@ -123,11 +123,11 @@ def choose_leases(candidates: Mapping[int, Life], most: int, subject: int) -> li
 
     def rank_lease(lease: int) -> tuple[bool, ...]:
         life = candidates[lease]
-        is_hit = any(m.kind in KINDS and m.lease == lease for m in life.moments)
+        is_hit = any(moment.kind in KINDS and moment.lease == lease for moment in life.moments)
         return lease != subject, not life.ends, not is_hit, not life.keys
 
-    first = set(sorted(candidates, key=rank_lease)[:most])
-    return [lease for lease in candidates if lease in first]
+    top_ranked = set(sorted(candidates, key=rank_lease)[:most])
+    return [lease for lease in candidates if lease in top_ranked]
 
 
 def _follow_free_keys(lives: Mapping[int, Life], before: Moment, now: Moment, end_us: int) -> None:
@@ -137,11 +137,11 @@ def _follow_free_keys(lives: Mapping[int, Life], before: Moment, now: Moment, en
     for key in sorted(before.free_keys - now.free_keys):
         life = lives.get(before.former_keys[key])
         if life and key in life.free:
-            how = "deleted" if key in now.former_keys else ""
-            life.free[key][-1] = life.free[key][-1]._replace(end_us=now.time_us, how=how)
+            ending = "deleted" if key in now.former_keys else ""
+            life.free[key][-1] = life.free[key][-1]._replace(end_us=now.time_us, how=ending)
 
 
-def _concerned(moment: Moment) -> list[int]:
+def _list_affected_leases(moment: Moment) -> list[int]:
     """Return the leases whose lanes may show a moment."""
     if moment.kind in KINDS:
         return list(moment.leases)
@@ -153,26 +153,26 @@ def _concerned(moment: Moment) -> list[int]:
     return [*changed, *sorted(before.keys() - after.keys())]
 
 
-def _follow(life: Life, moment: Moment, was: Held | None, end_us: int) -> None:
+def _update_slopes(life: Life, moment: Moment, before: Held | None, end_us: int) -> None:
     """End the slopes that a moment ends, and begin new ones."""
     now_us = moment.time_us
-    held = moment.leases.get(life.lease)
-    life.ttl_s = max(life.ttl_s, held.ttl_s if held else 0)
-    expiry_us = held.expiry_us if held else None
-    is_open = bool(life.slopes) and was is not None and life.slopes[-1].end_us == end_us
+    after = moment.leases.get(life.lease)
+    life.ttl_s = max(life.ttl_s, after.ttl_s if after else 0)
+    expiry_us = after.expiry_us if after else None
+    is_open = bool(life.slopes) and before is not None and life.slopes[-1].end_us == end_us
     if not is_open or life.slopes[-1].expiry_us != expiry_us:
         if is_open:
             life.slopes[-1] = life.slopes[-1]._replace(end_us=now_us)
         if expiry_us is not None:
             life.slopes.append(Slope(now_us, end_us, expiry_us))
-    old_us = held.old_expiry_us if held else None
-    was_old_us = was.old_expiry_us if was else None
-    if old_us == was_old_us:
+    old_us = after.old_expiry_us if after else None
+    previous_old_us = before.old_expiry_us if before else None
+    if old_us == previous_old_us:
         return
-    if was_old_us is not None and moment.kind != "old_deadline":
+    if previous_old_us is not None and moment.kind != "old_deadline":
         # The deadline never mattered, so its line only bridges the gap.
-        ghost = life.ghosts[-1]
-        resets = (slope.start_us for slope in life.slopes if slope.start_us >= ghost.start_us)
-        life.ghosts[-1] = ghost._replace(end_us=next(resets, now_us))
+        old_slope = life.ghosts[-1]
+        resets = (slope.start_us for slope in life.slopes if slope.start_us >= old_slope.start_us)
+        life.ghosts[-1] = old_slope._replace(end_us=next(resets, now_us))
     if old_us is not None:
         life.ghosts.append(Slope(now_us, min(old_us, end_us), old_us))

@@ -144,13 +144,15 @@ def lease_of(command: str) -> int:
 
 
 def _add_labels(run: tuple[Moment, ...]) -> tuple[Moment, ...]:
-    ids = label_names((str(m.lease) for m in run if m.lease), ID_ROOM)
-    keys = label_keys(frozenset(change.key for m in run for change in m.changes), KEY_ROOM)
+    ids = label_names((str(moment.lease) for moment in run if moment.lease), ID_ROOM)
+    keys = label_keys(
+        frozenset(change.key for moment in run for change in moment.changes), KEY_ROOM
+    )
     return tuple(
-        m
-        if m.key_labels is keys and m.id_labels == ids
-        else m._replace(id_labels=ids, key_labels=keys)
-        for m in run
+        moment
+        if moment.key_labels is keys and moment.id_labels == ids
+        else moment._replace(id_labels=ids, key_labels=keys)
+        for moment in run
     )
 
 
@@ -188,39 +190,43 @@ class _Reader:
         self.applied = last.applied
         self.clients: Mapping[str, EtcdClientFrame] | None = None
         self.renewers: dict[int, tuple[str, Renewal]] | None = None
-        self.due = self._next_due()
+        self.due = self._find_next_due()
 
     def read(self, step: Step) -> None:
         """Add the moments up to a step."""
         while self.due is not None and self.due.time_us <= step.time_us:
-            self._pass(*self.due, self.trace[step.index - 1])
+            self._add_due_moment(*self.due, self.trace[step.index - 1])
         kind = step.kind
         frame = cluster_frame_of(step)
         has_clients_changed = frame["clients"] is not self.clients or kind in KINDS
-        given_up = self._follow_clients(frame) if has_clients_changed else 0
+        abandoned_lease = self._follow_clients(frame) if has_clients_changed else 0
         if kind == "lease_lost" and step.detail.get("gave_up"):
             # The client has learned nothing: its lease may still exist.
-            self._add(step, "renewal_ends", step.detail["lease"])
+            self._add_moment(step, "renewal_ends", step.detail["lease"])
             return
         if kind in TOLD:
             self._follow_leader(frame)
-            self._add(step, kind, step.detail.get("lease", given_up))
+            self._add_moment(step, kind, step.detail.get("lease", abandoned_lease))
             return
         if kind in APPLIED:
-            self._apply(step)
+            self._apply_entry(step)
         elif kind in ("lessor_promoted", "lessor_demoted"):
             self._change_leader(step)
         elif kind in ("keep_alive", "keep_alive_sent"):
-            self._keep_alive(step)
+            self._read_keep_alive(step)
         elif kind == "propose_lease_end" and step.detail["lease"] in self.leases:
-            held = self.leases[step.detail["lease"]]
-            self._set(held.lease, endings=(*held.endings, step.detail["request"]))
+            state = self.leases[step.detail["lease"]]
+            self._update_lease(state.lease, endings=(*state.endings, step.detail["request"]))
         elif _has_failed(step):
-            self._add(step, "request_failed", lease_of(step.detail["command"]))
-        if given_up in self.leases:
-            self._add(step._replace(actor=self.leases[given_up].client), "renewal_ends", given_up)
+            self._add_moment(step, "request_failed", lease_of(step.detail["command"]))
+        if abandoned_lease in self.leases:
+            self._add_moment(
+                step._replace(actor=self.leases[abandoned_lease].client),
+                "renewal_ends",
+                abandoned_lease,
+            )
 
-    def _add(self, step: Step, kind: str, lease: int = 0, **more: Any) -> None:
+    def _add_moment(self, step: Step, kind: str, lease: int = 0, **fields: Any) -> None:
         self.last = Moment(
             step.time_us,
             kind,
@@ -237,44 +243,46 @@ class _Reader:
             before=self.last.leases,
             former_keys=self.former_keys,
             free_keys=self.free_keys,
-            **more,
+            **fields,
         )
         self.moments.append(self.last)
-        self.due = self._next_due()
+        self.due = self._find_next_due()
 
-    def _set(self, lease: int, **fields: Any) -> None:
+    def _update_lease(self, lease: int, **fields: Any) -> None:
         self.leases[lease] = self.leases[lease]._replace(**fields)
 
     # -- time that passes --------------------------------------------------------------------------
 
-    def _next_due(self) -> _DueMoment | None:
+    def _find_next_due(self) -> _DueMoment | None:
         """Return the time, kind and lease of the next moment that needs no step."""
         now_us = self.last.time_us
         due = []
-        for held in self.leases.values():
-            if held.expiry_us is not None and not held.has_expired:
-                due.append((max(held.expiry_us, now_us), "lease_expired", held.lease))
-            if held.old_expiry_us is not None:
-                due.append((held.old_expiry_us, "old_deadline", held.lease))
-        if any(held.renewal != "renewed" for held in self.leases.values()):
+        for state in self.leases.values():
+            if state.expiry_us is not None and not state.has_expired:
+                due.append((max(state.expiry_us, now_us), "lease_expired", state.lease))
+            if state.old_expiry_us is not None:
+                due.append((state.old_expiry_us, "old_deadline", state.lease))
+        if any(state.renewal != "renewed" for state in self.leases.values()):
             # The next tick that is more than half a tick away.
             ticks = (now_us + self.tick_us // 2) // self.tick_us + 1
             due.append((ticks * self.tick_us, "tick", 0))
         return _DueMoment(*min(due)) if due else None
 
-    def _pass(self, time_us: int, kind: str, lease: int, last: Step) -> None:
+    def _add_due_moment(self, time_us: int, kind: str, lease: int, last_step: Step) -> None:
         if kind == "lease_expired":
-            self._set(lease, has_expired=True)
+            self._update_lease(lease, has_expired=True)
         elif kind == "old_deadline":
-            self._set(lease, old_expiry_us=None)
-        self._add(last._replace(time_us=time_us, actor=self.leader, detail=Frozen()), kind, lease)
+            self._update_lease(lease, old_expiry_us=None)
+        self._add_moment(
+            last_step._replace(time_us=time_us, actor=self.leader, detail=Frozen()), kind, lease
+        )
 
     # -- the leader --------------------------------------------------------------------------------
 
     def _change_leader(self, step: Step) -> None:
         self._follow_leader(cluster_frame_of(step))
         if self.leader != self.last.leader:
-            self._add(step, step.kind)
+            self._add_moment(step, step.kind)
 
     def _follow_leader(self, frame: ClusterFrame) -> None:
         """Take every deadline from the member that counts down now."""
@@ -288,56 +296,56 @@ class _Reader:
         has_resumed = has_changed and bool(leader) and term == self.term
         self.leader = leader
         self.term = term
-        for lease, held in self.leases.items():
-            self._set(lease, expiry_us=self._expiry_us(frame, lease))
+        for lease, state in self.leases.items():
+            self._update_lease(lease, expiry_us=self._read_expiry_us(frame, lease))
             if has_resumed:
-                self._set(lease, old_expiry_us=None)
+                self._update_lease(lease, old_expiry_us=None)
                 continue
             if has_changed and leader:
-                self._set(lease, was_reset=True)
-            if has_changed and held.expiry_us is not None:
-                old_us = None if held.has_expired else held.expiry_us
-                self._set(lease, old_expiry_us=old_us, has_expired=False)
+                self._update_lease(lease, was_reset=True)
+            if has_changed and state.expiry_us is not None:
+                old_us = None if state.has_expired else state.expiry_us
+                self._update_lease(lease, old_expiry_us=old_us, has_expired=False)
 
-    def _expiry_us(self, frame: ClusterFrame, lease: int) -> int | None:
-        known = frame["nodes"][self.leader]["leases"] if self.leader else {}
-        found = known.get(str(lease))
-        return found["expiry_us"] if found else None
+    def _read_expiry_us(self, frame: ClusterFrame, lease: int) -> int | None:
+        leases = frame["nodes"][self.leader]["leases"] if self.leader else {}
+        fields = leases.get(str(lease))
+        return fields["expiry_us"] if fields else None
 
     # -- clients -----------------------------------------------------------------------------------
 
     def _follow_clients(self, frame: ClusterFrame) -> int:
         """Note who renews each lease. Return a lease that is no longer renewed, or 0."""
-        renewers = _renewers(frame)
+        renewers = _find_renewers(frame)
         self.clients = frame["clients"]
         if renewers == self.renewers:
             return 0
         self.renewers = renewers
-        given_up = 0
-        for lease, held in self.leases.items():
-            client, renewal = renewers.get(lease, (held.client, "unwanted"))
-            self._set(lease, client=client, renewal=renewal)
-            if held.renewal == "renewed" and renewal != "renewed":
-                given_up = given_up or lease
-        return given_up
+        abandoned_lease = 0
+        for lease, state in self.leases.items():
+            client, renewal = renewers.get(lease, (state.client, "unwanted"))
+            self._update_lease(lease, client=client, renewal=renewal)
+            if state.renewal == "renewed" and renewal != "renewed":
+                abandoned_lease = abandoned_lease or lease
+        return abandoned_lease
 
-    def _keep_alive(self, step: Step) -> None:
+    def _read_keep_alive(self, step: Step) -> None:
         lease = step.detail["lease"]
         if lease not in self.leases:
             return
         if step.kind == "keep_alive_sent":
             if _is_lost(self.trace, step):
-                self._add(step, "keep_alive_lost", lease)
+                self._add_moment(step, "keep_alive_lost", lease)
         elif step.actor == self.leader and step.detail["ttl_s"]:
-            expiry_us = self._expiry_us(cluster_frame_of(step), lease)
-            self._set(
+            expiry_us = self._read_expiry_us(cluster_frame_of(step), lease)
+            self._update_lease(
                 lease, expiry_us=expiry_us, old_expiry_us=None, checkpoint_s=0, was_reset=False
             )
-            self._add(step, "keep_alive", lease)
+            self._add_moment(step, "keep_alive", lease)
 
     # -- log entries -------------------------------------------------------------------------------
 
-    def _apply(self, step: Step) -> None:
+    def _apply_entry(self, step: Step) -> None:
         """Take the leases and their keys from the first member that applies an entry."""
         entry = (step.detail["term"], step.detail["index"])
         lease = step.detail.get("lease", 0)
@@ -345,36 +353,36 @@ class _Reader:
         if entry <= self.applied:
             is_uncounted = lease in self.leases and self.leases[lease].expiry_us is None
             if is_uncounted and step.actor == self.leader:
-                self._set(lease, expiry_us=self._expiry_us(frame, lease))
+                self._update_lease(lease, expiry_us=self._read_expiry_us(frame, lease))
             return
         self.applied = entry
         before = self.leases
         node = frame["nodes"][step.actor]
         self.leases = {
-            int(name): self._updated(int(name), fields, frame)
+            int(name): self._read_lease(int(name), fields, frame)
             for name, fields in node["leases"].items()
         }
-        changes = tuple(_key_changes(before, self.leases, node))
+        changes = tuple(_find_key_changes(before, self.leases, node))
         self._follow_former_keys(changes, node)
         if step.kind in WRITES and changes:
-            self._add(step, step.kind, changes[-1].lease, changes=changes)
+            self._add_moment(step, step.kind, changes[-1].lease, changes=changes)
         elif step.kind == "put" and lease in self.leases and "error" not in step.detail:
-            self._add(step, "rewrite", lease)
+            self._add_moment(step, "rewrite", lease)
         elif step.kind.startswith("lease_") and "error" not in step.detail:
             is_expiry = lease in before and step.detail["request"] in before[lease].endings
-            self._add(step, step.kind, lease, changes=changes, is_expiry=is_expiry)
+            self._add_moment(step, step.kind, lease, changes=changes, is_expiry=is_expiry)
         elif changes or before.keys() != self.leases.keys():
-            self._add(step, "entries_lost", changes=changes)
+            self._add_moment(step, "entries_lost", changes=changes)
         elif keys := self.free_keys ^ self.last.free_keys:
             detail = step.detail.evolve(key=min(keys))
-            self._add(step._replace(detail=detail), "free_key", self.former_keys[min(keys)])
+            self._add_moment(step._replace(detail=detail), "free_key", self.former_keys[min(keys)])
 
     def _follow_former_keys(self, changes: Sequence[KeyChange], node: MemberFrame) -> None:
         """Read from the member's store which keys live on without their lease."""
         if changes:
             former = dict(self.former_keys)
-            for lease, key, how in changes:
-                if how == "attached":
+            for lease, key, action in changes:
+                if action == "attached":
                     former.pop(key, None)
                 else:
                     former[key] = lease
@@ -382,55 +390,55 @@ class _Reader:
         rows = node["kvs"] if self.former_keys else ()
         self.free_keys = frozenset(key for key, *_ in rows if key in self.former_keys)
 
-    def _updated(self, lease: int, fields: LeaseFrame, frame: ClusterFrame) -> Held:
+    def _read_lease(self, lease: int, fields: LeaseFrame, frame: ClusterFrame) -> Held:
         """Return a lease's state with a member's fields; the same object if nothing changed."""
-        held = self.leases.get(lease)
-        if held is None:
-            asking = (
+        state = self.leases.get(lease)
+        if state is None:
+            requesters = (
                 name
                 for name, client in frame["clients"].items()
                 if client["request"].startswith(f"grant {lease} ")
             )
             renewers = self.renewers or {}
-            requester = next(asking, "")
+            requester = next(requesters, "")
             client, renewal = renewers.get(lease, (requester, "unwanted"))
-            held = Held(
+            state = Held(
                 lease,
                 ttl_s=fields["ttl_s"],
-                expiry_us=self._expiry_us(frame, lease),
+                expiry_us=self._read_expiry_us(frame, lease),
                 keys=(),
                 client=client,
                 renewal=renewal,
             )
-        if (held.keys, held.checkpoint_s) == (fields["keys"], fields["checkpoint_s"]):
-            return held
-        return held._replace(keys=fields["keys"], checkpoint_s=fields["checkpoint_s"])
+        if (state.keys, state.checkpoint_s) == (fields["keys"], fields["checkpoint_s"]):
+            return state
+        return state._replace(keys=fields["keys"], checkpoint_s=fields["checkpoint_s"])
 
 
-def _key_changes(
+def _find_key_changes(
     before: Mapping[int, Held], after: Mapping[int, Held], node: MemberFrame
 ) -> Iterator[KeyChange]:
     """Yield the keys that leave a lease, and then those that join one."""
-    for lease, held in before.items():
-        if after.get(lease) is held:
+    for lease, state in before.items():
+        if after.get(lease) is state:
             continue
-        gone = set(held.keys).difference(_keys(after, lease))
-        existing = {row[0] for row in node["kvs"]} if gone else set()
-        for key in sorted(gone):
+        removed_keys = set(state.keys).difference(_keys_of(after, lease))
+        existing = {row[0] for row in node["kvs"]} if removed_keys else set()
+        for key in sorted(removed_keys):
             yield KeyChange(lease, key, "detached" if key in existing else "deleted")
-    for lease, held in after.items():
-        if before.get(lease) is not held:
-            for key in sorted(set(held.keys).difference(_keys(before, lease))):
+    for lease, state in after.items():
+        if before.get(lease) is not state:
+            for key in sorted(set(state.keys).difference(_keys_of(before, lease))):
                 yield KeyChange(lease, key, "attached")
 
 
-def _keys(leases: Mapping[int, Held], lease: int) -> tuple[str, ...]:
+def _keys_of(leases: Mapping[int, Held], lease: int) -> tuple[str, ...]:
     return leases[lease].keys if lease in leases else ()
 
 
-def _renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
+def _find_renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
     """Return the client that wants to keep each lease alive; of several, one that can."""
-    found: dict[int, tuple[str, Renewal]] = {}
+    renewers: dict[int, tuple[str, Renewal]] = {}
     blocked = {tuple(link) for link in frame["blocked"]}
     for name, client in frame["clients"].items():
         renewal: Renewal = "renewed"
@@ -439,9 +447,9 @@ def _renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
         elif blocked and all((name, member) in blocked for member in frame["nodes"]):
             renewal = "cut"
         for lease, _ in client["leases"]:
-            if lease not in found or found[lease][1] != "renewed":
-                found[lease] = name, renewal
-    return found
+            if lease not in renewers or renewers[lease][1] != "renewed":
+                renewers[lease] = name, renewal
+    return renewers
 
 
 def _is_lost(trace: Trace, sent: Step) -> bool:

@@ -136,8 +136,8 @@ class Window:
         self.measures = measures or MEASURES[form.name]
         self._first_moment = shown[0]
         if form.name == "phone":
-            room = max(self.measures.left, self._first_moment.key_labels.width + 7)
-            self.measures = self.measures._replace(left=room)
+            label_width = max(self.measures.left, self._first_moment.key_labels.width + 7)
+            self.measures = self.measures._replace(left=label_width)
         bottom = form.height - time_axis.HEIGHT
         left = self.measures.left
         right = form.width - MARGIN
@@ -156,7 +156,7 @@ class Window:
         self._heads: dict[tuple[object, ...], tuple[Shape, ...]] = {}
         self._leaders = leaders
         self._first_ends = {
-            n: ends[0].step for n, life in self.lives.items() if (ends := life.ends)
+            lease: ends[0].step for lease, life in self.lives.items() if (ends := life.ends)
         }
         self._bands: dict[frozenset[int], tuple[Shape, ...]] = {}
         self._make_room_for_faults()
@@ -177,8 +177,8 @@ class Window:
         clients: set[str] = set()
         for lane, frame in lanes:
             shapes += (*lane.shapes, frame, *self._draw_head(lane, m, clients))
-            if m.lease == lane.life.lease and (place := lane.places.get((m.step, m.kind))):
-                shapes.append(_draw_ring(m, place))
+            if m.lease == lane.life.lease and (center := lane.places.get((m.step, m.kind))):
+                shapes.append(_draw_ring(m, center))
         # A lease that has ended keeps its lane, so one without a lane stays in the count.
         ended = {lease for lease, step in self._first_ends.items() if step <= m.step}
         hidden = sorted(ended.union(m.leases).difference(leases))
@@ -212,9 +212,9 @@ class Window:
 
     def faults(self, m: Moment) -> list[str]:
         """Return the ids of the marks of a fault, as they are while no lane is borrowed."""
-        own = f"fault/{m.time_us}/{m.step}"
+        shape_id = f"fault/{m.time_us}/{m.step}"
         lanes = [lease for lease in self.chosen if m.step in self._draw_lane(lease)[0].faults]
-        return [f"{own}/{lease}" for lease in lanes] or [own]
+        return [f"{shape_id}/{lease}" for lease in lanes] or [shape_id]
 
     # -- once for each window ----------------------------------------------------------------------
 
@@ -232,56 +232,57 @@ class Window:
     def _make_room_for_faults(self) -> None:
         """Name faults in a strip. That shrinks the lanes, which may push out more labels."""
         unnamed: set[Incident] = set()
-        while self._incidents and (more := self._find_unnamed() - unnamed):
-            unnamed |= more
+        while self._incidents and (newly_unnamed := self._find_unnamed_faults() - unnamed):
+            unnamed |= newly_unnamed
             top = self.measures.top - STRIP_RISE[self.form.name]
             self._strip = draw_fault_notes(sorted(unnamed), self.axis, self.form, top)
             self._slots = list(self._divide_height())
             self._lanes.clear()
             self._bands.clear()
 
-    def _find_unnamed(self) -> set[Incident]:
+    def _find_unnamed_faults(self) -> set[Incident]:
         lanes = [self._draw_lane(lease)[0] for lease in self.chosen]
         # Any lease may borrow the last lane.
-        lasting = lanes[:-1] if len(self.lives) > len(lanes) else lanes
-        steps = {step for lane in lasting for step in lane.named_faults}
+        permanent_lanes = lanes[:-1] if len(self.lives) > len(lanes) else lanes
+        steps = {step for lane in permanent_lanes for step in lane.named_faults}
         named = find_named(self._incidents, self._draw_band(lanes))
         return {fault for fault in self._incidents if fault.step not in steps} - named
 
     def _divide_height(self) -> Iterator[Slot]:
         """Divide the height among the lanes. Their plots are equally high."""
-        shown = [self.lives[lease] for lease in self.chosen]
+        chosen_lives = [self.lives[lease] for lease in self.chosen]
         measures = self.measures
-        if not shown:
+        if not chosen_lives:
             return
-        wanted = [len(life.keys) for life in shown]
-        feet = [FOOT if life.ends else EMPTY_FOOT for life in shown]
-        if len(self.lives) > len(shown):  # any lease may borrow the last lane
-            wanted[-1] = max(wanted[-1], 1)
-            feet[-1] = FOOT
-        rows = _share_rows(wanted, measures.rows[len(shown) - 1])
-        below = [
-            KEYS_GAP + count * measures.pitch + foot for count, foot in zip(rows, feet, strict=True)
+        key_counts = [len(life.keys) for life in chosen_lives]
+        footer_heights = [FOOT if life.ends else EMPTY_FOOT for life in chosen_lives]
+        if len(self.lives) > len(chosen_lives):  # any lease may borrow the last lane
+            key_counts[-1] = max(key_counts[-1], 1)
+            footer_heights[-1] = FOOT
+        rows = _share_rows(key_counts, measures.rows[len(chosen_lives) - 1])
+        heights_below = [
+            KEYS_GAP + count * measures.pitch + footer
+            for count, footer in zip(rows, footer_heights, strict=True)
         ]
         top = measures.top + CHIPS_ROOM if self.is_live else measures.top
         top += self._strip.height
         bottom = self.axis.bottom - ROW if self._has_client_row else self.axis.bottom
-        plot = (bottom - top - sum(below)) / len(shown) - measures.head
-        for place, (count, rest) in enumerate(zip(rows, below, strict=True)):
-            zero = top + measures.head + plot
-            has_reset_above = any(life.is_reset for life in shown[:place])
-            is_last = place == len(rows) - 1
+        plot_height = (bottom - top - sum(heights_below)) / len(chosen_lives) - measures.head
+        for position, (count, height_below) in enumerate(zip(rows, heights_below, strict=True)):
+            zero = top + measures.head + plot_height
+            has_reset_above = any(life.is_reset for life in chosen_lives[:position])
+            is_last = position == len(rows) - 1
             yield Slot(
                 top,
-                peak=zero - plot,
+                peak=zero - plot_height,
                 zero=zero,
                 rows=count,
                 pitch=measures.pitch,
-                bottom=zero + rest,
+                bottom=zero + height_below,
                 is_first=not has_reset_above,
                 is_last=is_last,
             )
-            top = zero + rest
+            top = zero + height_below
 
     def _draw_lane(self, lease: int) -> tuple[Lane, Group]:
         if lease not in self._lanes:
@@ -299,10 +300,15 @@ class Window:
     def _needs_client_row(self) -> bool:
         """Return whether a client has a fault that its lane does not show at all times."""
         # Any lease may borrow the last lane.
-        lasting = self.chosen[:-1] if len(self.lives) > len(self.chosen) else self.chosen
-        shown = [self.lives[lease] for lease in lasting]
-        marked = {m.step for life in shown for m in life.moments if life.is_hit_by(m)}
-        return any(is_of_client(each) and each.step not in marked for each in self._incidents)
+        permanent_leases = self.chosen[:-1] if len(self.lives) > len(self.chosen) else self.chosen
+        permanent_lives = [self.lives[lease] for lease in permanent_leases]
+        marked = {
+            moment.step
+            for life in permanent_lives
+            for moment in life.moments
+            if life.is_hit_by(moment)
+        }
+        return any(is_of_client(fault) and fault.step not in marked for fault in self._incidents)
 
     def _draw_client_row_name(self, edge: float) -> Label:
         return muted_right(
@@ -313,11 +319,11 @@ class Window:
         """Draw the band, and the faults that no lane shows."""
         marked = frozenset(step for lane in lanes for step in lane.faults)
         if marked not in self._bands:
-            unmarked = [each for each in self._incidents if each.step not in marked]
-            of_members = [each for each in unmarked if not is_of_client(each)]
+            unmarked = [fault for fault in self._incidents if fault.step not in marked]
+            member_faults = [fault for fault in unmarked if not is_of_client(fault)]
             client_faults = list(filter(is_of_client, unmarked))
             band = leader_band(
-                self._leaders, self.axis, height=BAND, incidents=of_members, has_terms=False
+                self._leaders, self.axis, height=BAND, incidents=member_faults, has_terms=False
             )
             client_row = draw_client_faults(client_faults, self.axis, self.axis.bottom - ROW)
             self._bands[marked] = (*band, *self._strip.shapes, *client_row)
@@ -344,125 +350,136 @@ class Window:
         """Draw the two axes of a plot, with ticks at zero and at the lease's TTL."""
         slot = lane.slot
         left = self.axis.left
-        own = f"lane/{lane.life.lease}/scale"
+        shape_id = f"lane/{lane.life.lease}/scale"
         yield Line(
-            f"{own}/zero", left, slot.zero, self.axis.right, slot.zero, stroke="grey", width=1
+            f"{shape_id}/zero", left, slot.zero, self.axis.right, slot.zero, stroke="grey", width=1
         )
-        yield Line(own, left, slot.peak, left, slot.zero, stroke="grey", width=1)
+        yield Line(shape_id, left, slot.peak, left, slot.zero, stroke="grey", width=1)
         ttl_s = lane.life.ttl_s
         y = lane.y(ttl_s * SECOND_US)
-        yield Line(f"{own}/tick", left - TICK_LENGTH, y, left, y, stroke="grey", width=1)
+        yield Line(f"{shape_id}/tick", left - TICK_LENGTH, y, left, y, stroke="grey", width=1)
         label_y = min(y, slot.zero - MIN_TTL_LABEL_RISE)
-        yield muted_right(f"{own}/ttl", left - LABEL_GAP, label_y, _seconds(ttl_s))
-        yield muted_right(f"{own}/0", left - LABEL_GAP, slot.zero - ZERO_LABEL_RISE, "0 s")
+        yield muted_right(f"{shape_id}/ttl", left - LABEL_GAP, label_y, _format_ttl(ttl_s))
+        yield muted_right(f"{shape_id}/0", left - LABEL_GAP, slot.zero - ZERO_LABEL_RISE, "0 s")
 
     def _draw_key_names(self, lane: Lane) -> Iterator[Shape]:
         if self.form.is_brief:
             return
         right = self.axis.left - LABEL_GAP
-        own = f"lane/{lane.life.lease}/key"
+        shape_id = f"lane/{lane.life.lease}/key"
         for row, key in enumerate(lane.named_keys()):
             y = lane.slot.row_y(row)
-            shown = since(lane.life.keys[key][0].start_us)
+            opacity = since(lane.life.keys[key][0].start_us)
             name = self._first_moment.key_labels[key]
-            tip = self._first_moment.key_labels.tooltip(key)
-            yield body_right(f"{own}/{row}/name", right, y, name, opacity=shown, label=tip)
+            tooltip = self._first_moment.key_labels.tooltip(key)
+            yield body_right(
+                f"{shape_id}/{row}/name", right, y, name, opacity=opacity, label=tooltip
+            )
             is_below_ttl = self.form.name == "phone" or y > lane.slot.peak + TTL_Y + LETTER
             if not row and is_below_ttl and text_width(name) < right - KEYS_HEADING_WIDTH:
-                word = Words("keys", "键")
-                yield muted_text(f"{own}s", 0, y, word, opacity=shown)
+                heading = Words("keys", "键")
+                yield muted_text(f"{shape_id}s", 0, y, heading, opacity=opacity)
 
     # -- at each moment ----------------------------------------------------------------------------
 
-    def _draw_head(self, lane: Lane, m: Moment, clients: set[str]) -> tuple[Shape, ...]:
+    def _draw_head(self, lane: Lane, moment: Moment, clients: set[str]) -> tuple[Shape, ...]:
         """Return the name of a lane with its current values. `clients` already have a button."""
         life = lane.life
-        held = m.leases.get(life.lease)
+        state = moment.leases.get(life.lease)
         end = None
-        if held is None:
-            end = next((each for each in reversed(life.ends) if each.step <= m.step), None)
+        if state is None:
+            end = next(
+                (ending for ending in reversed(life.ends) if ending.step <= moment.step), None
+            )
             if end is None:
                 return ()
-            held = end.before[life.lease]
-        holder = m.frame["clients"].get(held.client)
-        client = holder["status"] if holder else ""
-        is_repeated = held.client in clients
-        clients.add(held.client)
-        asked_us = m.time_us if m.kind == "line" and m.lease == life.lease else None
-        key = (
-            held,
+            state = end.before[life.lease]
+        holder = moment.frame["clients"].get(state.client)
+        client_status = holder["status"] if holder else ""
+        is_repeated = state.client in clients
+        clients.add(state.client)
+        query_us = moment.time_us if moment.kind == "line" and moment.lease == life.lease else None
+        cache_key = (
+            state,
             end.step if end else None,
-            client == "stopped",
+            client_status == "stopped",
             is_repeated,
-            asked_us,
-            _count_attached(life, m.time_us, 0),
+            query_us,
+            _count_attached(life, moment.time_us, 0),
         )
-        if key not in self._heads:
-            name = self._draw_lease_name(lane, held, is_alive=end is None)
-            client_shapes = self._draw_client(lane, held, client, is_repeated=is_repeated)
-            ttl = self._draw_remaining_ttl(lane, held, end, asked_us)
-            self._heads[key] = (name, *client_shapes, *ttl, *self._draw_key_count(lane, m.time_us))
-        return self._heads[key]
+        if cache_key not in self._heads:
+            name = self._draw_lease_name(lane, state, is_alive=end is None)
+            client_shapes = self._draw_client(lane, state, client_status, is_repeated=is_repeated)
+            ttl = self._draw_remaining_ttl(lane, state, end, query_us)
+            self._heads[cache_key] = (
+                name,
+                *client_shapes,
+                *ttl,
+                *self._draw_key_count(lane, moment.time_us),
+            )
+        return self._heads[cache_key]
 
-    def _draw_lease_name(self, lane: Lane, held: Held, *, is_alive: bool) -> Group:
+    def _draw_lease_name(self, lane: Lane, state: Held, *, is_alive: bool) -> Group:
         is_phone = self.form.name == "phone"
-        own = f"lease/{held.lease}"
-        room = self.axis.left - 8 - text_width(_seconds(lane.life.ttl_s))
-        number = self._first_moment.label(held.lease)
+        shape_id = f"lease/{state.lease}"
+        max_width = self.axis.left - 8 - text_width(_format_ttl(lane.life.ttl_s))
+        number = self._first_moment.label(state.lease)
         name = Words(f"Lease {number}", f"租约 {number}")
-        has_room = is_phone or widest(name, LARGE_LETTER, weight=600) <= room
+        has_room = is_phone or widest(name, LARGE_LETTER, weight=600) <= max_width
         size = LARGE_LETTER if has_room else LETTER
-        parts = (bold_text(f"{own}/name", 0, 0, name, size=size),)
+        parts = (bold_text(f"{shape_id}/name", 0, 0, name, size=size),)
         y = lane.slot.top - PHONE_HEAD_RISE if is_phone else lane.slot.peak + NAME_Y
-        label = Words(f"lease {held.lease}", f"租约 {held.lease}")
-        details = _details(held) if is_alive else ()
+        label = Words(f"lease {state.lease}", f"租约 {state.lease}")
+        details = _list_details(state) if is_alive else ()
         menu = "lease" if self.is_live and is_alive else None
-        return Group(own, 0, y, parts, layer=NOTES, label=label, details=details, menu=menu)
+        return Group(shape_id, 0, y, parts, layer=NOTES, label=label, details=details, menu=menu)
 
     def _draw_client(
-        self, lane: Lane, held: Held, status: str, *, is_repeated: bool
+        self, lane: Lane, state: Held, status: str, *, is_repeated: bool
     ) -> Iterator[Shape]:
-        if not held.client:
+        if not state.client:
             return
-        name = held.client
+        name = state.client
         is_stopped = status == "stopped"
-        own = f"client/{name}/{held.lease}" if is_repeated else f"client/{name}"
+        shape_id = f"client/{name}/{state.lease}" if is_repeated else f"client/{name}"
         label = Words(f"client {name}", f"客户端 {name}")
         if is_stopped:
             label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
         text = Words(f"client {name}", f"客户端 {name}")
         if self.form.name == "phone":
-            at = PHONE_CLIENT_X, lane.slot.top - PHONE_HEAD_RISE
+            position = PHONE_CLIENT_X, lane.slot.top - PHONE_HEAD_RISE
         else:
-            at = 0.0, lane.slot.peak + CLIENT_Y
+            position = 0.0, lane.slot.peak + CLIENT_Y
         if self.is_live:
             menu = "stopped-client" if is_stopped else "client"
-            yield _draw_chip(own, at, text, label=label, menu=menu, is_stopped=is_stopped)
+            yield _draw_chip(
+                shape_id, position, text, label=label, menu=menu, is_stopped=is_stopped
+            )
         else:
             text = Words(f"of {text.en}", text.zh)
-            yield muted_text(own, *at, text, halo=self._halo(), layer=NOTES)
+            yield muted_text(shape_id, *position, text, halo=self._choose_halo(), layer=NOTES)
 
-    def _halo(self) -> str | None:
+    def _choose_halo(self) -> str | None:
         """On a phone, a lane's name is written across the gaps."""
         return "paper" if self.form.name == "phone" else None
 
     def _draw_remaining_ttl(
-        self, lane: Lane, held: Held, end: Moment | None, asked_us: int | None
+        self, lane: Lane, state: Held, end: Moment | None, query_us: int | None
     ) -> Iterator[Shape]:
-        own = f"lease/{held.lease}"
+        shape_id = f"lease/{state.lease}"
         slot = lane.slot
         is_tall = slot.zero - slot.peak >= TALL_PLOT and self.form.name != "phone"
         text: Text = Words("on hold", "暂停计时")
         role = "text:vermillion"
         if end is not None:
             text = Words("expired", "已到期") if end.is_expiry else Words("revoked", "已撤销")
-        elif held.expiry_us is not None:
-            form = Words("{} s", "{} 秒") if is_tall else Words("{} s left", "剩 {} 秒")
-            text = Countdown(held.expiry_us, form, SECOND_US)
+        elif state.expiry_us is not None:
+            template = Words("{} s", "{} 秒") if is_tall else Words("{} s left", "剩 {} 秒")
+            text = Countdown(state.expiry_us, template, SECOND_US)
             role = "ink"
-            if asked_us is not None and self.form.name == "slide" and not held.has_expired:
+            if query_us is not None and self.form.name == "slide" and not state.has_expired:
                 # A countdown rounds up, and would contradict etcd's answer, which rounds down.
-                text = time_axis.duration(held.expiry_us - asked_us)
+                text = time_axis.duration(state.expiry_us - query_us)
         x = 0.0
         y = slot.peak + TTL_Y
         anchor = "start"
@@ -472,15 +489,21 @@ class Window:
             anchor = "end"
         elif is_tall:
             name = Words("remaining TTL", "剩余 TTL")
-            yield muted_text(f"{own}/what", 0, y + TTL_HEADING_DROP, name)
+            yield muted_text(f"{shape_id}/what", 0, y + TTL_HEADING_DROP, name)
             y += TTL_VALUE_DROP
-        size = LARGE_LETTER if is_tall and held.ttl_s < 10**6 else LETTER
-        style = {"size": size, "weight": 600, "anchor": anchor, "fill": role, "halo": self._halo()}
-        yield Label(f"{own}/rest", x, y, text, layer=NOTES, **style)  # type: ignore[arg-type]  # fields of a label
+        size = LARGE_LETTER if is_tall and state.ttl_s < 10**6 else LETTER
+        style = {
+            "size": size,
+            "weight": 600,
+            "anchor": anchor,
+            "fill": role,
+            "halo": self._choose_halo(),
+        }
+        yield Label(f"{shape_id}/rest", x, y, text, layer=NOTES, **style)  # type: ignore[arg-type]  # fields of a label
 
     def _draw_key_count(self, lane: Lane, now_us: int) -> Iterator[Shape]:
         """Write how many keys without a name have been attached so far."""
-        count = _count_folded(lane, now_us)
+        count = _count_unnamed_keys(lane, now_us)
         slot = lane.slot
         y = slot.row_y(slot.rows - 1)
         text = key_count(count)
@@ -495,20 +518,22 @@ class Window:
 
     def _draw_hidden_count(self, count: int) -> Iterator[Shape]:
         if count:
-            more = "" if self.form.name == "phone" else " more"
-            text = Words(f"+{count}{more} {inflected(count, 'lease')}", f"+{count} 个租约")
+            qualifier = "" if self.form.name == "phone" else " more"
+            text = Words(f"+{count}{qualifier} {inflected(count, 'lease')}", f"+{count} 个租约")
             x = 0.0
             y = self.axis.bottom + HIDDEN_COUNT_DROP
             if self.form.name == "phone":
                 x = self.axis.right - widest(text, weight=600)
                 y = PHONE_HIDDEN_COUNT_Y
-            yield bold_text("leases/more", x, y, text, halo=self._halo(), layer=NOTES)
+            yield bold_text("leases/more", x, y, text, halo=self._choose_halo(), layer=NOTES)
 
-    def _draw_members(self, m: Moment) -> Iterator[Shape]:
+    def _draw_members(self, moment: Moment) -> Iterator[Shape]:
         """Draw the members as buttons. Of many, the leader and the stopped ones come first."""
-        nodes = m.frame["nodes"]
-        first = sorted(nodes, key=lambda name: name != m.leader and nodes[name]["status"] == "up")
-        visible = [name for name in nodes if name in first[:CHIPS]]
+        nodes = moment.frame["nodes"]
+        by_priority = sorted(
+            nodes, key=lambda name: name != moment.leader and nodes[name]["status"] == "up"
+        )
+        visible = [name for name in nodes if name in by_priority[:CHIPS]]
         x = 0.0
         for name in visible:
             is_stopped = nodes[name]["status"] == "stopped"
@@ -522,83 +547,93 @@ class Window:
             x += widest(name) + (CHIP_PADDING + CHIP_GAP)
 
 
-def _draw_lane_names(lane: Lane, m: Moment, end_us: int) -> Iterator[Label]:
+def _draw_lane_names(lane: Lane, moment: Moment, end_us: int) -> Iterator[Label]:
     """Name a lease and its keys beside a chart."""
-    own = f"lease/{lane.life.lease}"
-    number = m.label(lane.life.lease)
+    shape_id = f"lease/{lane.life.lease}"
+    number = moment.label(lane.life.lease)
     name = Words(f"Lease {number}", f"租约 {number}")
-    yield body_right(own, -LABEL_GAP, lane.slot.peak - CHART_NAME_RISE, name, weight=700)
+    yield body_right(shape_id, -LABEL_GAP, lane.slot.peak - CHART_NAME_RISE, name, weight=700)
     height = lane.slot.zero - lane.y(lane.life.ttl_s * SECOND_US)
     if height > 3 * LETTER:
         yield muted_right(
-            f"{own}/what", -LABEL_GAP, lane.slot.zero - height / 2, Words("TTL left", "剩余 TTL")
+            f"{shape_id}/what",
+            -LABEL_GAP,
+            lane.slot.zero - height / 2,
+            Words("TTL left", "剩余 TTL"),
         )
-    keys: list[str | Words] = [m.key_labels[key] for key in lane.named_keys()]
-    if count := _count_folded(lane, end_us):
+    keys: list[str | Words] = [moment.key_labels[key] for key in lane.named_keys()]
+    if count := _count_unnamed_keys(lane, end_us):
         keys.append(Words(f"+{count} more", f"另有 {count} 个") if keys else key_count(count))
     for row, text in enumerate(keys):
-        yield body_right(f"{own}/key/{row}", -LABEL_GAP, lane.slot.row_y(row), text)
+        yield body_right(f"{shape_id}/key/{row}", -LABEL_GAP, lane.slot.row_y(row), text)
 
 
-def _share_rows(wanted: Sequence[int], total: int) -> list[int]:
+def _share_rows(demands: Sequence[int], total: int) -> list[int]:
     """Divide rows evenly, but give no lane more than it wants.
 
     >>> _share_rows([30, 1, 4], 6)
     [3, 1, 2]
     """
     # Deal the rows out in rounds, one to each lane that still wants one.
-    turns = (place for row in range(total) for place, count in enumerate(wanted) if count > row)
-    given = list(islice(turns, total))
-    return [given.count(place) for place in range(len(wanted))]
+    turns = (lane for row in range(total) for lane, count in enumerate(demands) if count > row)
+    recipients = list(islice(turns, total))
+    return [recipients.count(lane) for lane in range(len(demands))]
 
 
 def _count_attached(life: Life, now_us: int, skipped: int) -> int:
     """Return how many keys have been attached up to a time, apart from the first ones."""
-    spells = list(life.keys.values())
-    return max(bisect_right(spells, now_us, key=lambda each: each[0].start_us) - skipped, 0)
+    periods_by_key = list(life.keys.values())
+    return max(
+        bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skipped, 0
+    )
 
 
-def _count_folded(lane: Lane, now_us: int) -> int:
+def _count_unnamed_keys(lane: Lane, now_us: int) -> int:
     return _count_attached(lane.life, now_us, len(lane.named_keys()))
 
 
-def _draw_ring(m: Moment, place: tuple[float, float]) -> Circle:
+def _draw_ring(moment: Moment, center: tuple[float, float]) -> Circle:
     """Draw the ring around the mark that appears in this step."""
     return Circle(
-        f"now/{m.step}/{m.kind}", *place, RING_RADIUS, stroke="orange", width=2.5, layer=NOTES
+        f"now/{moment.step}/{moment.kind}",
+        *center,
+        RING_RADIUS,
+        stroke="orange",
+        width=2.5,
+        layer=NOTES,
     )
 
 
 def _draw_chip(
     name: str,
-    at: tuple[float, float],
+    position: tuple[float, float],
     text: str | Words,
     *,
     label: Words,
     menu: str,
     is_stopped: bool,
 ) -> Group:
-    wide = widest(text) + CHIP_PADDING
+    width = widest(text) + CHIP_PADDING
     role = "vermillion" if is_stopped else "grey"
-    box = (0.5, -CHIP_HEIGHT // 2, wide, CHIP_HEIGHT)
+    box = (0.5, -CHIP_HEIGHT // 2, width, CHIP_HEIGHT)
     parts = (
         Rect(f"{name}/box", *box, r=5, fill="card", stroke=role, width=1, dashed=is_stopped),
-        Label(f"{name}/name", wide / 2, 0, text, fill="text:vermillion" if is_stopped else "ink"),
+        Label(f"{name}/name", width / 2, 0, text, fill="text:vermillion" if is_stopped else "ink"),
     )
-    return Group(name, *at, parts, layer=NOTES, label=label, menu=menu)
+    return Group(name, *position, parts, layer=NOTES, label=label, menu=menu)
 
 
-def _details(held: Held) -> tuple[Detail, ...]:
-    keys = ", ".join(held.keys[:MAX_DETAIL_KEYS])
-    if len(held.keys) > MAX_DETAIL_KEYS:
+def _list_details(state: Held) -> tuple[Detail, ...]:
+    keys = ", ".join(state.keys[:MAX_DETAIL_KEYS])
+    if len(state.keys) > MAX_DETAIL_KEYS:
         keys += ", …"
-    return (("TTL", f"{held.ttl_s} s"), (key_count(len(held.keys)), keys or "–"))
+    return (("TTL", f"{state.ttl_s} s"), (key_count(len(state.keys)), keys or "–"))
 
 
-def _seconds(ttl_s: int) -> str:
+def _format_ttl(ttl_s: int) -> str:
     """Format a TTL with at most three digits.
 
-    >>> _seconds(600), _seconds(86_400), _seconds(9_000_000_000)
+    >>> _format_ttl(600), _format_ttl(86_400), _format_ttl(9_000_000_000)
     ('600 s', '24 h', '285 y')
     """
     units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))

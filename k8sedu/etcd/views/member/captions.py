@@ -35,54 +35,56 @@ def sentence(steps: Sequence[Step]) -> Words | None:
     return SENTENCES[step.kind](step.actor, step.detail)
 
 
-def _applied(command: str) -> Say:
+def _make_entry_describer(template: str) -> Say:
     """Return a function that captions an applied entry with its command and the revision."""
 
-    def say(actor: str, d: Frozen) -> Words:
+    def describe(actor: str, detail: Frozen) -> Words:
         defaults = {"key": "", "value": "", "lease": 0, "ttl_s": 0, "at": 0, "remaining_s": 0}
-        line = command.format(**{**defaults, **d}).strip()
-        if "error" in d:
+        command = template.format(**{**defaults, **detail}).strip()
+        if "error" in detail:
             return Words(
-                f"**{actor} rejects {line}**: {d['error']}.",
-                f"**{actor} 拒绝 {line}**：{d['error']}。",
+                f"**{actor} rejects {command}**: {detail['error']}.",
+                f"**{actor} 拒绝 {command}**：{detail['error']}。",
             )
-        verb_en, verb_zh = ("is now", "变为") if d["changed"] else ("stays", "仍是")
-        revision = d["revision"]
+        verb_en, verb_zh = ("is now", "变为") if detail["changed"] else ("stays", "仍是")
+        revision = detail["revision"]
         return Words(
-            f"**{actor} applies {line}**; its revision {verb_en} {revision}.",
-            f"**{actor} 应用 {line}**；它的修订版本 {verb_zh} {revision}。",
+            f"**{actor} applies {command}**; its revision {verb_en} {revision}.",
+            f"**{actor} 应用 {command}**；它的修订版本 {verb_zh} {revision}。",
         )
 
-    return say
+    return describe
 
 
-def _txn(actor: str, d: Frozen) -> Words:
-    if "error" in d:
+def _describe_txn(actor: str, detail: Frozen) -> Words:
+    if "error" in detail:
         return Words(
-            f"**{actor} rejects the transaction**: {d['error']}.",
-            f"**{actor} 拒绝该事务**：{d['error']}。",
+            f"**{actor} rejects the transaction**: {detail['error']}.",
+            f"**{actor} 拒绝该事务**：{detail['error']}。",
         )
-    rows = d["account"]["txn"]["compare"]
-    asked = compare_text(rows[0]) if rows else "nothing"
-    if len(rows) > 1:
-        asked += " …"
-    branch = "then" if d["succeeded"] else "else"
-    revision = d["revision"]
-    en = f"**{actor} applies a transaction**: if {asked}, so {branch} runs; revision {revision}."
-    zh = f"**{actor} 应用一个事务**：if {asked}，执行 {branch}；修订版本 {revision}。"
+    compares = detail["account"]["txn"]["compare"]
+    condition = compare_text(compares[0]) if compares else "nothing"
+    if len(compares) > 1:
+        condition += " …"
+    branch = "then" if detail["succeeded"] else "else"
+    revision = detail["revision"]
+    en = (
+        f"**{actor} applies a transaction**: if {condition}, so {branch} runs; revision {revision}."
+    )
+    zh = f"**{actor} 应用一个事务**：if {condition}，执行 {branch}；修订版本 {revision}。"
     return Words(en, zh)
 
 
-def _empty(actor: str, d: Frozen) -> Words:
+def _describe_empty_entry(actor: str, detail: Frozen) -> Words:
     return Words(
-        f"**{actor} applies an empty entry**: a new term, no new revision ({d['revision']}).",
-        f"**{actor} 应用空条目**：任期变了，修订版本不变（{d['revision']}）。",
+        f"**{actor} applies an empty entry**: a new term, no new revision ({detail['revision']}).",
+        f"**{actor} 应用空条目**：任期变了，修订版本不变（{detail['revision']}）。",
     )
 
 
-def _keep_alive(actor: str, d: Frozen) -> Words:
-    ttl_s = d["ttl_s"]
-    lease = d["lease"]
+def _describe_keep_alive(actor: str, detail: Frozen) -> Words:
+    ttl_s = detail["ttl_s"]
+    lease = detail["lease"]
     if not ttl_s:
         return Words(
             f"**Lease {lease} no longer exists** on {actor}.",
@@ -94,52 +96,52 @@ def _keep_alive(actor: str, d: Frozen) -> Words:
     )
 
 
-def _promoted(actor: str, d: Frozen) -> Words:
-    count = len(d["leases"])
+def _describe_promotion(actor: str, detail: Frozen) -> Words:
+    count = len(detail["leases"])
     return Words(
         f"**{actor} now counts down the leases**, each from its full TTL ({count} in total).",
         f"**{actor} 开始为租约倒计时**，全部从头计时：共 {count} 个。",
     )
 
 
-def _event(actor: str, d: Frozen) -> Words:
-    last = d["last"]
-    first = d["first"]
-    which = f"revision {first}" if first == last else f"revisions {first} to {last}"
-    member = d["member"]
+def _describe_watch_event(actor: str, detail: Frozen) -> Words:
+    last = detail["last"]
+    first = detail["first"]
+    revisions = f"revision {first}" if first == last else f"revisions {first} to {last}"
+    member = detail["member"]
     return Words(
-        f"**{actor} receives {which}** from {member}.",
+        f"**{actor} receives {revisions}** from {member}.",
         f"**{actor} 从 {member} 收到**修订版本 {first} 到 {last} 的变化。",
     )
 
 
-def _revoked(actor: str, d: Frozen) -> Words:
-    lease = d["lease"]
-    if "error" in d:
+def _describe_revocation(actor: str, detail: Frozen) -> Words:
+    lease = detail["lease"]
+    if "error" in detail:
         return Words(
-            f"**{actor} cannot revoke lease {lease}**: {d['error']}.",
-            f"**{actor} 无法结束租约 {lease}**：{d['error']}。",
+            f"**{actor} cannot revoke lease {lease}**: {detail['error']}.",
+            f"**{actor} 无法结束租约 {lease}**：{detail['error']}。",
         )
-    if not d["changed"]:
+    if not detail["changed"]:
         return Words(
             f"**{actor} revokes lease {lease}**; it had no keys.",
             f"**{actor} 结束租约 {lease}**；它没有键。",
         )
-    revision = d["revision"]
+    revision = detail["revision"]
     return Words(
         f"**{actor} revokes lease {lease}**: all its keys are deleted as revision {revision}.",
         f"**{actor} 结束租约 {lease}**：其上的键在修订版本 {revision} 中一起删除。",
     )
 
 
-def _alarm(actor: str, d: Frozen) -> Words:
-    if d["action"] == "ACTIVATE":
+def _describe_alarm(actor: str, detail: Frozen) -> Words:
+    if detail["action"] == "ACTIVATE":
         return Words(
             f"**The database has reached its quota.** {actor} rejects puts until the alarm"
-            f" {d['alarm']} is disarmed.",
-            f"**数据库达到配额。** 在解除警报 {d['alarm']} 之前，{actor} 拒绝写入。",
+            f" {detail['alarm']} is disarmed.",
+            f"**数据库达到配额。** 在解除警报 {detail['alarm']} 之前，{actor} 拒绝写入。",
         )
-    if d["action"] == "DEACTIVATE":
+    if detail["action"] == "DEACTIVATE":
         return Words(
             f"**The alarm is disarmed:** {actor} accepts puts again.",
             f"**警报已解除：** {actor} 重新接受写入。",
@@ -147,67 +149,67 @@ def _alarm(actor: str, d: Frozen) -> Words:
     return Words(f"**{actor} lists the alarms.**", f"**{actor} 列出警报。**")
 
 
-def _sent_late(actor: str, d: Frozen) -> Words:
-    if "to" in d:
+def _describe_pending_write(actor: str, detail: Frozen) -> Words:
+    if "to" in detail:
         return Words(
-            f"**{actor} now knows the leader:** it forwards the pending write to {d['to']}.",
-            f"**{actor} 现在知道谁是领导者了：** 把一直在等待的写入转给 {d['to']}。",
+            f"**{actor} now knows the leader:** it forwards the pending write to {detail['to']}.",
+            f"**{actor} 现在知道谁是领导者了：** 把一直在等待的写入转给 {detail['to']}。",
         )
     return Words(
-        f"**{actor} is now leader:** the pending write becomes entry {d['index']}.",
-        f"**{actor} 成为领导者：** 一直在等待的写入成为第 {d['index']} 条日志。",
+        f"**{actor} is now leader:** the pending write becomes entry {detail['index']}.",
+        f"**{actor} 成为领导者：** 一直在等待的写入成为第 {detail['index']} 条日志。",
     )
 
 
-def _describe_lost_lease(actor: str, d: Frozen) -> Words:
-    if d.get("gave_up"):
+def _describe_lost_lease(actor: str, detail: Frozen) -> Words:
+    if detail.get("gave_up"):
         return Words(
-            f"**{actor} gives up lease {d['lease']}:** no renewal was confirmed in time.",
-            f"**{actor} 放弃租约 {d['lease']}：** 续约没有及时得到确认。",
+            f"**{actor} gives up lease {detail['lease']}:** no renewal was confirmed in time.",
+            f"**{actor} 放弃租约 {detail['lease']}：** 续约没有及时得到确认。",
         )
     return Words(
-        f"**{actor} learns that lease {d['lease']} no longer exists.**",
-        f"**{actor} 得知租约 {d['lease']} 已失效。**",
+        f"**{actor} learns that lease {detail['lease']} no longer exists.**",
+        f"**{actor} 得知租约 {detail['lease']} 已失效。**",
     )
 
 
 SENTENCES: dict[str, Say] = {
     **request_captions.SENTENCES,
-    "put": _applied("put {key} {value}"),
-    "delete_range": _applied("delete {key}"),
-    "compact": _applied("compact {at}"),
-    "lease_grant": _applied("grant {lease} {ttl_s}"),
-    "lease_checkpoint": _applied("checkpoint {lease} {remaining_s}"),
-    "lease_revoke": _revoked,
-    "txn": _txn,
-    "empty_entry": _empty,
-    "keep_alive": _keep_alive,
-    "keep_alive_sent": lambda actor, d: Words(
-        f"**{actor} sends a keep-alive** for lease {d['lease']} to {d['to']}.",
-        f"**{actor} 为租约 {d['lease']} 发送续约** 给 {d['to']}。",
+    "put": _make_entry_describer("put {key} {value}"),
+    "delete_range": _make_entry_describer("delete {key}"),
+    "compact": _make_entry_describer("compact {at}"),
+    "lease_grant": _make_entry_describer("grant {lease} {ttl_s}"),
+    "lease_checkpoint": _make_entry_describer("checkpoint {lease} {remaining_s}"),
+    "lease_revoke": _describe_revocation,
+    "txn": _describe_txn,
+    "empty_entry": _describe_empty_entry,
+    "keep_alive": _describe_keep_alive,
+    "keep_alive_sent": lambda actor, detail: Words(
+        f"**{actor} sends a keep-alive** for lease {detail['lease']} to {detail['to']}.",
+        f"**{actor} 为租约 {detail['lease']} 发送续约** 给 {detail['to']}。",
     ),
-    "lessor_promoted": _promoted,
+    "lessor_promoted": _describe_promotion,
     "lessor_demoted": lambda actor, _: Words(
         f"**{actor} is no longer leader**, so it stops counting down.",
         f"**{actor} 不再是领导者**，停止为租约倒计时。",
     ),
-    "lease_expired": lambda actor, d: Words(
-        f"**Lease {d['lease']} has expired**; {actor} proposes to revoke it.",
-        f"**租约 {d['lease']} 到期**；{actor} 提出撤销。",
+    "lease_expired": lambda actor, detail: Words(
+        f"**Lease {detail['lease']} has expired**; {actor} proposes to revoke it.",
+        f"**租约 {detail['lease']} 到期**；{actor} 提出撤销。",
     ),
-    "propose_lease_end": lambda actor, d: Words(
-        f"**{actor} proposes to revoke lease {d['lease']}**, as a log entry.",
-        f"**{actor} 提出撤销租约 {d['lease']}**，作为日志条目。",
+    "propose_lease_end": lambda actor, detail: Words(
+        f"**{actor} proposes to revoke lease {detail['lease']}**, as a log entry.",
+        f"**{actor} 提出撤销租约 {detail['lease']}**，作为日志条目。",
     ),
-    "alarm": _alarm,
-    "propose_waiting": _sent_late,
-    "propose_checkpoint": lambda actor, d: Words(
-        f"**{actor} stores the remaining time of lease {d['lease']}**, as a log entry.",
-        f"**{actor} 保存租约 {d['lease']} 的剩余时间**，作为日志条目。",
+    "alarm": _describe_alarm,
+    "propose_waiting": _describe_pending_write,
+    "propose_checkpoint": lambda actor, detail: Words(
+        f"**{actor} stores the remaining time of lease {detail['lease']}**, as a log entry.",
+        f"**{actor} 保存租约 {detail['lease']} 的剩余时间**，作为日志条目。",
     ),
-    "member_change": lambda actor, d: Words(
-        f"**{actor} applies a membership change:** {d['change']}.",
-        f"**{actor} 应用成员变更：** {d['change']}。",
+    "member_change": lambda actor, detail: Words(
+        f"**{actor} applies a membership change:** {detail['change']}.",
+        f"**{actor} 应用成员变更：** {detail['change']}。",
     ),
     "client_pause": lambda actor, _: Words(
         f"**{actor} is paused**, like a process in a long garbage collection. It stops renewing"
@@ -220,9 +222,9 @@ SENTENCES: dict[str, Say] = {
         f"**{actor} 恢复运行。** 对它来说时间没有流逝：它以为租约都还在。",
     ),
     "lease_lost": _describe_lost_lease,
-    "entries_skipped": lambda actor, d: Words(
-        f"**{actor} skips entries {d['first']} to {d['last']}**: they are already in its database.",
-        f"**{actor} 跳过第 {d['first']} 到 {d['last']} 条**：数据库里已经有了。",
+    "entries_skipped": lambda actor, detail: Words(
+        f"**{actor} skips entries {detail['first']} to {detail['last']}**: they are already in its database.",
+        f"**{actor} 跳过第 {detail['first']} 到 {detail['last']} 条**：数据库里已经有了。",
     ),
     "client_crash": lambda actor, _: Words(
         f"**{actor} crashes**; its leases are no longer renewed.",
@@ -231,26 +233,26 @@ SENTENCES: dict[str, Say] = {
     "client_restart": lambda actor, _: Words(
         f"**{actor} restarts** without any state.", f"**{actor} 重新启动**，没有任何状态。"
     ),
-    "watch_event": _event,
-    "watch_response": lambda actor, d: Words(
-        f"**{actor} sends {d['client']} the changes** up to revision {d['last']}.",
-        f"**{actor} 向 {d['client']} 推送**到修订版本 {d['last']} 的变化。",
+    "watch_event": _describe_watch_event,
+    "watch_response": lambda actor, detail: Words(
+        f"**{actor} sends {detail['client']} the changes** up to revision {detail['last']}.",
+        f"**{actor} 向 {detail['client']} 推送**到修订版本 {detail['last']} 的变化。",
     ),
-    "watch_created": lambda actor, d: Words(
-        f"**The watch of {actor} is open**, starting at revision {d['start_revision']}.",
-        f"**{actor} 的监视（watch）已建立**，从修订版本 {d['start_revision']} 开始。",
+    "watch_created": lambda actor, detail: Words(
+        f"**The watch of {actor} is open**, starting at revision {detail['start_revision']}.",
+        f"**{actor} 的监视（watch）已建立**，从修订版本 {detail['start_revision']} 开始。",
     ),
-    "watch_reconnect": lambda actor, d: Words(
-        f"**{actor} moves its watch to {d['to']}** and resumes where it left off.",
-        f"**{actor} 把监视转到 {d['to']}**，从断点继续。",
+    "watch_reconnect": lambda actor, detail: Words(
+        f"**{actor} moves its watch to {detail['to']}** and resumes where it left off.",
+        f"**{actor} 把监视转到 {detail['to']}**，从断点继续。",
     ),
-    "watch_canceled": lambda actor, d: Words(
-        f"**The watch of {actor} is cancelled**: {d['reason']}.",
-        f"**{actor} 的监视被取消**：{d['reason']}。",
+    "watch_canceled": lambda actor, detail: Words(
+        f"**The watch of {actor} is cancelled**: {detail['reason']}.",
+        f"**{actor} 的监视被取消**：{detail['reason']}。",
     ),
-    "snapshot_installed": lambda actor, d: Words(
-        f"**{actor} loads the leader's snapshot**: revision {d['revision']}.",
-        f"**{actor} 载入领导者的快照**：修订版本 {d['revision']}。",
+    "snapshot_installed": lambda actor, detail: Words(
+        f"**{actor} loads the leader's snapshot**: revision {detail['revision']}.",
+        f"**{actor} 载入领导者的快照**：修订版本 {detail['revision']}。",
     ),
 }
 """Kind of etcd's own steps → its caption."""

@@ -57,16 +57,16 @@ def members_film(
         start_ms=start_ms,
         end_ms=end_ms,
         source=scenario_text(trace),
-        extras=Extras(_revision, _details, _caption, jump),
+        extras=Extras(_label_revision, _describe_store, _join_captions, jump),
     )
 
 
-def _revision(server: NodeFrame) -> Words:
+def _label_revision(server: NodeFrame) -> Words:
     revision = cast("MemberFrame", server)["revision"]
     return Words(f"revision {revision}", f"修订版本 {revision}")
 
 
-def _details(server: NodeFrame) -> Detail:
+def _describe_store(server: NodeFrame) -> Detail:
     node = cast("MemberFrame", server)
     count = len(node["leases"])
     if not count:
@@ -82,18 +82,21 @@ def _details(server: NodeFrame) -> Detail:
     )
 
 
-def _caption(event: Event, said: Words) -> Words:
+def _join_captions(event: Event, raft_caption: Words) -> Words:
     """Join Raft's caption and etcd's; use only etcd's if Raft has none, or only a caption about
     requests.
     """
     # Raft's animation does not know the faults that only etcd declares.
     if event.step.kind in _FAULTS_BY_STEP and event.step.kind not in CAPTIONS:
-        said = _FAULTS_BY_STEP[event.step.kind].explain(event.step.actor, event.step.detail)
-    more = sentence(event.steps)
-    if more is None:
-        return said
+        raft_caption = _FAULTS_BY_STEP[event.step.kind].explain(event.step.actor, event.step.detail)
+    etcd_caption = sentence(event.steps)
+    if etcd_caption is None:
+        return raft_caption
     if event.step.kind not in CAPTIONS or event.step.kind in request_captions.SENTENCES:
-        return more
+        return etcd_caption
     if event.step.kind == "commit":  # etcd's caption explains what the entries do
-        said = committed(Moment.of(event.step, event.before, event.last.frame))
-    return Words(f"{said.en} {more.en.replace('**', '')}", f"{said.zh} {more.zh.replace('**', '')}")
+        raft_caption = committed(Moment.of(event.step, event.before, event.last.frame))
+    return Words(
+        f"{raft_caption.en} {etcd_caption.en.replace('**', '')}",
+        f"{raft_caption.zh} {etcd_caption.zh.replace('**', '')}",
+    )

@@ -56,26 +56,28 @@ def member_film(
     names = tuple(cluster_frame_of(trace[0])["nodes"])
     if member not in names:
         raise MemberFilmError(f"unknown member {member!r}, expected one of {', '.join(names)}.")
-    low = (start_ms or 0) * 1000
-    high = float("inf") if end_ms is None else end_ms * 1000
-    shown = [
-        (step, way) for step, way in _follow_member(trace, member) if low <= step.time_us <= high
+    from_us = (start_ms or 0) * 1000
+    until_us = float("inf") if end_ms is None else end_ms * 1000
+    routed_steps = [
+        (step, route)
+        for step, route in _follow_member(trace, member)
+        if from_us <= step.time_us <= until_us
     ]
-    if not shown:
+    if not routed_steps:
         raise MemberFilmError(f"nothing happens inside {member} from {start_ms} to {end_ms} ms.")
     name = title or Words(
         f"Inside {member}: the path of a write", f"{member} 的内部：一次写入的路径"
     )
-    slides = member_lecture(shown, name)
-    keys = {(frame.time_us, frame.kind) for frame in slides.frames}
-    frames = with_progress(_frames(shown, member, keys), len(shown))
+    slides = member_lecture(routed_steps, name)
+    key_steps = {(frame.time_us, frame.kind) for frame in slides.frames}
+    frames = with_progress(_draw_frames(routed_steps, member, key_steps), len(routed_steps))
     end_us = frames[-1].time_us + 1
     return Document(
         title=name,
         frames=frames,
-        bands=_bands(shown, member, end_us),
-        marks=_marks(shown),
-        jumps=_jumps(frames),
+        bands=_make_bands(routed_steps, member, end_us),
+        marks=_make_marks(routed_steps),
+        jumps=_make_jumps(frames),
         legend=LEGEND,
         source=scenario_text(trace),
         pace="step",
@@ -91,34 +93,34 @@ def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, Way]]:
 
     The model records a finished batch only when it matters: at the next entry, or at a crash.
     """
-    applied = 0
+    applied_index = 0
     batch = 0
     for step in trace:
-        way = way_of(step, member)
-        if way is None and step.kind != "member_change":
+        route = way_of(step, member)
+        if route is None and step.kind != "member_change":
             continue
         frame = step.expect_frame()
         node = frame["nodes"][member]
-        if node["consistent_index"] != applied:
-            applied = node["consistent_index"]
+        if node["consistent_index"] != applied_index:
+            applied_index = node["consistent_index"]
             batch = step.time_us // BATCH_US
         is_written = node["status"] == "up" and step.time_us // BATCH_US > batch
-        if is_written and node["database_index"] < applied:
-            nodes = frame["nodes"].evolve(**{member: node.evolve(database_index=applied)})
+        if is_written and node["database_index"] < applied_index:
+            nodes = frame["nodes"].evolve(**{member: node.evolve(database_index=applied_index)})
             frame = frame.evolve(nodes=nodes)
-        if way is not None:
-            yield step._replace(frame=frame), way
+        if route is not None:
+            yield step._replace(frame=frame), route
 
 
-def _frames(
-    shown: list[tuple[Step, Way]], member: str, keys: set[tuple[int, str]]
+def _draw_frames(
+    routed_steps: list[tuple[Step, Way]], member: str, key_steps: set[tuple[int, str]]
 ) -> Iterator[Frame]:
-    for step, way in shown:
+    for step, route in routed_steps:
         frame = cluster_frame_of(step)
         node = frame["nodes"][member]
         is_of_client = step.kind in ("client_request", "client_reply")
         client = step.actor if is_of_client else str(step.detail.get("client", ""))
-        if not any("client" in hop for hop in way.hops):
+        if not any("client" in hop for hop in route.hops):
             client = ""
         subtitle = say(
             "term {term} · revision {revision}",
@@ -127,17 +129,17 @@ def _frames(
             revision=node["revision"],
         )
         scene = member_scene(
-            frame, member, way.hops, client=client, caption=way.said, subtitle=subtitle
+            frame, member, route.hops, client=client, caption=route.said, subtitle=subtitle
         )
-        is_key = (step.time_us, step.kind) in keys
+        is_key = (step.time_us, step.kind) in key_steps
         yield Frame(step.time_us, step.kind, step.actor, scene, is_key=is_key)
 
 
-def _bands(shown: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Band, ...]:
+def _make_bands(routed_steps: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Band, ...]:
     """Return the bands of the member's status and role."""
     starts_us: list[int] = []
     states: list[tuple[int, str]] = []
-    for step, _ in shown:
+    for step, _ in routed_steps:
         node = cluster_frame_of(step)["nodes"][member]
         state = (node["term"], node["role"] if node["status"] == "up" else "stopped")
         if not states or states[-1] != state:
@@ -146,33 +148,35 @@ def _bands(shown: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Ban
     ends_us = [*starts_us[1:], end_us]
     bands = []
     for start, end, (term, role) in zip(starts_us, ends_us, states, strict=True):
-        label = _standing(term, role)
-        color = _role(term, role)
+        label = _label_band(term, role)
+        color = _choose_band_color(term, role)
         bands.append(Band(start, max(end, start), label, color, faint=role != "leader"))
     return tuple(bands)
 
 
-def _role(term: int, role: str) -> str:
+def _choose_band_color(term: int, role: str) -> str:
     return term_role(term) if role != "stopped" else "grey"
 
 
-def _standing(term: int, role: str) -> Words:
+def _label_band(term: int, role: str) -> Words:
     if role == "stopped":
         return Words("stopped", "已停止")
     return say("{role} · term {n}", "{role} · 任期 {n}", role=ROLE_NAMES[role], n=term)
 
 
-def _marks(shown: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
-    looks = {
+def _make_marks(routed_steps: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
+    styles = {
         "crash": ("cross", Words("crash", "崩溃")),
         "restart": ("restart", Words("restarts", "重新启动")),
         "become_leader": ("crown", Words("becomes leader", "成为领导者")),
         "snapshot": ("snapshot", Words("snapshot", "快照")),
     }
-    return tuple(Mark(step.time_us, *looks[step.kind]) for step, _ in shown if step.kind in looks)
+    return tuple(
+        Mark(step.time_us, *styles[step.kind]) for step, _ in routed_steps if step.kind in styles
+    )
 
 
-def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
+def _make_jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
     def make_jump(label: Words, short_label: Words, *kinds: str) -> Jump:
         steps = tuple(number for number, frame in enumerate(frames) if frame.kind in kinds)
         return Jump(label, steps, short_label)

@@ -52,32 +52,32 @@ def member_lecture(shown: Sequence[tuple[Step, Way]], title: str | Words) -> Doc
     """Return the inside of a member for a slide."""
     frames = []
     for point in choose_steps(list(_find_points(shown))):
-        step, way = shown[point.place]
-        faults = [each.kind for each, _ in shown[: point.place + 1] if each.kind in FAULTS]
+        step, route = shown[point.place]
+        faults = [earlier.kind for earlier, _ in shown[: point.place + 1] if earlier.kind in FAULTS]
         is_up = not faults or faults[-1] != "crash"
-        scene = picture(tuple(_picture(way, is_up=is_up)), point.full_caption)
+        scene = picture(tuple(_draw_member(route, is_up=is_up)), point.full_caption)
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
-def _find_points(shown: Sequence[tuple[Step, Way]]) -> Iterator[Point]:
-    for place, (step, way) in enumerate(shown):
+def _find_points(routed_steps: Sequence[tuple[Step, Way]]) -> Iterator[Point]:
+    for position, (step, route) in enumerate(routed_steps):
         role = ROLES.get(step.kind, "detail")
-        if place in (0, len(shown) - 1):
-            role = "ending" if place else "opening"
+        if position in (0, len(routed_steps) - 1):
+            role = "ending" if position else "opening"
         elif step.kind in ("client_request", "disk_written"):
             continue  # the arrival of the request has the same arrows
         topic = "applied" if step.kind in APPLIED else step.kind
-        yield Point(place, role, beginning(way.said), f"{topic} {'error' in step.detail}")
+        yield Point(position, role, beginning(route.said), f"{topic} {'error' in step.detail}")
 
 
-def _picture(way: Way, *, is_up: bool) -> Iterator[Shape]:
+def _draw_member(route: Way, *, is_up: bool) -> Iterator[Shape]:
     """Draw the parts, and the path of this step. A crash empties the memory."""
     yield Line("floor", FLOOR_LEFT, FLOOR_Y, FLOOR_RIGHT, FLOOR_Y, stroke="muted", width=2)
     yield muted_right("floor/0", FLOOR_RIGHT, FLOOR_Y - 24, Words("memory", "内存"), size=SMALLEST)
     yield muted_right("floor/1", FLOOR_RIGHT, FLOOR_Y + 26, Words("disk", "磁盘"), size=SMALLEST)
-    hops = [tuple(hop.split(">")) for hop in way.hops]
-    lit = {name for hop in hops for name in hop}
+    hops = [tuple(hop.split(">")) for hop in route.hops]
+    active_parts = {name for hop in hops for name in hop}
     for start, end in hops:
         if start in PLACES and end in PLACES:
             x1, y1, _ = PLACES[start]
@@ -85,4 +85,6 @@ def _picture(way: Way, *, is_up: bool) -> Iterator[Shape]:
             yield Line(f"way/{start}/{end}", x1, y1, x2, y2, stroke="orange", width=8)
     for name, (x, y, text) in PLACES.items():
         if is_up or y > FLOOR_Y or name == "client":
-            yield part(name, (x, y), text, w=260 if name == "peers" else 200, is_lit=name in lit)
+            yield part(
+                name, (x, y), text, w=260 if name == "peers" else 200, is_lit=name in active_parts
+            )

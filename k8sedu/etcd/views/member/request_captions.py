@@ -17,114 +17,116 @@ ROOM = 60
 """Maximum length of a command in a caption."""
 
 
-def _line(d: Frozen) -> str:
-    command = str(d.get("command", ""))
+def _shorten_command(detail: Frozen) -> str:
+    command = str(detail.get("command", ""))
     return command if len(command) <= ROOM else command[: ROOM - 1] + "…"
 
 
-def _asks(actor: str, d: Frozen) -> Words:
-    line = _line(d)
-    if d.get("accepted") is False:
-        why = d.get("why") or "it is rejected immediately"
-        return Words(f"**{line}** reaches no member: {why}.", f"**{line}** 无人受理：{why}。")
-    if "to" not in d or "attempt" not in d:
-        return Words(f"**{actor} receives a request:** {line}.", f"**{actor} 收到请求：** {line}。")
-    again_en, again_zh = (" again", "再次") if d["attempt"] > 1 else ("", "")
-    member = d["to"]
+def _describe_sent_request(actor: str, detail: Frozen) -> Words:
+    command = _shorten_command(detail)
+    if detail.get("accepted") is False:
+        why = detail.get("why") or "it is rejected immediately"
+        return Words(f"**{command}** reaches no member: {why}.", f"**{command}** 无人受理：{why}。")
+    if "to" not in detail or "attempt" not in detail:
+        return Words(
+            f"**{actor} receives a request:** {command}.", f"**{actor} 收到请求：** {command}。"
+        )
+    again_en, again_zh = (" again", "再次") if detail["attempt"] > 1 else ("", "")
+    member = detail["to"]
     return Words(
-        f"**{actor} sends a request to {member}{again_en}:** {line}.",
-        f"**{actor} {again_zh}请求 {member}：** {line}。",
+        f"**{actor} sends a request to {member}{again_en}:** {command}.",
+        f"**{actor} {again_zh}请求 {member}：** {command}。",
     )
 
 
-def _takes(actor: str, d: Frozen) -> Words:
-    client = d["client"]
-    line = _line(d)
-    if d.get("accepted") is False:
+def _describe_received_request(actor: str, detail: Frozen) -> Words:
+    client = detail["client"]
+    command = _shorten_command(detail)
+    if detail.get("accepted") is False:
         return Words(
-            f"**{actor} rejects {client}'s request** immediately: {line}.",
-            f"**{actor} 当即拒绝 {client} 的请求：** {line}。",
+            f"**{actor} rejects {client}'s request** immediately: {command}.",
+            f"**{actor} 当即拒绝 {client} 的请求：** {command}。",
         )
-    if d.get("is_ready") is False:
+    if detail.get("is_ready") is False:
         return Words(
-            f"**{actor} has not rejoined the cluster yet**, so {client}'s request waits: {line}.",
-            f"**{actor} 重启后还没有重新加入集群**，{client} 的请求先等待：{line}。",
+            f"**{actor} has not rejoined the cluster yet**, so {client}'s request waits: {command}.",
+            f"**{actor} 重启后还没有重新加入集群**，{client} 的请求先等待：{command}。",
         )
-    if d.get("waits"):
+    if detail.get("waits"):
         return Words(
-            f"**{actor} has no leader**, so {client}'s request waits: {line}.",
-            f"**{actor} 不知道谁是领导者**，{client} 的请求先等待：{line}。",
+            f"**{actor} has no leader**, so {client}'s request waits: {command}.",
+            f"**{actor} 不知道谁是领导者**，{client} 的请求先等待：{command}。",
         )
-    if "to" in d:
-        leader = d["to"]
+    if "to" in detail:
+        leader = detail["to"]
         return Words(
             f"**{actor} is not the leader**, so it forwards {client}'s request to {leader}:"
-            f" {line}.",
-            f"**{actor} 不是领导者**，把 {client} 的请求转给 {leader}：{line}。",
+            f" {command}.",
+            f"**{actor} 不是领导者**，把 {client} 的请求转给 {leader}：{command}。",
         )
-    if "index" in d:
-        index = d["index"]
+    if "index" in detail:
+        index = detail["index"]
         return Words(
             f"**{actor} is leader:** it appends {client}'s request as entry {index} and"
-            f" replicates it: {line}.",
+            f" replicates it: {command}.",
             f"**{actor} 是领导者：** 把 {client} 的请求追加为第 {index} 条日志，"
-            f"并发给所有成员：{line}。",
+            f"并发给所有成员：{command}。",
         )
-    return _reads(actor, client, line)
+    return _describe_unlogged_request(actor, client, command)
 
 
-def _reads(actor: str, client: str, line: str) -> Words:
-    if line in ("progress", "bye") or line.startswith("watch "):
+def _describe_unlogged_request(actor: str, client: str, command: str) -> Words:
+    if command in ("progress", "bye") or command.startswith("watch "):
         return Words(
-            f"**{actor} receives a message from {client}** on its watch connection: {line}.",
-            f"**{actor} 在监视连接上收到 {client} 的消息：** {line}。",
+            f"**{actor} receives a message from {client}** on its watch connection: {command}.",
+            f"**{actor} 在监视连接上收到 {client} 的消息：** {command}。",
         )
-    if line.startswith("keep_alive"):
+    if command.startswith("keep_alive"):
         return Words(
             f"**{actor} receives {client}'s keep-alive.** It is not logged.",
             f"**{actor} 收到 {client} 的续约。** 不写日志。",
         )
-    if line.endswith(" serializable"):
+    if command.endswith(" serializable"):
         return Words(
-            f"**{actor} answers {client} from its own store**, which may be stale: {line}.",
-            f"**{actor} 直接用自己的存储回复 {client}**，数据可能已过时：{line}。",
+            f"**{actor} answers {client} from its own store**, which may be stale: {command}.",
+            f"**{actor} 直接用自己的存储回复 {client}**，数据可能已过时：{command}。",
         )
     return Words(
-        f"**{actor} receives {client}'s read** and first confirms the commit index: {line}.",
-        f"**{actor} 收到 {client} 的读取**，先确认提交索引：{line}。",
+        f"**{actor} receives {client}'s read** and first confirms the commit index: {command}.",
+        f"**{actor} 收到 {client} 的读取**，先确认提交索引：{command}。",
     )
 
 
-def _proposed(actor: str, d: Frozen) -> Words:
-    sender = d["sender"]
-    if d.get("accepted") is False:
+def _describe_proposal(actor: str, detail: Frozen) -> Words:
+    sender = detail["sender"]
+    if detail.get("accepted") is False:
         return Words(
             f"**{actor} drops a write** that {sender} forwarded, because it cannot append"
             " entries now.",
             f"**{actor} 丢弃 {sender} 转来的写入**：它现在不能追加日志。",
         )
-    if d.get("waits"):
+    if detail.get("waits"):
         return Words(
             f"**{actor} has no leader**, so the write that {sender} forwarded waits.",
             f"**{actor} 不知道谁是领导者**，{sender} 转来的写入先等待。",
         )
-    if "to" in d:
+    if "to" in detail:
         return Words(
-            f"**{actor} is no longer leader**, so it passes {sender}'s write on to {d['to']}.",
-            f"**{actor} 已不是领导者**，把 {sender} 转来的写入再转给 {d['to']}。",
+            f"**{actor} is no longer leader**, so it passes {sender}'s write on to {detail['to']}.",
+            f"**{actor} 已不是领导者**，把 {sender} 转来的写入再转给 {detail['to']}。",
         )
-    index = d["index"]
+    index = detail["index"]
     return Words(
         f"**{actor} is leader:** the write that {sender} forwarded becomes entry {index}.",
         f"**{actor} 是领导者：** {sender} 转来的写入成为第 {index} 条日志。",
     )
 
 
-def _describe_lease_retry(actor: str, d: Frozen) -> Words:
-    client = d["client"]
-    command = _line(d)
-    if "to" in d:
-        leader = d["to"]
+def _describe_lease_retry(actor: str, detail: Frozen) -> Words:
+    client = detail["client"]
+    command = _shorten_command(detail)
+    if "to" in detail:
+        leader = detail["to"]
         return Words(
             f"**{actor} forwards {client}'s waiting request** to {leader}: {command}.",
             f"**{actor} 把 {client} 等待中的请求转给 {leader}：** {command}。",
@@ -135,26 +137,26 @@ def _describe_lease_retry(actor: str, d: Frozen) -> Words:
     )
 
 
-def _answered(actor: str, d: Frozen) -> Words:
+def _describe_reply(actor: str, detail: Frozen) -> Words:
     return say(
         "**{answer}.** {client} receives this response from {member}.",
         "**{answer}。**这是 {member} 给 {client} 的回复。",
-        answer=describe_answer(d["command"], d),
+        answer=describe_answer(detail["command"], detail),
         client=actor,
-        member=d.get("member", ""),
+        member=detail.get("member", ""),
     )
 
 
 SENTENCES: dict[str, Callable[[str, Frozen], Words]] = {
-    "client_request": _asks,
-    "receive_client_request": _takes,
-    "receive_propose": _proposed,
+    "client_request": _describe_sent_request,
+    "receive_client_request": _describe_received_request,
+    "receive_propose": _describe_proposal,
     "retry_lease_request": _describe_lease_retry,
-    "client_reply": _answered,
-    "client_gives_up": lambda actor, d: Words(
-        f"**{actor} gives up on {_line(d)}**: there was no response, so it is unknown whether it"
+    "client_reply": _describe_reply,
+    "client_gives_up": lambda actor, detail: Words(
+        f"**{actor} gives up on {_shorten_command(detail)}**: there was no response, so it is unknown whether it"
         " took effect.",
-        f"**{actor} 放弃 {_line(d)}**：没有回复，是否生效未知。",
+        f"**{actor} 放弃 {_shorten_command(detail)}**：没有回复，是否生效未知。",
     ),
 }
 """Kind of step about a request → its caption."""

@@ -127,11 +127,11 @@ def member_scene(
     """
     frame = cast("ClusterFrame", frame)
     node = frame["nodes"][name]
-    shapes = [*_ground(), *_draw_client(client, hops), *_draw_peers(frame, name)]
+    shapes = [*_draw_background(), *_draw_client(client, hops), *_draw_peers(frame, name)]
     for part in BOXES:
-        shapes += _box(part, node, hops)
-    shapes += _log(node)
-    shapes += _hops(hops)
+        shapes += _draw_part(part, node, hops)
+    shapes += _draw_log(node)
+    shapes += _draw_hops(hops)
     card = numbered_steps(
         "write",
         Words("The path of a write", "一次写入的路径"),
@@ -155,9 +155,9 @@ def member_scene(
 # -- the parts -------------------------------------------------------------------------------------
 
 
-def _ground() -> Iterator[Shape]:
-    for road, d in ROADS.items():
-        yield Path(f"road/{road}", d, stroke="line", width=1.5)
+def _draw_background() -> Iterator[Shape]:
+    for name, path in ROADS.items():
+        yield Path(f"road/{name}", path, stroke="line", width=1.5)
     yield Line("disk", 0, DISK_Y, WIDTH, DISK_Y, stroke="muted", dashed=True, width=1.5)
     yield muted_text("disk/above", 0, DISK_Y - 12, Words("memory", "内存"), size=LETTERS)
     yield muted_text("disk/below", 0, DISK_Y + 13, Words("disk", "磁盘"), size=LETTERS)
@@ -193,16 +193,16 @@ def _draw_peers(frame: ClusterFrame, name: str) -> Iterator[Shape]:
             yield Icon(f"peer/{peer}/stopped", PEERS_X + 18, y - 14, "cross", size=14, fill="bad")
 
 
-def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
+def _draw_part(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
     box = BOXES[part]
-    own = f"part/{part}"
+    shape_id = f"part/{part}"
     is_gone = node["status"] != "up" and not box.is_disk
     is_active = any(part in hop.split(">") for hop in hops)
     stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
-    contents = _spoken(part, node)
+    contents = _describe_part(part, node)
     label = Words(f"{box.name.en}: {contents.en}", f"{box.name.zh}：{contents.zh}")
     rect = Rect(
-        own,
+        shape_id,
         box.x,
         box.y,
         box.w,
@@ -213,20 +213,22 @@ def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
         width=width,
         dashed=is_gone,
         label=label,
-        details=tuple(_details(part, node)),
+        details=tuple(_list_details(part, node)),
     )
     name = TextRow("name", box.name, 17, left=10, weight=600, fill="muted" if is_gone else "ink")
-    rows = () if is_gone else _rows(part, node)
+    rows = () if is_gone else _make_text_rows(part, node)
     yield from named_box(rect, name, *rows, size=LETTERS)
     if box.is_disk:
-        yield Icon(f"{own}/disk", box.x + box.w - 16, box.y + 17, "disk", size=15, fill="muted")
+        yield Icon(
+            f"{shape_id}/disk", box.x + box.w - 16, box.y + 17, "disk", size=15, fill="muted"
+        )
     if part == "raft" and not is_gone and node["role"] == "leader":
-        yield Icon(f"{own}/crown", box.x + 56, box.y + 16, "crown", size=15, fill="ink")
+        yield Icon(f"{shape_id}/crown", box.x + 56, box.y + 16, "crown", size=15, fill="ink")
 
 
-def _rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
+def _make_text_rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
     """Return the rows of text in a part of a running member."""
-    for number, line in enumerate(_lines(part, node)):
+    for number, line in enumerate(_list_text_lines(part, node)):
         yield TextRow(f"line/{number}", line, 38 + 18 * number, left=10, fill="muted")
     if part == "raft":
         role = say("{r} · term {t}", "{r} · 任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
@@ -235,7 +237,7 @@ def _rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
         yield TextRow("what", "KV · Watch · Lease · Txn", 17, left=48, fill="muted")
 
 
-def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
+def _list_text_lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
     """Return the text in a part: at most two short lines."""
     if part == "store":
         applied = node["consistent_index"]
@@ -266,20 +268,20 @@ def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
     return ()
 
 
-def _spoken(part: str, node: MemberFrame) -> Words:
+def _describe_part(part: str, node: MemberFrame) -> Words:
     """Return the contents of a part for a screen reader."""
-    parts = [both(line) for line in _lines(part, node)]
+    lines = [both(line) for line in _list_text_lines(part, node)]
     if part == "raft":
-        parts = [
+        lines = [
             say("{r} in term {t}", "{r}，任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
         ]
     return Words(
-        ", ".join(part_line.en for part_line in parts) or "takes requests",
-        "，".join(part_line.zh for part_line in parts) or "接收请求",
+        ", ".join(line.en for line in lines) or "takes requests",
+        "，".join(line.zh for line in lines) or "接收请求",
     )
 
 
-def _details(part: str, node: MemberFrame) -> Iterator[Detail]:
+def _list_details(part: str, node: MemberFrame) -> Iterator[Detail]:
     """Return the rows for the details panel."""
     if part == "raft":
         yield "term", str(node["term"])
@@ -299,16 +301,16 @@ def _details(part: str, node: MemberFrame) -> Iterator[Detail]:
             zh = f"{short_key or '全部'}，{group}，下一个 {revision}"
             yield f"{client}/{number}", Words(en, zh)
     elif part == "lessor":
-        for lease, held in list(node["leases"].items())[:3]:
-            ttl_s = held["ttl_s"]
-            count = len(held["keys"])
+        for lease, fields in list(node["leases"].items())[:3]:
+            ttl_s = fields["ttl_s"]
+            count = len(fields["keys"])
             yield lease, Words(f"{ttl_s} s, {plural(count, 'key')}", f"{ttl_s} 秒，{count} 个键")
 
 
 # -- Raft's log ------------------------------------------------------------------------------------
 
 
-def _log(node: MemberFrame) -> Iterator[Shape]:
+def _draw_log(node: MemberFrame) -> Iterator[Shape]:
     """Draw the newest entries in Raft's memory; committed ones are filled, and a mark shows the
     last applied one.
     """
@@ -320,8 +322,8 @@ def _log(node: MemberFrame) -> Iterator[Shape]:
     # Raft counts an entry as applied when it hands it over, one step before the store has it.
     applied = min(node["last_applied"], node["consistent_index"])
     entries = [Entry(*row) for row in node["log"][-CELLS:]]  # a loaded trace has plain tuples
-    for place, entry in enumerate(entries):
-        x = box.x + 12 + place * (CELL + 2)
+    for column, entry in enumerate(entries):
+        x = box.x + 12 + column * (CELL + 2)
         role = term_role(entry.term)
         is_committed = entry.index <= committed
         fill = f"tint:{role}" if is_committed else "paper"
@@ -344,19 +346,19 @@ def _log(node: MemberFrame) -> Iterator[Shape]:
         yield muted_text("entry/none", box.x + 12, y + 12, text, size=LETTERS)
 
 
-def _hops(hops: Hops) -> Iterator[Shape]:
+def _draw_hops(hops: Hops) -> Iterator[Shape]:
     """Draw the arrows of the path, with the numbers of their stages."""
     for hop, number in hops.items():
         x1, y1, x2, y2 = HOPS[hop]
         yield Line(f"hop/{hop}", x1, y1, x2, y2, stroke="accent", width=2.5, arrow=True, layer=1)
-        x, y = _beside(x1, y1, x2, y2)
+        x, y = _place_stage_number(x1, y1, x2, y2)
         if number:
             yield Token(
                 f"hop/{hop}/number", x, y, text=str(number), r=10.5, fill="accent", tail=0, layer=2
             )
 
 
-def _beside(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
+def _place_stage_number(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
     """Return the position of an arrow's number: on a long arrow, beside a short one."""
     x = (x1 + x2) / 2
     y = (y1 + y2) / 2

@@ -101,69 +101,69 @@ def _describe_end(step: Step, name: str) -> Words:
     )
 
 
-def _request(step: Step, d: Frozen) -> Way:
-    caption = SENTENCES["receive_client_request"](step.actor, d)
-    line = str(d["command"])
-    if d.get("accepted") is False:
+def _route_request(step: Step, detail: Frozen) -> Way:
+    caption = SENTENCES["receive_client_request"](step.actor, detail)
+    command = str(detail["command"])
+    if detail.get("accepted") is False:
         return Way({"client>api": 0}, caption)
-    if "index" in d:
-        index = d["index"]
+    if "index" in detail:
+        index = detail["index"]
         explanation = Words(
-            f"**{step.actor} is leader: {line} becomes entry {index}.** It does not count"
+            f"**{step.actor} is leader: {command} becomes entry {index}.** It does not count"
             " until it is in the WAL.",
-            f"**{step.actor} 是领导者：{line} 成为第 {index} 条日志。** 先写进 WAL，才算数。",
+            f"**{step.actor} 是领导者：{command} 成为第 {index} 条日志。** 先写进 WAL，才算数。",
         )
         return Way({"client>api": 1, "api>raft": 2, "raft>wal": 3, "raft>peers": 0}, explanation)
-    if line.startswith("keep_alive"):
+    if command.startswith("keep_alive"):
         return Way({"client>api": 0, "api>lessor": 0}, caption)
-    if line == "progress" or line.startswith(("watch ", "bye")):
+    if command == "progress" or command.startswith(("watch ", "bye")):
         return Way({"client>api": 0, "api>hub": 0}, caption)
-    if line.endswith(" serializable"):
+    if command.endswith(" serializable"):
         return Way({"client>api": 0}, caption)
-    if "to" in d:  # a write that is forwarded to the leader
+    if "to" in detail:  # a write that is forwarded to the leader
         return Way({"client>api": 1, "api>raft": 2, "raft>peers": 0}, caption)
     return Way({"client>api": 0, "api>raft": 0, "raft>peers": 0}, caption)
 
 
-def _proposal(step: Step, d: Frozen) -> Way:
+def _route_proposal(step: Step, detail: Frozen) -> Way:
     hops: Hops = {"peers>raft": 0}
-    if "index" in d:
+    if "index" in detail:
         hops = {"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}
-    elif "to" in d:
+    elif "to" in detail:
         hops = {"peers>raft": 0, "raft>peers": 0}
-    return Way(hops, SENTENCES["receive_propose"](step.actor, d))
+    return Way(hops, SENTENCES["receive_propose"](step.actor, detail))
 
 
-def _append(step: Step, d: Frozen) -> Way | None:
-    if not d.get("entries"):
+def _route_append(step: Step, detail: Frozen) -> Way | None:
+    if not detail.get("entries"):
         return None
-    count = d["entries"]
-    sender = d["sender"]
+    count = detail["entries"]
+    sender = detail["sender"]
     caption = Words(
-        f"**{step.actor} receives {_count(count)} from {sender}.** It flushes them to"
+        f"**{step.actor} receives {_format_entry_count(count)} from {sender}.** It flushes them to"
         " the WAL before it acknowledges them.",
         f"**{sender} 发来 {count} 条日志。** {step.actor} 先写入 WAL 并落盘，然后才确认。",
     )
     return Way({"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}, caption)
 
 
-def _finish_flush(step: Step, d: Frozen) -> Way | None:
-    if not d.get("entries"):
+def _route_flush(step: Step, detail: Frozen) -> Way | None:
+    if not detail.get("entries"):
         return None
     caption = Words(
-        f"**{step.actor} has flushed {_count(d['entries'])} to the WAL.**",
-        f"**{step.actor} 已把 {d['entries']} 条日志写入 WAL 并落盘。**",
+        f"**{step.actor} has flushed {_format_entry_count(detail['entries'])} to the WAL.**",
+        f"**{step.actor} 已把 {detail['entries']} 条日志写入 WAL 并落盘。**",
     )
     return Way({"raft>wal": 3}, caption)
 
 
-def _count(entries: int) -> str:
+def _format_entry_count(entries: int) -> str:
     return "an entry" if entries == 1 else f"{entries} entries"
 
 
-def _commit(_: Step, d: Frozen) -> Way:
-    index = d["index"]
-    if d["by"] == "majority":
+def _route_commit(_: Step, detail: Frozen) -> Way:
+    index = detail["index"]
+    if detail["by"] == "majority":
         why = Words("a majority has it on disk", "多数成员的磁盘上都有")
     else:
         why = Words("the leader has confirmed it", "领导者已确认")
@@ -174,8 +174,8 @@ def _commit(_: Step, d: Frozen) -> Way:
     return Way({"peers>raft": 4}, text)
 
 
-def _applied(step: Step, d: Frozen) -> Way:
-    caption = SENTENCES[step.kind](step.actor, d)
+def _route_applied_entry(step: Step, detail: Frozen) -> Way:
+    caption = SENTENCES[step.kind](step.actor, detail)
     text = Words(
         f"{caption.en} It reaches the database within a tenth of a second.",
         f"{caption.zh} 十分之一秒内写入数据库。",
@@ -184,36 +184,39 @@ def _applied(step: Step, d: Frozen) -> Way:
     return Way({hop: 5}, text)
 
 
-def _news(step: Step, d: Frozen) -> Way:
+def _route_watch_response(step: Step, detail: Frozen) -> Way:
     return Way(
-        {"store>hub": 7, "hub>api": 0, "api>client": 0}, SENTENCES["watch_response"](step.actor, d)
+        {"store>hub": 7, "hub>api": 0, "api>client": 0},
+        SENTENCES["watch_response"](step.actor, detail),
     )
 
 
-def _restart(step: Step, d: Frozen) -> Way:
+def _route_restart(step: Step, detail: Frozen) -> Way:
     caption = Words(
         f"**{step.actor} starts from its disk.** The database includes entry"
-        f" {d['consistent_index']}; the WAL has the rest.",
-        f"**{step.actor} 从磁盘启动。** 数据库到第 {d['consistent_index']} 条，其余在 WAL 中。",
+        f" {detail['consistent_index']}; the WAL has the rest.",
+        f"**{step.actor} 从磁盘启动。** 数据库到第 {detail['consistent_index']} 条，其余在 WAL 中。",
     )
     return Way({"db>store": 0, "wal>raft": 0}, caption)
 
 
-def _snapshot(step: Step, d: Frozen) -> Way:
+def _route_snapshot(step: Step, detail: Frozen) -> Way:
     caption = Words(
-        f"**{step.actor} writes a snapshot** up to entry {d['index']}: the log before it can be"
+        f"**{step.actor} writes a snapshot** up to entry {detail['index']}: the log before it can be"
         " deleted.",
-        f"**{step.actor} 写快照**，到第 {d['index']} 条为止：之前的日志可以删除。",
+        f"**{step.actor} 写快照**，到第 {detail['index']} 条为止：之前的日志可以删除。",
     )
     return Way({"store>snap": 0}, caption)
 
 
-def _simply(*hops: str) -> Found:
+def _route_through(*hops: str) -> Found:
     """Return a function that gives a step these unnumbered hops, and its usual caption."""
-    return lambda step, d: Way(dict.fromkeys(hops, 0), SENTENCES[step.kind](step.actor, d))
+    return lambda step, detail: Way(
+        dict.fromkeys(hops, 0), SENTENCES[step.kind](step.actor, detail)
+    )
 
 
-def _crash(step: Step, _: Frozen) -> Way:
+def _route_crash(step: Step, _: Frozen) -> Way:
     return Way(
         {},
         Words(
@@ -224,34 +227,34 @@ def _crash(step: Step, _: Frozen) -> Way:
     )
 
 
-def _leader(step: Step, d: Frozen) -> Way:
+def _route_election_win(step: Step, detail: Frozen) -> Way:
     return Way(
         {},
         Words(
-            f"**{step.actor} is leader in term {d['term']}.** From now on, it proposes entries and"
+            f"**{step.actor} is leader in term {detail['term']}.** From now on, it proposes entries and"
             " counts down leases.",
-            f"**{step.actor} 在任期 {d['term']} 成为领导者。** 从现在起由它提出条目，并为租约倒计时。",
+            f"**{step.actor} 在任期 {detail['term']} 成为领导者。** 从现在起由它提出条目，并为租约倒计时。",
         ),
     )
 
 
 WAYS: dict[str, Found] = {
-    "receive_client_request": _request,
-    "receive_propose": _proposal,
-    "receive_append_entries": _append,
-    "disk_written": _finish_flush,
-    "commit": _commit,
-    **dict.fromkeys(sorted(APPLIED), _applied),
-    "entries_skipped": _simply(),
-    "watch_response": _news,
-    "keep_alive": _simply("api>lessor"),
-    "lease_expired": _simply("lessor>raft"),
-    "lessor_promoted": _simply(),
-    "lessor_demoted": _simply(),
-    "snapshot": _snapshot,
-    "snapshot_installed": _simply("peers>raft", "raft>store"),
-    "restart": _restart,
-    "crash": _crash,
-    "become_leader": _leader,
+    "receive_client_request": _route_request,
+    "receive_propose": _route_proposal,
+    "receive_append_entries": _route_append,
+    "disk_written": _route_flush,
+    "commit": _route_commit,
+    **dict.fromkeys(sorted(APPLIED), _route_applied_entry),
+    "entries_skipped": _route_through(),
+    "watch_response": _route_watch_response,
+    "keep_alive": _route_through("api>lessor"),
+    "lease_expired": _route_through("lessor>raft"),
+    "lessor_promoted": _route_through(),
+    "lessor_demoted": _route_through(),
+    "snapshot": _route_snapshot,
+    "snapshot_installed": _route_through("peers>raft", "raft>store"),
+    "restart": _route_restart,
+    "crash": _route_crash,
+    "become_leader": _route_election_win,
 }
 """Kind of step → the function that returns its path."""
