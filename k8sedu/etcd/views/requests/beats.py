@@ -24,7 +24,7 @@ ORDINARY_REQUESTS = 30
 SHORT_STORY = 7
 """If no client has more exchanges than this, seeing them together matters more than room."""
 SQUEEZE = 3
-"""How much closer the requests of a short story may stand."""
+"""How much closer together the requests of a short story may be."""
 
 
 class Beat(NamedTuple):
@@ -164,7 +164,7 @@ def find_busy_period(history: History, beats: Sequence[Beat]) -> Period:
     end_us = max(history.leaders.end_us, 1)
     if not history.exchanges:
         return 0, end_us
-    # A line that only chooses the first leader is no part of the story.
+    # A line that only chooses the first leader is not part of the story.
     setup = {fault.time_us for fault in history.remarks if fault.verb == "timeout"}
     times_us = [
         beat.time_us
@@ -172,7 +172,7 @@ def find_busy_period(history: History, beats: Sequence[Beat]) -> Period:
         if beat.role in ("line", "outcome") and beat.time_us not in setup
     ]
     times_us += [us for sent in history.exchanges for us in (sent.start_us, sent.end_us)]
-    times_us += [sent[-1].time_us for sent in history.keep_alives.values()]
+    times_us += [keep_alives[-1].time_us for keep_alives in history.keep_alives.values()]
     start_us, last_us = _add_margins(min(times_us), min(max(times_us), end_us))
     return max(start_us, 0), min(last_us, end_us)
 
@@ -187,32 +187,37 @@ def choose_windows(beats: Sequence[Beat], period: Period, *, pairs: float) -> li
     for place, beat in enumerate(beats):
         # Only the earlier values explain such a reply.
         if beat.exchange and (beat.exchange.failed_comparison or beat.exchange.is_stale):
-            windows[place] = period[0], windows[place][1]
+            _, window_end_us = windows[place]
+            windows[place] = period[0], window_end_us
     return windows
 
 
 def _split_period(beats: Sequence[Beat], period: Period, pairs: float) -> list[Period]:
-    """A window is as long as it can be while it has room for `pairs` times the tightest two
-    requests of a client.
+    """Return a window for each step.
+
+    A window lasts at most `pairs` times the shortest time in which a client sends two requests.
     """
     windows: list[Period] = []
-    start_us = period[0]
+    start_us, period_end_us = period
     longest_us = float(NEVER)
     starts_us: dict[str, list[int]] = {}
     for place, beat in enumerate(beats):
         if beat.exchange and beat.time_us == beat.exchange.end_us:
             own = starts_us.setdefault(beat.actor, [])
             own.append(beat.exchange.start_us)
-            if len(own) > 2 and own[-1] - own[-3] > BURST_US:
-                longest_us = min(longest_us, (own[-1] - own[-3]) * pairs)
+            pair_us = own[-1] - own[-3] if len(own) > 2 else 0
+            if pair_us > BURST_US:
+                longest_us = min(longest_us, pair_us * pairs)
         last_us = beats[place - 1].time_us
         if beat.time_us - start_us > longest_us and beat.time_us > last_us:
-            end_us = min(_add_margins(start_us, last_us)[1], period[1])
+            # The window is full. It goes to all earlier steps that have none yet.
+            _, padded_end_us = _add_margins(start_us, last_us)
+            end_us = min(padded_end_us, period_end_us)
             windows += [(start_us, end_us)] * (place - len(windows))
             start_us = max(round(last_us - OVERLAP * longest_us), start_us)
             longest_us = NEVER
             starts_us = {}
-    return windows + [(start_us, period[1])] * (len(beats) - len(windows))
+    return windows + [(start_us, period_end_us)] * (len(beats) - len(windows))
 
 
 def _add_margins(start_us: int, end_us: int) -> Period:

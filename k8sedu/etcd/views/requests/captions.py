@@ -168,7 +168,7 @@ def narrate_election(leader: str, *, has_leases: bool) -> Caption:
 
 
 def narrate_commit(commit: Commit, exchange: Exchange | None) -> Caption:
-    """Return the caption of a change that no client hears of at once."""
+    """Return the caption of a change that no client learns of immediately."""
     if exchange is None:
         return _narrate_own_change(commit)
     names = _name_parties(exchange)
@@ -210,7 +210,8 @@ def explain_comparison(comparison: Comparison, spell: Callable[[str], str] = cut
         return say("expects {k} to be absent, but it exists", "要求 {k} 不存在，但它已存在", k=key)
     actual = Words("the key is absent", "该键不存在")
     if comparison["seen"]:
-        actual = say("it is {v}", "实际是 {v}", v=spell(comparison["seen"][0][1]))
+        _, actual_value = comparison["seen"][0]
+        actual = say("it is {v}", "实际是 {v}", v=spell(actual_value))
     return say(
         "expects the {t} of {k} to {s} {w}, but {a}",
         "要求 {k} 的{t}{s} {w}，但{a}",
@@ -223,6 +224,7 @@ def explain_comparison(comparison: Comparison, spell: Callable[[str], str] = cut
 
 
 def _name_parties(exchange: Exchange) -> dict[str, str | Words]:
+    """Return the fields of a caption's template: the client c, the request r and the member m."""
     request = Words("watch", "监视")
     if exchange.command.startswith("txn "):
         request = Words("transaction", "事务")
@@ -309,6 +311,7 @@ def _explain_result(exchange: Exchange) -> Words:
 
 
 def _narrate_own_change(commit: Commit) -> Caption:
+    """Return the caption of a change that no client has requested."""
     leases = [span for span in commit.ended if isinstance(span, Lease)]
     if commit.step.kind == "lease_revoke" and leases:
         headline = say("Lease {n} expires", "租约 {n} 到期", n=leases[0].lease)

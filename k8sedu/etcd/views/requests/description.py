@@ -22,9 +22,8 @@ MOST_SPANS = 12
 
 def describe_sheet(sheet: Sheet, time_us: int, current: Exchange | None = None) -> Description:
     """Return what a period shows up to a time. `current` is the exchange with thick arrows."""
-    period = say(
-        "{a} to {b}", "{a}至 {b}", a=_spell_time(sheet.period[0]), b=_spell_time(sheet.period[1])
-    )
+    start, end = map(_spell_time, sheet.period)
+    period = say("{a} to {b}", "{a}至 {b}", a=start, b=end)
     rows = [StateRow(Words("Time axis", "时间轴"), (Fact(period),), "timeline")]
     for lane in sheet.lanes:
         rows += _describe_lane(sheet, lane, time_us, current)
@@ -100,7 +99,7 @@ def _describe_exchange(exchange: Exchange, commits: int, *, is_over: bool) -> St
 
 @lru_cache(maxsize=256)
 def spell_reply(exchange: Exchange) -> Words:
-    """Return all that a client has heard, with whole names and values."""
+    """Return a client's complete reply, without shortening names and values."""
     answer = exchange.answer
     if exchange.outcome == "pending":
         return Words("abandoned", "已放弃")
@@ -116,9 +115,8 @@ def spell_reply(exchange: Exchange) -> Words:
         why = explain_comparison(exchange.failed_comparison, spell_out)
         texts = [say("failed: it {e}", "失败：它{e}", e=why)]
     for key, value, revision, _ in answer.get("kvs", ()):
-        texts.append(
-            say("read {v}", "读到 {v}", v=spell_event(("PUT", key, value, revision), spell_out))
-        )
+        record = spell_event(("PUT", key, value, revision), spell_out)
+        texts.append(say("read {v}", "读到 {v}", v=record))
     if exchange.command.startswith("get ") and not answer["kvs"]:
         texts.append(Words("found no key", "没有找到键"))
     if "ttl_s" in answer:
@@ -136,7 +134,8 @@ def _describe_row(sheet: Sheet, row: Row, time_us: int) -> Iterator[StateRow]:
     subject = _name_span(row.spans[0]) if len(row.subjects) == 1 else row.name
     if not spans:
         yield StateRow(subject, (Fact(Words("not created yet", "尚未创建")),), part)
-    elif earlier := len(spans[:-MOST_SPANS]):
+    elif len(spans) > MOST_SPANS:
+        earlier = len(spans) - MOST_SPANS
         count = Words(plural(earlier, "earlier write"), f"此前还有 {earlier} 次写入")
         yield StateRow(subject, (Fact(count),), part)
     for span in spans[-MOST_SPANS:]:
@@ -191,7 +190,8 @@ def _describe_keeping(history: History, client: str, period: Period) -> Iterator
         text = say("{n} unconfirmed, the first", "{n} 次未获确认，第一次", n=len(unconfirmed))
         yield Fact(_add_time(text, unconfirmed[0].time_us), "leases")
     for step in history.list_lost_leases(client, period):
-        yield Fact(_add_time(wording.word_loss(step.detail["lease"])[0], step.time_us), "leases")
+        full_text, *_ = wording.word_loss(step.detail["lease"])
+        yield Fact(_add_time(full_text, step.time_us), "leases")
 
 
 def _count_keep_alives(times_us: list[int], period: tuple[int, int]) -> Iterator[Fact]:

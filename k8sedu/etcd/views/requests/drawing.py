@@ -33,7 +33,7 @@ class Drawing:
     def _draw_period(self) -> Iterator[Shape]:
         sheet = self.sheet
         curtain, ruler, playhead = sheet.axis.shapes()
-        # A request's label stands over its time, where a dark playhead would strike it out.
+        # A request's label is centered on its time, where a dark playhead would strike it out.
         yield from (curtain, ruler, replace(playhead, stroke="line", width=1, layer=CURTAIN))
         yield from store_rows.draw_store(sheet)
         yield from store_rows.draw_row_names(sheet)
@@ -56,9 +56,12 @@ class Drawing:
         return Group(f"client/{lane.id}/requests", 0, 0, labels, layer=NOTES + 1)
 
     def _choose_request_labels(self, lane: Lane, time_us: int, current: Exchange | None) -> Group:
-        """The labels stay in their places, unless the current request has lost words there."""
+        """Return the usual labels, or rearrange them if they shorten the current request."""
         placements = self._placements[lane.id]
-        if current is None or current not in placements or placements[current][1].is_whole:
+        if current is None or current not in placements:
+            return self._requests[lane.id]
+        _, block = placements[current]
+        if block.is_whole:
             return self._requests[lane.id]
         so_far = lane._replace(exchanges=[sent for sent in placements if sent.start_us <= time_us])
         return self._label_requests(lane, lanes.place_requests(self.sheet, so_far, current))

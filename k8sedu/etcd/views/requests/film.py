@@ -107,19 +107,21 @@ def request_film(
         scene = drawing.draw_scene(beat, title=beat.caption.headline, caption=beat.caption.sentence)
         return Frame(beat.time_us, beat.kind, beat.actor, scene)
 
+    def draw_slides() -> list[Frame]:
+        return [draw(SLIDE, point.place, point.full_caption) for point in story]
+
     times_us = [beat.time_us for beat in beats]
+    frames = FramesOnDemand(times_us, partial(draw, PAGE), redraw)
+    phone_frames = FramesOnDemand(times_us, partial(draw, PHONE))
     faults = [fault for fault in history.faults if period[0] <= fault.time_us <= period[1]]
+    marks = tuple(Mark(fault.time_us, fault.icon, fault.text) for fault in faults)
     return Document(
         title=title or TITLE,
-        frames=FramesOnDemand(times_us, partial(draw, PAGE), redraw),
-        phone=FramesOnDemand(times_us, partial(draw, PHONE)),
+        frames=frames,
+        phone=phone_frames,
         key_steps=frozenset(key_places),
-        lecture=defer_lecture(
-            title or TITLE,
-            len(story),
-            lambda: [draw(SLIDE, point.place, point.full_caption) for point in story],
-        ),
-        marks=tuple(Mark(fault.time_us, fault.icon, fault.text) for fault in faults),
+        lecture=defer_lecture(title or TITLE, len(story), draw_slides),
+        marks=marks,
         legend=LEGEND,
         parts=PARTS,
         spotlight=False,
@@ -168,7 +170,7 @@ def _fit_names(beat: Beat, history: History) -> Beat:
 
 
 def _shorten_names(sentence: Words, history: History, room: float) -> Words:
-    """Keys are shortened apart from clients, so that they first lose the folders they share."""
+    """Keys and clients are shortened separately, so that keys first lose their shared folders."""
     fitted = sentence
     for width in KEY_WIDTHS:
         if widest(fitted) <= room:
@@ -209,6 +211,7 @@ def _make_ending(history: History, beats: Sequence[Beat], period: Period) -> Bea
 
 
 def _rate_surprise(history: History, beat: Beat) -> int:
+    """Return how much a step deserves to be recalled at the end, from 0 (not at all) to 4."""
     exchange = beat.exchange
     if beat.kind == "violation":
         return 4

@@ -46,8 +46,9 @@ class Span:
     end_us: int = NEVER
 
     def touches(self, period: Period) -> bool:
-        """Return whether any of it lies in a period."""
-        return self.start_us <= period[1] and self.end_us >= period[0]
+        """Return whether it overlaps a period."""
+        start_us, end_us = period
+        return self.start_us <= end_us and self.end_us >= start_us
 
 
 @dataclass(eq=False, kw_only=True)
@@ -145,15 +146,15 @@ class Exchange(Span):
 
     @property
     def needs_pointer(self) -> bool:
-        """Whether its value lies at another time than its reply."""
+        """Whether its value is drawn at a different time than its reply."""
         return self.is_stale or self.outcome == "timed out"
 
     @property
     def keys(self) -> list[str]:
         """The keys that it names, returns or fails on."""
         keys = [key_of(self.command)] if self.command else []
-        keys += [row[0] for row in self.answer.get("kvs", ())]
-        keys += [event[1] for event in self.answer.get("events", ())]
+        keys += [key for key, *_ in self.answer.get("kvs", ())]
+        keys += [key for _, key, *_ in self.answer.get("events", ())]
         return [self.failed_comparison["key"]] if self.failed_comparison else keys
 
 
@@ -197,11 +198,11 @@ class History:
         names = {exchange.client for exchange in self.exchanges}
         names.update(self.keep_alives, (outage.client for outage in self.outages))
         self.clients = sorted(names, key=_order_client)
-        # A watcher hears when a writer does, so their arrows need different sides of the store.
+        # A watcher and a writer get their replies together, so they go on different sides.
         watchers = {sent.client for sent in self.exchanges if sent.command.startswith("watch ")}
-        self.clients.sort(key=watchers.__contains__)
+        self.clients.sort(key=lambda name: name in watchers)
         # If lanes are scarce, the clients of the script get them.
-        self.clients.sort(key=self.automatic_clients.__contains__)
+        self.clients.sort(key=lambda name: name in self.automatic_clients)
         asked_keys = {key for exchange in self.exchanges for key in exchange.keys if key}
         self.keys = frozenset(value.key for value in self.values) | asked_keys
         commands = [exchange.command for exchange in self.exchanges]
@@ -222,9 +223,8 @@ class History:
         for fault in self.leaders.between(0, time_us - 1):
             detail = self._trace[fault.step].detail
             if fault.kind in ("crash", "pause"):
-                latest[fault.actor] = (
-                    fault if frame["nodes"][fault.actor]["status"] != "up" else None
-                )
+                is_down = frame["nodes"][fault.actor]["status"] != "up"
+                latest[fault.actor] = fault if is_down else None
             elif fault.kind == "network":
                 latest[fault.verb] = fault if any(detail.values()) else None
             elif fault.kind == "partition":
@@ -389,6 +389,7 @@ class History:
             lease.renewals_us.append(step.time_us)
             if sent := self._last_keep_alives.get((step.detail["client"], lease.lease)):
                 sent.is_confirmed = True
+        # A KeepAlive straight from the script is answered in the step after its request.
         if not step.detail["client"] and self.exchanges[-1].number == step.index - 1:
             _finish(self.exchanges[-1], step, step.detail)
 

@@ -13,7 +13,7 @@ from k8sedu.etcd.views.requests.history import Exchange
 from k8sedu.etcd.views.requests.layout import LABEL_OFFSET, LINE, NAME_MARGIN, Lane, Sheet
 from k8sedu.etcd.views.requests.packing import Block, pack_blocks, wrap_wordings
 from k8sedu.etcd.views.requests.value_labels import VALUE_WIDTHS
-from k8sedu.language import say
+from k8sedu.language import Words, say
 from k8sedu.stage.layout.labels import label_name
 from k8sedu.stage.layout.notes import Notes, Spot
 from k8sedu.stage.scenes.axis import NOTES, since
@@ -22,7 +22,7 @@ from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Path, R
 from k8sedu.stage.scenes.text_metrics import widest
 
 SPREAD = 4.0
-"""How far the two arrows of an exchange stand from its time, so that they never coincide."""
+"""How far the two arrows of an exchange are from its time, so that they never coincide."""
 ICON = 13.0
 BADGE = 26.0
 OUTAGE = 17.0
@@ -30,7 +30,7 @@ TICK = 7.0
 THIN = 1.3
 THICK = 2.6
 LABEL_ROOM = 26.0
-"""The least room for a reply's label. Events of a watch that are closer share one."""
+"""The minimum room for a reply's label. Events of a watch that are closer share one."""
 Burst: TypeAlias = tuple[Exchange, ...]
 """The replies that share a label."""
 Placements: TypeAlias = dict[Exchange, tuple[float, Block]]
@@ -74,22 +74,23 @@ def draw_lane_ground(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
 
 def _draw_keep_alives(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
     axis = sheet.axis
-    own = (sent for client in lane.clients for sent in sheet.history.keep_alives.get(client, ()))
-    dots = {round(axis.x(sent.time_us)): sent for sent in own if axis.holds(sent.time_us)}
-    for x, sent in dots.items():
+    own = (
+        keep_alive
+        for client in lane.clients
+        for keep_alive in sheet.history.keep_alives.get(client, ())
+    )
+    in_view = (keep_alive for keep_alive in own if axis.holds(keep_alive.time_us))
+    by_pixel = {round(axis.x(keep_alive.time_us)): keep_alive for keep_alive in in_view}
+    radius = 2.5
+    for x, keep_alive in by_pixel.items():
         name = f"keepalive/{lane.id}/{x}"
-        if sent.is_confirmed:
-            yield Circle(name, x + 3, lane.y, 2.5, fill="green", label="KeepAlive")
+        center = x + 3, lane.y
+        if keep_alive.is_confirmed:
+            yield Circle(name, *center, radius, fill="green", label="KeepAlive")
         else:
+            label = wording.UNCONFIRMED
             yield Circle(
-                name,
-                x + 3,
-                lane.y,
-                2.5,
-                fill="paper",
-                stroke="orange",
-                width=THIN,
-                label=wording.UNCONFIRMED,
+                name, *center, radius, fill="paper", stroke="orange", width=THIN, label=label
             )
 
 
@@ -109,9 +110,8 @@ def _draw_lost_leases(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
         texts = wording.word_loss(step.detail["lease"])
         color = "text:vermillion"
         shapes: list[Shape] = [Icon(f"{name}/icon", x, lane.y, "cross", size=ICON, fill=color)]
-        if label := notes.write(
-            f"{name}/text", texts, [Spot(x + TICK, lane.y)], fill=color, halo="paper"
-        ):
+        spots = [Spot(x + TICK, lane.y)]
+        if label := notes.write(f"{name}/text", texts, spots, fill=color, halo="paper"):
             shapes.append(label)
         yield Group(
             name, 0, 0, tuple(shapes), opacity=since(step.time_us), layer=NOTES, label=texts[0]
@@ -197,10 +197,11 @@ def draw_arrows(
     width = THICK if is_current else THIN
     if exchange.command and axis.holds(exchange.start_us):
         x = axis.x(exchange.start_us) - SPREAD
+        tail_y = lane.y - lane.inward * TICK
         yield Line(
             f"request/{name}",
             x,
-            lane.y - lane.inward * TICK,
+            tail_y,
             x,
             lane.store_y,
             stroke=sheet.choose_stroke(lane.id),
@@ -237,7 +238,7 @@ def _choose_halo(sheet: Sheet, lane: Lane) -> str | None:
 
 
 def place_requests(sheet: Sheet, lane: Lane, current: Exchange | None = None) -> Placements:
-    """Share out the room for the labels of a lane's requests."""
+    """Divide the room among the labels of a lane's requests."""
     axis = sheet.axis
     requests = [exchange for exchange in lane.exchanges if exchange.command]
     points = [axis.x(request.start_us) for request in requests]
@@ -282,6 +283,9 @@ def _draw_block(name: str, block: Block, *, halo: str | None) -> tuple[Shape, ..
 def _word_request(
     sheet: Sheet, lane: Lane, request: Exchange, *, is_current: bool
 ) -> Iterator[tuple[wording.Clause, ...]]:
+    """Yield the wordings of a request, from the longest to the shortest. Each is a tuple of
+    clauses.
+    """
     sender = (f"{label_name(request.client, 90)}:",) if len(lane.clients) > 1 else ()
     for width in VALUE_WIDTHS:
         values = sheet.history.value_labels[width]
@@ -292,6 +296,7 @@ def _word_request(
         brief = (("else …",) if clause[0] == "else" else clause[:3] for clause in others)
         yield (*sender, *first), *dict.fromkeys(brief)
     verb = request.command.split()[0]
+    # Only a transaction's first clause, or a plain command's verb and key, and then an ellipsis.
     *beginning, last = first if others else first[:2]
     if others or len(first) > 2:
         yield ((*sender, *beginning, say("{word} …", "{word} …", word=last)),)
@@ -304,10 +309,15 @@ def group_replies(sheet: Sheet, lane: Lane, time_us: int) -> tuple[Burst, ...]:
     axis = sheet.axis
     replies = [exchange for exchange in lane.exchanges if _has_reply(sheet, exchange)]
     bursts: list[Burst] = []
-    for reply in (reply for reply in replies if reply.outcome == "events"):
-        if not bursts or axis.x(reply.end_us) - axis.x(bursts[-1][-1].end_us) >= LABEL_ROOM:
+    event_replies = [reply for reply in replies if reply.outcome == "events"]
+    for reply in event_replies:
+        last_burst = bursts[-1] if bursts else ()
+        if not last_burst or axis.x(reply.end_us) - axis.x(last_burst[-1].end_us) >= LABEL_ROOM:
             bursts.append((reply,))
-        elif not bursts[-1][0].end_us <= time_us < reply.end_us:
+            continue
+        # A label appears with its last event, so a future event would hide a visible label.
+        would_delay_label = last_burst[0].end_us <= time_us < reply.end_us
+        if not would_delay_label:
             bursts[-1] += (reply,)
     bursts += [(reply,) for reply in replies if reply.outcome != "events"]
     return tuple(sorted(bursts, key=lambda burst: burst[-1].end_us))
@@ -332,15 +342,9 @@ def _find_arrows(sheet: Sheet, lane: Lane) -> list[float]:
 
 def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator[Shape]:
     """Draw what the replies of a lane say."""
-    halo = _choose_halo(sheet, lane)
-    cuts = sheet.history.value_labels
     axis = sheet.axis
-    top = min(lane.y, lane.y + lane.inward * lane.depth)
-    notes = Notes(Box(axis.left, top, axis.right + NAME_MARGIN - axis.left, lane.depth))
-    for x in _find_arrows(sheet, lane):
-        notes.keep_clear(Box(x, top, 0, lane.depth))
-    middle = top + lane.depth / 2 + lane.inward * 2
-    levels = [middle - LINE / 2, middle + LINE / 2] if lane.depth >= 2 * LINE + 4 else [middle]
+    cuts = sheet.history.value_labels
+    labeler = _ReplyLabeler(sheet, lane)
     replies = [_join_events(burst) for burst in bursts]
     wordings = {reply: wording.word_reply(reply, sheet.keys, cuts) for reply in replies}
     covered = {
@@ -350,49 +354,78 @@ def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator
     }
     # What went wrong gets room first, and an empty "ok" last. The room after several close arrows
     # belongs to the last of them.
-    replies.sort(
-        key=lambda reply: (
-            wording.choose_look(reply).color == "green",
-            not wordings[reply],
-            reply in covered,
-        )
-    )
-    icons_x: list[float] = []
+    replies.sort(key=lambda reply: (_is_success(reply), not wordings[reply], reply in covered))
     for reply in replies:
-        name = f"reply/{lane.id}/{reply.number}/label"
+        yield from labeler.draw_label(reply, wordings[reply])
+
+
+class _ReplyLabeler:
+    """Places the icons and texts of a lane's replies, each in the room that is still free."""
+
+    def __init__(self, sheet: Sheet, lane: Lane) -> None:
+        self.sheet = sheet
+        self.lane = lane
+        self.halo = _choose_halo(sheet, lane)
+        self.top = min(lane.y, lane.y + lane.inward * lane.depth)
+        width = sheet.axis.right + NAME_MARGIN - sheet.axis.left
+        self.notes = Notes(Box(sheet.axis.left, self.top, width, lane.depth))
+        for x in _find_arrows(sheet, lane):
+            self.notes.keep_clear(Box(x, self.top, 0, lane.depth))
+        middle = self.top + lane.depth / 2 + lane.inward * 2
+        has_two_lines = lane.depth >= 2 * LINE + 4
+        self.lines_y = [middle - LINE / 2, middle + LINE / 2] if has_two_lines else [middle]
+        self.icons_x: list[float] = []
+
+    def draw_label(self, reply: Exchange, wordings: Sequence[str | Words]) -> Iterator[Shape]:
+        """Draw the icon of a reply with the longest texts that fit, or nothing."""
+        sheet = self.sheet
+        right = sheet.axis.x(reply.end_us) + 2 * SPREAD + 1
+        box = self._place_icon(reply, right, has_text=bool(wordings))
+        if box is None:
+            return
+        name = f"reply/{self.lane.id}/{reply.number}/label"
         look = wording.choose_look(reply)
         color = f"text:{look.color}"
-        right = axis.x(reply.end_us) + 2 * SPREAD + 1
-        left = axis.x(reply.end_us if reply.is_slow else reply.start_us) - 2 * SPREAD - 1
-        icon_box = Box(right, levels[0] - ICON / 2, ICON - 2, ICON)
-        if reply.outcome == "ok" and not wordings[reply] and not notes.is_free(icon_box):
-            continue  # its green arrow says it all
-        if reply.outcome == "timed out" or not notes.is_free(icon_box):
-            icon_box = icon_box._replace(x=right - ICON + 2)
-        if look.color == "green" and any(abs(icon_box.x - x) < ICON for x in icons_x):
-            continue
-        icons_x.append(icon_box.x)
-        notes.keep_clear(icon_box)
-        icon = Icon(
-            f"{name}/icon", icon_box.x + icon_box.w / 2, levels[0], look.icon, size=ICON, fill=color
-        )
-        after = [Spot(icon_box.x + ICON + 3, levels[0]), *(Spot(right, y) for y in levels[1:])]
-        # Right after the previous check mark, a green text would seem to belong to that.
-        start = max((x + ICON + LABEL_ROOM for x in icons_x if x < left), default=0)
-        room = Box(start, top, axis.right, lane.depth) if look.color == "green" else None
-        before = [Spot(left, y, "end", room) for y in levels]
-        written = len(notes.labels)
-        addition = wording.word_addition(reply, sheet.keys, cuts)
-        before = before if reply.is_slow or addition else before[:1]
-        for part, texts in (("text", wordings[reply]), ("addition", addition)):
+        first_y, *lower_ys = self.lines_y
+        icon = Icon(f"{name}/icon", box.x + box.w / 2, first_y, look.icon, size=ICON, fill=color)
+        addition = wording.word_addition(reply, sheet.keys, sheet.history.value_labels)
+        after = [Spot(box.x + ICON + 3, first_y), *(Spot(right, y) for y in lower_ys)]
+        before = self._list_spots_before(reply, has_addition=bool(addition))
+        earlier_count = len(self.notes.labels)
+        for part, texts in (("text", wordings), ("addition", addition)):
             # Text before an arrow could be mistaken for the previous reply, so it is a last resort.
             for spots in (after, before):
-                if notes.write(f"{name}/{part}", texts, spots, fill=color, halo=halo):
+                if self.notes.write(f"{name}/{part}", texts, spots, fill=color, halo=self.halo):
                     break
-        shapes = (icon, *notes.labels[written:])
-        yield Group(
-            name, 0, 0, shapes, opacity=since(reply.end_us), layer=NOTES, label=spell_reply(reply)
-        )
+        shapes = (icon, *self.notes.labels[earlier_count:])
+        opacity = since(reply.end_us)
+        yield Group(name, 0, 0, shapes, opacity=opacity, layer=NOTES, label=spell_reply(reply))
+
+    def _place_icon(self, reply: Exchange, right: float, *, has_text: bool) -> Box | None:
+        """Reserve a box after the reply's arrow, or else on it. A success may get none."""
+        box = Box(right, self.lines_y[0] - ICON / 2, ICON - 2, ICON)
+        if reply.outcome == "ok" and not has_text and not self.notes.is_free(box):
+            return None  # its green arrow says it all
+        if reply.outcome == "timed out" or not self.notes.is_free(box):
+            box = box._replace(x=right - ICON + 2)
+        if _is_success(reply) and any(abs(box.x - x) < ICON for x in self.icons_x):
+            return None
+        self.icons_x.append(box.x)
+        self.notes.keep_clear(box)
+        return box
+
+    def _list_spots_before(self, reply: Exchange, *, has_addition: bool) -> list[Spot]:
+        axis = self.sheet.axis
+        left = axis.x(reply.end_us if reply.is_slow else reply.start_us) - 2 * SPREAD - 1
+        # Right after the previous check mark, a green text would seem to belong to that.
+        start = max((x + ICON + LABEL_ROOM for x in self.icons_x if x < left), default=0)
+        bounds = Box(start, self.top, axis.right, self.lane.depth) if _is_success(reply) else None
+        spots = [Spot(left, y, "end", bounds) for y in self.lines_y]
+        return spots if reply.is_slow or has_addition else spots[:1]
+
+
+def _is_success(reply: Exchange) -> bool:
+    return wording.choose_look(reply).color == "green"
 
 
 def _has_reply(sheet: Sheet, exchange: Exchange) -> bool:

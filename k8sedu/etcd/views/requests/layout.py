@@ -1,4 +1,4 @@
-"""Where the lanes of the clients and the rows of the store are, for one period on one paper.
+"""Where the lanes of the clients and the rows of the store are, for one period in one form.
 
 The store is in the middle, with clients above and below it. Clients, keys and leases for which
 there is no room share the last lane or row of their kind.
@@ -45,7 +45,7 @@ LABEL_OFFSET = 11.0
 OUTAGE_LABEL = 66.0
 MOST_LANES = 4
 NAME_SHARE = 0.17
-"""The share of the paper's width that a name may take."""
+"""The share of the picture's width that a name may take."""
 NAME_SHARE_OF_AXES = 0.22
 LEASE_ID = 45.0
 LANE_SHARE = 0.3
@@ -94,14 +94,16 @@ class Sheet:
     def __init__(
         self, history: History, form: Form, period: Period, *, axis_width: float = 0
     ) -> None:
-        """Share out the paper's height. With `axis_width`, the paper is as wide as that needs."""
+        """Divide the picture's height. With `axis_width`, the picture is as wide as that needs."""
         self.history = history
         self.form = form
         self.period = period
         self.exchanges = [exchange for exchange in history.exchanges if exchange.touches(period)]
         self.gaps = list(_find_gaps(history, period))
         self.keys = label_keys(history.keys)
-        name_width = min(form.width * NAME_SHARE, axis_width * NAME_SHARE_OF_AXES or form.width)
+        name_width = form.width * NAME_SHARE
+        if axis_width:
+            name_width = min(name_width, axis_width * NAME_SHARE_OF_AXES)
         self._client_names = label_names(history.clients, name_width, weight=700)
         self._key_names = label_keys(history.keys, name_width)
         self._lease_names = label_names((lease.subject for lease in history.leases), LEASE_ID)
@@ -121,8 +123,10 @@ class Sheet:
             *self._key_names.values(),
             *map(name_lease, self._lease_names.values()),
         ]
-        rows += [_count_keys(len(self._key_names))] if len(self._key_names) > 1 else []
-        rows += [_count_leases(len(self._lease_names))] if len(self._lease_names) > 1 else []
+        if len(self._key_names) > 1:
+            rows.append(_count_keys(len(self._key_names)))
+        if len(self._lease_names) > 1:
+            rows.append(_count_leases(len(self._lease_names)))
         return max(lanes + [widest(name) for name in rows])
 
     def _share_height(self, groups: Sequence[Sequence[str]], height: float) -> None:
@@ -131,7 +135,8 @@ class Sheet:
         spare = (height - len(groups) * ROOMY_LANE) / max(len(rows), 1)
         self.row_height = min(max(spare, LEAST_ROW), TALLEST_ROW)
         lane_height = (height - len(rows) * self.row_height) / max(len(groups), 1)
-        self.top = max((len(groups) + 1) // 2 * lane_height, 1)
+        lanes_above = (len(groups) + 1) // 2
+        self.top = max(lanes_above * lane_height, 1)
         self.bottom = self.top + HEADER + len(rows) * self.row_height
         first_y = self.top + HEADER + self.row_height / 2 - 2
         self.rows = [row._replace(y=first_y + n * self.row_height) for n, row in enumerate(rows)]
@@ -178,9 +183,12 @@ class Sheet:
         clients = groups[place]
         above = (len(groups) + 1) // 2
         room = height - LABEL_OFFSET
-        lines = max(min(round(room / 2 / LINE), int((room - SHORTEST_ARROW) // LINE)), 1)
+        # Requests get half of the room, as long as that leaves enough for the arrows.
+        max_lines = int((room - SHORTEST_ARROW) // LINE)
+        lines = max(min(round(room / 2 / LINE), max_lines), 1)
         depth = min(room - lines * LINE, LONGEST_ARROW)
-        if place < above:
+        is_above = place < above
+        if is_above:
             y = (place + 1) * height - depth
         else:
             y = self.bottom + (place - above) * height + depth
@@ -190,14 +198,16 @@ class Sheet:
             (later - earlier) / 2 for earlier, later in zip(points, points[2:], strict=False)
         ]
         is_full = len(points) > FEW_REQUESTS and median(pitches) < LEAST_PITCH
+        lane_id = clients[0] if len(clients) == 1 else "+"
+        store_y = self.top if is_above else self.bottom
         return Lane(
-            id=clients[0] if len(clients) == 1 else "+",
+            id=lane_id,
             name=self._name_lane(clients),
             clients=clients,
             exchanges=exchanges,
             y=y,
-            store_y=self.top if place < above else self.bottom,
-            inward=1 if place < above else -1,
+            store_y=store_y,
+            inward=1 if is_above else -1,
             depth=depth,
             lines=lines,
             is_dense=is_full or len(clients) > 1,
@@ -235,7 +245,7 @@ class Sheet:
         return by_subject
 
     def _group_subjects(self, spans: dict[str, list[Value | Lease]], room: int) -> list[list[str]]:
-        """What a failed comparison or a stale read is about gets a row first, then what is busy."""
+        """Give rows first to the keys of failed comparisons and stale reads, then to busy ones."""
         decisive = set()
         uses: Counter[str] = Counter()
         for exchange in self.exchanges:
@@ -267,5 +277,8 @@ def _find_gaps(history: History, period: Period) -> Iterator[Period]:
 
 def _group_overflow(names: Sequence[T], room: int) -> list[list[T]]:
     """Return a group for each name, except that the last one takes all that are left."""
-    alone = min(max(room, 1), len(names)) - 1
-    return [*([name] for name in names[:alone]), list(names[alone:])] if names else []
+    if not names:
+        return []
+    single_count = min(max(room, 1), len(names)) - 1
+    singles = [[name] for name in names[:single_count]]
+    return [*singles, list(names[single_count:])]

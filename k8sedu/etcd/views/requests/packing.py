@@ -48,7 +48,7 @@ def wrap_wordings(wordings: Iterable[Sequence[Clause]], most_lines: int) -> Iter
 
 def _wrap_clause(clause: Clause, width: float) -> list[Words]:
     lines: list[list[str | Words]] = []
-    used = width
+    used = width  # as if a line were full, so that the first word starts a new one
     for word in clause:
         used += widest(word) + widest(" ")
         if used > width:
@@ -76,6 +76,7 @@ def pack_blocks(
     narrower: dict[int, Block] = {}
 
     def rate_giving_way(place: int) -> tuple[bool, bool, float]:
+        """Prefer a label that stays visible, then one that may lose words, then the widest."""
         if place not in narrower:
             narrower[place] = next(choices[place], Block())
         is_harmless = place != current or narrower[place].is_whole
@@ -85,10 +86,12 @@ def pack_blocks(
         place = max(crowd, key=rate_giving_way)
         others = [other for other, block in enumerate(blocks) if block.lines and other != place]
         if place == current and others and not narrower[place].lines:
+            # The current label must not vanish, so its nearest neighbor does.
             _, nearest = min((abs(points[other] - points[place]), other) for other in others)
             blocks[nearest] = Block()
         else:
             blocks[place] = narrower.pop(place)
+    # From right to left, center each label on its point as far as its neighbor allows.
     edges = dict(_push_left(points, blocks, left))
     for place in reversed(edges):
         width = blocks[place].width
@@ -100,6 +103,7 @@ def pack_blocks(
 def _push_left(
     points: Sequence[float], blocks: Sequence[Block], left: float
 ) -> Iterator[tuple[int, float]]:
+    """Yield the index of each visible label, and its leftmost possible edge."""
     for place, block in enumerate(blocks):
         if block.lines:
             edge = max(left, points[place] + OVERHANG - block.width)
@@ -110,7 +114,7 @@ def _push_left(
 def _find_crowd(
     points: Sequence[float], blocks: Sequence[Block], *, left: float, right: float
 ) -> list[int]:
-    """Return the first touching labels that push one of them off its point, or off the paper."""
+    """Return the first touching labels that push one of them off its point or off the picture."""
     crowd: list[int] = []
     free = left
     for place, edge in _push_left(points, blocks, left):

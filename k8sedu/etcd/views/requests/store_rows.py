@@ -101,12 +101,9 @@ def _draw_bars(sheet: Sheet, row: Row) -> Iterator[Shape]:
             )
         )
         notes = Notes(Box(left, top, limit - left, height))
-        notes.write(
-            f"{name}/text",
-            wording.word_bar(span, sheet.history.value_labels),
-            [Spot(left + PADDING, row.y, within=box._replace(w=box.w - 1))],
-            opacity=since(span.start_us),
-        )
+        texts = wording.word_bar(span, sheet.history.value_labels)
+        spot = Spot(left + PADDING, row.y, within=box._replace(w=box.w - 1))
+        notes.write(f"{name}/text", texts, [spot], opacity=since(span.start_us))
         ending = wording.name_ending(span)
         if ending and axis.holds(span.end_us):
             notes.write(
@@ -191,12 +188,14 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
     row = sheet.find_row(exchange.outdated) if exchange.outdated else None
     if exchange.outdated and row and axis.holds(exchange.end_us):
         y = row.y - lane.inward * (sheet.row_height / 2 + 1)
-        ends = axis.x(exchange.outdated.start_us), axis.x(exchange.outdated.end_us)
-        goal = max(ends[1] - POINTER_REACH, sum(ends) / 2)
-        yield _draw_pointer(
-            name, [(x, lane.store_y), (x, y), (goal, y), (goal, row.y)], exchange.end_us
-        )
-    for commit in exchange.commits if exchange.outcome == "timed out" else ():
+        bar_left = axis.x(exchange.outdated.start_us)
+        bar_right = axis.x(exchange.outdated.end_us)
+        goal = max(bar_right - POINTER_REACH, (bar_left + bar_right) / 2)
+        corners = [(x, lane.store_y), (x, y), (goal, y), (goal, row.y)]
+        yield _draw_pointer(name, corners, exchange.end_us)
+    if exchange.outcome != "timed out":
+        return
+    for commit in exchange.commits:
         time_us = commit.step.time_us
         changed = [*commit.begun, *commit.ended]
         row = sheet.find_row(changed[0]) if changed else None

@@ -59,9 +59,13 @@ def label_cut_values(commands: Iterable[str]) -> Labels:
 
 
 def _find_values(commands: Iterable[str]) -> Iterator[str]:
-    for request in (parse(line) for line in commands if line.startswith(("put ", "txn "))):
+    for command in commands:
+        if not command.startswith(("put ", "txn ")):
+            continue
+        request = parse(command)
         is_txn = isinstance(request, TxnRequest)
-        for operation in (*request.success, *request.failure) if is_txn else (request,):
+        operations = (*request.success, *request.failure) if is_txn else (request,)
+        for operation in operations:
             if isinstance(operation, PutRequest):
                 yield readable(to_bytes(operation.value))
 

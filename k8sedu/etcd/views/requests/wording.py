@@ -117,6 +117,7 @@ def _split_operation(command: str, keys: Labels, values: Labels, value_width: fl
     if words[0] == "grant":
         return f"grant {words[1]}", f"TTL {words[2]} s"
     if len(words) > 3 and words[-2] in ("lease", "from", "at"):
+        # An option stays on one line with its number.
         return *words[:-2], " ".join(words[-2:])
     return tuple(words)
 
@@ -139,7 +140,7 @@ def _word_comparison(
 
 
 def word_reply(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
-    """Return what can stand beside a reply's icon."""
+    """Return the possible texts beside a reply's icon."""
     answer = exchange.answer
     if exchange.outcome == "timed out":
         return [LOOKS["timed out"].name]
@@ -149,7 +150,7 @@ def word_reply(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
         return _word_events(exchange, keys, cuts)
     if comparison := exchange.failed_comparison:
         return _word_actual_value(
-            comparison, keys, cuts, is_alone=_count_comparisons(exchange) == 1
+            comparison, keys, cuts, is_only_comparison=_count_comparisons(exchange) == 1
         )
     commit = exchange.answered_commit
     if commit and commit.step.detail["changed"]:
@@ -166,19 +167,18 @@ def _count_comparisons(exchange: Exchange) -> int:
 
 
 def _word_actual_value(
-    comparison: Comparison, keys: Labels, cuts: ValueLabels, *, is_alone: bool
+    comparison: Comparison, keys: Labels, cuts: ValueLabels, *, is_only_comparison: bool
 ) -> list[str | Words]:
     key = label_key(comparison["key"], keys)
-    subject = Words("it", "") if is_alone else Words(key, f"{key} ")
+    subject = Words("it", "") if is_only_comparison else Words(key, f"{key} ")
     if not comparison["seen"]:
         return [say("{k} is absent", "{k}不存在", k=subject), Words("absent", "不存在")]
     if tests_absence(comparison):
         return [say("{k} exists", "{k}已存在", k=subject), Words("exists", "已存在")]
-    if not is_alone:
-        subject = say(
-            "{t}", "{t} ", t=_word_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])[0]
-        )
-    actual = comparison["seen"][0][1]
+    if not is_only_comparison:
+        target, _ = _word_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])
+        subject = say("{t}", "{t} ", t=target)
+    _, actual = comparison["seen"][0]
     texts: list[str | Words] = [*list_cuts(actual, cuts)]
     if comparison["target"].endswith("revision"):
         texts = _word_revision(int(actual))
@@ -210,7 +210,7 @@ def word_addition(reply: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
 
 
 def word_loss(lease: int) -> list[Words]:
-    """Return what can stand where a client stops renewing a lease."""
+    """Return the possible texts for the point at which a client stops renewing a lease."""
     return [say("gives up lease {n}", "放弃租约 {n}", n=lease), Words("gives up", "放弃")]
 
 
@@ -219,9 +219,10 @@ def _word_read(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
     if not rows:
         return [Words("not found", "未找到"), Words("none", "无")]
     if len(rows) > 1:
-        pairs = (f"{label_key(row[0], keys)} = {list_cuts(row[1], cuts)[0]}" for row in rows)
+        pairs = (f"{label_key(key, keys)} = {list_cuts(value, cuts)[0]}" for key, value, *_ in rows)
         return [", ".join(pairs), Words(f"{len(rows)} keys", f"{len(rows)} 个键")]
-    return _word_with_revision(rows[0][1], rows[0][2], cuts)
+    _, value, revision, *_ = rows[0]
+    return _word_with_revision(value, revision, cuts)
 
 
 def _word_events(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
@@ -245,7 +246,7 @@ def _word_events(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[st
 
 
 def word_bar(span: Value | Lease, cuts: ValueLabels) -> list[str | Words]:
-    """Return what can stand in the bar of a value or a lease."""
+    """Return the possible texts in the bar of a value or a lease."""
     if isinstance(span, Lease):
         return [f"TTL {span.ttl_s} s", f"{span.ttl_s} s"]
     wordings = _word_with_revision(span.text, span.revision, cuts)

@@ -62,7 +62,9 @@ def _spell_write(write: Write, labels: Labels, room: float = WRITE_ROOM) -> str:
 
 
 def _is_missing(write: Write) -> bool:
-    """An attempt whose ID is unknown may have been applied unnoticed."""
+    """Return whether a write certainly had no effect. That needs the ID of every attempt, since
+    one whose ID is unknown may have been applied unnoticed.
+    """
     return not write.is_applied and len(write.requests) > len(write.retries_us)
 
 
@@ -150,7 +152,6 @@ def _summary(beat: Beat) -> Said:
 
 
 def _entry(beat: Beat) -> Said:
-    entry = beat.moment.entry
     index = entry.number
     revision = entry.revision
     what = command_of(entry, beat.labels)
@@ -169,24 +170,28 @@ def _entry(beat: Beat) -> Said:
             describe_answer(write.command, entry.detail, beat.labels), _describe_same_revision(beat)
         )
     if not entry.is_change:
-        why = no_revision(entry, beat.labels)
-        what = Words(f"Entry {index}", f"条目 {index} ")
-        if write := beat.moment.write:
-            what = both(f"“{name_write(write, beat.labels)}”")
-        return Said(
-            Words(
-                f"{what.en} makes no revision: it stays at {revision}",
-                f"{what.zh}不产生修订版本，仍是 {revision}",
-            ),
-            Words(
-                f"The log index grows, but the data stays the same ({why.en}).",
-                f"日志索引增加了，但数据没有变（{why.zh}）。",
-            ),
-        )
+        return _describe_no_change(beat)
     if beat.result and entry.kind == "put" and (write := beat.moment.write):
         what = both(f"“{_spell_write(write, beat.labels)}”")
     headline = Words(f"{what.en} makes revision {revision}", f"{what.zh} 产生修订版本 {revision}")
     return Said(headline, _commit(beat.moment, beat.labels))
+
+
+def _describe_no_change(beat: Beat) -> Said:
+    entry = beat.moment.entry
+    why = no_revision(entry, beat.labels)
+    subject = Words(f"Entry {entry.number}", f"条目 {entry.number} ")
+    if write := beat.moment.write:
+        subject = both(f"“{name_write(write, beat.labels)}”")
+    headline = Words(
+        f"{subject.en} makes no revision: it stays at {entry.revision}",
+        f"{subject.zh}不产生修订版本，仍是 {entry.revision}",
+    )
+    sentence = Words(
+        f"The log index grows, but the data stays the same ({why.en}).",
+        f"日志索引增加了，但数据没有变（{why.zh}）。",
+    )
+    return Said(headline, sentence)
 
 
 def _batch(beat: Beat) -> Said:
@@ -321,7 +326,8 @@ def _caught_up(beat: Beat) -> Said:
     assert member is not None
     assert missed is not None
     who = member.name
-    first = missed[1] + 1
+    old_revision, old_index = missed
+    first = old_index + 1
     last = member.applied
     en = f"entries {first} to {last}"
     zh = f"条目 {first} 到 {last}"
@@ -329,8 +335,8 @@ def _caught_up(beat: Beat) -> Said:
         en = f"entry {last}"
         zh = f"条目 {last}"
     headline = Words(
-        f"{who} catches up, from revision {missed[0]} to {member.revision}",
-        f"{who} 追了上来，修订版本从 {missed[0]} 到 {member.revision}",
+        f"{who} catches up, from revision {old_revision} to {member.revision}",
+        f"{who} 追了上来，修订版本从 {old_revision} 到 {member.revision}",
     )
     if who == beat.reign.leader:
         return Said(
@@ -340,10 +346,10 @@ def _caught_up(beat: Beat) -> Said:
             ),
             Words(f"Its log already had {en}.", f"它的日志里已有{zh}。"),
         )
-    if missed[0] == member.revision:
+    if old_revision == member.revision:
         headline = Words(
-            f"{who} catches up, still at revision {missed[0]}",
-            f"{who} 追了上来，修订版本仍是 {missed[0]}",
+            f"{who} catches up, still at revision {old_revision}",
+            f"{who} 追了上来，修订版本仍是 {old_revision}",
         )
     return Said(
         headline,
@@ -393,7 +399,8 @@ _NO_WRITES = Words(
 def _stopped(beat: Beat) -> Said:
     assert beat.incident is not None
     en, zh = beat.incident.text
-    if beat.reign.step != beat.step or beat.former is None or not beat.former.leader:
+    was_leader = beat.reign.step == beat.step and beat.former is not None and beat.former.leader
+    if not was_leader:
         return Said(beat.incident.text, _head_count(beat.moment))
     is_stuck = beat.moment.has_quorum is False
     sentence = _head_count(beat.moment) if is_stuck else _NO_WRITES

@@ -25,8 +25,11 @@ from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
 ROWS_PX = 195
-"""The least height of the rows above the members' lanes."""
+"""The minimum height of the rows above the members' lanes."""
 LANE_PX = 21
+PAGE_HEIGHT_FACTOR = 1.4
+"""Axes with this many times the minimum height get the roomier rows of a page."""
+NAME_X = -9
 
 
 @chart
@@ -49,6 +52,7 @@ def term_chart(
     course = Course.of(trace)
     period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
     won = {reign.term for reign in course.leaders.reigns}
+    # Read backward, so that each term keeps the time of its first candidate.
     starts = {step.detail["term"]: step.time_us for step in trace.where("become_candidate")[::-1]}
     lost = sorted((time_us, term) for term, time_us in starts.items() if term not in won)
     subject = Terms(course, () if only is None else choose_lanes(course.names, only), lost)
@@ -90,8 +94,11 @@ class Terms(NamedTuple):
     def lay_out(self, period: tuple[int, int], *, width: float, height: float) -> Layout:
         """Draw a period. Low Axes get the tighter rows of a slide."""
         names = self.course.names
-        lanes = self.lanes or (names if height >= ROWS_PX + LANE_PX * len(names) else ())
-        form = PAGE if height >= 1.4 * (ROWS_PX + LANE_PX * len(lanes)) else SLIDE
+        lanes = self.lanes
+        if not lanes and height >= ROWS_PX + LANE_PX * len(names):
+            lanes = names
+        min_height = ROWS_PX + LANE_PX * len(lanes)
+        form = PAGE if height >= PAGE_HEIGHT_FACTOR * min_height else SLIDE
         left = axis_of(form, *period, margin=0).left
         form = form._replace(width=left + width, height=height + HEIGHT)
         drawing = Drawing(
@@ -106,8 +113,7 @@ def _draw_row_names(sheet: Sheet) -> Iterator[Shape]:
     if sheet.has_log:
         names += [(WRITES, rows.writes), (NAMES["index"], rows.log)]
     for text, y in names:
-        yield body_right(f"row/{text.en}", -9, y, text, weight=700)
+        yield body_right(f"row/{text.en}", NAME_X, y, text, weight=700)
     for name, lane in rows.lanes.items():
-        yield body_right(
-            f"member/{name}", -9, lane.level, Words(f"{name} rev.", f"{name} 修订版本")
-        )
+        text = Words(f"{name} rev.", f"{name} 修订版本")
+        yield body_right(f"member/{name}", NAME_X, lane.level, text)
