@@ -44,9 +44,9 @@ def list_beats(history: History) -> list[Beat]:
     """Return the steps of a whole run, in order of time."""
     beats = [*_follow_cluster(history), *_follow_commits(history), *_follow_exchanges(history)]
     scripted = {
-        sent
-        for sent in history.exchanges
-        if sent.command and sent.client not in history.automatic_clients
+        exchange
+        for exchange in history.exchanges
+        if exchange.command and exchange.client not in history.automatic_clients
     }
     if len(scripted) <= ORDINARY_REQUESTS:
         # Only steps that share a topic are folded.
@@ -122,8 +122,8 @@ def _follow_cluster(history: History) -> Iterator[Beat]:
     first_fault_us = min((fault.time_us for fault in history.faults), default=NEVER)
     for reign in history.leaders.reigns:
         if reign.cause == "become_leader":
-            moment = reign.start_us, reign.start_us
-            has_leases = any(lease.touches(moment) for lease in history.leases)
+            instant = reign.start_us, reign.start_us
+            has_leases = any(lease.touches(instant) for lease in history.leases)
             caption = captions.narrate_election(reign.leader, has_leases=has_leases)
             is_setup = history.exchanges and reign.start_us < history.exchanges[0].start_us
             role: Role = "detail" if is_setup and reign.start_us < first_fault_us else "leader"
@@ -165,13 +165,17 @@ def find_busy_period(history: History, beats: Sequence[Beat]) -> Period:
     if not history.exchanges:
         return 0, end_us
     # A line that only chooses the first leader is not part of the story.
-    setup = {fault.time_us for fault in history.remarks if fault.verb == "timeout"}
+    setup_times_us = {fault.time_us for fault in history.remarks if fault.verb == "timeout"}
     times_us = [
         beat.time_us
         for beat in beats
-        if beat.role in ("line", "outcome") and beat.time_us not in setup
+        if beat.role in ("line", "outcome") and beat.time_us not in setup_times_us
     ]
-    times_us += [us for sent in history.exchanges for us in (sent.start_us, sent.end_us)]
+    times_us += [
+        time_us
+        for exchange in history.exchanges
+        for time_us in (exchange.start_us, exchange.end_us)
+    ]
     times_us += [keep_alives[-1].time_us for keep_alives in history.keep_alives.values()]
     start_us, last_us = _add_margins(min(times_us), min(max(times_us), end_us))
     return max(start_us, 0), min(last_us, end_us)
@@ -184,11 +188,11 @@ def choose_windows(beats: Sequence[Beat], period: Period, *, pairs: float) -> li
     if max(counts.values(), default=0) > SHORT_STORY:
         return _split_period(beats, period, pairs)
     windows = _split_period(beats, period, pairs * SQUEEZE)
-    for place, beat in enumerate(beats):
+    for position, beat in enumerate(beats):
         # Only the earlier values explain such a reply.
         if beat.exchange and (beat.exchange.failed_comparison or beat.exchange.is_stale):
-            _, window_end_us = windows[place]
-            windows[place] = period[0], window_end_us
+            _, window_end_us = windows[position]
+            windows[position] = period[0], window_end_us
     return windows
 
 
@@ -199,23 +203,25 @@ def _split_period(beats: Sequence[Beat], period: Period, pairs: float) -> list[P
     """
     windows: list[Period] = []
     start_us, period_end_us = period
-    longest_us = float(NEVER)
+    max_length_us = float(NEVER)
     starts_us: dict[str, list[int]] = {}
-    for place, beat in enumerate(beats):
+    for position, beat in enumerate(beats):
         if beat.exchange and beat.time_us == beat.exchange.end_us:
-            own = starts_us.setdefault(beat.actor, [])
-            own.append(beat.exchange.start_us)
-            pair_us = own[-1] - own[-3] if len(own) > 2 else 0
+            client_starts_us = starts_us.setdefault(beat.actor, [])
+            client_starts_us.append(beat.exchange.start_us)
+            pair_us = (
+                client_starts_us[-1] - client_starts_us[-3] if len(client_starts_us) > 2 else 0
+            )
             if pair_us > BURST_US:
-                longest_us = min(longest_us, pair_us * pairs)
-        last_us = beats[place - 1].time_us
-        if beat.time_us - start_us > longest_us and beat.time_us > last_us:
+                max_length_us = min(max_length_us, pair_us * pairs)
+        previous_us = beats[position - 1].time_us
+        if beat.time_us - start_us > max_length_us and beat.time_us > previous_us:
             # The window is full. It goes to all earlier steps that have none yet.
-            _, padded_end_us = _add_margins(start_us, last_us)
+            _, padded_end_us = _add_margins(start_us, previous_us)
             end_us = min(padded_end_us, period_end_us)
-            windows += [(start_us, end_us)] * (place - len(windows))
-            start_us = max(round(last_us - OVERLAP * longest_us), start_us)
-            longest_us = NEVER
+            windows += [(start_us, end_us)] * (position - len(windows))
+            start_us = max(round(previous_us - OVERLAP * max_length_us), start_us)
+            max_length_us = NEVER
             starts_us = {}
     return windows + [(start_us, period_end_us)] * (len(beats) - len(windows))
 

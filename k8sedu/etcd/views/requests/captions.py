@@ -122,8 +122,10 @@ def narrate_reply(exchange: Exchange) -> Caption:
             t=duration(exchange.end_us - exchange.start_us),
         )
         if not exchange.command.startswith(("get ", "time_to_live ")):
-            doubt = Words("The request may or may not take effect.", "请求可能生效，也可能不生效。")
-            sentence = sentences(sentence, doubt)
+            caveat = Words(
+                "The request may or may not take effect.", "请求可能生效，也可能不生效。"
+            )
+            sentence = sentences(sentence, caveat)
         return Caption(say("{c}’s {r} times out", "{c} 的{r}超时", **names), sentence)
     if exchange.outcome == "rejected":
         error = find_error(Frozen(exchange.answer))
@@ -170,7 +172,7 @@ def narrate_election(leader: str, *, has_leases: bool) -> Caption:
 def narrate_commit(commit: Commit, exchange: Exchange | None) -> Caption:
     """Return the caption of a change that no client learns of immediately."""
     if exchange is None:
-        return _narrate_own_change(commit)
+        return _narrate_unrequested_change(commit)
     names = _name_parties(exchange)
     if commit is not exchange.commits[0]:
         headline = say("{c}’s {r} commits again", "{c} 的{r}再次提交", **names)
@@ -276,7 +278,7 @@ def _narrate_events(exchange: Exchange) -> Caption:
         e=plural(len(events), "event"),
         n=len(events),
     )
-    changes = _list_some([spell_event(event) for event in events])
+    changes = _list_changes([spell_event(event) for event in events])
     return Caption(headline, say("{m} sends {e}.", "{m} 发来 {e}。", m=exchange.member, e=changes))
 
 
@@ -310,7 +312,7 @@ def _explain_result(exchange: Exchange) -> Words:
     )
 
 
-def _narrate_own_change(commit: Commit) -> Caption:
+def _narrate_unrequested_change(commit: Commit) -> Caption:
     """Return the caption of a change that no client has requested."""
     leases = [span for span in commit.ended if isinstance(span, Lease)]
     if commit.step.kind == "lease_revoke" and leases:
@@ -322,16 +324,16 @@ def _narrate_own_change(commit: Commit) -> Caption:
 
 
 def _explain_commit(commit: Commit) -> Words:
-    older = {span.key: span for span in commit.ended if isinstance(span, Value)}
+    replaced = {span.key: span for span in commit.ended if isinstance(span, Value)}
     changes = [
-        _explain_put(new, older.get(new.key)) for new in commit.begun if isinstance(new, Value)
+        _explain_put(new, replaced.get(new.key)) for new in commit.begun if isinstance(new, Value)
     ]
-    for key, value in older.items():
+    for key, value in replaced.items():
         if value.is_deleted:
             changes.append(say("deletes {k}", "删除 {k}", k=printable(key)))
     if changes:
         revision = commit.step.detail["revision"]
-        return say("Revision {r} {c}.", "修订版本 {r} {c}。", r=revision, c=_list_some(changes))
+        return say("Revision {r} {c}.", "修订版本 {r} {c}。", r=revision, c=_list_changes(changes))
     match commit.begun:
         case [Lease(lease=lease, ttl_s=ttl_s)]:
             return say(
@@ -361,7 +363,7 @@ def _explain_put(value: Value, replaced: Value | None) -> Words:
     )
 
 
-def _list_some(texts: Sequence[Words]) -> Words:
+def _list_changes(texts: Sequence[Words]) -> Words:
     if len(texts) <= MOST_LISTED:
         return separated(texts)
     return say("{t}, with {n} more changes", "{t}，另有 {n} 处变更", t=texts[0], n=len(texts) - 1)

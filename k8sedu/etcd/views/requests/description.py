@@ -22,7 +22,7 @@ MOST_SPANS = 12
 
 def describe_sheet(sheet: Sheet, time_us: int, current: Exchange | None = None) -> Description:
     """Return what a period shows up to a time. `current` is the exchange with thick arrows."""
-    start, end = map(_spell_time, sheet.period)
+    start, end = map(_format_time, sheet.period)
     period = say("{a} to {b}", "{a}至 {b}", a=start, b=end)
     rows = [StateRow(Words("Time axis", "时间轴"), (Fact(period),), "timeline")]
     for lane in sheet.lanes:
@@ -49,10 +49,12 @@ def _describe_lane(
     sheet: Sheet, lane: Lane, time_us: int, current: Exchange | None
 ) -> Iterator[StateRow]:
     history = sheet.history
-    past = sheet.period[0], time_us
+    elapsed_period = sheet.period[0], time_us
     for client in lane.clients:
         exchanges = [
-            sent for sent in lane.exchanges if sent.client == client and sent.start_us <= time_us
+            exchange
+            for exchange in lane.exchanges
+            if exchange.client == client and exchange.start_us <= time_us
         ]
         facts = [
             Fact(
@@ -60,9 +62,9 @@ def _describe_lane(
                 "faults",
             )
             for outage in history.outages
-            if outage.client == client and outage.touches(past)
+            if outage.client == client and outage.touches(elapsed_period)
         ]
-        facts += _describe_keeping(history, client, past)
+        facts += _describe_renewals(history, client, elapsed_period)
         if lane.is_dense:
             count = sum(bool(exchange.command) for exchange in exchanges)
             facts.append(Fact(wording.count_requests(count), "requests"))
@@ -72,27 +74,27 @@ def _describe_lane(
             say("Client {c}", "客户端 {c}", c=wording.name_client(client)), tuple(facts), "clients"
         )
         for exchange in exchanges:
-            commits = sum(commit.step.time_us <= time_us for commit in exchange.commits)
-            yield _describe_exchange(exchange, commits, is_over=exchange.end_us <= time_us)
+            commit_count = sum(commit.step.time_us <= time_us for commit in exchange.commits)
+            yield _describe_exchange(exchange, commit_count, is_over=exchange.end_us <= time_us)
 
 
 @lru_cache(maxsize=256)
-def _describe_exchange(exchange: Exchange, commits: int, *, is_over: bool) -> StateRow:
+def _describe_exchange(exchange: Exchange, commit_count: int, *, is_over: bool) -> StateRow:
     subject = _add_time(wording.name_client(exchange.client), exchange.start_us)
     reply = spell_reply(exchange) if is_over else Words("no reply yet", "尚无回复")
     if not exchange.command:
         return StateRow(subject, (Fact(reply),), "replies")
     if is_over and exchange.is_slow:
         reply = _add_time(reply, exchange.end_us)
-    sends = say(
+    request = say(
         "sends “{c}” to {m}",
         "向 {m} 发送“{c}”",
         c=printable(exchange.command),
         m=exchange.member or "etcd",
     )
-    facts = [Fact(sends), Fact(reply, "replies")]
+    facts = [Fact(request), Fact(reply, "replies")]
     if exchange.is_slow:
-        times_us = [commit.step.time_us for commit in exchange.commits[:commits]]
+        times_us = [commit.step.time_us for commit in exchange.commits[:commit_count]]
         facts += [Fact(_add_time(COMMITTED, time_us), "values") for time_us in times_us]
     return StateRow(subject, tuple(facts), "requests")
 
@@ -135,15 +137,17 @@ def _describe_row(sheet: Sheet, row: Row, time_us: int) -> Iterator[StateRow]:
     if not spans:
         yield StateRow(subject, (Fact(Words("not created yet", "尚未创建")),), part)
     elif len(spans) > MOST_SPANS:
-        earlier = len(spans) - MOST_SPANS
-        count = Words(plural(earlier, "earlier write"), f"此前还有 {earlier} 次写入")
+        earlier_count = len(spans) - MOST_SPANS
+        count = Words(plural(earlier_count, "earlier write"), f"此前还有 {earlier_count} 次写入")
         yield StateRow(subject, (Fact(count),), part)
     for span in spans[-MOST_SPANS:]:
         state = describe_span(span, is_over=span.end_us <= time_us)
         if isinstance(span, Lease):
             renewals = _count_keep_alives(span.renewals_us, (sheet.period[0], time_us))
             restarts = [
-                Fact(_add_time(wording.RESTARTS[0], us)) for us in span.restarts_us if us <= time_us
+                Fact(_add_time(wording.RESTARTS[0], restart_us))
+                for restart_us in span.restarts_us
+                if restart_us <= time_us
             ]
             state = state._replace(facts=(*state.facts, *renewals, *restarts))
         yield state
@@ -182,11 +186,13 @@ def _name_span(span: Value | Lease) -> Words:
     return say("Key {k}", "键 {k}", k=printable(span.key))
 
 
-def _describe_keeping(history: History, client: str, period: Period) -> Iterator[Fact]:
+def _describe_renewals(history: History, client: str, period: Period) -> Iterator[Fact]:
     keep_alives = history.keep_alives.get(client, [])
-    in_view = [sent for sent in keep_alives if period[0] <= sent.time_us <= period[1]]
-    yield from _count_keep_alives([sent.time_us for sent in in_view], period)
-    if unconfirmed := [sent for sent in in_view if not sent.is_confirmed]:
+    in_view = [
+        keep_alive for keep_alive in keep_alives if period[0] <= keep_alive.time_us <= period[1]
+    ]
+    yield from _count_keep_alives([keep_alive.time_us for keep_alive in in_view], period)
+    if unconfirmed := [keep_alive for keep_alive in in_view if not keep_alive.is_confirmed]:
         text = say("{n} unconfirmed, the first", "{n} 次未获确认，第一次", n=len(unconfirmed))
         yield Fact(_add_time(text, unconfirmed[0].time_us), "leases")
     for step in history.list_lost_leases(client, period):
@@ -201,18 +207,18 @@ def _count_keep_alives(times_us: list[int], period: tuple[int, int]) -> Iterator
         yield Fact(_add_time(text, in_view[-1]), "leases")
 
 
-def _spell_time(time_us: int) -> Words:
+def _format_time(time_us: int) -> Words:
     seconds = round(time_us / 1e6, 2)
     return Words(f"{seconds:g} s", f"{seconds:g} 秒")
 
 
 def _add_time(text: Words, time_us: int) -> Words:
-    time = _spell_time(time_us)
+    time = _format_time(time_us)
     return Words(f"{text.en} at {time.en}", f"{text.zh}（{time.zh}）")
 
 
 def _add_period(text: Words, period: tuple[int, int], now_us: int) -> Words:
-    start, end = map(_spell_time, period)
+    start, end = map(_format_time, period)
     if period[1] > now_us:
         return say("{t} since {a}", "{t}（从 {a}起）", t=text, a=start)
     return say("{t} from {a} to {b}", "{t}（{a}至 {b}）", t=text, a=start, b=end)

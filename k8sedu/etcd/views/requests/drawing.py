@@ -23,10 +23,10 @@ class Drawing:
         """Draw all that does not depend on the step."""
         self.sheet = sheet
         self.shapes = tuple(self._draw_period())
-        roomy = [lane for lane in sheet.lanes if not lane.is_dense]
-        self._placements = {lane.id: lanes.place_requests(sheet, lane) for lane in roomy}
+        sparse_lanes = [lane for lane in sheet.lanes if not lane.is_dense]
+        self._placements = {lane.id: lanes.place_requests(sheet, lane) for lane in sparse_lanes}
         self._requests = {
-            lane.id: self._label_requests(lane, self._placements[lane.id]) for lane in roomy
+            lane.id: self._label_requests(lane, self._placements[lane.id]) for lane in sparse_lanes
         }
         self._replies: dict[tuple[str, tuple[lanes.Burst, ...]], Group] = {}
 
@@ -43,7 +43,9 @@ class Drawing:
             if lane.is_dense:
                 continue
             arrows = [
-                arrow for sent in lane.exchanges for arrow in lanes.draw_arrows(sheet, lane, sent)
+                arrow
+                for exchange in lane.exchanges
+                for arrow in lanes.draw_arrows(sheet, lane, exchange)
             ]
             for exchange in sheet.history.exchanges:
                 if exchange.client == lane.id and exchange.needs_pointer:
@@ -63,8 +65,10 @@ class Drawing:
         _, block = placements[current]
         if block.is_whole:
             return self._requests[lane.id]
-        so_far = lane._replace(exchanges=[sent for sent in placements if sent.start_us <= time_us])
-        return self._label_requests(lane, lanes.place_requests(self.sheet, so_far, current))
+        lane_so_far = lane._replace(
+            exchanges=[exchange for exchange in placements if exchange.start_us <= time_us]
+        )
+        return self._label_requests(lane, lanes.place_requests(self.sheet, lane_so_far, current))
 
     def _label_replies(self, lane: Lane, time_us: int) -> Group:
         bursts = lanes.group_replies(self.sheet, lane, time_us)
@@ -83,9 +87,11 @@ class Drawing:
                 yield from lanes.draw_arrows(sheet, lane, current, is_current=True)
                 if lane.is_dense:
                     yield from store_rows.draw_pointers(sheet, lane, current)
-                    alone = lane._replace(exchanges=[current])
-                    yield self._label_requests(alone, lanes.place_requests(sheet, alone))
-                    yield self._label_replies(alone, time_us)
+                    current_only = lane._replace(exchanges=[current])
+                    yield self._label_requests(
+                        current_only, lanes.place_requests(sheet, current_only)
+                    )
+                    yield self._label_replies(current_only, time_us)
             has_request_label = current and current.command and current.client in lane.clients
             if not lane.is_dense:
                 yield self._choose_request_labels(lane, time_us, current)

@@ -79,8 +79,10 @@ def request_film(
     history = History(trace)
     beats = choose_beats(history, start_ms=start_ms, end_ms=end_ms)
     period = beats[0].time_us, beats[-1].time_us
-    story = choose_steps([_make_point(place, beat, history) for place, beat in enumerate(beats)])
-    key_places = {point.place for point in story}
+    story = choose_steps(
+        [_make_point(position, beat, history) for position, beat in enumerate(beats)]
+    )
+    key_positions = {point.place for point in story}
     if story[-2].caption == story[-1].caption and not story[-2].skipped:
         del story[-2]  # the last slide says the same
 
@@ -92,17 +94,17 @@ def request_film(
     def draw_window(form: Form, window: Period) -> Drawing:
         return Drawing(Sheet(history, form, window))
 
-    def draw(form: Form, place: int, slide_caption: Words | None = None) -> Frame:
-        beat = beats[place]
-        scene = draw_window(form, list_windows(form)[place]).draw_scene(
+    def draw(form: Form, position: int, slide_caption: Words | None = None) -> Frame:
+        beat = beats[position]
+        scene = draw_window(form, list_windows(form)[position]).draw_scene(
             beat,
             title="" if slide_caption else beat.caption.headline,
             caption=slide_caption or beat.caption.sentence,
         )
-        return Frame(beat.time_us, beat.kind, beat.actor, scene, is_key=place in key_places)
+        return Frame(beat.time_us, beat.kind, beat.actor, scene, is_key=position in key_positions)
 
-    def redraw(staging: Staging, place: int) -> Frame:
-        beat = beats[place]
+    def redraw(staging: Staging, position: int) -> Frame:
+        beat = beats[position]
         drawing = draw_window(staging.form, staging.period)
         scene = drawing.draw_scene(beat, title=beat.caption.headline, caption=beat.caption.sentence)
         return Frame(beat.time_us, beat.kind, beat.actor, scene)
@@ -119,7 +121,7 @@ def request_film(
         title=title or TITLE,
         frames=frames,
         phone=phone_frames,
-        key_steps=frozenset(key_places),
+        key_steps=frozenset(key_positions),
         lecture=defer_lecture(title or TITLE, len(story), draw_slides),
         marks=marks,
         legend=LEGEND,
@@ -169,16 +171,16 @@ def _fit_names(beat: Beat, history: History) -> Beat:
     return beat._replace(caption=Caption(headline, sentence))
 
 
-def _shorten_names(sentence: Words, history: History, room: float) -> Words:
+def _shorten_names(sentence: Words, history: History, max_width: float) -> Words:
     """Keys and clients are shortened separately, so that keys first lose their shared folders."""
     fitted = sentence
     for width in KEY_WIDTHS:
-        if widest(fitted) <= room:
+        if widest(fitted) <= max_width:
             break
         keys = label_keys(frozenset(map(printable, history.keys)), width)
         clients = label_keys(frozenset(history.clients), max(width, CLIENT_WIDTH))
         fitted = clients.rewrite(keys.rewrite(sentence))
-        if widest(fitted) > room and width <= VALUE_WIDTHS[0]:
+        if widest(fitted) > max_width and width <= VALUE_WIDTHS[0]:
             fitted = history.short_values.rewrite(fitted)
     return fitted
 
@@ -187,7 +189,9 @@ def _make_ending(history: History, beats: Sequence[Beat], period: Period) -> Bea
     """The ending recalls the most surprising result. Without one, it counts the requests."""
     results = [beat for beat in beats if _rate_surprise(history, beat)]
     if not results:
-        summary = summarize([sent for sent in history.exchanges if sent.touches(period)], period[1])
+        summary = summarize(
+            [exchange for exchange in history.exchanges if exchange.touches(period)], period[1]
+        )
         return Beat(
             time_us=period[1], kind="end", actor="", caption=Caption(TITLE, summary), role="ending"
         )
@@ -225,11 +229,11 @@ def _rate_surprise(history: History, beat: Beat) -> int:
     return 1 if is_plain else 2
 
 
-def _make_point(place: int, beat: Beat, history: History) -> Point:
+def _make_point(position: int, beat: Beat, history: History) -> Point:
     """A slide has one caption, which includes the sentence if that fits."""
     headline, sentence = beat.caption
     caption = say("**{h}.** {s}", "**{h}。**{s}", h=headline, s=sentence)
     caption = _shorten_names(caption, history, SLIDE_WIDTH)
     if widest(caption) > SLIDE_WIDTH:
         caption = say("**{h}.**", "**{h}。**", h=headline)
-    return Point(place, beat.role, caption, beat.topic)
+    return Point(position, beat.role, caption, beat.topic)

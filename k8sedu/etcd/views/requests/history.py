@@ -197,22 +197,24 @@ class History:
         self._read_steps(trace)
         names = {exchange.client for exchange in self.exchanges}
         names.update(self.keep_alives, (outage.client for outage in self.outages))
-        self.clients = sorted(names, key=_order_client)
+        self.clients = sorted(names, key=_client_sort_key)
         # A watcher and a writer get their replies together, so they go on different sides.
-        watchers = {sent.client for sent in self.exchanges if sent.command.startswith("watch ")}
+        watchers = {
+            exchange.client for exchange in self.exchanges if exchange.command.startswith("watch ")
+        }
         self.clients.sort(key=lambda name: name in watchers)
         # If lanes are scarce, the clients of the script get them.
         self.clients.sort(key=lambda name: name in self.automatic_clients)
-        asked_keys = {key for exchange in self.exchanges for key in exchange.keys if key}
-        self.keys = frozenset(value.key for value in self.values) | asked_keys
+        requested_keys = {key for exchange in self.exchanges for key in exchange.keys if key}
+        self.keys = frozenset(value.key for value in self.values) | requested_keys
         commands = [exchange.command for exchange in self.exchanges]
         self.value_labels = label_values(commands)
         self.short_values = label_cut_values(commands)
 
     def list_lost_leases(self, client: str, period: Period) -> list[Step]:
         """Return the steps of a period in which a client gives up a lease."""
-        own = (step for step in self.notices if step.actor == client)
-        return [step for step in own if period[0] <= step.time_us <= period[1]]
+        notices = (step for step in self.notices if step.actor == client)
+        return [step for step in notices if period[0] <= step.time_us <= period[1]]
 
     def list_lasting_faults(self, time_us: int) -> list[Incident]:
         """Return the crashes, pauses and network faults from before a time that still hold."""
@@ -234,16 +236,16 @@ class History:
 
     def _read_steps(self, trace: Trace) -> None:
         readers = {
-            "client_request": self._send,
-            "receive_client_request": self._receive,
-            "client_reply": self._hear,
-            "client_gives_up": self._hear,
-            "watch_created": self._answer_watch,
-            "watch_canceled": self._answer_watch,
-            "watch_event": self._hear_events,
-            "keep_alive": self._renew,
-            "keep_alive_sent": self._send_keep_alive,
-            "lease_lost": self._lose_lease,
+            "client_request": self._record_request,
+            "receive_client_request": self._record_arrival,
+            "client_reply": self._record_reply,
+            "client_gives_up": self._record_reply,
+            "watch_created": self._record_watch_reply,
+            "watch_canceled": self._record_watch_reply,
+            "watch_event": self._record_watch_events,
+            "keep_alive": self._record_renewal,
+            "keep_alive_sent": self._record_keep_alive,
+            "lease_lost": self._record_lost_lease,
             "lessor_promoted": self._restart_countdowns,
             "client_pause": self._begin_outage,
             "client_crash": self._begin_outage,
@@ -256,7 +258,7 @@ class History:
             elif step.kind == "violation":
                 self.notices.append(step)
             elif "changed" in step.detail:
-                self._apply(step)
+                self._record_commit(step)
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -267,10 +269,10 @@ class History:
         self.exchanges.append(exchange)
         return exchange
 
-    def _send(self, step: Step) -> None:
+    def _record_request(self, step: Step) -> None:
         detail = step.detail
         if "serial" not in detail:
-            self._send_directly(step)
+            self._record_direct_request(step)
             return
         if detail["attempt"] == 1:
             self._waiting[step.actor] = self._add_exchange(
@@ -282,7 +284,7 @@ class History:
             if message["sender"] == step.actor:
                 self._by_message.setdefault(message["id"], self._waiting[step.actor])
 
-    def _send_directly(self, step: Step) -> None:
+    def _record_direct_request(self, step: Step) -> None:
         detail = step.detail
         if detail["command"].split()[0] not in VERBS:
             return  # a refused fault, which is among the remarks
@@ -290,11 +292,11 @@ class History:
             step, client=SCRIPT, member=step.actor, command=detail["command"]
         )
         if detail.get("accepted") is False:
-            _finish(exchange, step, {"error": detail.get("why", "rejected")})
+            _finish_exchange(exchange, step, {"error": detail.get("why", "rejected")})
         elif "request" in detail:
             self._by_request[detail["request"]] = exchange
 
-    def _receive(self, step: Step) -> None:
+    def _record_arrival(self, step: Step) -> None:
         detail = step.detail
         if detail["command"].startswith("watch "):
             line, _, watch = detail["command"].rpartition(" as ")
@@ -307,9 +309,9 @@ class History:
         elif "request" in detail and detail["message"] in self._by_message:
             self._by_request[detail["request"]] = self._by_message[detail["message"]]
 
-    def _hear(self, step: Step) -> None:
+    def _record_reply(self, step: Step) -> None:
         exchange = self._waiting.pop(step.actor)
-        _finish(exchange, step, step.detail)
+        _finish_exchange(exchange, step, step.detail)
         request = parse(exchange.command)
         is_local = isinstance(request, RangeRequest) and request.serializable
         if is_local and not request.revision and exchange.outcome == "ok":
@@ -342,7 +344,7 @@ class History:
             elif value.revision > revision and value.start_us < read.start_us < value.end_us:
                 read.is_stale = True
 
-    def _answer_watch(self, step: Step) -> None:
+    def _record_watch_reply(self, step: Step) -> None:
         detail = step.detail
         exchange = self._watches.pop((step.actor, detail["watch"]), None)
         if step.kind == "watch_canceled":
@@ -350,20 +352,20 @@ class History:
                 step, client=step.actor, member=detail["member"]
             )
             error = CompactedError.message if detail["compact_revision"] else detail["reason"]
-            _finish(exchange, step, {"error": error})
+            _finish_exchange(exchange, step, {"error": error})
         elif exchange is not None:
-            _finish(exchange, step, detail)
+            _finish_exchange(exchange, step, detail)
 
-    def _hear_events(self, step: Step) -> None:
+    def _record_watch_events(self, step: Step) -> None:
         last = self.exchanges[-1]
         # A client that resumes reads all waiting messages in one instant.
         if (last.outcome, last.client, last.end_us) == ("events", step.actor, step.time_us):
             last.answer = {"events": last.answer["events"] + step.detail["events"]}
             return
         exchange = self._add_exchange(step, client=step.actor, member=step.detail["member"])
-        _finish(exchange, step, step.detail)
+        _finish_exchange(exchange, step, step.detail)
 
-    def _send_keep_alive(self, step: Step) -> None:
+    def _record_keep_alive(self, step: Step) -> None:
         identity = step.actor, step.detail["lease"]
         last = self._last_keep_alives.get(identity)
         # A confirmation has no step. If it is lost on its way, only the client's retry shows that.
@@ -373,7 +375,7 @@ class History:
         self._last_keep_alives[identity] = keep_alive
         self.keep_alives.setdefault(step.actor, []).append(keep_alive)
 
-    def _lose_lease(self, step: Step) -> None:
+    def _record_lost_lease(self, step: Step) -> None:
         self.notices.append(step)
         last = self._last_keep_alives.pop((step.actor, step.detail["lease"]), None)
         if last and step.time_us - last.time_us <= KEEP_ALIVE_RETRY_MS * 1000:
@@ -383,15 +385,15 @@ class History:
         for lease in self._current_leases.values():
             lease.restarts_us.append(step.time_us)
 
-    def _renew(self, step: Step) -> None:
+    def _record_renewal(self, step: Step) -> None:
         lease = self._current_leases.get(step.detail["lease"])
         if lease and step.detail["ttl_s"]:
             lease.renewals_us.append(step.time_us)
-            if sent := self._last_keep_alives.get((step.detail["client"], lease.lease)):
-                sent.is_confirmed = True
+            if keep_alive := self._last_keep_alives.get((step.detail["client"], lease.lease)):
+                keep_alive.is_confirmed = True
         # A KeepAlive straight from the script is answered in the step after its request.
         if not step.detail["client"] and self.exchanges[-1].number == step.index - 1:
-            _finish(self.exchanges[-1], step, step.detail)
+            _finish_exchange(self.exchanges[-1], step, step.detail)
 
     def _begin_outage(self, step: Step) -> None:
         is_crash = step.kind == "client_crash"
@@ -400,12 +402,12 @@ class History:
             self._waiting.pop(step.actor).end_us = step.time_us
 
     def _end_outage(self, step: Step) -> None:
-        outage = next(last for last in reversed(self.outages) if last.client == step.actor)
+        outage = next(outage for outage in reversed(self.outages) if outage.client == step.actor)
         outage.end_us = step.time_us
 
     # -- the store ---------------------------------------------------------------------------------
 
-    def _apply(self, step: Step) -> None:
+    def _record_commit(self, step: Step) -> None:
         entry = step.detail["index"], step.detail["term"], step.detail["request"]
         if entry in self._applied:
             return
@@ -423,7 +425,7 @@ class History:
         if exchange:
             exchange.commits.append(commit)
             if writer == SCRIPT and exchange.outcome == "pending":
-                _finish(exchange, step, step.detail)
+                _finish_exchange(exchange, step, step.detail)
 
     def _update_values(self, commit: Commit, member: MemberFrame, writer: str) -> None:
         before = self._current_values
@@ -466,14 +468,16 @@ class History:
             commit.begun.append(lease)
 
 
-def _finish(exchange: Exchange, step: Step, answer: Mapping[str, Any]) -> None:
+def _finish_exchange(exchange: Exchange, step: Step, answer: Mapping[str, Any]) -> None:
     exchange.end_us = step.time_us
     exchange.answer = answer
     exchange.last_kind = step.kind
     commit = exchange.answered_commit
     if commit and answer.get("succeeded") is False:
         comparisons = commit.step.detail["account"]["txn"]["compare"]
-        exchange.failed_comparison = next(test for test in comparisons if not test["holds"])
+        exchange.failed_comparison = next(
+            comparison for comparison in comparisons if not comparison["holds"]
+        )
     if step.kind == "client_gives_up":
         exchange.outcome = "timed out"
     elif step.kind == "watch_event":
@@ -530,6 +534,6 @@ def _restore_prefix(line: str) -> str:
     return words_of("watch", readable(watch.key), "prefix", *start)
 
 
-def _order_client(name: str) -> tuple[str, int, str]:
+def _client_sort_key(name: str) -> tuple[str, int, str]:
     """c10 comes after c9."""
     return name.rstrip("0123456789"), len(name), name

@@ -74,12 +74,12 @@ def draw_lane_ground(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
 
 def _draw_keep_alives(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
     axis = sheet.axis
-    own = (
+    keep_alives = (
         keep_alive
         for client in lane.clients
         for keep_alive in sheet.history.keep_alives.get(client, ())
     )
-    in_view = (keep_alive for keep_alive in own if axis.holds(keep_alive.time_us))
+    in_view = (keep_alive for keep_alive in keep_alives if axis.holds(keep_alive.time_us))
     by_pixel = {round(axis.x(keep_alive.time_us)): keep_alive for keep_alive in in_view}
     radius = 2.5
     for x, keep_alive in by_pixel.items():
@@ -173,7 +173,9 @@ def _draw_ticks(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
 
 def draw_count(sheet: Sheet, lane: Lane, time_us: int) -> Iterator[Shape]:
     """Count the ticks of a dense lane up to a time."""
-    count = sum(bool(sent.command) for sent in lane.exchanges if sent.start_us <= time_us)
+    count = sum(
+        bool(exchange.command) for exchange in lane.exchanges if exchange.start_us <= time_us
+    )
     if count:
         y = lane.y - lane.inward * (LABEL_OFFSET + LINE / 2)
         yield Label(
@@ -243,11 +245,15 @@ def place_requests(sheet: Sheet, lane: Lane, current: Exchange | None = None) ->
     requests = [exchange for exchange in lane.exchanges if exchange.command]
     points = [axis.x(request.start_us) for request in requests]
     choices = [
-        wrap_wordings(_word_request(sheet, lane, sent, is_current=sent is current), lane.lines)
-        for sent in requests
+        wrap_wordings(
+            _list_request_wordings(sheet, lane, request, is_current=request is current), lane.lines
+        )
+        for request in requests
     ]
-    place = requests.index(current) if current else None
-    placed = pack_blocks(points, choices, left=axis.left - SPREAD, right=axis.right, current=place)
+    current_index = requests.index(current) if current else None
+    placed = pack_blocks(
+        points, choices, left=axis.left - SPREAD, right=axis.right, current=current_index
+    )
     return dict(zip(requests, placed, strict=True))
 
 
@@ -280,7 +286,7 @@ def _draw_block(name: str, block: Block, *, halo: str | None) -> tuple[Shape, ..
     )
 
 
-def _word_request(
+def _list_request_wordings(
     sheet: Sheet, lane: Lane, request: Exchange, *, is_current: bool
 ) -> Iterator[tuple[wording.Clause, ...]]:
     """Yield the wordings of a request, from the longest to the shortest. Each is a tuple of
@@ -289,17 +295,19 @@ def _word_request(
     sender = (f"{label_name(request.client, 90)}:",) if len(lane.clients) > 1 else ()
     for width in VALUE_WIDTHS:
         values = sheet.history.value_labels[width]
-        first, *others = wording.split_command(request.command, sheet.keys, values, width)
-        yield (*sender, *first), *others
+        first_clause, *later_clauses = wording.split_command(
+            request.command, sheet.keys, values, width
+        )
+        yield (*sender, *first_clause), *later_clauses
     # A clause begins with its three essential words; a lease is also named in its value's bar.
-    if others:
-        brief = (("else …",) if clause[0] == "else" else clause[:3] for clause in others)
-        yield (*sender, *first), *dict.fromkeys(brief)
+    if later_clauses:
+        brief = (("else …",) if clause[0] == "else" else clause[:3] for clause in later_clauses)
+        yield (*sender, *first_clause), *dict.fromkeys(brief)
     verb = request.command.split()[0]
     # Only a transaction's first clause, or a plain command's verb and key, and then an ellipsis.
-    *beginning, last = first if others else first[:2]
-    if others or len(first) > 2:
-        yield ((*sender, *beginning, say("{word} …", "{word} …", word=last)),)
+    *beginning, last_word = first_clause if later_clauses else first_clause[:2]
+    if later_clauses or len(first_clause) > 2:
+        yield ((*sender, *beginning, say("{word} …", "{word} …", word=last_word)),)
     if not is_current:
         yield ((*sender, verb),)
 
@@ -330,23 +338,25 @@ def _join_events(burst: Burst) -> Exchange:
     return replace(burst[-1], start_us=burst[0].start_us, answer={"events": events})
 
 
-def _find_arrows(sheet: Sheet, lane: Lane) -> list[float]:
+def _list_arrow_xs(sheet: Sheet, lane: Lane) -> list[float]:
     axis = sheet.axis
     replies = [exchange for exchange in lane.exchanges if _has_reply(sheet, exchange)]
-    arrows_x = [axis.x(sent.start_us) - SPREAD for sent in lane.exchanges if sent.command]
+    arrows_x = [
+        axis.x(exchange.start_us) - SPREAD for exchange in lane.exchanges if exchange.command
+    ]
     arrows_x += [axis.x(reply.end_us) + SPREAD for reply in replies if reply.outcome != "timed out"]
-    late = (commit for reply in replies if reply.needs_pointer for commit in reply.commits)
-    arrows_x += [axis.x(commit.step.time_us) for commit in late]
+    late_commits = (commit for reply in replies if reply.needs_pointer for commit in reply.commits)
+    arrows_x += [axis.x(commit.step.time_us) for commit in late_commits]
     return arrows_x
 
 
 def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator[Shape]:
     """Draw what the replies of a lane say."""
     axis = sheet.axis
-    cuts = sheet.history.value_labels
+    value_labels = sheet.history.value_labels
     labeler = _ReplyLabeler(sheet, lane)
     replies = [_join_events(burst) for burst in bursts]
-    wordings = {reply: wording.word_reply(reply, sheet.keys, cuts) for reply in replies}
+    wordings = {reply: wording.word_reply(reply, sheet.keys, value_labels) for reply in replies}
     covered = {
         reply
         for reply, later in pairwise(replies)
@@ -369,7 +379,7 @@ class _ReplyLabeler:
         self.top = min(lane.y, lane.y + lane.inward * lane.depth)
         width = sheet.axis.right + NAME_MARGIN - sheet.axis.left
         self.notes = Notes(Box(sheet.axis.left, self.top, width, lane.depth))
-        for x in _find_arrows(sheet, lane):
+        for x in _list_arrow_xs(sheet, lane):
             self.notes.keep_clear(Box(x, self.top, 0, lane.depth))
         middle = self.top + lane.depth / 2 + lane.inward * 2
         has_two_lines = lane.depth >= 2 * LINE + 4

@@ -107,15 +107,17 @@ class Sheet:
         self._client_names = label_names(history.clients, name_width, weight=700)
         self._key_names = label_keys(history.keys, name_width)
         self._lease_names = label_names((lease.subject for lease in history.leases), LEASE_ID)
-        for_lanes = form.height - HEIGHT - HEADER - USUAL_STRIP - 2 * LEAST_ROW
-        groups = _group_overflow(history.clients, min(MOST_LANES, int(for_lanes // LEAST_LANE)))
-        self._colors = {group[0]: COLORS[n] for n, group in enumerate(groups) if len(group) == 1}
+        lanes_height = form.height - HEIGHT - HEADER - USUAL_STRIP - 2 * LEAST_ROW
+        groups = _group_overflow(history.clients, min(MOST_LANES, int(lanes_height // LEAST_LANE)))
+        self._colors = {
+            group[0]: COLORS[index] for index, group in enumerate(groups) if len(group) == 1
+        }
         left = self._measure_names(groups) + 2.5 * NAME_MARGIN
         right = left + axis_width if axis_width else form.width - NAME_MARGIN
         self.axis = TimeAxis(*period, left, right, 0, form.height - HEIGHT)
         self.faults = self._choose_faults()
         self.strip = draw_faults(self.faults, self.axis)
-        self._share_height(groups, self.axis.bottom - HEADER - self.strip.height)
+        self._divide_height(groups, self.axis.bottom - HEADER - self.strip.height)
 
     def _measure_names(self, groups: Sequence[Sequence[str]]) -> float:
         lanes = [widest(name, weight=700) for name in (both("etcd"), *map(self._name_lane, groups))]
@@ -129,18 +131,20 @@ class Sheet:
             rows.append(_count_leases(len(self._lease_names)))
         return max(lanes + [widest(name) for name in rows])
 
-    def _share_height(self, groups: Sequence[Sequence[str]], height: float) -> None:
-        lanes_need = max(len(groups) * LEAST_LANE, min(len(groups), 2) * height * LANE_SHARE)
-        rows = self._choose_rows(max(int((height - lanes_need) // LEAST_ROW), 2))
-        spare = (height - len(groups) * ROOMY_LANE) / max(len(rows), 1)
-        self.row_height = min(max(spare, LEAST_ROW), TALLEST_ROW)
+    def _divide_height(self, groups: Sequence[Sequence[str]], height: float) -> None:
+        min_lanes_height = max(len(groups) * LEAST_LANE, min(len(groups), 2) * height * LANE_SHARE)
+        rows = self._choose_rows(max(int((height - min_lanes_height) // LEAST_ROW), 2))
+        spare_per_row = (height - len(groups) * ROOMY_LANE) / max(len(rows), 1)
+        self.row_height = min(max(spare_per_row, LEAST_ROW), TALLEST_ROW)
         lane_height = (height - len(rows) * self.row_height) / max(len(groups), 1)
         lanes_above = (len(groups) + 1) // 2
         self.top = max(lanes_above * lane_height, 1)
         self.bottom = self.top + HEADER + len(rows) * self.row_height
         first_y = self.top + HEADER + self.row_height / 2 - 2
-        self.rows = [row._replace(y=first_y + n * self.row_height) for n, row in enumerate(rows)]
-        self.lanes = [self._place_lane(groups, place, lane_height) for place in range(len(groups))]
+        self.rows = [
+            row._replace(y=first_y + index * self.row_height) for index, row in enumerate(rows)
+        ]
+        self.lanes = [self._place_lane(groups, index, lane_height) for index in range(len(groups))]
 
     def is_in_strip(self, outage: Outage) -> bool:
         """Return whether an outage is named among the faults, for lack of room in its lane."""
@@ -156,8 +160,8 @@ class Sheet:
         }
         start_us, end_us = self.period
         faults = (fault for fault in self.history.faults if start_us <= fault.time_us <= end_us)
-        own = [fault for fault in faults if (fault.actor, fault.time_us) not in in_lanes]
-        return [*self.history.list_lasting_faults(start_us), *own]
+        in_strip = [fault for fault in faults if (fault.actor, fault.time_us) not in in_lanes]
+        return [*self.history.list_lasting_faults(start_us), *in_strip]
 
     def choose_color(self, client: str) -> str:
         """Return the color of a client and of what it writes."""
@@ -179,25 +183,23 @@ class Sheet:
             return Words(f"{len(clients)} more", f"另 {len(clients)} 个")
         return name_client(self._client_names[clients[0]])
 
-    def _place_lane(self, groups: Sequence[Sequence[str]], place: int, height: float) -> Lane:
-        clients = groups[place]
-        above = (len(groups) + 1) // 2
+    def _place_lane(self, groups: Sequence[Sequence[str]], index: int, height: float) -> Lane:
+        clients = groups[index]
+        lanes_above = (len(groups) + 1) // 2
         room = height - LABEL_OFFSET
         # Requests get half of the room, as long as that leaves enough for the arrows.
         max_lines = int((room - SHORTEST_ARROW) // LINE)
         lines = max(min(round(room / 2 / LINE), max_lines), 1)
         depth = min(room - lines * LINE, LONGEST_ARROW)
-        is_above = place < above
+        is_above = index < lanes_above
         if is_above:
-            y = (place + 1) * height - depth
+            y = (index + 1) * height - depth
         else:
-            y = self.bottom + (place - above) * height + depth
+            y = self.bottom + (index - lanes_above) * height + depth
         exchanges = [exchange for exchange in self.exchanges if exchange.client in clients]
-        points = [self.axis.x(exchange.start_us) for exchange in exchanges]
-        pitches = [
-            (later - earlier) / 2 for earlier, later in zip(points, points[2:], strict=False)
-        ]
-        is_full = len(points) > FEW_REQUESTS and median(pitches) < LEAST_PITCH
+        xs = [self.axis.x(exchange.start_us) for exchange in exchanges]
+        pitches = [(later - earlier) / 2 for earlier, later in zip(xs, xs[2:], strict=False)]
+        is_full = len(xs) > FEW_REQUESTS and median(pitches) < LEAST_PITCH
         lane_id = clients[0] if len(clients) == 1 else "+"
         store_y = self.top if is_above else self.bottom
         return Lane(
@@ -213,11 +215,11 @@ class Sheet:
             is_dense=is_full or len(clients) > 1,
         )
 
-    def _choose_rows(self, room: int) -> list[Row]:
-        leases = self._collect(self.history.leases)
-        values = self._collect(self.history.values)
-        lease_groups = self._group_subjects(leases, max(room - len(values), room // 3))
-        key_groups = self._group_subjects(values, room - len(lease_groups))
+    def _choose_rows(self, max_rows: int) -> list[Row]:
+        leases = self._collect_spans(self.history.leases)
+        values = self._collect_spans(self.history.values)
+        lease_groups = self._group_subjects(leases, max(max_rows - len(values), max_rows // 3))
+        key_groups = self._group_subjects(values, max_rows - len(lease_groups))
         keys = sorted(self.history.keys)
         rows = []
         for group in lease_groups:
@@ -235,7 +237,7 @@ class Sheet:
             rows.append(Row(f"key/{keys.index(group[0])}", name, group, spans))
         return rows
 
-    def _collect(self, spans: Iterable[Value | Lease]) -> dict[str, list[Value | Lease]]:
+    def _collect_spans(self, spans: Iterable[Value | Lease]) -> dict[str, list[Value | Lease]]:
         """Return what exists during the period, and the older values that its reads return."""
         outdated = {exchange.outdated for exchange in self.exchanges}
         by_subject: dict[str, list[Value | Lease]] = {}
@@ -244,7 +246,9 @@ class Sheet:
                 by_subject.setdefault(span.subject, []).append(span)
         return by_subject
 
-    def _group_subjects(self, spans: dict[str, list[Value | Lease]], room: int) -> list[list[str]]:
+    def _group_subjects(
+        self, spans: dict[str, list[Value | Lease]], max_rows: int
+    ) -> list[list[str]]:
         """Give rows first to the keys of failed comparisons and stale reads, then to busy ones."""
         decisive = set()
         uses: Counter[str] = Counter()
@@ -254,10 +258,10 @@ class Sheet:
                 decisive.add(exchange.failed_comparison["key"])
             if exchange.outdated:
                 decisive.add(exchange.outdated.key)
-        for subject, own in spans.items():
-            uses[subject] += sum(span.end_us <= self.period[1] for span in own)
+        for subject, subject_spans in spans.items():
+            uses[subject] += sum(span.end_us <= self.period[1] for span in subject_spans)
         ranked = sorted(spans, key=lambda subject: (subject not in decisive, -uses[subject]))
-        return sorted(_group_overflow(ranked, room), key=lambda group: (len(group), group))
+        return sorted(_group_overflow(ranked, max_rows), key=lambda group: (len(group), group))
 
 
 def _count_keys(count: int) -> Words:
@@ -275,10 +279,10 @@ def _find_gaps(history: History, period: Period) -> Iterator[Period]:
             yield reign.start_us, NEVER if end_us == history.leaders.end_us else end_us
 
 
-def _group_overflow(names: Sequence[T], room: int) -> list[list[T]]:
+def _group_overflow(names: Sequence[T], max_groups: int) -> list[list[T]]:
     """Return a group for each name, except that the last one takes all that are left."""
     if not names:
         return []
-    single_count = min(max(room, 1), len(names)) - 1
+    single_count = min(max(max_groups, 1), len(names)) - 1
     singles = [[name] for name in names[:single_count]]
     return [*singles, list(names[single_count:])]

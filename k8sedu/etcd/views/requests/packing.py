@@ -48,12 +48,12 @@ def wrap_wordings(wordings: Iterable[Sequence[Clause]], most_lines: int) -> Iter
 
 def _wrap_clause(clause: Clause, width: float) -> list[Words]:
     lines: list[list[str | Words]] = []
-    used = width  # as if a line were full, so that the first word starts a new one
+    line_width = width  # as if a line were full, so that the first word starts a new one
     for word in clause:
-        used += widest(word) + widest(" ")
-        if used > width:
+        line_width += widest(word) + widest(" ")
+        if line_width > width:
             lines.append([])
-            used = widest(word)
+            line_width = widest(word)
         lines[-1].append(word)
     return [separated(line, SPACE) for line in lines]
 
@@ -75,39 +75,43 @@ def pack_blocks(
     blocks = [next(wordings, Block()) for wordings in choices]
     narrower: dict[int, Block] = {}
 
-    def rate_giving_way(place: int) -> tuple[bool, bool, float]:
+    def rank_for_narrowing(index: int) -> tuple[bool, bool, float]:
         """Prefer a label that stays visible, then one that may lose words, then the widest."""
-        if place not in narrower:
-            narrower[place] = next(choices[place], Block())
-        is_harmless = place != current or narrower[place].is_whole
-        return bool(narrower[place].lines), is_harmless, blocks[place].width
+        if index not in narrower:
+            narrower[index] = next(choices[index], Block())
+        is_harmless = index != current or narrower[index].is_whole
+        return bool(narrower[index].lines), is_harmless, blocks[index].width
 
     while crowd := _find_crowd(points, blocks, left=left, right=right):
-        place = max(crowd, key=rate_giving_way)
-        others = [other for other, block in enumerate(blocks) if block.lines and other != place]
-        if place == current and others and not narrower[place].lines:
+        index = max(crowd, key=rank_for_narrowing)
+        neighbors = [
+            neighbor for neighbor, block in enumerate(blocks) if block.lines and neighbor != index
+        ]
+        if index == current and neighbors and not narrower[index].lines:
             # The current label must not vanish, so its nearest neighbor does.
-            _, nearest = min((abs(points[other] - points[place]), other) for other in others)
+            _, nearest = min(
+                (abs(points[neighbor] - points[index]), neighbor) for neighbor in neighbors
+            )
             blocks[nearest] = Block()
         else:
-            blocks[place] = narrower.pop(place)
+            blocks[index] = narrower.pop(index)
     # From right to left, center each label on its point as far as its neighbor allows.
     edges = dict(_push_left(points, blocks, left))
-    for place in reversed(edges):
-        width = blocks[place].width
-        edges[place] = max(edges[place], min(points[place] - width / 2, right - width))
-        right = edges[place] - GAP
-    return [(edges.get(place, left), block) for place, block in enumerate(blocks)]
+    for index in reversed(edges):
+        width = blocks[index].width
+        edges[index] = max(edges[index], min(points[index] - width / 2, right - width))
+        right = edges[index] - GAP
+    return [(edges.get(index, left), block) for index, block in enumerate(blocks)]
 
 
 def _push_left(
     points: Sequence[float], blocks: Sequence[Block], left: float
 ) -> Iterator[tuple[int, float]]:
     """Yield the index of each visible label, and its leftmost possible edge."""
-    for place, block in enumerate(blocks):
+    for index, block in enumerate(blocks):
         if block.lines:
-            edge = max(left, points[place] + OVERHANG - block.width)
-            yield place, edge
+            edge = max(left, points[index] + OVERHANG - block.width)
+            yield index, edge
             left = edge + block.width + GAP
 
 
@@ -116,17 +120,17 @@ def _find_crowd(
 ) -> list[int]:
     """Return the first touching labels that push one of them off its point or off the picture."""
     crowd: list[int] = []
-    free = left
-    for place, edge in _push_left(points, blocks, left):
-        if edge > free:
+    free_x = left
+    for index, edge in _push_left(points, blocks, left):
+        if edge > free_x:
             # This label ends at its own point, so a narrower one would not help its neighbors.
             crowd = []
         else:
-            crowd.append(place)
-        is_close = place > 0 and points[place] - points[place - 1] < CLOSE
-        if edge > points[place] + OVERHANG + (GAP if is_close else 0):
-            return crowd[:-1] or [place]
-        free = edge + blocks[place].width + GAP
-        if free - GAP > right + OVERHANG:
-            return crowd or [place]
+            crowd.append(index)
+        is_close = index > 0 and points[index] - points[index - 1] < CLOSE
+        if edge > points[index] + OVERHANG + (GAP if is_close else 0):
+            return crowd[:-1] or [index]
+        free_x = edge + blocks[index].width + GAP
+        if free_x - GAP > right + OVERHANG:
+            return crowd or [index]
     return []

@@ -125,9 +125,11 @@ def _draw_countdown(
 ) -> Iterator[Shape]:
     """Mark each time at which the TTL of a lease restarts."""
     axis = sheet.axis
-    for dot_x in sorted({round(axis.x(us)) for us in lease.renewals_us if axis.holds(us)}):
+    for dot_x in sorted(
+        {round(axis.x(time_us)) for time_us in lease.renewals_us if axis.holds(time_us)}
+    ):
         yield Circle(f"{name}/renewal/{dot_x}", dot_x + 3, bar.y, 2.5, fill="green")
-    restarts_x = {us: axis.x(us) for us in lease.restarts_us if axis.holds(us)}
+    restarts_x = {time_us: axis.x(time_us) for time_us in lease.restarts_us if axis.holds(time_us)}
     for time_us, x in restarts_x.items():
         notes.keep_clear(Box(x, bar.y, 0, bar.h))
         yield Line(
@@ -155,8 +157,13 @@ def _draw_countdown(
 def _draw_changes(sheet: Sheet, row: Row) -> Iterator[Shape]:
     """A shared row has a tick for each change."""
     axis = sheet.axis
-    times_us = {us for span in row.spans for us in (span.start_us, span.end_us) if axis.holds(us)}
-    ticks = "".join(f"M{axis.x(us):.1f} {-PADDING}V{PADDING}" for us in sorted(times_us))
+    times_us = {
+        time_us
+        for span in row.spans
+        for time_us in (span.start_us, span.end_us)
+        if axis.holds(time_us)
+    }
+    ticks = "".join(f"M{axis.x(time_us):.1f} {-PADDING}V{PADDING}" for time_us in sorted(times_us))
     yield Path(
         f"{row.id}/ticks", f"M{axis.left} 0H{axis.right}{ticks}", y=row.y, stroke="grey", width=1
     )
@@ -190,8 +197,8 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
         y = row.y - lane.inward * (sheet.row_height / 2 + 1)
         bar_left = axis.x(exchange.outdated.start_us)
         bar_right = axis.x(exchange.outdated.end_us)
-        goal = max(bar_right - POINTER_REACH, (bar_left + bar_right) / 2)
-        corners = [(x, lane.store_y), (x, y), (goal, y), (goal, row.y)]
+        target_x = max(bar_right - POINTER_REACH, (bar_left + bar_right) / 2)
+        corners = [(x, lane.store_y), (x, y), (target_x, y), (target_x, row.y)]
         yield _draw_pointer(name, corners, exchange.end_us)
     if exchange.outcome != "timed out":
         return
@@ -199,18 +206,18 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
         time_us = commit.step.time_us
         changed = [*commit.begun, *commit.ended]
         row = sheet.find_row(changed[0]) if changed else None
-        known_us = max(time_us, exchange.end_us)
-        if row and axis.holds(time_us) and axis.holds(known_us):
-            goal = axis.x(time_us)
+        visible_from_us = max(time_us, exchange.end_us)
+        if row and axis.holds(time_us) and axis.holds(visible_from_us):
+            target_x = axis.x(time_us)
             edge = row.y - lane.inward * sheet.row_height / 2
-            corners = [(x - SPREAD, lane.y), (goal, lane.y), (goal, edge)]
-            yield _draw_pointer(f"{name}/{commit.step.index}", corners, known_us)
+            corners = [(x - SPREAD, lane.y), (target_x, lane.y), (target_x, edge)]
+            yield _draw_pointer(f"{name}/{commit.step.index}", corners, visible_from_us)
 
 
 def _draw_pointer(name: str, corners: list[tuple[float, float]], time_us: int) -> Group:
-    way = "M" + "L".join(f"{x:.1f} {y:.1f}" for x, y in corners[:-1])
+    path = "M" + "L".join(f"{x:.1f} {y:.1f}" for x, y in corners[:-1])
     shapes = (
-        Path(f"{name}/way", way, stroke="text:orange", dashed=True),
+        Path(f"{name}/way", path, stroke="text:orange", dashed=True),
         Line(f"{name}/tip", *corners[-2], *corners[-1], stroke="text:orange", arrow=True),
     )
     return Group(name, 0, 0, shapes, opacity=since(time_us), layer=NOTES)

@@ -33,17 +33,17 @@ def label_values(commands: Iterable[str]) -> ValueLabels:
     for value in _find_values(commands):
         by_beginning.setdefault(value_text(value, ALIKE_WIDTH, LETTER), set()).add(value)
     labels = {width: Labels() for width in VALUE_WIDTHS}
-    for alike in by_beginning.values():
-        if len(alike) > 1:
+    for similar_values in by_beginning.values():
+        if len(similar_values) > 1:
             for width in VALUE_WIDTHS:
-                labels[width].update(_tell_apart(alike, width))
+                labels[width].update(_make_distinct_labels(similar_values, width))
     return labels
 
 
 def list_cuts(value: str, labels: ValueLabels) -> list[str]:
     """Return the forms of a value, from the longest to the shortest."""
-    cuts = (labels[width].get(value) or value_text(value, width, LETTER) for width in VALUE_WIDTHS)
-    return list(dict.fromkeys(cuts))
+    forms = (labels[width].get(value) or value_text(value, width, LETTER) for width in VALUE_WIDTHS)
+    return list(dict.fromkeys(forms))
 
 
 def cut_value(value: str) -> str:
@@ -55,7 +55,7 @@ def label_cut_values(commands: Iterable[str]) -> Labels:
     """Return the labels that replace the results of `cut_value` in a sentence that is too long."""
     texts = map(cut_value, _find_values(commands))
     wide_texts = {text for text in texts if text_width(text) > WIDTH_IN_LONG_SENTENCE}
-    return Labels(_tell_apart(wide_texts, WIDTH_IN_LONG_SENTENCE))
+    return Labels(_make_distinct_labels(wide_texts, WIDTH_IN_LONG_SENTENCE))
 
 
 def _find_values(commands: Iterable[str]) -> Iterator[str]:
@@ -70,14 +70,14 @@ def _find_values(commands: Iterable[str]) -> Iterator[str]:
                 yield readable(to_bytes(operation.value))
 
 
-def _tell_apart(values: set[str], width: float) -> Iterator[tuple[str, str]]:
+def _make_distinct_labels(values: set[str], width: float) -> Iterator[tuple[str, str]]:
     labels = label_names(map(spell_out, sorted(values)), width)
     for value in sorted(values):
-        whole = spell_out(value)
-        label = labels[whole]
+        full_text = spell_out(value)
+        label = labels[full_text]
         # Unlike a name, a value must show each cut, or it would read as another value.
-        if not whole.startswith(label.partition("…")[0]):
+        if not full_text.startswith(label.partition("…")[0]):
             label = f"…{label}"
-        if "…" not in label and label != whole:
+        if "…" not in label and label != full_text:
             label = f"{label}…"
         yield value, label

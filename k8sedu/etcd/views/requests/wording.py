@@ -102,7 +102,7 @@ def split_command(
     txn: Transaction = asked(parse(command))["txn"]
     clauses: list[Clause] = []
     for number, comparison in enumerate(txn["compare"], start=1):
-        subject, test = _word_comparison(comparison, keys, values, value_width)
+        subject, test = _split_comparison(comparison, keys, values, value_width)
         if number == len(txn["compare"]):
             test = say("{t}:", "{t}:", t=test) if isinstance(test, Words) else f"{test}:"
         clauses.append(("if" if number == 1 else "and", subject, test))
@@ -128,15 +128,15 @@ def tests_absence(comparison: Comparison) -> bool:
     return is_zero and comparison["target"] not in ("value", "lease")
 
 
-def _word_comparison(
+def _split_comparison(
     comparison: Comparison, keys: Labels, values: Labels, width: float
 ) -> tuple[str, str | Words]:
     key = label_key(comparison["key"], keys)
     if tests_absence(comparison):
         return key, Words("is absent", "不存在")
     target = comparison["target"].removesuffix("_revision")
-    wanted = values.get(comparison["wanted"]) or value_text(comparison["wanted"], width, LETTER)
-    return f"{target}({key})", f"{comparison['sign']} {wanted}"
+    expected = values.get(comparison["wanted"]) or value_text(comparison["wanted"], width, LETTER)
+    return f"{target}({key})", f"{comparison['sign']} {expected}"
 
 
 def word_reply(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
@@ -147,16 +147,16 @@ def word_reply(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
     if exchange.outcome == "rejected":
         return [find_error(Frozen(answer)), LOOKS["rejected"].name]
     if exchange.outcome == "events":
-        return _word_events(exchange, keys, cuts)
+        return _list_event_wordings(exchange, keys, cuts)
     if comparison := exchange.failed_comparison:
-        return _word_actual_value(
+        return _list_actual_value_wordings(
             comparison, keys, cuts, is_only_comparison=_count_comparisons(exchange) == 1
         )
     commit = exchange.answered_commit
     if commit and commit.step.detail["changed"]:
-        return _word_revision(answer["revision"])
+        return _list_revision_wordings(answer["revision"])
     if answer.get("kvs") or exchange.command.startswith("get "):
-        return _word_read(exchange, keys, cuts)
+        return _list_read_wordings(exchange, keys, cuts)
     if "ttl_s" in answer and commit is None:
         return [f"TTL {answer['ttl_s']} s", f"{answer['ttl_s']} s"]
     return []
@@ -166,8 +166,8 @@ def _count_comparisons(exchange: Exchange) -> int:
     return len(parse(exchange.command).compare)
 
 
-def _word_actual_value(
-    comparison: Comparison, keys: Labels, cuts: ValueLabels, *, is_only_comparison: bool
+def _list_actual_value_wordings(
+    comparison: Comparison, keys: Labels, value_labels: ValueLabels, *, is_only_comparison: bool
 ) -> list[str | Words]:
     key = label_key(comparison["key"], keys)
     subject = Words("it", "") if is_only_comparison else Words(key, f"{key} ")
@@ -176,12 +176,12 @@ def _word_actual_value(
     if tests_absence(comparison):
         return [say("{k} exists", "{k}已存在", k=subject), Words("exists", "已存在")]
     if not is_only_comparison:
-        target, _ = _word_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])
+        target, _ = _split_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])
         subject = say("{t}", "{t} ", t=target)
     _, actual = comparison["seen"][0]
-    texts: list[str | Words] = [*list_cuts(actual, cuts)]
+    texts: list[str | Words] = [*list_cuts(actual, value_labels)]
     if comparison["target"].endswith("revision"):
-        texts = _word_revision(int(actual))
+        texts = _list_revision_wordings(int(actual))
     elif comparison["target"] == "version":
         texts = [say("version {n}", "版本 {n}", n=actual), f"ver. {actual}"]
     elif comparison["target"] == "lease":
@@ -189,7 +189,7 @@ def _word_actual_value(
     return [*(say("{k} is {v}", "{k}实为 {v}", k=subject, v=text) for text in texts), *texts]
 
 
-def _word_revision(revision: int) -> list[str | Words]:
+def _list_revision_wordings(revision: int) -> list[str | Words]:
     return [name_revision(revision), f"rev. {revision}", f"r{revision}"]
 
 
@@ -205,7 +205,9 @@ def word_addition(reply: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
     commit = reply.answered_commit
     has_other_result = reply.failed_comparison or (commit and commit.step.detail["changed"])
     if has_other_result and reply.answer.get("kvs"):
-        return [say("read {v}", "读到 {v}", v=text) for text in _word_read(reply, keys, cuts)]
+        return [
+            say("read {v}", "读到 {v}", v=text) for text in _list_read_wordings(reply, keys, cuts)
+        ]
     return []
 
 
@@ -214,18 +216,25 @@ def word_loss(lease: int) -> list[Words]:
     return [say("gives up lease {n}", "放弃租约 {n}", n=lease), Words("gives up", "放弃")]
 
 
-def _word_read(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
+def _list_read_wordings(
+    exchange: Exchange, keys: Labels, value_labels: ValueLabels
+) -> list[str | Words]:
     rows = exchange.answer["kvs"]
     if not rows:
         return [Words("not found", "未找到"), Words("none", "无")]
     if len(rows) > 1:
-        pairs = (f"{label_key(key, keys)} = {list_cuts(value, cuts)[0]}" for key, value, *_ in rows)
+        pairs = (
+            f"{label_key(key, keys)} = {list_cuts(value, value_labels)[0]}"
+            for key, value, *_ in rows
+        )
         return [", ".join(pairs), Words(f"{len(rows)} keys", f"{len(rows)} 个键")]
     _, value, revision, *_ = rows[0]
-    return _word_with_revision(value, revision, cuts)
+    return _list_value_wordings(value, revision, value_labels)
 
 
-def _word_events(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
+def _list_event_wordings(
+    exchange: Exchange, keys: Labels, value_labels: ValueLabels
+) -> list[str | Words]:
     events = exchange.answer["events"]
     changes: list[str | Words] = []
     values: list[str | Words] = []
@@ -235,7 +244,7 @@ def _word_events(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[st
             values.append(DELETED)
             changes.append(say("{k} {d}", "{k} {d}", k=name, d=DELETED))
         else:
-            values.append(list_cuts(value, cuts)[0])
+            values.append(list_cuts(value, value_labels)[0])
             changes.append(f"{name} = {values[-1]}")
     count = Words(plural(len(events), "event"), f"{len(events)} 个事件")
     revisions = ", ".join(dict.fromkeys(f"r{revision}" for *_, revision in events))
@@ -249,13 +258,13 @@ def word_bar(span: Value | Lease, cuts: ValueLabels) -> list[str | Words]:
     """Return the possible texts in the bar of a value or a lease."""
     if isinstance(span, Lease):
         return [f"TTL {span.ttl_s} s", f"{span.ttl_s} s"]
-    wordings = _word_with_revision(span.text, span.revision, cuts)
+    wordings = _list_value_wordings(span.text, span.revision, cuts)
     if not span.lease:
         return wordings
     return [*(separated([text, name_lease(span.lease)], DOT) for text in wordings[:2]), *wordings]
 
 
-def _word_with_revision(value: str, revision: int, cuts: ValueLabels) -> list[str | Words]:
-    texts = list_cuts(value, cuts)
-    whole = separated([texts[0], name_revision(revision)], DOT)
-    return [whole, f"{texts[0]} · rev. {revision}", f"{texts[0]} · r{revision}", *texts]
+def _list_value_wordings(value: str, revision: int, value_labels: ValueLabels) -> list[str | Words]:
+    texts = list_cuts(value, value_labels)
+    longest = separated([texts[0], name_revision(revision)], DOT)
+    return [longest, f"{texts[0]} · rev. {revision}", f"{texts[0]} · r{revision}", *texts]

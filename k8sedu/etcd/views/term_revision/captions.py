@@ -49,8 +49,8 @@ class Said(NamedTuple):
 def said(beat: Beat) -> Said:
     """Return the headline and the sentence of a step."""
     labels = beat.labels
-    tell = TELLERS.get(beat.kind, _other_fault)
-    headline, sentence = tell(beat._replace(labels=spell_labels(labels)))
+    describe = TELLERS.get(beat.kind, _describe_other_fault)
+    headline, sentence = describe(beat._replace(labels=spell_labels(labels)))
     return Said(fit_keys(headline, labels), fit_keys(sentence, labels, CAPTION_ROOM))
 
 
@@ -78,31 +78,31 @@ def _describe_forced_cluster(beat: Beat) -> Said:
     )
 
 
-def _state(beat: Beat) -> Said:
-    who = beat.reign.leader
+def _describe_state(beat: Beat) -> Said:
+    leader = beat.reign.leader
     term = beat.reign.term
     revision = beat.moment.entry.revision
     if beat.reign.is_gap:
         en = f"No leader, and the revision is {revision}"
         zh = f"没有领导者，修订版本是 {revision}"
     else:
-        en = f"{who} leads in term {term}, at revision {revision}"
-        zh = f"{who} 是任期 {term} 的领导者，修订版本是 {revision}"
+        en = f"{leader} leads in term {term}, at revision {revision}"
+        zh = f"{leader} 是任期 {term} 的领导者，修订版本是 {revision}"
     is_stuck = beat.moment.has_quorum is False
-    return Said(Words(en, zh), _head_count(beat.moment) if is_stuck else THREE_NUMBERS)
+    return Said(Words(en, zh), _describe_quorum(beat.moment) if is_stuck else THREE_NUMBERS)
 
 
-def _head_count(moment: Moment) -> Words:
+def _describe_quorum(moment: Moment) -> Words:
     """Say how many members take part, and what follows from that."""
-    up = sum(each.status == "up" for each in moment.members)
+    running = sum(member.status == "up" for member in moment.members)
     size = len(moment.members)
-    en = f"Members running: {up} of {size}"
-    zh = f"{size} 个成员中有 {up} 个在运行"
+    en = f"Members running: {running} of {size}"
+    zh = f"{size} 个成员中有 {running} 个在运行"
     if moment.has_quorum is None:
         return Words(f"{en}.", f"{zh}。")
     if moment.has_quorum:
         return Words(f"{en}, enough for a quorum.", f"{zh}，够法定人数。")
-    if 2 * up > size:
+    if 2 * running > size:
         return Words(
             "No majority of running members can reach each other, so nothing can be committed.",
             "运行中且互相连通的成员不构成多数派，无法提交任何条目。",
@@ -118,43 +118,43 @@ def chart_title(ending: Beat) -> Words:
     return said(ending._replace(scripted=())).headline
 
 
-def _summary(beat: Beat) -> Said:
+def _summarize_run(beat: Beat) -> Said:
     assert beat.former is not None
-    first = beat.former.term
-    last = beat.reign.term
+    first_term = beat.former.term
+    last_term = beat.reign.term
     revision = beat.moment.entry.revision
-    sentence = _state(beat).sentence if beat.moment.members else TWO_NUMBERS
+    sentence = _describe_state(beat).sentence if beat.moment.members else TWO_NUMBERS
     if beat.moment.kind == "violation":
         en = "The run ends here: an invariant is violated"
         zh = "运行到此结束：违反了不变量"
     elif beat.moment.fell_us >= 0:
         en = "Committed entries were lost, so the revision fell"
         zh = "已提交的条目丢失，修订版本因此回退"
-    elif beat.term > last:
+    elif beat.term > last_term:
         en = f"Without a quorum, the term climbs to {beat.term}; the revision stays {revision}"
         zh = f"凑不齐法定人数，任期升到 {beat.term}，修订版本仍是 {revision}"
     elif beat.moment.members and beat.moment.has_quorum is False:
         en = f"Without a quorum, the revision stays at {revision}"
         zh = f"凑不齐法定人数，修订版本停在 {revision}"
-    elif lost := [each for each in beat.scripted if _is_missing(each)]:
-        what = _spell_write(lost[-1], beat.labels, LOST_WRITE_ROOM)
-        en = f"Revision {revision} does not include “{what}”"
-        zh = f"修订版本 {revision} 不包含“{what}”"
-    elif first < last:
-        en = f"From term {first} to term {last}, the revision never falls"
-        zh = f"从任期 {first} 到任期 {last}，修订版本从不回退"
-    elif last and not (beat.reign.is_gap and beat.moment.members):
-        en = f"In term {last}, the revision reaches {revision}"
-        zh = f"任期 {last} 内，修订版本到达 {revision}"
+    elif lost := [write for write in beat.scripted if _is_missing(write)]:
+        command = _spell_write(lost[-1], beat.labels, LOST_WRITE_ROOM)
+        en = f"Revision {revision} does not include “{command}”"
+        zh = f"修订版本 {revision} 不包含“{command}”"
+    elif first_term < last_term:
+        en = f"From term {first_term} to term {last_term}, the revision never falls"
+        zh = f"从任期 {first_term} 到任期 {last_term}，修订版本从不回退"
+    elif last_term and not (beat.reign.is_gap and beat.moment.members):
+        en = f"In term {last_term}, the revision reaches {revision}"
+        zh = f"任期 {last_term} 内，修订版本到达 {revision}"
     else:
-        en, zh = _state(beat).headline
+        en, zh = _describe_state(beat).headline
     return Said(Words(en, zh), sentence)
 
 
-def _entry(beat: Beat) -> Said:
+def _describe_entry(beat: Beat) -> Said:
     index = entry.number
     revision = entry.revision
-    what = command_of(entry, beat.labels)
+    command = command_of(entry, beat.labels)
     if beat.moment.fell_us == entry.time_us:
         return Said(
             Words(f"The revision falls to {revision}", f"修订版本回退到 {revision}"),
@@ -164,7 +164,7 @@ def _entry(beat: Beat) -> Said:
             ),
         )
     if len(beat.entries) > 1:
-        return _batch(beat)
+        return _describe_batch(beat)
     if "error" in entry.detail and (write := beat.moment.write):
         return Said(
             describe_answer(write.command, entry.detail, beat.labels), _describe_same_revision(beat)
@@ -172,9 +172,11 @@ def _entry(beat: Beat) -> Said:
     if not entry.is_change:
         return _describe_no_change(beat)
     if beat.result and entry.kind == "put" and (write := beat.moment.write):
-        what = both(f"“{_spell_write(write, beat.labels)}”")
-    headline = Words(f"{what.en} makes revision {revision}", f"{what.zh} 产生修订版本 {revision}")
-    return Said(headline, _commit(beat.moment, beat.labels))
+        command = both(f"“{_spell_write(write, beat.labels)}”")
+    headline = Words(
+        f"{command.en} makes revision {revision}", f"{command.zh} 产生修订版本 {revision}"
+    )
+    return Said(headline, _explain_commit(beat.moment, beat.labels))
 
 
 def _describe_no_change(beat: Beat) -> Said:
@@ -194,11 +196,11 @@ def _describe_no_change(beat: Beat) -> Said:
     return Said(headline, sentence)
 
 
-def _batch(beat: Beat) -> Said:
+def _describe_batch(beat: Beat) -> Said:
     """Describe entries that are committed together."""
     first = beat.entries[0].entry
     last = beat.entries[-1].entry
-    changes = [each for each in beat.entries if each.entry.is_change]
+    changes = [moment for moment in beat.entries if moment.entry.is_change]
     en = f"Entries {first.number} to {last.number}"
     zh = f"条目 {first.number} 到 {last.number}"
     before = last.revision - len(changes)
@@ -209,12 +211,12 @@ def _batch(beat: Beat) -> Said:
     )
     if not changes:
         headline = Words(f"{en} leave the revision at {after}", f"{zh} 之后，修订版本仍是 {after}")
-    if late := [each for each in changes if each.late]:
-        return Said(headline, _commit(late[0], beat.labels))
-    idle = [each.entry for each in beat.entries if not each.entry.is_change]
-    if len(idle) == 1:
-        index = idle[0].number
-        why = no_revision(idle[0], beat.labels)
+    if late := [moment for moment in changes if moment.late]:
+        return Said(headline, _explain_commit(late[0], beat.labels))
+    no_ops = [moment.entry for moment in beat.entries if not moment.entry.is_change]
+    if len(no_ops) == 1:
+        index = no_ops[0].number
+        why = no_revision(no_ops[0], beat.labels)
         en = f"They are committed together. Entry {index} makes no revision ({why.en})."
         return Said(headline, Words(en, f"它们一起提交。条目 {index} 不产生修订版本（{why.zh}）。"))
     count = len(beat.entries)
@@ -224,48 +226,50 @@ def _batch(beat: Beat) -> Said:
     )
 
 
-def _commit(moment: Moment, labels: Labels) -> Words:
+def _explain_commit(moment: Moment, labels: Labels) -> Words:
     """Say what is remarkable about an entry that changes data."""
     entry = moment.entry
     write = moment.write
-    late = moment.late
+    late_write = moment.late
     index = entry.number
-    name = name_write(late, labels) if late else ""
-    if late is not None and late.is_applied:
+    name = name_write(late_write, labels) if late_write else ""
+    if late_write is not None and late_write.is_applied:
         return Words(
             f"The client retried “{name}”, so entry {index} applies the same write again.",
             f"客户端重试过“{name}”，所以条目 {index} 把同一次写入又执行了一遍。",
         )
-    if late is not None:
+    if late_write is not None:
         return Words(
             f"“{name}” was never confirmed, but still takes effect as entry {index}.",
             f"“{name}”一直未得到确认，但它仍作为条目 {index} 生效了。",
         )
     if write is not None and has_waited(write, entry.time_us):
-        span = duration(entry.time_us - write.sent_us)
+        wait = duration(entry.time_us - write.sent_us)
         if count := len(write.retries_us):
             timeouts = plural(count, "client timeout")
             return Words(
-                f"After {span} and {timeouts}, the write is committed as entry {index}.",
-                f"等待 {span}、客户端超时 {count} 次后，这次写入作为条目 {index} 提交。",
+                f"After {wait} and {timeouts}, the write is committed as entry {index}.",
+                f"等待 {wait}、客户端超时 {count} 次后，这次写入作为条目 {index} 提交。",
             )
         return Words(
-            f"After {span}, the write is committed as entry {index}, and the revision continues.",
-            f"等待 {span} 后，这次写入作为条目 {index} 提交，修订版本继续增加。",
+            f"After {wait}, the write is committed as entry {index}, and the revision continues.",
+            f"等待 {wait} 后，这次写入作为条目 {index} 提交，修订版本继续增加。",
         )
-    away = [each for each in moment.members if each.state != "up" and each.applied < index]
-    if len(away) == 1:
-        en, zh = ABSENCES[away[0].state]
-        who = away[0].name
-        revision = away[0].revision
+    lagging = [
+        member for member in moment.members if member.state != "up" and member.applied < index
+    ]
+    if len(lagging) == 1:
+        en, zh = ABSENCES[lagging[0].state]
+        member_name = lagging[0].name
+        revision = lagging[0].revision
         return Words(
-            f"A quorum commits entry {index}, while {who} is {en} and stays at revision {revision}.",
-            f"多数派提交了条目 {index}；{who} {zh}，停在修订版本 {revision}。",
+            f"A quorum commits entry {index}, while {member_name} is {en} and stays at revision {revision}.",
+            f"多数派提交了条目 {index}；{member_name} {zh}，停在修订版本 {revision}。",
         )
-    if away:
+    if lagging:
         return Words(
-            f"A quorum commits entry {index}, while {len(away)} members fall behind.",
-            f"多数派提交了条目 {index}，另有 {len(away)} 个成员落后。",
+            f"A quorum commits entry {index}, while {len(lagging)} members fall behind.",
+            f"多数派提交了条目 {index}，另有 {len(lagging)} 个成员落后。",
         )
     return Words(
         f"Entry {index} is committed and changes the data, so the revision grows by one.",
@@ -273,40 +277,40 @@ def _commit(moment: Moment, labels: Labels) -> Words:
     )
 
 
-def _waits(beat: Beat) -> Said:
+def _describe_waiting_write(beat: Beat) -> Said:
     write = beat.moment.write
     assert write is not None
     obstacle = write.obstacles[-1]
-    what = name_write(write, beat.labels)
+    command = name_write(write, beat.labels)
     sentence = obstacle_words(obstacle, beat.reign)[0]
     if beat.moment.has_quorum is False and obstacle.kind != "quorum":
         # No other member could help, so this is the reason that matters.
-        sentence = _head_count(beat.moment)
-    return Said(Words(f"“{what}” has to wait", f"“{what}”只能等待"), sentence)
+        sentence = _describe_quorum(beat.moment)
+    return Said(Words(f"“{command}” has to wait", f"“{command}”只能等待"), sentence)
 
 
-def _retry(beat: Beat) -> Said:
+def _describe_retry(beat: Beat) -> Said:
     write = beat.moment.write
     assert write is not None
-    what = name_write(write, beat.labels)
-    span = duration(beat.time_us - write.sent_us)
-    en = f"With no answer after {span}, its own timeout makes it try {write.member}"
-    zh = f"等了 {span} 仍没有应答，客户端超时，改试 {write.member}"
+    command = name_write(write, beat.labels)
+    wait = duration(beat.time_us - write.sent_us)
+    en = f"With no answer after {wait}, its own timeout makes it try {write.member}"
+    zh = f"等了 {wait} 仍没有应答，客户端超时，改试 {write.member}"
     member = beat.moment.member(write.member)
     if member is not None and member.state != "up":
         absence = ABSENCES[member.state]
         en = f"{en}, which is {absence.en}"
         zh = f"{zh}，但该成员{absence.zh}"
-    who = write.client
-    headline = Words(f"Client {who} retries “{what}”", f"客户端 {who} 重试“{what}”")
+    client = write.client
+    headline = Words(f"Client {client} retries “{command}”", f"客户端 {client} 重试“{command}”")
     is_stuck = beat.moment.has_quorum is False
-    return Said(headline, _head_count(beat.moment) if is_stuck else Words(f"{en}.", f"{zh}。"))
+    return Said(headline, _describe_quorum(beat.moment) if is_stuck else Words(f"{en}.", f"{zh}。"))
 
 
-def _failed(beat: Beat) -> Said:
+def _describe_failed_write(beat: Beat) -> Said:
     write = beat.moment.write
     assert write is not None
-    what = _spell_write(write, beat.labels)
+    command = _spell_write(write, beat.labels)
     if write.client:
         sentence = Words(
             f"{write.client} stops waiting. If a leader has the write, it may still take effect.",
@@ -317,15 +321,15 @@ def _failed(beat: Beat) -> Said:
             "No leader has committed it, and no client retries it.",
             "没有领导者提交它，也没有客户端重试。",
         )
-    return Said(Words(f"“{what}” is not confirmed", f"“{what}”未得到确认"), sentence)
+    return Said(Words(f"“{command}” is not confirmed", f"“{command}”未得到确认"), sentence)
 
 
-def _caught_up(beat: Beat) -> Said:
+def _describe_catch_up(beat: Beat) -> Said:
     member = beat.moment.member(beat.actor)
     missed = beat.moment.missed
     assert member is not None
     assert missed is not None
-    who = member.name
+    name = member.name
     old_revision, old_index = missed
     first = old_index + 1
     last = member.applied
@@ -335,21 +339,21 @@ def _caught_up(beat: Beat) -> Said:
         en = f"entry {last}"
         zh = f"条目 {last}"
     headline = Words(
-        f"{who} catches up, from revision {old_revision} to {member.revision}",
-        f"{who} 追了上来，修订版本从 {old_revision} 到 {member.revision}",
+        f"{name} catches up, from revision {old_revision} to {member.revision}",
+        f"{name} 追了上来，修订版本从 {old_revision} 到 {member.revision}",
     )
-    if who == beat.reign.leader:
+    if name == beat.reign.leader:
         return Said(
             Words(
-                f"{who} replays its own log, up to revision {member.revision}",
-                f"{who} 重放自己的日志，到达修订版本 {member.revision}",
+                f"{name} replays its own log, up to revision {member.revision}",
+                f"{name} 重放自己的日志，到达修订版本 {member.revision}",
             ),
             Words(f"Its log already had {en}.", f"它的日志里已有{zh}。"),
         )
     if old_revision == member.revision:
         headline = Words(
-            f"{who} catches up, still at revision {old_revision}",
-            f"{who} 追了上来，修订版本仍是 {old_revision}",
+            f"{name} catches up, still at revision {old_revision}",
+            f"{name} 追了上来，修订版本仍是 {old_revision}",
         )
     return Said(
         headline,
@@ -360,11 +364,11 @@ def _caught_up(beat: Beat) -> Said:
     )
 
 
-def _elected(beat: Beat) -> Said:
-    who = beat.actor
+def _describe_election(beat: Beat) -> Said:
+    leader = beat.actor
     term = beat.reign.term
     revision = beat.moment.entry.revision
-    headline = Words(f"{who} is elected in term {term}", f"{who} 在任期 {term} 当选")
+    headline = Words(f"{leader} is elected in term {term}", f"{leader} 在任期 {term} 当选")
     gap = beat.former
     if gap is None or not gap.is_gap or gap.cause == "start":
         en = (
@@ -373,17 +377,18 @@ def _elected(beat: Beat) -> Said:
         return Said(
             headline, Words(en, f"选举使任期增加，但不改动数据，所以修订版本仍是 {revision}。")
         )
-    span = duration(beat.time_us - gap.start_us)
-    en = f"After {span} without a leader, the term has grown, and the revision is still {revision}."
+    gap_length = duration(beat.time_us - gap.start_us)
+    en = f"After {gap_length} without a leader, the term has grown, and the revision is still {revision}."
     return Said(
-        headline, Words(en, f"经过 {span} 没有领导者的时间，任期增加了，修订版本仍是 {revision}。")
+        headline,
+        Words(en, f"经过 {gap_length} 没有领导者的时间，任期增加了，修订版本仍是 {revision}。"),
     )
 
 
-def _stepped_down(beat: Beat) -> Said:
-    who = beat.actor
+def _describe_step_down(beat: Beat) -> Said:
+    name = beat.actor
     member = beat.moment.member(beat.actor)
-    headline = Words(f"{who} steps down: there is no leader", f"{who} 退位，没有领导者")
+    headline = Words(f"{name} steps down: there is no leader", f"{name} 退位，没有领导者")
     if beat.moment.has_quorum is not False and not (member and member.is_cut):
         return Said(headline, _NO_WRITES)
     en = "It cannot reach a quorum. No write is committed until a majority elects a leader."
@@ -396,18 +401,18 @@ _NO_WRITES = Words(
 )
 
 
-def _stopped(beat: Beat) -> Said:
+def _describe_member_stop(beat: Beat) -> Said:
     assert beat.incident is not None
     en, zh = beat.incident.text
     was_leader = beat.reign.step == beat.step and beat.former is not None and beat.former.leader
     if not was_leader:
-        return Said(beat.incident.text, _head_count(beat.moment))
+        return Said(beat.incident.text, _describe_quorum(beat.moment))
     is_stuck = beat.moment.has_quorum is False
-    sentence = _head_count(beat.moment) if is_stuck else _NO_WRITES
+    sentence = _describe_quorum(beat.moment) if is_stuck else _NO_WRITES
     return Said(Words(f"The leader {en}", f"领导者 {zh}"), sentence)
 
 
-def _started(beat: Beat) -> Said:
+def _describe_member_start(beat: Beat) -> Said:
     member = beat.moment.member(beat.actor)
     assert beat.incident is not None
     assert member is not None
@@ -415,7 +420,7 @@ def _started(beat: Beat) -> Said:
     behind = beat.moment.entry.revision - member.revision
     headline = Words(f"{en} at revision {member.revision}", f"{zh}，修订版本是 {member.revision}")
     if beat.reign.is_gap or beat.moment.has_quorum is False:
-        return Said(headline, _head_count(beat.moment))
+        return Said(headline, _describe_quorum(beat.moment))
     if behind <= 0:
         return Said(headline, Words("It has not missed any revision.", "它没有错过任何修订版本。"))
     count = plural(behind, "revision")
@@ -423,11 +428,11 @@ def _started(beat: Beat) -> Said:
     return Said(headline, Words(en, f"它落后 {behind} 个修订版本，要等领导者发来缺少的条目。"))
 
 
-def _network(beat: Beat) -> Said:
-    headline = _headline(beat)
+def _describe_network_fault(beat: Beat) -> Said:
+    headline = _make_fault_headline(beat)
     leader = beat.moment.member(beat.reign.leader)
     if beat.moment.has_quorum is False:
-        return Said(headline, _head_count(beat.moment))
+        return Said(headline, _describe_quorum(beat.moment))
     if leader is not None and leader.is_cut:
         en = f"{leader.name} still acts as the leader, but cannot commit without a quorum."
         zh = f"{leader.name} 仍以领导者自居，但凑不齐法定人数，无法提交。"
@@ -440,7 +445,7 @@ def _network(beat: Beat) -> Said:
     return Said(headline, Words(en, zh))
 
 
-def _headline(beat: Beat) -> Words:
+def _make_fault_headline(beat: Beat) -> Words:
     """Return the text of a fault with a capital letter, unless it begins with a name."""
     assert beat.incident is not None, beat.kind
     en, zh = beat.incident.text
@@ -448,9 +453,10 @@ def _headline(beat: Beat) -> Words:
     return Words(en if is_name else en.capitalize(), zh)
 
 
-def _other_fault(beat: Beat) -> Said:
+def _describe_other_fault(beat: Beat) -> Said:
     return Said(
-        beat.result.headline if beat.result else _headline(beat), _describe_same_revision(beat)
+        beat.result.headline if beat.result else _make_fault_headline(beat),
+        _describe_same_revision(beat),
     )
 
 
@@ -462,7 +468,7 @@ def _describe_same_revision(beat: Beat) -> Words:
     )
 
 
-def _campaign(beat: Beat) -> Said:
+def _describe_futile_campaign(beat: Beat) -> Said:
     term = beat.moment.futile_term
     return Said(
         Words(
@@ -477,23 +483,23 @@ def _campaign(beat: Beat) -> Said:
 
 
 TELLERS: dict[str, Callable[[Beat], Said]] = {
-    "start": _state,
-    "window": _state,
-    "end": _summary,
-    "entry": _entry,
-    "campaign": _campaign,
-    "waits": _waits,
-    "retry": _retry,
-    "failed": _failed,
-    "caught_up": _caught_up,
-    "become_leader": _elected,
-    "become_follower": _stepped_down,
+    "start": _describe_state,
+    "window": _describe_state,
+    "end": _summarize_run,
+    "entry": _describe_entry,
+    "campaign": _describe_futile_campaign,
+    "waits": _describe_waiting_write,
+    "retry": _describe_retry,
+    "failed": _describe_failed_write,
+    "caught_up": _describe_catch_up,
+    "become_leader": _describe_election,
+    "become_follower": _describe_step_down,
     "force_new_cluster": _describe_forced_cluster,
-    "crash": _stopped,
-    "pause": _stopped,
-    "restart": _started,
-    "resume": _started,
-    "partition": _network,
-    "heal": _network,
+    "crash": _describe_member_stop,
+    "pause": _describe_member_stop,
+    "restart": _describe_member_start,
+    "resume": _describe_member_start,
+    "partition": _describe_network_fault,
+    "heal": _describe_network_fault,
 }
 """Kind of step → the function that describes it."""

@@ -51,11 +51,13 @@ def term_chart(
     """
     course = Course.of(trace)
     period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
-    won = {reign.term for reign in course.leaders.reigns}
+    won_terms = {reign.term for reign in course.leaders.reigns}
     # Read backward, so that each term keeps the time of its first candidate.
     starts = {step.detail["term"]: step.time_us for step in trace.where("become_candidate")[::-1]}
-    lost = sorted((time_us, term) for term, time_us in starts.items() if term not in won)
-    subject = Terms(course, () if only is None else choose_lanes(course.names, only), lost)
+    lost_terms = sorted(
+        (time_us, term) for term, time_us in starts.items() if term not in won_terms
+    )
+    subject = Terms(course, () if only is None else choose_lanes(course.names, only), lost_terms)
     title = chart_title(course.ending(*period))
     return time_chart(
         subject,
