@@ -152,7 +152,7 @@ def _summarize_run(beat: Beat) -> Said:
 
 
 def _describe_entry(beat: Beat) -> Said:
-    index = entry.number
+    entry = beat.moment.entry
     revision = entry.revision
     command = command_of(entry, beat.labels)
     if beat.moment.fell_us == entry.time_us:
