@@ -212,7 +212,7 @@ def explain_comparison(comparison: Comparison, spell: Callable[[str], str] = cut
         return say("expects {k} to be absent, but it exists", "要求 {k} 不存在，但它已存在", k=key)
     actual = Words("the key is absent", "该键不存在")
     if comparison["seen"]:
-        _, actual_value = comparison["seen"][0]
+        _, actual_value, _ = comparison["seen"][0]
         actual = say("it is {v}", "实际是 {v}", v=spell(actual_value))
     return say(
         "expects the {t} of {k} to {s} {w}, but {a}",

@@ -178,7 +178,7 @@ def _list_actual_value_wordings(
     if not is_only_comparison:
         target, _ = _split_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])
         subject = say("{t}", "{t} ", t=target)
-    _, actual = comparison["seen"][0]
+    _, actual, _ = comparison["seen"][0]
     texts: list[str | Words] = [*list_cuts(actual, value_labels)]
     if comparison["target"].endswith("revision"):
         texts = _list_revision_wordings(int(actual))

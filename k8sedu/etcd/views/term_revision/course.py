@@ -26,7 +26,10 @@ NETWORK = {
 SETTLE_US = 50_000
 """How long the step of an entry waits for the followers to apply it, too."""
 
-_TIME, _STEP = attrgetter("time_us"), attrgetter("step")
+MAX_NAMED_MEMBERS = 4
+
+_TIME = attrgetter("time_us")
+_STEP = attrgetter("step")
 
 
 class Beat(NamedTuple):
@@ -88,7 +91,8 @@ class Course(NamedTuple):
         writes or log indexes, and show an election only as a silence before a new term.
         """
         start_us, term, revision = responses[0] if responses else (0, 0, 1)
-        moments = [Moment(start_us - 1, entry=Entry(start_us - 1, term, 0, revision))]
+        first_entry = Entry(start_us - 1, term, number=0, revision=revision)
+        moments = [Moment(start_us - 1, entry=first_entry)]
         reigns = [Reign(start_us, UNNAMED if term else "", term, "start", elections=1)]
         for step, (time_us, term, revision) in enumerate(responses):
             last = moments[-1]
@@ -157,9 +161,8 @@ class Course(NamedTuple):
             changed = [now for before, now in pairs if now.is_cut != before.is_cut]
             yield from (each for each in found if each.kind not in NETWORK or not changed)
             for member in sorted(changed, key=attrgetter("is_cut")):
-                yield _of_members(
-                    network[-1], "partition" if member.is_cut else "heal", [member.name]
-                )
+                kind = "partition" if member.is_cut else "heal"
+                yield _of_members(network[-1], kind, [member.name])
 
     def list_faults(self, start_us: int, end_us: int) -> list[Incident]:
         """Return the `incidents` of a period, and also the blocked links that cut a member off."""
@@ -212,7 +215,8 @@ class Course(NamedTuple):
             if more:
                 names = [each.actor for each in (incident, *more)]
                 incident = _of_members(incident, incident.kind, names)
-            yield self._beat(*incident[:4])._replace(incident=incident)
+            beat = self._beat(incident.time_us, incident.step, incident.kind, incident.actor)
+            yield beat._replace(incident=incident)
         for reign, _ in self.leaders.spans(start_us, end_us):
             if reign.cause.startswith("become_") and reign.start_us >= start_us:
                 actor = reign.leader or reign.former
@@ -220,18 +224,31 @@ class Course(NamedTuple):
         moments = self.between(start_us, end_us)
         for moment in moments:
             if moment.kind in TOLD:
-                yield Beat(*moment[:4], moment, self._reign(moment.step))
-        for _, batch in groupby((each for each in moments if each.kind == "entry"), key=_TIME):
+                yield self._make_moment_beat(moment)
+        entry_moments = (moment for moment in moments if moment.kind == "entry")
+        for _, batch in groupby(entry_moments, key=_TIME):
             entries = tuple(batch)
-            last = entries[-1]
-            yield Beat(*last[:4], last, self._reign(last.step), entries=entries)
+            yield self._make_moment_beat(entries[-1], entries)
+
+    def _make_moment_beat(self, moment: Moment, entries: tuple[Moment, ...] = ()) -> Beat:
+        reign = self._reign(moment.step)
+        return Beat(
+            moment.time_us,
+            moment.step,
+            moment.kind,
+            moment.actor,
+            moment=moment,
+            reign=reign,
+            entries=entries,
+        )
 
     def _add_results(self, beats: Sequence[Beat], start_us: int, end_us: int) -> list[Beat]:
         """Give each line of the script to the step that ends its write, or to a new one."""
         by_step = {result.steps[0]: result for result in self.results if result.steps}
         steps = []
         for beat in beats:
-            writes = _find_ended_writes(beat.entries or (beat.moment,) * (beat.kind == "failed"))
+            failures = (beat.moment,) if beat.kind == "failed" else ()
+            writes = _find_ended_writes(beat.entries or failures)
             result = next((by_step[step] for step in writes if step in by_step), None)
             steps.append(beat._replace(labels=self.labels, result=result))
         results = [each for each in self.results if start_us <= each.time_us <= end_us]
@@ -280,13 +297,15 @@ def _find_ended_writes(moments: Sequence[Moment]) -> list[int]:
 
 
 def _of_members(incident: Incident, kind: str, names: Sequence[str]) -> Incident:
-    """Return a change to the network as what it does to some members."""
-    one, several, zh = NETWORK[kind]
-    who = Words(", ".join(names), "、".join(names))
-    if len(names) > 4:
-        who = Words(f"{len(names)} members", f"{len(names)} 个成员")
-    text = Words(f"{who.en} {several if names[1:] else one}", f"{who.zh} {zh}".replace("员 ", "员"))
-    actor = "" if names[1:] else names[0]
+    """Restate a change to the network as its effect on some members."""
+    singular, plural, zh = NETWORK[kind]
+    subject = Words(", ".join(names), "、".join(names))
+    if len(names) > MAX_NAMED_MEMBERS:
+        subject = Words(f"{len(names)} members", f"{len(names)} 个成员")
+    en = plural if len(names) > 1 else singular
+    # Chinese has a space after a Latin name, but not after a Chinese word.
+    text = Words(f"{subject.en} {en}", f"{subject.zh} {zh}".replace("员 ", "员"))
+    actor = "" if len(names) > 1 else names[0]
     return incident._replace(
         kind=kind, actor=actor, text=text, icon=KINDS[kind].icon or "bolt", verb=kind
     )

@@ -42,16 +42,13 @@ class Describer:
         self._period = describe_period(*period, is_sampled=len(entries) > MOST_EVENTS)
         changes = [entry for entry in entries if entry.is_change]
         others = [entry for entry in entries if not entry.is_change]
-        self._history = History(
-            [
-                *map(self._describe_fault, course.list_faults(*period)),
-                *describe_leaders(course.leaders, *period, "terms"),
-                *_describe_lost_terms(lost_terms, period[0]),
-                *self._describe_writes(moments),
-                *map(self._describe_entry, (*sample_events(others), *sample_events(changes))),
-                *_describe_catching_up(moments),
-            ]
-        )
+        rows = [self._describe_fault(fault) for fault in course.list_faults(*period)]
+        rows += describe_leaders(course.leaders, *period, "terms")
+        rows += _describe_lost_terms(lost_terms, period[0])
+        rows += self._describe_writes(moments)
+        rows += map(self._describe_entry, (*sample_events(others), *sample_events(changes)))
+        rows += _describe_catching_up(moments)
+        self._history = History(rows)
 
     def describe(self, beat: Beat) -> Description:
         """Return the state after a step, and the history up to it."""
@@ -91,10 +88,10 @@ class Describer:
         troubled: list[tuple[Write, Moment]] = []
         for moment in moments:
             if moment.write and moment.kind in ("entry", "failed"):
-                has_trouble = moment.kind == "failed" or notes.has_waited(
-                    moment.write, moment.time_us
-                )
-                (troubled if has_trouble else quick).append((moment.write, moment))
+                if moment.kind == "failed" or notes.has_waited(moment.write, moment.time_us):
+                    troubled.append((moment.write, moment))
+                else:
+                    quick.append((moment.write, moment))
         for write, end in (*sample_events(troubled), *sample_events(quick)):
             facts = tuple(self._describe_outcome(write, end))
             yield TimedRow(end.time_us, StateRow(_name_write(write), facts, "writes"))
@@ -114,10 +111,11 @@ class Describer:
 
     def _explain_wait(self, write: Write) -> Iterator[Fact]:
         yield state_fact("sent at {t}", "{t} 时发出", t=duration(write.sent_us))
-        reasons = (
-            notes.obstacle_words(obstacle, self._course.leaders.at(obstacle.time_us))[1]
-            for obstacle in write.obstacles
-        )
+        reasons = []
+        for obstacle in write.obstacles:
+            reign = self._course.leaders.at(obstacle.time_us)
+            _, longest_note, *_ = notes.obstacle_words(obstacle, reign)
+            reasons.append(longest_note)
         yield from (Fact(reason, "notes") for reason in dict.fromkeys(reasons))
         if count := len(write.retries_us):
             yield Fact(Words(plural(count, "retry", "retries"), f"重试 {count} 次"))
@@ -163,9 +161,10 @@ def _describe_catching_up(moments: Sequence[Moment]) -> Iterator[TimedRow]:
     for moment in moments:
         if moment.kind == "caught_up" and moment.missed and (member := moment.member(moment.actor)):
             forms = "{n} catches up from revision {a} to {b}", "{n} 从修订版本 {a} 追到 {b}"
-            if moment.missed[0] == member.revision:
+            old_revision, _ = moment.missed
+            if old_revision == member.revision:
                 forms = "{n} catches up, still at revision {b}", "{n} 追上，修订版本仍是 {b}"
-            fact = state_fact(*forms, n=member.name, a=moment.missed[0], b=member.revision)
+            fact = state_fact(*forms, n=member.name, a=old_revision, b=member.revision)
             yield describe_event(moment.time_us, [fact], "members")
 
 

@@ -35,8 +35,10 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Group, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
-VALUE_WIDTH, PHONE_VALUE_WIDTH = 128, 120
+VALUE_WIDTH = 128
 """The room for a current value together with its name."""
+PHONE_VALUE_WIDTH = 120
+ROW_NAME_SIZE = 14
 VALUE_GAP = 6
 VALUE_SIZE = 20.0
 SLIDE_VALUE_SIZE = 22.0
@@ -45,13 +47,24 @@ PHONE_VALUES_Y = 22.0
 """On a phone, the current values share one line above the plot."""
 WASH_BELOW_LOG = 17
 BUTTON_WIDTH = 30
+MIN_NAME_OFFSET = 18
+"""The minimum distance from the center of a member's name to its lane."""
+LANES_TITLE_RISE = 13
+HEAD_MARGIN = 4
+RING_RADIUS = 8
+# A term without a leader has a tick across the lower edge of the band, and a label below it.
+TICK_RISE = 4
+TICK_DROP = 3
+LABEL_BELOW_BAND = 11
+LABEL_BELOW_STAIRS_TOP = 4
 
 NAMES = {
     "term": Words("term", "任期"),
     "revision": Words("revision", "修订版本"),
     "index": Words("log index", "日志索引"),
 }
-WRITES, LOG = Words("writes", "写入"), Words("log", "日志")
+WRITES = Words("writes", "写入")
+LOG = Words("log", "日志")
 MEMBERS = (Words("revision", "各成员的"), Words("per member", "修订版本"))
 ALL_MEMBERS = Words("revision of each member", "各成员的修订版本")
 STATES = {
@@ -63,7 +76,7 @@ STATES = {
 
 
 class Drawing:
-    """One window of a run on one paper."""
+    """One window of a run in one form."""
 
     def __init__(
         self,
@@ -90,8 +103,8 @@ class Drawing:
         highest = max(
             each.entry.revision for each in (course.at(period[0]), *course.between(*period))
         )
-        # The margin holds the box that rides ahead of the playhead, with at least two digits.
-        margin = head_width(max(highest, 99)) + 4 if names and has_margins else 0
+        # The margin holds the box that moves ahead of the playhead, with at least two digits.
+        margin = head_width(max(highest, 99)) + HEAD_MARGIN if names and has_margins else 0
         self.axis = axis_of(form, *period, margin=margin)
         self.sheet = Sheet(course, form, self.axis, names)
         self.lanes = {name: Lane(self.sheet, name) for name in names}
@@ -193,14 +206,12 @@ class Drawing:
         sheet = self.sheet
         y = sheet.axis.top + sheet.rows.band
         # Writes that wait may have taken the room right below the band.
-        levels = y + 11, sheet.rows.top + 4
+        levels = y + LABEL_BELOW_BAND, sheet.rows.top + LABEL_BELOW_STAIRS_TOP
         for time_us, term in reversed(self._lost_terms):
             if sheet.axis.holds(time_us):
                 x = sheet.axis.x(time_us)
-                tick = Line(
-                    f"lost/{term}", x, y - 4, x, y + 3, stroke="bad", opacity=since(time_us)
-                )
-                sheet.over.append(tick)
+                ends = x, y - TICK_RISE, x, y + TICK_DROP
+                sheet.over.append(Line(f"lost/{term}", *ends, stroke="bad", opacity=since(time_us)))
                 text = Words(f"term {term}", f"任期 {term}")
                 spots = [Spot(x, level, side) for level in levels for side in ("middle", "end")]
                 sheet.write(f"lost/{term}/name", [text], spots, time_us, fill="text:bad")
@@ -221,9 +232,9 @@ class Drawing:
             return
         if self.form.name == "phone":
             yield _draw_aside("row/log", rows.log, LOG)
-            yield _draw_aside("row/members", lanes[0].y - 13, ALL_MEMBERS)
+            yield _draw_aside("row/members", lanes[0].y - LANES_TITLE_RISE, ALL_MEMBERS)
             return
-        yield body_text("row/writes", 0, rows.writes, WRITES, weight=700, size=14)
+        yield body_text("row/writes", 0, rows.writes, WRITES, weight=700, size=ROW_NAME_SIZE)
         if not lanes:
             return
         middle = (lanes[0].level + lanes[-1].level) / 2
@@ -240,9 +251,11 @@ class Drawing:
         rows = self.sheet.rows
         entry = beat.moment.entry
         is_entry = beat.kind == "entry"
+        term_y = self.axis.top + rows.band / 2
+        revision_y = (rows.top + rows.base) / 2
         values = [
-            ("term", beat.term, self.axis.top + rows.band / 2, beat.kind == "become_leader"),
-            ("revision", entry.revision, (rows.top + rows.base) / 2, beat.is_change),
+            ("term", beat.term, term_y, beat.kind == "become_leader"),
+            ("revision", entry.revision, revision_y, beat.is_change),
         ]
         if self.sheet.has_log:
             values.append(("index", entry.number, rows.log, is_entry))
@@ -266,7 +279,8 @@ class Drawing:
         entry = beat.moment.entry
         own = f"acts/{entry.number}"
         top = PLAYHEAD + 1
-        yield Circle(own, *self.stairs.point(entry), 8, stroke="orange", width=3, layer=top)
+        center = self.stairs.point(entry)
+        yield Circle(own, *center, RING_RADIUS, stroke="orange", width=3, layer=top)
         if chip := self.stairs.chips.get((entry.term, entry.number)):
             box, index = (replace(part, id=f"acts/{part.id}") for part in chip.shapes)
             parts = (replace(box, stroke="orange", width=3), index)
@@ -284,7 +298,7 @@ def _draw_value(
     is_phone = form == "phone"
     text = "–" if name == "term" and not value else str(value)
     words = NAMES[name]
-    name_width = widest(words, 14, weight=700)
+    name_width = widest(words, ROW_NAME_SIZE, weight=700)
     room = (PHONE_VALUE_WIDTH if is_phone else VALUE_WIDTH) - name_width - VALUE_GAP
     full_size = SLIDE_VALUE_SIZE if form == "slide" else VALUE_SIZE
     # A long number shrinks to fit beside its name.
@@ -299,7 +313,7 @@ def _draw_value(
         anchor="start" if is_phone else "end",
         fill="text:orange" if is_new else "ink",
     )
-    title = body_text(f"row/{name}", 0, 0, words, weight=700, size=14)
+    title = body_text(f"row/{name}", 0, 0, words, weight=700, size=ROW_NAME_SIZE)
     return Group(f"value/{name}", *at, (title, number), layer=NOTES)
 
 
@@ -313,15 +327,10 @@ def _draw_member(member: Standing, lane: Box, *, is_live: bool) -> Group:
     if is_live:
         button = (-BUTTON_WIDTH // 2, -lane.h / 2, BUTTON_WIDTH, lane.h)
         parts.insert(0, Rect(f"{own}/button", *button, r=6, fill="card", stroke="grey", width=1))
-    return Group(
-        own,
-        lane.x - max(18, widest(name, weight=700) / 2 + 2),
-        lane.level,
-        tuple(parts),
-        layer=NOTES,
-        label=Words(f"{member.name} {state.en}", f"{member.name} {state.zh}"),
-        menu=menu_of(member.status, is_cut=member.is_cut) if is_live else None,
-    )
+    x = lane.x - max(MIN_NAME_OFFSET, widest(name, weight=700) / 2 + 2)
+    label = Words(f"{member.name} {state.en}", f"{member.name} {state.zh}")
+    menu = menu_of(member.status, is_cut=member.is_cut) if is_live else None
+    return Group(own, x, lane.level, tuple(parts), layer=NOTES, label=label, menu=menu)
 
 
 def menu_of(status: str, *, is_cut: bool) -> str:

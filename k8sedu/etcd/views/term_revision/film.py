@@ -47,7 +47,11 @@ TITLE = Words("Term, revision and log index", "任期、修订版本与日志索
 ENTRIES = 20
 """The number of entries that a window has room for."""
 OVERLAP = 0.4, 0.8
-"""The least and the greatest share of a window that the next one repeats."""
+"""The minimum and maximum share of a window that the next one repeats."""
+MIN_ELECTION_TIMEOUTS = 5
+"""The minimum length of a window, in election timeouts."""
+MAX_STRETCH = 1.2
+"""A run that is shorter than this many windows is shown in one."""
 SLOWDOWN = 1.2
 SLIDE_LANES = 3
 ROLES: dict[str, Role] = {
@@ -119,21 +123,12 @@ def term_film(
     course = course._replace(results=tuple(find_results(trace, course.labels)))
     first = Window(start_us, start_us, start_us + _span_us(trace, course, start_us))
     windows = _windows(course, first)
-    # The last window is full, too.
+    # Shift the last window back, so that it is full, too.
     back_us = windows[-1].end_us - end_us
     windows[-1] = Window(windows[-1].opens_us, windows[-1].start_us - back_us, end_us)
-    return replace(
-        _film(
-            course,
-            windows,
-            start_us,
-            title=title or TITLE,
-            timeouts=set(_wins_after_timeouts(trace)),
-        ),
-        language=language,
-        theme=theme,
-        source=scenario_text(trace),
-    )
+    timeouts = set(_wins_after_timeouts(trace))
+    film = _film(course, windows, start_us, title=title or TITLE, timeout_terms=timeouts)
+    return replace(film, language=language, theme=theme, source=scenario_text(trace))
 
 
 def overview(course: Course, *, caption: str | Words = "", form: Form = PAGE) -> Scene:
@@ -189,19 +184,22 @@ def _span_us(trace: Trace, course: Course, start_us: int) -> int:
     whole_us = course.leaders.end_us - start_us
     entries = sum(each.kind == "entry" for each in course.between(start_us, course.leaders.end_us))
     parameters = Parameters.thaw(trace.parameters)
-    least_us = 5 * parameters.config.election_ticks_min * parameters.tick_us
+    least_us = MIN_ELECTION_TIMEOUTS * parameters.config.election_ticks_min * parameters.tick_us
     span_us = max(whole_us * ENTRIES // max(entries, 1), least_us)
-    return whole_us if whole_us < 1.2 * span_us else span_us
+    return whole_us if whole_us < MAX_STRETCH * span_us else span_us
 
 
 def _windows(course: Course, first: Window) -> list[Window]:
     """Return a window and all that follow it."""
     windows = [first]
     span_us = first.end_us - first.start_us
+    margin_us = span_us // 16
+    min_overlap_us, max_overlap_us = (share * span_us for share in OVERLAP)
     while (opens_us := windows[-1].end_us) < course.leaders.end_us:
-        wanted_us = opens_us - _cause_us(course, opens_us, span_us) + span_us // 16
-        back_us = round(min(max(wanted_us, OVERLAP[0] * span_us), OVERLAP[1] * span_us))
-        windows.append(Window(opens_us, opens_us - back_us, opens_us - back_us + span_us))
+        needed_us = opens_us - _cause_us(course, opens_us, span_us) + margin_us
+        overlap_us = round(min(max(needed_us, min_overlap_us), max_overlap_us))
+        start_us = opens_us - overlap_us
+        windows.append(Window(opens_us, start_us, start_us + span_us))
     return windows
 
 
@@ -209,7 +207,9 @@ def _cause_us(course: Course, opens_us: int, span_us: int) -> int:
     """Return the earliest time that explains the state in which a window opens."""
     reign = course.leaders.at(opens_us - 1)
     moment = course.at(opens_us - 1)
-    causes = [write.sent_us for write in moment.waiting] + [reign.start_us] * reign.is_gap
+    causes = [write.sent_us for write in moment.waiting]
+    if reign.is_gap:
+        causes.append(reign.start_us)
     recent = course.leaders.between(opens_us - 3 * span_us // 4, opens_us - 1)
     # A member that is still away needs its fault in view when it catches up.
     is_away = any(member.status != "up" or member.is_cut for member in moment.members)
@@ -224,7 +224,7 @@ def _film(
     *,
     title: str | Words = TITLE,
     is_live: bool = False,
-    timeouts: Container[int] = (),
+    timeout_terms: Container[int] = (),
 ) -> Document:
     """Draw the windows up to the end of an animation that begins at `start_us`."""
     end_us = course.leaders.end_us
@@ -238,7 +238,7 @@ def _film(
     ]
     beats[-1].append(course.ending(start_us, end_us))
     steps = list(chain.from_iterable(beats))
-    story = [] if is_live else choose_steps(list(_find_points(steps, timeouts)))
+    story = [] if is_live else choose_steps(list(_find_points(steps, timeout_terms)))
     keys = {point.place for point in story}
 
     window_of = [window for window, some in zip(windows, beats, strict=True) for _ in some]
@@ -261,11 +261,14 @@ def _film(
         return _frame(beat, drawing.scene(beat, title=said(beat).headline), is_key=False)
 
     draw_slides = partial(_slides, course, steps, story)
+    frames = FramesOnDemand(times_us, partial(draw, PAGE), None if is_live else redraw)
+    phone_frames = FramesOnDemand(times_us, partial(draw, PHONE))
+    marks = tuple(mark for beat in steps for mark in _marks(beat))
     return Document(
         title=title,
-        frames=FramesOnDemand(times_us, partial(draw, PAGE), None if is_live else redraw),
-        phone=FramesOnDemand(times_us, partial(draw, PHONE)),
-        marks=tuple(mark for some in beats for beat in some for mark in _marks(beat)),
+        frames=frames,
+        phone=phone_frames,
+        marks=marks,
         legend=LEGEND,
         parts=PARTS,
         spotlight=False,
@@ -320,7 +323,7 @@ def _slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) -> li
 
 
 def _wins_after_timeouts(trace: Trace) -> Iterator[int]:
-    """Yield the terms whose leader stood because its timer ran out, and not after a transfer."""
+    """Yield the terms whose leader campaigned after its election timeout, not after a transfer."""
     timed_out: set[str] = set()
     for step in trace:
         if step.kind == "election_timeout":
@@ -331,9 +334,9 @@ def _wins_after_timeouts(trace: Trace) -> Iterator[int]:
             yield step.detail["term"]
 
 
-def _find_points(beats: Sequence[Beat], timeouts: Container[int]) -> Iterator[Point]:
-    """Say what each step is. The writes of clients that act on their own are details, except the
-    first one under a new leader: it shows that the revision continues.
+def _find_points(beats: Sequence[Beat], timeout_terms: Container[int]) -> Iterator[Point]:
+    """Yield each step's role in the story. The writes of background clients are details, except
+    the first one under a new leader: it shows that the revision continues.
     """
     has_new_leader = False
     for place, beat in enumerate(beats):
@@ -352,7 +355,7 @@ def _find_points(beats: Sequence[Beat], timeouts: Container[int]) -> Iterator[Po
         if beat.kind == "become_leader" or beat.is_change:
             has_new_leader = not beat.is_change and bool(beat.reign.former)
         caption = Words(*(f"**{text}**" for text in said(beat).headline))
-        if beat.kind == "become_leader" and beat.reign.term in timeouts:
+        if beat.kind == "become_leader" and beat.reign.term in timeout_terms:
             # This picture has no timers, so a step of its own would show nothing.
             caption = Words(f"{caption.en} after its election timeout", f"选举超时后，{caption.zh}")
         if beat.kind != "window":

@@ -23,7 +23,7 @@ AHEAD = 180.0
 LANES_HEIGHT = 162
 """The greatest height of all lanes together."""
 SLIDE_LANES_HEIGHT = 85
-"""Higher lanes need more paper than a slide has."""
+"""Taller lanes do not fit on a slide."""
 TIGHT_PITCH = 17.0
 ROOMY_PITCH = 28
 """Lanes with a greater pitch have the wide gap between them."""
@@ -32,8 +32,11 @@ NARROW_GAP = 2
 BAND_TO_WRITES = 33
 WRITES_TO_STAIRS = 32
 STAIRS_TO_LOG = 26
-BAND_TO_STAIRS, STAIRS_TO_AXIS = 30, 44
-"""The room above and below the staircase in a picture without a log."""
+# The room above and below the staircase in a picture without a log.
+BAND_TO_STAIRS = 30
+STAIRS_TO_AXIS = 44
+HEAD_PADDING = 8
+MIN_HEAD_WIDTH = 22
 
 
 class _Measures(NamedTuple):
@@ -89,7 +92,7 @@ class Rows(NamedTuple):
 
 
 def choose_paper(staging: Staging, members: int) -> Form:
-    """Return the paper for a walkthrough. On a slide, the staircase gets the room of hidden lanes,
+    """Return the form for a walkthrough. On a slide, the staircase gets the room of hidden lanes,
     which the walkthrough then cuts out.
     """
     form = staging.form
@@ -102,18 +105,22 @@ def choose_paper(staging: Staging, members: int) -> Form:
 
 def head_width(revision: int) -> float:
     """Return the width of the box with a member's current revision."""
-    return max(widest(str(revision), weight=700) + 8, 22)
+    return max(widest(str(revision), weight=700) + HEAD_PADDING, MIN_HEAD_WIDTH)
 
 
 def axis_of(form: Form, start_us: int, end_us: int, *, margin: float) -> TimeAxis:
-    """Return the time axis of a window on a paper, with a margin to its right."""
+    """Return the time axis of a window in a form, with a margin to its right."""
     measures = _MEASURES[form.name]
     bottom = form.height - axes.HEIGHT
     return TimeAxis(start_us, end_us, measures.left, form.width - margin, measures.top, bottom)
 
 
 class Sheet:
-    """One window while it is drawn: the shapes below the curtain, and those above it."""
+    """One window while it is drawn.
+
+    A curtain hides the times after the playhead. `under` collects the shapes that it covers, and
+    `over` those that are drawn on top of it.
+    """
 
     def __init__(self, course: Course, form: Form, axis: TimeAxis, names: Sequence[str]) -> None:
         """Begin an empty window with lanes for these members."""

@@ -24,10 +24,17 @@ SIGN = 20.0
 """The room for the icon of a fault or a repair."""
 SIGN_SIZE = 14
 SIGN_MARGIN = 8
-"""The least distance from an icon's center to either end of the lane."""
+"""The minimum distance from an icon's center to either end of the lane."""
 PAST_SIGN = SIGN + 4
 TEXT_INSET = 7
 MIN_CELL_WIDTH = 3
+CELL_PADDING = 6
+HEAD_GAP = 3
+"""The room between the playhead and the box with a member's current revision."""
+ABSENCE_GAP = 8
+RANGE_INSETS = (6, 2.1)
+"""Where a range of revisions may end, measured from the right edge of its cell."""
+CATCH_UP_INSETS = (4, SIGN + 1)
 CROWN_CENTER = 12
 CROWN_END = CROWN_CENTER + 7
 """How far a crown reaches past the number before it."""
@@ -41,6 +48,7 @@ class Cell(NamedTuple):
     state: str
     revision: int
     source: int
+    """The index of the entry that created the revision."""
     role: str
     """The color of its term if the member leads; otherwise empty."""
     last: int = 0
@@ -59,7 +67,7 @@ class Lane:
         self._named_absences: set[tuple[int, str]] = set()
         """The start and the state of each absence whose cell has room for a label."""
         self._crown_role = ""
-        self._place = sheet.course.names.index(name)
+        self._member_index = sheet.course.names.index(name)
         # States that differ only in their start time are one cell.
         states = groupby(self._states(), key=lambda cell: cell[1:])
         self._changes = [next(same) for _, same in states]
@@ -83,12 +91,12 @@ class Lane:
         return (incident.time_us, STATUS.get(incident.kind, "cut")) in self._named_absences
 
     def head(self, beat: Beat) -> Group:
-        """Return the member's revision after a step, in a box that rides with the playhead until
+        """Return the member's revision after a step, in a box that moves with the playhead until
         the revision changes.
         """
         place = bisect_right(self._times, beat.time_us)
         start_us = self._times[max(place - 1, 0)]
-        key = self._state(start_us, beat.moment.members[self._place], beat.reign), place
+        key = self._state(start_us, beat.moment.members[self._member_index], beat.reign), place
         if key not in self._heads:
             self._heads[key] = self._draw_head(*key)
         return self._heads[key]
@@ -99,18 +107,13 @@ class Lane:
         high = self.box.h
         fill, ink = _colors(cell)
         rim = None if cell.state == "up" else "bad"
-        parts = (
-            Rect(f"{own}/box", 0, -high / 2, wide, high, r=3, fill=fill, stroke=rim, width=1),
-            Label(f"{own}/revision", wide / 2, 0, str(cell.revision), weight=700, fill=ink),
-        )
+        box = Rect(f"{own}/box", 0, -high / 2, wide, high, r=3, fill=fill, stroke=rim, width=1)
+        number = Label(f"{own}/revision", wide / 2, 0, str(cell.revision), weight=700, fill=ink)
+        x = self._rider_x(cell, HEAD_GAP)
+        opacity = until(self._times[following]) if following < len(self._times) else 1.0
+        tip = words.cell_tip(self.name, cell.revision, cell.revision)
         return Group(
-            own,
-            self._rider_x(cell, 3),
-            self.box.level,
-            parts,
-            layer=PLAYHEAD,
-            opacity=until(self._times[following]) if following < len(self._times) else 1.0,
-            label=words.cell_tip(self.name, cell.revision, cell.revision),
+            own, x, self.box.level, (box, number), layer=PLAYHEAD, opacity=opacity, label=tip
         )
 
     def _rider_x(self, cell: Cell, ahead: float) -> Ramp:
@@ -129,12 +132,13 @@ class Lane:
 
         def kind(each: tuple[Cell, int]) -> object:
             cell, end_us = each
-            is_narrow = axis.x(end_us) - axis.x(cell.start_us) < widest(str(cell.revision)) + 6
+            width = axis.x(end_us) - axis.x(cell.start_us)
+            is_narrow = width < widest(str(cell.revision)) + CELL_PADDING
             return cell.role if is_narrow and cell.state == "up" else cell
 
         for _, same in groupby(zip(cells, ends, strict=True), key=kind):
             shared = list(same)
-            first = shared[0][0]
+            first, _ = shared[0]
             last, end_us = shared[-1]
             if axis.x(end_us) - axis.x(first.start_us) >= MIN_CELL_WIDTH:
                 yield first._replace(last=last.revision), end_us
@@ -143,11 +147,11 @@ class Lane:
         sheet = self.sheet
         leaders = self.sheet.course.leaders
         start_us = sheet.axis.start_us
-        changes = {start_us: sheet.first.members[self._place]}
+        changes = {start_us: sheet.first.members[self._member_index]}
         for reign, _ in leaders.spans(start_us, sheet.end_us):
             time_us = max(reign.start_us, start_us)
-            changes[time_us] = sheet.course.at(time_us).members[self._place]
-        changes |= {moment.time_us: moment.members[self._place] for moment in sheet.moments}
+            changes[time_us] = sheet.course.at(time_us).members[self._member_index]
+        changes |= {moment.time_us: moment.members[self._member_index] for moment in sheet.moments}
         for time_us in sorted(changes):
             yield self._state(time_us, changes[time_us], leaders.at(time_us))
 
@@ -181,7 +185,7 @@ class Lane:
         sheet.under.append(Rect(own + link(cell.source), *box, r=3, fill=fill, label=tip))
         if cell.last != cell.revision:
             inner = box._replace(x=box.x + 2, w=box.w - 4)
-            spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in (6, 2.1)]
+            spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in RANGE_INSETS]
             texts = [f"{cell.revision} … {cell.last}", str(cell.last)]
             self.notes.write(f"{own}/revisions", texts, spots, fill=ink, opacity=since(end_us))
             return
@@ -209,7 +213,7 @@ class Lane:
                 self._named_absences.add((cell.start_us, cell.state))
                 end_us = min(shown.start_us, end_us)
                 break
-        at = self._rider_x(cell, head_width(cell.revision) + 8), box.level
+        at = self._rider_x(cell, head_width(cell.revision) + ABSENCE_GAP), box.level
         texts = [words.ABSENCES[cell.state]]
         period = (cell.start_us, end_us)
         sheet.over.extend(rider(f"{own}/now", texts, sheet.axis, at, period, fill="text:bad"))
@@ -238,19 +242,18 @@ class Lane:
         """Point at the place where the member has caught up, from the cell before it."""
         x = self.sheet.axis.x(time_us)
         boxes = [self._area(cell.start_us, end_us) for cell, end_us in cells if not cell.role]
-        spots = [
-            Spot(box.x + box.w - dx, box.level, "end", box)
-            for box in boxes
-            if x - SIGN <= box.x + box.w <= x
-            for dx in (4, SIGN + 1)
-        ]
+        spots: list[Spot] = []
+        for box in boxes:
+            right = box.x + box.w
+            if x - SIGN <= right <= x:
+                spots += [Spot(right - inset, box.level, "end", box) for inset in CATCH_UP_INSETS]
         name = f"lane/{self.name}/{time_us}/back"
         shown = since(time_us)
         self.notes.write(name, [words.CATCHES_UP], spots, opacity=shown)
 
 
 def _colors(cell: Cell) -> tuple[str, str]:
-    """Return the ground of a cell, and the color of its number."""
+    """Return the background of a cell, and the color of its number."""
     if cell.state != "up":
         return "paper", "text:bad"
     return (cell.role, f"on:{cell.role}") if cell.role else ("tint:grey", "ink")

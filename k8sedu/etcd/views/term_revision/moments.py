@@ -25,7 +25,7 @@ WRITES = frozenset({"put", "delete", "txn", "compact", "grant", "revoke", "alarm
 """The commands that go through the log."""
 STATUS = {"crash": "stopped", "pause": "paused", "restart": "up", "resume": "up"}
 REMEMBERED = 8
-"""How many writes are kept in mind after their end, because an attempt may still be committed."""
+"""How many writes are remembered after their end, because an attempt may still be committed."""
 
 
 class Entry(NamedTuple):
@@ -73,7 +73,7 @@ class Write(NamedTuple):
 
 
 class Standing(NamedTuple):
-    """How far one member is."""
+    """The status and the progress of one member."""
 
     name: str
     status: str = "up"
@@ -115,9 +115,9 @@ class Moment(NamedTuple):
     fell_us: int = -1
     """When the revision last fell. Only a loss of committed entries can cause that."""
     ended: tuple[Write, ...] = ()
-    """The latest writes that were retried or given up, and wait no longer."""
+    """The latest writes that were retried or given up, and are no longer waiting."""
     late: Write | None = None
-    """The one of them whose attempt this entry is."""
+    """The write in `ended` that this entry belatedly applies."""
     is_reconfigured: bool = False
     futile_term: int = 0
     """The highest term of a candidate that could not reach a quorum."""
@@ -139,8 +139,9 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
 
     >>> from k8sedu import etcd
     >>> run = etcd.simulate(size=1, faults=['at 3000 request "put a 1"'], duration_ms=3_100)
-    >>> found = moments_after(Moment(members=(Standing("n1"),)), run)
-    >>> [(each.entry.number, each.entry.revision) for each in found if each.kind == "entry"]
+    >>> moments = moments_after(Moment(members=(Standing("n1"),)), run)
+    >>> entries = [moment.entry for moment in moments if moment.kind == "entry"]
+    >>> [(entry.number, entry.revision) for entry in entries]
     [(1, 1), (2, 2)]
     """
     for step in steps:
@@ -176,25 +177,29 @@ def _applied(now: Moment, step: Step) -> Iterator[Moment]:
     source = {"source": index} if detail["changed"] else {}
     now = _with_member(now, step.actor, revision=revision, applied=index, **source)
     if (term, index) <= (now.entry.term, now.entry.number):
+        # Another member has already applied this entry.
         yield _caught_up(now, step.actor)
         return
     write = _of_request(now.waiting, step)
     late = _of_request(now.ended, step)
     if known := write or late:
         now = _ended(now, known._replace(is_applied=True))
-    now = _with_member(now, step.actor, left_at=None) if _is_back(now, step.actor) else now
+    if _is_back(now, step.actor):
+        now = _with_member(now, step.actor, left_at=None)
+    entry = Entry(
+        step.time_us,
+        term,
+        number=index,
+        revision=revision,
+        is_change=detail["changed"],
+        kind=step.kind,
+        detail=detail,
+    )
+    waiting = tuple(each for each in now.waiting if each is not write)
     now = now._replace(
         kind="entry",
-        entry=Entry(
-            step.time_us,
-            term,
-            number=index,
-            revision=revision,
-            is_change=detail["changed"],
-            kind=step.kind,
-            detail=detail,
-        ),
-        waiting=tuple(each for each in now.waiting if each is not write),
+        entry=entry,
+        waiting=waiting,
         write=write,
         late=late,
         is_reconfigured=now.is_reconfigured or step.kind == "member_change",
@@ -217,6 +222,7 @@ def _is_back(now: Moment, name: str) -> bool:
 
 
 def _caught_up(now: Moment, name: str) -> Moment:
+    """Return the moment, marked as "caught_up" if a member that was away has every entry again."""
     member = now.member(name)
     if member is None or not _is_back(now, name) or member.applied < now.entry.number:
         return now
@@ -228,11 +234,14 @@ def _status(now: Moment, step: Step) -> Iterator[Moment]:
     detail = step.detail
     now = _with_member(now, name, status=STATUS[step.kind])
     if step.kind == "restart":
-        revision, applied = left_at = detail["revision"], detail["consistent_index"]
+        revision = detail["revision"]
+        applied = detail["consistent_index"]
+        left_at = revision, applied
         now = _with_member(now, name, revision=revision, applied=applied, left_at=left_at, source=0)
     now = _regrouped(now._replace(kind=step.kind))
     yield now
     if step.kind == "crash":
+        # The member loses the writes that it has only held, and no client will retry them.
         held = [each for each in now.waiting if each.member == name and not each.client]
         yield from _failed(now, [each for each in held if not each.term])
 
@@ -257,14 +266,15 @@ def _network(now: Moment, step: Step) -> Iterator[Moment]:
 
 def _cut_off(frame: ClusterFrame) -> list[str]:
     """Return the members that cannot exchange messages with a majority."""
-    blocked = {link for one, other in frame["blocked"] for link in ((one, other), (other, one))}
-    return [
-        name
-        for name, node in frame["nodes"].items()
-        if sum((name, other) not in blocked for other in node["voters"])
-        < majority(len(node["voters"]))
-        and node["voters"]
-    ]
+    blocked = {(sender, receiver) for sender, receiver in frame["blocked"]}
+    blocked |= {(receiver, sender) for sender, receiver in blocked}
+    cut_off = []
+    for name, node in frame["nodes"].items():
+        voters = node["voters"]
+        reachable = sum((name, voter) not in blocked for voter in voters)
+        if voters and reachable < majority(len(voters)):
+            cut_off.append(name)
+    return cut_off
 
 
 def _regrouped(now: Moment) -> Moment:
@@ -294,6 +304,7 @@ def _sent(now: Moment, step: Step) -> Iterator[Moment]:
     if not is_write(detail.get("command", "")):
         return
     if "serial" not in detail:
+        # The script sends this write directly to a member.
         write = Write(
             step=step.index,
             sent_us=step.time_us,
@@ -390,6 +401,7 @@ def _failed(now: Moment, writes: list[Write]) -> Iterator[Moment]:
 
 
 def _ended(now: Moment, write: Write) -> Moment:
+    """Remember an ended write if one of its attempts may still be committed."""
     if write.is_applied and not write.retries_us:
         return now
     others = (each for each in now.ended if each.step != write.step)

@@ -16,7 +16,8 @@ PATIENCE_US = 200_000
 """A write that takes longer is drawn as waiting, even if no obstacle is known."""
 NO_REVISION = Words("no new revision", "没有新修订版本")
 EMPTY = Words("empty entry", "空条目")
-RETRIED, GIVEN_UP = Words("retried later", "稍后重试"), Words("given up", "已放弃")
+RETRIED = Words("retried later", "稍后重试")
+GIVEN_UP = Words("given up", "已放弃")
 CATCHES_UP = Words("catches up →", "追上 →")
 VERBS = {"delete_range": "delete", "lease_grant": "grant", "lease_revoke": "revoke"}
 """Kind of entry → its command, where they differ."""
@@ -110,34 +111,30 @@ def waited(name: str, count: int, span_us: int) -> list[Words]:
     """
     span = duration(span_us)
     if count > 1:
-        return [
-            Words(f"{count} writes wait up to {span}", f"{count} 次写入最多等待 {span}"),
-            Words(f"{count} writes wait", f"{count} 次写入等待"),
-            Words(f"{count} writes", f"{count} 次写入"),
-        ]
-    return [
-        Words(f"{name} waits {span}", f"{name} 等待 {span}"),
-        Words(f"{name}: {span}", f"{name}：{span}"),
-        Words(name, name),
-    ]
+        full = Words(f"{count} writes wait up to {span}", f"{count} 次写入最多等待 {span}")
+        brief = Words(f"{count} writes wait", f"{count} 次写入等待")
+        return [full, brief, Words(f"{count} writes", f"{count} 次写入")]
+    full = Words(f"{name} waits {span}", f"{name} 等待 {span}")
+    brief = Words(f"{name}: {span}", f"{name}：{span}")
+    return [full, brief, Words(name, name)]
 
 
 def obstacle_words(obstacle: Obstacle, reign: Reign) -> list[Words]:
     """Return why a write waits under a reign: as a sentence, and then as notes."""
     kind = "unaware" if obstacle.kind == "held" and reign.leader else obstacle.kind
-    texts = [Words(*(text.format(obstacle.member) for text in each)) for each in OBSTACLES[kind]]
+    who = obstacle.member
+    texts = [Words(en.format(who), zh.format(who)) for en, zh in OBSTACLES[kind]]
     if not obstacle.via or kind not in ABSENCES:
         return texts
     via = obstacle.via
-    who = obstacle.member
     en, zh = ABSENCES[kind]
     target = Words(f"{ADJECTIVES[kind]} {who}", f"{zh}的 {who}")
-    return [
-        Words(f"{via} forwarded it to {who}, which is {en}.", f"{via} 把它转发给了{target.zh}。"),
-        Words(f"{via} forwards to {target.en}", f"{via} 转发给{target.zh}"),
-        Words(f"{via} → {target.en}", f"{via} → {who} {zh}"),
-        texts[-1],
-    ]
+    sentence = Words(
+        f"{via} forwarded it to {who}, which is {en}.", f"{via} 把它转发给了{target.zh}。"
+    )
+    long_note = Words(f"{via} forwards to {target.en}", f"{via} 转发给{target.zh}")
+    short_note = Words(f"{via} → {target.en}", f"{via} → {who} {zh}")
+    return [sentence, long_note, short_note, texts[-1]]
 
 
 def retried(write: Write) -> list[Words]:
@@ -194,10 +191,10 @@ def entry_tip(entry: Entry, *, has_log: bool) -> Words:
     if not has_log:
         return Words(f"term {entry.term}: {en}", f"任期 {entry.term}：{zh}")
     what = command_of(entry) if entry.is_change else no_revision(entry)
-    return Words(
-        f"entry {entry.number}, term {entry.term}: {what.en}, {en}",
-        f"条目 {entry.number}，任期 {entry.term}：{what.zh}，{zh}",
+    name = Words(
+        f"entry {entry.number}, term {entry.term}", f"条目 {entry.number}，任期 {entry.term}"
     )
+    return Words(f"{name.en}: {what.en}, {en}", f"{name.zh}：{what.zh}，{zh}")
 
 
 def cell_tip(name: str, first: int, last: int) -> Words:
@@ -232,10 +229,11 @@ def lost_terms(gap: Reign, reign: Reign) -> Words:
     """Return the note on the terms between two leaders."""
     first = gap.term + 1
     last = reign.term - 1
-    terms = f"term {first}" if first == last else f"terms {first}–{last}"
+    noun = "term" if first == last else "terms"
+    numbers = str(first) if first == last else f"{first}–{last}"
     is_recorded = reign.leader == UNNAMED
     en, zh = ("no response", "无响应") if is_recorded else ("no winner", "无人当选")
-    return Words(f"{terms}: {en}", f"任期 {terms.partition(' ')[2]}：{zh}")
+    return Words(f"{noun} {numbers}: {en}", f"任期 {numbers}：{zh}")
 
 
 def absence(state: str, revision: int) -> list[str | Words]:

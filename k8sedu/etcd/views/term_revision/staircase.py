@@ -27,7 +27,8 @@ RISE = 30.0
 """The greatest height of one step."""
 DOT_ROOM = 7.0
 CHIP = 24.0
-"""The height of an entry's box, and its least width."""
+"""The height of an entry's box, and its minimum width."""
+CHIP_PADDING = 9
 CHIP_GAP = 4.0
 CROWDED_CHIP_GAP = 8
 CROWDED_REACH = 6
@@ -38,10 +39,27 @@ GUIDE_BEND = 22
 FILLED_RADIUS = 4.0
 HOLLOW_RADIUS = 5.5
 CROWDED_SCALE = 0.65
-DURATION_ROOM, ARROW_ROOM, NOTE_ROOM = 8, 24, 30
-"""How wide a gap between leaders must be to get its duration, an arrow, and a full note."""
+LINE_CLEARANCE = 2
+NUMBER_PADDING = 8
+NUMBER_INDENT = 7
+NUMBER_RISE = 13
+LEFT_NUMBER_RISE = 12
+MIN_STEP_WIDTH = 2
+# How wide a gap between leaders must be to get its duration, an arrow, and a full note.
+DURATION_ROOM = 8
+ARROW_ROOM = 24
+NOTE_ROOM = 30
+# Where these may go, measured from the step of the staircase that crosses the gap.
+ARROW_DROP = 11
+GAP_NOTE_DROP = 24
+GAP_NOTE_RISES = (14, 32, 50)
+LOST_TERMS_DROPS = (42, 60, -48, -66, -84)
+NOTE_MARGIN = 5
 POINTER_START = 7
 """The distance from a dot's center to the line that leads to its note."""
+POINTER_SLANT = 10
+FIRST_PROBE = 12
+PROBE_SPACING = 6
 TRANSFER_US = 100_000
 """A leader that steps down this soon after a transfer does so because of it."""
 
@@ -73,11 +91,15 @@ class Staircase:
         sheet = self.sheet
         corners = list(self._corners())
         way = "".join(f"H{fixed(x)}V{fixed(y)}" for x, y in corners[1:])
-        start = f"M{fixed(corners[0][0])},{fixed(corners[0][1])}"
+        start_x, start_y = corners[0]
+        start = f"M{fixed(start_x)},{fixed(start_y)}"
         sheet.under.append(Path("stairs", start + way, stroke="ink", width=2.2, layer=1))
+        margin = LINE_CLEARANCE
         for (x, y), (next_x, next_y) in pairwise(corners):
-            sheet.notes.keep_clear(Box(x + 2, y - 2, max(next_x - x - 4, 0), 4))
-            sheet.notes.keep_clear(Box(next_x, min(y, next_y) - 2, 0, abs(next_y - y) + 4))
+            tread = Box(x + margin, y - margin, max(next_x - x - 2 * margin, 0), 2 * margin)
+            riser = Box(next_x, min(y, next_y) - margin, 0, abs(next_y - y) + 2 * margin)
+            sheet.notes.keep_clear(tread)
+            sheet.notes.keep_clear(riser)
         for entry in self.dotted:
             x, y = self.point(entry)
             sheet.notes.keep_clear(Box(x - 3, y - 4, 6, 8))
@@ -95,11 +117,12 @@ class Staircase:
             x, y = self.point(entry)
             text = str(entry.revision)
             # Of several revisions at one instant, only the last has a step to stand on.
-            if end - x < (widest(text, size) + 8 if self.is_crowded else 2):
+            min_width = widest(text, size) + NUMBER_PADDING if self.is_crowded else MIN_STEP_WIDTH
+            if end - x < min_width:
                 continue
-            spots = [Spot(x + 7, y - 13)]
+            spots = [Spot(x + NUMBER_INDENT, y - NUMBER_RISE)]
             if entry.term:
-                spots.append(Spot(x - 7, y - 12, "end"))
+                spots.append(Spot(x - NUMBER_INDENT, y - LEFT_NUMBER_RISE, "end"))
             name = f"revision/{entry.time_us}/{text}"
             time_us = max(entry.time_us, sheet.axis.start_us)
             sheet.write(name, [text], spots, time_us, weight=700, size=size)
@@ -124,11 +147,13 @@ class Staircase:
 
     def _entries_with_dots(self) -> Iterator[Entry]:
         """Yield the entries that are far enough from the one before to get a dot."""
-        last = (-DOT_ROOM, 0.0)
+        last_x = -DOT_ROOM
+        last_y = 0.0
         for entry in self.entries:
             x, y = self.point(entry)
-            if max(x - last[0], abs(y - last[1])) >= DOT_ROOM or not self.is_crowded:
-                last = x, y
+            if max(x - last_x, abs(y - last_y)) >= DOT_ROOM or not self.is_crowded:
+                last_x = x
+                last_y = y
                 yield entry
 
     def _corners(self) -> Iterator[tuple[float, float]]:
@@ -137,8 +162,9 @@ class Staircase:
         points += [self.point(b) for a, b in pairwise(self.steps) if a.revision != b.revision]
         yield points[0]
         yield from {round(x): (x, y) for x, y in points[1:]}.values()
+        _, last_y = points[-1]
         # The round end of the line must not stick out behind the curtain.
-        yield min(self.sheet.axis.x(self.sheet.end_us), self.sheet.axis.right - 2), points[-1][1]
+        yield min(self.sheet.axis.x(self.sheet.end_us), self.sheet.axis.right - 2), last_y
 
     def _draw_dot(self, entry: Entry) -> Circle:
         radius = FILLED_RADIUS if entry.is_change else HOLLOW_RADIUS
@@ -166,40 +192,58 @@ class Staircase:
         sheet.notes.keep_clear(Box(axis.left, y - CHIP / 2, axis.right - axis.left, CHIP))
         places = [axis.x(entry.time_us) for entry in self.dotted]
         for number, entry in enumerate(self.dotted):
-            x = axis.x(entry.time_us)
-            wide = max(widest(str(entry.number), weight=700) + 9, CHIP)
-            # Entries of one instant line up before it, so that the latest is at the playhead.
-            later = 0 if self.is_crowded else bisect_right(places, x + 1) - number - 1
-            earlier = 0 if self.is_crowded else number - bisect_left(places, x - 1)
-            left, right = self._room_of(entry)
-            pitch = wide + CHIP_GAP
-            first = self.dotted[number - earlier]
-            if first.kind == "member_change" and entry.term < self.dotted[number + later].term:
-                left = axis.left  # a forced cluster writes these entries before it has a leader
-            elif first.kind == "member_change":
-                before = self.dotted[number - earlier : number]
-                earlier = sum(other.term == entry.term for other in before)
-            wanted = max(x - later * pitch, left + wide / 2 + earlier * pitch)
-            if not self.is_crowded:
-                # Before the end of a reign, a box makes some room for those that follow.
-                following = max(bisect_right(places, right) - number - 1, 0)
-                latest = right - wide / 2 - 1 - following * pitch
-                wanted = min(wanted, max(latest, wanted - wide, left + wide / 2))
+            x = places[number]
+            wide = max(widest(str(entry.number), weight=700) + CHIP_PADDING, CHIP)
+            wanted, left, right = self._plan_chip(number, places, wide)
             middle = min(max(wanted, free + wide / 2), right - wide / 2 - 1)
             reach = CROWDED_REACH if self.is_crowded else wide + CHIP_GAP
             role = sheet.course.leaders.role_of(entry.term)
-            if middle - wanted > reach or middle - wide / 2 < max(free, left) - 0.5:
+            overlaps = middle - wide / 2 < max(free, left) - 0.5
+            if middle - wanted > reach or overlaps:
                 stroke = (x - 1, y - STROKE_HEIGHT / 2, 2, STROKE_HEIGHT)
                 sheet.under.append(Rect(self._id("entry", entry), *stroke, fill=role))
                 continue
             free = middle + wide / 2 + (CROWDED_CHIP_GAP if self.is_crowded else CHIP_GAP)
             self.chips[entry.term, entry.number] = chip = self._draw_chip(entry, middle, wide, role)
             sheet.over.append(chip)
-            top = self.point(entry)[1] if self.is_crowded else sheet.rows.writes
-            bend = y - GUIDE_BEND
-            way = f"M{fixed(x)},{fixed(top)}V{fixed(bend)}L{fixed(middle)},{fixed(y - CHIP / 2)}"
-            guide = self._id("guide", entry)
-            sheet.under.append(Path(guide, way, stroke="tint:grey", width=1, dashed=True))
+            sheet.under.append(self._draw_guide(entry, middle))
+
+    def _plan_chip(self, number: int, xs: list[float], width: float) -> tuple[float, float, float]:
+        """Return the ideal center of a box, and its left and right limits.
+
+        `xs` has the position of each entry in `dotted`, and `number` is the index of this one.
+        """
+        entry = self.dotted[number]
+        x = xs[number]
+        # Entries of one instant line up before it, so that the latest is at the playhead.
+        later_count = 0 if self.is_crowded else bisect_right(xs, x + 1) - number - 1
+        earlier_count = 0 if self.is_crowded else number - bisect_left(xs, x - 1)
+        left, right = self._room_of(entry)
+        pitch = width + CHIP_GAP
+        first = self.dotted[number - earlier_count]
+        if first.kind == "member_change" and entry.term < self.dotted[number + later_count].term:
+            # A forced cluster writes these entries before it has a leader.
+            left = self.sheet.axis.left
+        elif first.kind == "member_change":
+            earlier_entries = self.dotted[number - earlier_count : number]
+            earlier_count = sum(earlier.term == entry.term for earlier in earlier_entries)
+        center = max(x - later_count * pitch, left + width / 2 + earlier_count * pitch)
+        if not self.is_crowded:
+            # Before the end of a reign, a box makes some room for those that follow.
+            following_count = max(bisect_right(xs, right) - number - 1, 0)
+            rightmost = right - width / 2 - 1 - following_count * pitch
+            center = min(center, max(rightmost, center - width, left + width / 2))
+        return center, left, right
+
+    def _draw_guide(self, entry: Entry, chip_x: float) -> Path:
+        """Draw the dashed line that leads down to an entry's box."""
+        rows = self.sheet.rows
+        x, dot_y = self.point(entry)
+        top = dot_y if self.is_crowded else rows.writes
+        bend_y = rows.log - GUIDE_BEND
+        chip_top = rows.log - CHIP / 2
+        path = f"M{fixed(x)},{fixed(top)}V{fixed(bend_y)}L{fixed(chip_x)},{fixed(chip_top)}"
+        return Path(self._id("guide", entry), path, stroke="tint:grey", width=1, dashed=True)
 
     def _room_of(self, entry: Entry) -> tuple[float, float]:
         """Return the edges of the reign in which an entry is committed. Its box stays inside."""
@@ -207,20 +251,19 @@ class Staircase:
         reign, end_us = self.sheet.course.leaders.spans(entry.time_us, entry.time_us)[-1]
         if reign.is_gap:  # a follower has applied it just after the leader's end
             return 0, 0
-        return axis.x(reign.start_us), axis.x(end_us) if end_us < self.sheet.end_us else axis.right
+        right = axis.x(end_us) if end_us < self.sheet.end_us else axis.right
+        return axis.x(reign.start_us), right
 
     def _draw_chip(self, entry: Entry, x: float, wide: float, role: str) -> Group:
         own = f"entry/{entry.term}/{entry.number}"
         fill, ink = (role, f"on:{role}") if entry.is_change else ("paper", f"text:{role}")
-        parts = (
-            Rect(f"{own}/box", -wide / 2, -CHIP / 2, wide, CHIP, r=6, fill=fill, stroke=role),
-            Label(f"{own}/index", 0, 0, str(entry.number), weight=700, fill=ink),
-        )
+        box = Rect(f"{own}/box", -wide / 2, -CHIP / 2, wide, CHIP, r=6, fill=fill, stroke=role)
+        index = Label(f"{own}/index", 0, 0, str(entry.number), weight=700, fill=ink)
         return Group(
             self._id("entry", entry),
             x,
             self.sheet.rows.log,
-            parts,
+            (box, index),
             opacity=since(entry.time_us),
             label=words.entry_tip(entry, has_log=True),
         )
@@ -231,37 +274,39 @@ class Staircase:
         left = sheet.axis.x(gap.start_us)
         right = sheet.axis.x(reign.start_us)
         middle = (left + right) / 2
-        level = self.point(sheet.course.at(gap.start_us).entry)[1]
+        _, level = self.point(sheet.course.at(gap.start_us).entry)
         if right - left >= ARROW_ROOM:
-            self._draw_gap_arrow(
-                f"{own}/arrow", Box(left + 2, level + 11, right - left - 4, 0), reign
-            )
-        wordings: list[list[str | Words]] = []
-        if right - left >= NOTE_ROOM:
-            wordings.append(words.gap_note(gap, reign))
-        if right - left >= DURATION_ROOM:
-            wordings.append([duration(reign.start_us - gap.start_us)])
-        # That a transfer leaves almost no gap is its point, so it is measured however short it is.
-        faults = sheet.course.leaders.between(gap.start_us - TRANSFER_US, gap.start_us)
-        if gap.cause == "become_follower" and any(
-            each.kind == "transfer_leadership" for each in faults
-        ):
-            wordings.insert(0, words.transfer_note(gap, reign))
-        for lines in wordings:
+            arrow = Box(left + 2, level + ARROW_DROP, right - left - 4, 0)
+            self._draw_gap_arrow(f"{own}/arrow", arrow, reign)
+        for lines in self._list_gap_wordings(gap, reign, right - left):
             high = LINE * (len(lines) - 1)
-            heights = (level + 24, level - 14 - high, level - 32 - high, level - 50 - high)
+            heights = (level + GAP_NOTE_DROP, *(level - rise - high for rise in GAP_NOTE_RISES))
             # A note that is wider than its gap must not cross the line of the fault.
-            x = max(middle, left + 5 + max(map(widest, lines)) / 2)
+            x = max(middle, left + NOTE_MARGIN + max(map(widest, lines)) / 2)
             spots = [Spot(x, y, "middle") for y in heights]
             if box := sheet.write(f"{own}/length", lines, spots, reign.start_us, fill="text:bad"):
-                sheet.notes.keep_clear(box._replace(y=box.y - 5, h=box.h + 10))
+                padded = box._replace(y=box.y - NOTE_MARGIN, h=box.h + 2 * NOTE_MARGIN)
+                sheet.notes.keep_clear(padded)
                 break
         # A forced cluster skips a term without an election.
         faults = sheet.course.leaders.between(gap.start_us, reign.start_us)
-        if reign.term > gap.term + 1 and all(each.kind != "force_new_cluster" for each in faults):
-            spots = [Spot(middle, level + down, "middle") for down in (42, 60, -48, -66, -84)]
+        if reign.term > gap.term + 1 and all(fault.kind != "force_new_cluster" for fault in faults):
+            spots = [Spot(middle, level + drop, "middle") for drop in LOST_TERMS_DROPS]
             text = [words.lost_terms(gap, reign)]
             sheet.write(f"{own}/terms", text, spots, reign.start_us, fill="muted")
+
+    def _list_gap_wordings(self, gap: Reign, reign: Reign, width: float) -> list[list[str | Words]]:
+        wordings: list[list[str | Words]] = []
+        faults = self.sheet.course.leaders.between(gap.start_us - TRANSFER_US, gap.start_us)
+        has_transfer = any(fault.kind == "transfer_leadership" for fault in faults)
+        # The point of a transfer is its short gap, so that gap is labeled however narrow it is.
+        if gap.cause == "become_follower" and has_transfer:
+            wordings.append(words.transfer_note(gap, reign))
+        if width >= NOTE_ROOM:
+            wordings.append(words.gap_note(gap, reign))
+        if width >= DURATION_ROOM:
+            wordings.append([duration(reign.start_us - gap.start_us)])
+        return wordings
 
     def _draw_gap_arrow(self, name: str, box: Box, reign: Reign) -> None:
         """Draw an arrow with two heads across a gap."""
@@ -271,6 +316,7 @@ class Staircase:
         self.sheet.notes.keep_clear(Box(box.x, box.y - 3, box.w, 6))
 
     def _draw_reason(self, entry: Entry) -> bool:
+        """Say why an entry made no revision; return whether the note had room."""
         sheet = self.sheet
         x, y = self.point(entry)
         reason = words.no_revision(entry, sheet.course.labels)
@@ -280,14 +326,8 @@ class Staircase:
         if sheet.form.name == "phone":
             wordings = wordings[-1:]
         for lines in wordings:
-            high = LINE * (len(lines) - 1)
-            below = [Spot(x + dx, y + down) for down in (22, 40, 58) for dx in (14, 36)]
-            above = [
-                Spot(x + dx, y - up - high, "end") for dx in (-8, 30) for up in (30, 48, 66, 84)
-            ]
-            right = [Spot(x + dx, y - up - high) for up in (34, 56, 78, 100) for dx in (10, -2)]
-            # A note that ends before its entry is never crossed by the playhead.
-            if any(self._draw_callout(entry, lines, spot) for spot in (*above, *below, *right)):
+            spots = _list_callout_spots(x, y, extra_height=LINE * (len(lines) - 1))
+            if any(self._draw_callout(entry, lines, spot) for spot in spots):
                 return True
         return False
 
@@ -300,23 +340,37 @@ class Staircase:
             return False
         own = f"why/{entry.term}/{entry.number}"
         side = 1 if box.y > y else -1
-        to_x = min(max(x - 10, box.x - 2), box.x + box.w - 4)
+        to_x = min(max(x - POINTER_SLANT, box.x - 2), box.x + box.w - 4)
         to_y = box.y + 2 if box.y > y else box.y + box.h + 2
         # The pointer is slanted, so its room is checked at points along it.
         height = abs(to_y - y) - POINTER_START
-        way = [
-            Box(x + (to_x - x) * (far - POINTER_START) / height, y + side * far, 0, 0)
-            for far in range(12, int(abs(to_y - y)), 6)
-        ]
+        way = []
+        for distance in range(FIRST_PROBE, int(abs(to_y - y)), PROBE_SPACING):
+            probe_x = x + (to_x - x) * (distance - POINTER_START) / height
+            way.append(Box(probe_x, y + side * distance, 0, 0))
         if not all(map(sheet.notes.is_free, way)):
             return False
         # The halo hides the line of a fault where the note crosses it.
         ground = sheet.course.leaders.at(sheet.axis.time_at(box.x + box.w / 2)).role
         sheet.write(own, lines, [spot], entry.time_us, fill="muted", halo=f"wash:{ground}")
-        for taken in (*way, Box(box.x - 4, box.y - 5, box.w + 8, box.h + 10)):
+        padded = Box(box.x - 4, box.y - NOTE_MARGIN, box.w + 8, box.h + 2 * NOTE_MARGIN)
+        for taken in (*way, padded):
             sheet.notes.keep_clear(taken)
         pointer = (x, y + side * POINTER_START, to_x, to_y)
         # The pointer appears together with the note that was just written.
         shown = sheet.over[-1].opacity
         sheet.over.append(Line(f"{own}/line", *pointer, stroke="grey", width=1, opacity=shown))
         return True
+
+
+def _list_callout_spots(x: float, y: float, *, extra_height: float) -> list[Spot]:
+    """Return where the note on a dot may go. `extra_height` is that of its additional lines."""
+    above_left = [
+        Spot(x + dx, y - rise - extra_height, "end") for dx in (-8, 30) for rise in (30, 48, 66, 84)
+    ]
+    below = [Spot(x + dx, y + drop) for drop in (22, 40, 58) for dx in (14, 36)]
+    above_right = [
+        Spot(x + dx, y - rise - extra_height) for rise in (34, 56, 78, 100) for dx in (10, -2)
+    ]
+    # A note that ends before its entry is best, because the playhead never crosses it.
+    return [*above_left, *below, *above_right]

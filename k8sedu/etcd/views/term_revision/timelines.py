@@ -53,6 +53,15 @@ TIME = Words("time (ms)", "时间（毫秒）")
 APPLIED = ("put", "delete_range", "txn", "lease_revoke", "empty_entry")
 """Kinds of steps at which a member applied an entry that may change the data."""
 DIGITS_PER_LANE = 45
+# The size of the chart of watches, in inches.
+CHART_WIDTH = 7.6
+BASE_HEIGHT = 2.1
+LANE_HEIGHT = 0.6
+# Vertical distances in that chart, in lanes.
+OUTER_MARGIN = 0.6
+NUMBER_RISE = 0.18
+RECONNECT_DROP = 0.16
+NUMBER_GAP_DIGITS = 0.6
 
 
 def points(source: Source) -> tuple[Point, ...]:
@@ -68,15 +77,13 @@ def points(source: Source) -> tuple[Point, ...]:
                     Point(step.time_us, step.detail["term"], step.detail["revision"]),
                 )
         return tuple(by_index[index] for index in sorted(by_index))
-    rows = (
-        (
-            row
-            if isinstance(row, Point)
-            else Point(int(row["at_ms"] * 1000), row["raft_term"], row["revision"])
-        )
-        for row in source
-    )
-    return tuple(sorted(rows))
+    return tuple(sorted(map(_to_point, source)))
+
+
+def _to_point(row: Point | Mapping[str, Any]) -> Point:
+    if isinstance(row, Point):
+        return row
+    return Point(int(row["at_ms"] * 1000), row["raft_term"], row["revision"])
 
 
 def term_revision_timeline(
@@ -175,8 +182,9 @@ def _draw_watches(
     news = received(trace)
     clients = sorted({row.client for row in news})
     title = _watch_title(trace, len(clients))
-    height = 2.1 + 0.6 * (len(clients) + 1)
-    axes = charts.axes(ax, title=in_language(title, language), size=(7.6, height), theme=theme)
+    size = CHART_WIDTH, BASE_HEIGHT + LANE_HEIGHT * (len(clients) + 1)
+    axes = charts.axes(ax, title=in_language(title, language), size=size, theme=theme)
+    # Read backward, so that each revision keeps the entry that created it.
     made = {point.revision: point for point in reversed(points(trace)) if point.revision > 1}
     terms = {revision: point.term for revision, point in made.items()}
     rows = [_describe_lane(Words("Store", "存储"), sorted(made.values()), scale)]
@@ -191,7 +199,7 @@ def _draw_watches(
         axes.set_yticks(
             range(len(clients) + 1), [in_language(Words("store", "存储"), language), *clients]
         )
-        axes.set_ylim(len(clients) + 0.6, -0.6)
+        axes.set_ylim(len(clients) + OUTER_MARGIN, -OUTER_MARGIN)
         axes.tick_params(axis="y", length=0)
     scale.draw_axis(axes, language)
     describe_axes(axes, (*rows, *_describe_reconnects(trace, scale)), language)
@@ -246,9 +254,8 @@ def _mark_incidents(
     for reign in leaders.reigns:
         if reign.cause == "become_leader":
             text = say("{n} leads term {t}", "{n} 领导任期 {t}", n=reign.leader, t=reign.term)
-            wins[Incident(reign.start_us, "leader", text, (reign.leader, str(reign.term)))] = (
-                reign.role
-            )
+            win = Incident(reign.start_us, "leader", text, (reign.leader, str(reign.term)))
+            wins[win] = reign.role
     mark(axes, [*faults, *wins], theme=theme, language=language, unit_us=scale.unit_us, roles=wins)
 
 
@@ -262,18 +269,19 @@ def _draw_lane(axes: Axes, scale: TimeScale, lane: int, events: list[Point], the
     free_us = -1.0
     for time_us, _, revision in events:
         if time_us >= free_us and scale.shows(time_us):
+            background = {"color": colour("paper", theme), "pad": 0.5}
             axes.text(
                 scale.x(time_us),
-                lane - 0.18,
+                lane - NUMBER_RISE,
                 str(revision),
                 color=colour("ink", theme),
                 ha="center",
                 va="bottom",
                 fontsize=charts.scale_pt(10),
-                bbox={"color": colour("paper", theme), "pad": 0.5},
+                bbox=background,
                 zorder=4,
             )
-            free_us = time_us + room_us * (len(str(revision + 1)) + 0.6)
+            free_us = time_us + room_us * (len(str(revision + 1)) + NUMBER_GAP_DIGITS)
 
 
 def _draw_reconnects(
@@ -292,7 +300,7 @@ def _draw_reconnects(
             )
             axes.text(
                 scale.x(step.time_us),
-                lane + 0.16,
+                lane + RECONNECT_DROP,
                 f"→ {step.detail['to']}",
                 fontsize=charts.scale_pt(10),
                 color=colour("vermillion", theme),

@@ -28,8 +28,14 @@ CLEARANCE = 6
 """How far notes stay from the center of a dot."""
 TEXT_OFFSET = 18
 """The distance from the row to the names above it, and to the reasons below it."""
-DOT_ROOM, NAME_ROOM = 4.0, 14.0
-"""How far a write must be from its neighbors to get a dot, and a name."""
+DOT_RADIUS = 4.5
+# How far a write must be from its neighbors to get a dot, and a name.
+DOT_ROOM = 4.0
+NAME_ROOM = 14.0
+NAME_MARGIN = 4
+NAME_SHIFTS = (0, -4, 4)
+"""How far a name may move sideways from its dot."""
+TITLE_MARGIN = 3
 OVERHANG = 32.0
 """How far a note may reach beyond the ends of its bar."""
 APART = 9.0
@@ -94,13 +100,13 @@ def draw_writes(sheet: Sheet) -> None:
 def _draw_name(sheet: Sheet, write: Write, end: Moment, room: float) -> None:
     """Name a write above its dot. In little room, `delete` is shortened as in etcdctl."""
     name = words.name_write(write, sheet.course.labels)
-    if widest(name) + 8 > room:
+    if widest(name) + 2 * NAME_MARGIN > room:
         name = name.replace("delete ", "del ", 1)
     half = widest(name) / 2 + 1
     x = min(max(sheet.axis.x(end.time_us), sheet.axis.left + half), sheet.axis.right - half)
-    spots = [Spot(x + dx, sheet.rows.writes - TEXT_OFFSET, "middle") for dx in (0, -4, 4)]
+    spots = [Spot(x + dx, sheet.rows.writes - TEXT_OFFSET, "middle") for dx in NAME_SHIFTS]
     if box := sheet.write(f"write/{write.step}/text", [name], spots, end.time_us):
-        sheet.notes.keep_clear(box._replace(w=box.w + 4))
+        sheet.notes.keep_clear(box._replace(w=box.w + NAME_MARGIN))
 
 
 def _draw_end(write: Write, end: Moment, at: tuple[float, float]) -> Shape:
@@ -110,7 +116,7 @@ def _draw_end(write: Write, end: Moment, at: tuple[float, float]) -> Shape:
         tip = words.failure(write)
         return Icon(f"{own}/failed", *at, "cross", fill="bad", opacity=shown, label=tip)
     own += link(end.entry.number)
-    return Circle(own, *at, 4.5, fill="ink", opacity=shown, label=write.command)
+    return Circle(own, *at, DOT_RADIUS, fill="ink", opacity=shown, label=write.command)
 
 
 def _waits(sheet: Sheet) -> Iterator[Wait]:
@@ -157,10 +163,14 @@ def _draw_title(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
     style: dict[str, Any] = {"anchor": "start", "fill": "text:orange", "weight": 700}
     for stages in _titles(stall, sheet.course.labels):
         wide = max(widest(text, weight=700) for _, text in stages)
-        x = _slide_to_fit(min(stall.left, (stall.left + stall.right - wide) / 2), wide, room)
-        if x is None or not sheet.notes.is_free(box := Box(x, y - LETTER / 2, wide, LETTER)):
+        centered_x = (stall.left + stall.right - wide) / 2
+        x = _slide_to_fit(min(stall.left, centered_x), wide, room)
+        if x is None:
             continue
-        sheet.notes.keep_clear(box._replace(x=x - 3, w=wide + 6))
+        box = Box(x, y - LETTER / 2, wide, LETTER)
+        if not sheet.notes.is_free(box):
+            continue
+        sheet.notes.keep_clear(box._replace(x=x - TITLE_MARGIN, w=wide + 2 * TITLE_MARGIN))
         for number, ((start_us, text), (end_us, _)) in enumerate(pairwise(stages)):
             label = Label(f"{own}/{number}", x, y, text, **style)
             sheet.over.append(during(label, start_us, end_us))
@@ -173,7 +183,7 @@ def _titles(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
     """Yield the wordings of a title, the longest first, as texts with the times they begin."""
     first, *others = (wait.write for wait in stall.waits)
     name = words.name_write(first, labels)
-    several = [(write.sent_us, SEVERAL) for write in others[:1]]
+    several = [(others[0].sent_us, SEVERAL)] if others else []
     beginnings = [
         [(first.sent_us, text), *several] for text in (words.waiting(name), Words(name, name))
     ]
@@ -182,22 +192,25 @@ def _titles(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
         yield from beginnings
         return
     longest_us = max(end_us - sent_us for end_us, sent_us in ends)
+    last_end_us = max(end_us for end_us, _ in ends)
     for text in words.waited(name, len(ends), longest_us):
-        yield from ([*beginning, (max(ends)[0], text)] for beginning in beginnings)
+        yield from ([*beginning, (last_end_us, text)] for beginning in beginnings)
 
 
 def _draw_reasons(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
     """Say below a bar what stops its writes, and what their clients do about it."""
     y = sheet.rows.writes + TEXT_OFFSET
     own = f"wait/{stall.waits[0].write.step}"
-    inside = room[0], stall.right
+    left, right = room
+    inside = left, stall.right
     obstacles = sorted({each for wait in stall.waits for each in wait.write.obstacles})
     for number, obstacle in enumerate(obstacles):
         # The first wording is a whole sentence; only the others are notes.
         wordings = words.obstacle_words(obstacle, sheet.course.leaders.at(obstacle.time_us))[1:]
-        if later := obstacles[number + 1 : number + 2]:
+        if number + 1 < len(obstacles):
             # A wording that leaves room for the next reason comes first.
-            free = sheet.axis.x(later[0].time_us) - sheet.axis.x(obstacle.time_us) - APART - GAP
+            next_x = sheet.axis.x(obstacles[number + 1].time_us)
+            free = next_x - sheet.axis.x(obstacle.time_us) - APART - GAP
             wordings = [*(text for text in wordings if widest(text) <= free), *wordings]
         # A later reason moves back under the bar; the first one may be longer than the bar.
         valid = _reason_room(sheet, obstacle, inside if number else room)
@@ -209,7 +222,7 @@ def _draw_reasons(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None
         if end is not None and end.kind == "failed":
             _draw_note(sheet, f"{own}/over", [words.GIVEN_UP], (end.time_us, y + LINE), inside)
         elif write.retries_us and len(stall.waits) == 1:
-            spots = [Spot(stall.left, y + LINE, within=Box(room[0], 0, room[1] - room[0], 0))]
+            spots = [Spot(stall.left, y + LINE, within=Box(left, 0, right - left, 0))]
             time_us = write.retries_us[0]
             # The playhead pauses at the end of the bar, and would cut a longer wording.
             wide = stall.right - stall.left
@@ -226,7 +239,8 @@ def _reason_room(
     if obstacle.kind != "held":
         return room
     reign, end_us = sheet.course.leaders.spans(obstacle.time_us, obstacle.time_us)[-1]
-    return max(room[0], sheet.axis.x(reign.start_us)), min(room[1], sheet.axis.x(end_us))
+    left, right = room
+    return max(left, sheet.axis.x(reign.start_us)), min(right, sheet.axis.x(end_us))
 
 
 def _draw_note(
@@ -236,17 +250,20 @@ def _draw_note(
     at: tuple[int, float],
     room: tuple[float, float],
 ) -> None:
-    """Write a note at a time and a height, or as little before it as its room demands."""
+    """Write a note at a time and a height. It moves sideways as needed to stay within bounds."""
     time_us, y = at
     for text in wordings:
         x = _slide_to_fit(sheet.axis.x(time_us), widest(text), room)
-        if x is not None and (
-            box := sheet.write(name, [text], [Spot(x, y)], time_us, fill="text:orange")
-        ):
+        if x is None:
+            continue
+        if box := sheet.write(name, [text], [Spot(x, y)], time_us, fill="text:orange"):
             sheet.notes.keep_clear(box._replace(x=box.x - APART, w=box.w + 2 * APART))
             return
 
 
 def _slide_to_fit(x: float, wide: float, room: tuple[float, float]) -> float | None:
     """Return the place nearest to `x` at which something fits between two edges, if any."""
-    return min(max(x, room[0]), room[1] - wide - 1) if wide + 1 <= room[1] - room[0] else None
+    left, right = room
+    if wide + 1 > right - left:
+        return None
+    return min(max(x, left), right - wide - 1)

@@ -1,5 +1,5 @@
 """The lower tree, the backend: branch pages, leaf pages with their records, and the answer. This is
-the third step of the thread.
+the third step of the thread, the orange line that traces a request.
 
 A hole is a gap in the revisions, not an empty place on the disk. Leaves have no links between
 them, as in bbolt.
@@ -12,9 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
+from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.views.key_labels import (
     label_key,
     printable,
@@ -46,10 +47,21 @@ from k8sedu.stage.scenes.text_metrics import text_width, widest
 MORE = 38.0
 """The width of the count of a branch page's folded links."""
 MARGIN = 12
-TITLE_Y, ABOUT_Y, LINE = 16, 35, 17
-"""The title and the first line below it, from the backend's top, and the pitch of further lines."""
-NAME_GAP, SIGN_GAP = 10, 14
-"""The distance from a page to its name, and to the sign of the step."""
+# The title and the first line below it, measured from the backend's top.
+TITLE_Y = 16
+ABOUT_Y = 35
+COMPACT_ABOUT_Y = 33
+LINE = 17
+# The distance from a page to its name, and to the sign of the step.
+NAME_GAP = 10
+SIGN_GAP = 14
+SIGN_INDENT = 20
+BRANCH_CELL_PADDING = 14
+MAX_LINE_PITCH = 20
+FOLD_DOTS_RISE = 8
+FOLD_COUNT_DROP = 17
+FOOTER_PITCH = 22
+TURN_ABOVE_BACKEND = 4
 SLOT_INSET = 5
 """The room inside a leaf page, above and below its records."""
 EMPTY_LEAF_WIDTH = 120
@@ -58,7 +70,7 @@ BRANCH_GAP = 16
 NEAR_LINKS = 6
 """How many links on each side of the path are measured for a branch page."""
 LINK_INSET = 26
-"""The least distance from the end of a link to a corner of its page."""
+"""The minimum distance from the end of a link to a corner of its page."""
 STUB = 6
 TURN_ABOVE_LEAVES = {"page": 11, "slide": 7, "phone": 11}
 FOOTER_BELOW_LEAVES = {"page": 17, "slide": 12, "phone": 17}
@@ -71,7 +83,9 @@ class Branch(NamedTuple):
     name: str
     links: tuple[tuple[str, str], ...]
     folded: tuple[int, int]
+    """How many links are hidden on the left and on the right."""
     cell: float
+    """The width of one link's cell."""
     box: Box
 
     def port(self, child: str) -> float | None:
@@ -80,6 +94,11 @@ class Branch(NamedTuple):
             if name == child:
                 return self.box.x + _count_width(self.folded[0]) + self.cell * (place + 0.5)
         return None
+
+
+def _first_revision_of(branch: Branch) -> Revision:
+    _, revision = branch.links[0]
+    return revision_of(revision)
 
 
 def _count_width(count: int) -> float:
@@ -167,7 +186,9 @@ class Backend:
                 self.shapes.append(
                     _draw_record(slot.record, slot.page, names, box, look, sizes=sizes)
                 )
-        for column in self.pending if moment.kind == "index_change" else ():
+        if moment.kind != "index_change":
+            return
+        for column in self.pending:
             place = (column.x, row.y + SLOT_INSET, column.w, row.h - 2 * SLOT_INSET)
             own = f"pending/{column.slot.first}"
             self.shapes.append(Rect(own, *place, r=5, stroke="orange", dashed=True, layer=NODES))
@@ -215,7 +236,8 @@ class Backend:
         count = len(page["children"])
         near = range(max(center - NEAR_LINKS, 0), min(center + NEAR_LINKS + 1, count))
         firsts = {place: self._first(page["keys"][place]) for place in near}
-        cell = int(text_width(f"from {max(firsts.values(), key=len)}", 13)) + 14
+        longest = max(firsts.values(), key=len)
+        cell = int(text_width(f"from {longest}", 13)) + BRANCH_CELL_PADDING
         left = self._left
         right = self.areas.backend.w - MARGIN
         room = min(right - left, MAX_BRANCH_WIDTH)
@@ -225,8 +247,9 @@ class Backend:
         links = tuple((page["children"][at], firsts[at]) for at in shown)
         folded = shown.start, count - shown.stop
         width = cell * len(shown) + sum(map(_count_width, folded))
-        x -= _count_width(folded[0]) + cell * (center - shown.start + 0.5)
-        box = Box(max(min(x, right - width), left), row[0], width, row[1])
+        x -= _count_width(shown.start) + cell * (center - shown.start + 0.5)
+        top, height = row
+        box = Box(max(min(x, right - width), left), top, width, height)
         return Branch(name, links, folded, cell, box)
 
     def _first(self, text: str) -> str:
@@ -240,7 +263,7 @@ class Backend:
             parent = self.records.parents[leaf]
             if all(parent != branch.name for branch in taken):
                 branch = self._place_branch(parent, leaf, box.middle, (own.box.y, own.box.h))
-                if revision_of(branch.links[0][1]) < revision_of(own.links[0][1]):
+                if _first_revision_of(branch) < _first_revision_of(own):
                     x = min(branch.box.x, own.box.x - branch.box.w - BRANCH_GAP)
                 else:
                     x = max(branch.box.x, own.box.x + own.box.w + BRANCH_GAP)
@@ -272,11 +295,13 @@ class Backend:
         areas = self.areas
         sheet = self.sheet
         path = self.records.path(aim.slot.page)
-        ports = [branch.port(path[path.index(branch.name) + 1]) or 0 for branch in self.branches]
+        next_page = dict(pairwise(path))
+        ports = [branch.port(next_page[branch.name]) or 0 for branch in self.branches]
         x = ports[0] if ports else max(aim.middle, areas.gutter + GUTTER_GAP)
-        turn = areas.backend.y - 4
+        turn = areas.backend.y - TURN_ABOVE_BACKEND
         top = areas.leaves.y
-        points = [start, (start[0], turn), (x, turn)]
+        start_x, _ = start
+        points = [start, (start_x, turn), (x, turn)]
         if self.branches:
             sheet.thread("thread/revision", [*points, (x, self.branches[0].box.y - 1)])
             upper = self.branches[0]
@@ -315,12 +340,13 @@ class Backend:
         )
         branch = self.branches[0].box if self.branches else None
         if aim is not None:
+            # Without a branch page, the sign goes beside the thread, where that page would be.
             box = branch or Box(max(aim.middle, areas.gutter + GUTTER_GAP), top + 8, 0, 28)
             spots = [
                 Spot(box.x + box.w + SIGN_GAP, box.level),
                 Spot(box.x - SIGN_GAP, box.level, "end"),
             ]
-            spots += [top_right, Spot(areas.gutter + 20, top + TITLE_Y)]
+            spots += [top_right, Spot(areas.gutter + SIGN_INDENT, top + TITLE_Y)]
             sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
         count = len(self.records.revisions)
         about = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
@@ -333,7 +359,7 @@ class Backend:
                 line = [Spot(TEXT_INSET, top + ABOUT_Y + LINE * number)]
                 sheet.write(f"backend/about/{number}", [text], line, fill="muted")
         elif shown == count:
-            line = [Spot(TEXT_INSET, top + 33), Spot(areas.gutter + 4, top + TITLE_Y)]
+            line = [Spot(TEXT_INSET, top + COMPACT_ABOUT_Y), Spot(areas.gutter + 4, top + TITLE_Y)]
             sheet.write("backend/about/0", about, line, fill="muted")
         if shown < count:
             sheet.write("backend/folded", [folded], spots, fill="muted")
@@ -369,13 +395,12 @@ def draw_footer(moment: Moment, records: Records, areas: Areas, note: Words | No
         if moment.is_read and areas.form.name != "phone":
             # A long key leaves room for the state of the store, which shares its line.
             room = areas.backend.w - 3 * TEXT_INSET - widest(wordings[-1])
-            texts = [
-                text for text in texts if widest(text, areas.size, weight=600) <= room
-            ] or texts
+            fitting = [text for text in texts if widest(text, areas.size, weight=600) <= room]
+            texts = fitting or texts
         if moment.verb in SIZE_VERBS and moment.size.after_kib:
             texts.insert(0, moment.size.label)
         sheet.write("answer", texts, spots, size=areas.size, weight=600, fill="text:orange")
-    spots = [Spot(TEXT_INSET, y), Spot(TEXT_INSET, y + 22)]
+    spots = [Spot(TEXT_INSET, y), Spot(TEXT_INSET, y + FOOTER_PITCH)]
     sheet.write("backend/state", wordings, spots, fill="muted")
     return sheet.shapes
 
@@ -389,7 +414,7 @@ def _draw_leaf(name: str, box: Box) -> Rect:
 
 
 @lru_cache(maxsize=256)
-def _draw_branch_page(branch: Branch, lit: str) -> Group:
+def _draw_branch_page(branch: Branch, lit_child: str) -> Group:
     own = f"page/{branch.name}"
     _, _, width, height = branch.box
     parts: list[Shape] = [
@@ -400,7 +425,7 @@ def _draw_branch_page(branch: Branch, lit: str) -> Group:
     if lines := "".join(f"M{x:.0f},1V{height - 1:.0f}" for x in edges if 0 < x < width):
         parts.append(Path(f"{own}/lines", lines, stroke="line", width=1))
     # The player stacks ids in one order for all steps, so this must precede every label.
-    if (middle := branch.port(lit)) is not None:
+    if (middle := branch.port(lit_child)) is not None:
         cell = (middle - branch.box.x - branch.cell / 2, 0, branch.cell, height)
         parts.append(Rect(f"{own}/lit", *cell, r=6, fill="tint:orange", stroke="orange", width=2.5))
     for (child, first), x in zip(branch.links, edges, strict=False):
@@ -421,12 +446,12 @@ RECORDS = {
     "lit": ("orange", None, "on:orange"),
     "doomed": ("wash:orange", "orange", "muted"),
 }
-"""Look of a record → its fill, its outline, and its letters."""
+"""Style of a record → its fill, its outline, and its text color."""
 
 
 def _lines(box: Box) -> tuple[float, float, float]:
     """Return the y coordinates of the three lines of a slot."""
-    pitch = min(20, box.h / 3 - 1)
+    pitch = min(MAX_LINE_PITCH, box.h / 3 - 1)
     return box.h / 2 - pitch, box.h / 2, box.h / 2 + pitch
 
 
@@ -446,26 +471,22 @@ def _draw_record(
     tip = None if key == record.key else printable(record.key)
     fill, stroke, ink = RECORDS[look]
     first, second, third = _lines(box)
-    parts: list[Shape] = [
-        Rect(own, 0, 0, box.w, box.h, r=5, fill=fill, stroke=stroke, dashed=bool(stroke)),
-        Label(f"{own}/revision", x, first, name, size=sizes[0], weight=600, fill=ink),
-        Label(f"{own}/key", x, second, key, fill=ink, label=tip),
-    ]
+    revision_size, text_size = sizes
+    background = Rect(own, 0, 0, box.w, box.h, r=5, fill=fill, stroke=stroke, dashed=bool(stroke))
+    revision = Label(f"{own}/revision", x, first, name, size=revision_size, weight=600, fill=ink)
+    key_label = Label(f"{own}/key", x, second, key, fill=ink, label=tip)
+    content: Shape
     if record.is_tombstone:
-        parts.append(Icon(f"{own}/tombstone", x, third, "tombstone", size=15, fill=ink))
+        content = Icon(f"{own}/tombstone", x, third, "tombstone", size=15, fill=ink)
     else:
-        value = value_text(record.value, box.w - TEXT_PADDING, sizes[1])
+        value = value_text(record.value, box.w - TEXT_PADDING, text_size)
         weight = 600 if look == "lit" else 400
-        parts.append(Label(f"{own}/value", x, third, value, size=sizes[1], weight=weight, fill=ink))
-    return Group(
-        f"slot/{record.revision}#{record.revision}",
-        box.x,
-        box.y,
-        tuple(parts),
-        layer=NODES,
-        label=Words(f"record {name}", f"记录 {name}"),
-        details=tuple(_details(record, page)),
-    )
+        content = Label(f"{own}/value", x, third, value, size=text_size, weight=weight, fill=ink)
+    slot_id = f"slot/{record.revision}#{record.revision}"
+    parts = background, revision, key_label, content
+    label = Words(f"record {name}", f"记录 {name}")
+    details = tuple(_details(record, page))
+    return Group(slot_id, box.x, box.y, parts, layer=NODES, label=label, details=details)
 
 
 def _details(record: Record, page: str) -> Iterator[Detail]:
@@ -491,10 +512,9 @@ def _draw_hole(slot: Slot, box: Box, size: float, *, is_new: bool) -> Group:
     if needs_second_line and widest(whole, size) < box.w:
         name = whole
         needs_second_line = False
-    parts: list[Shape] = [
-        Rect(own, 0, 0, box.w, box.h, r=5, stroke="orange" if is_new else "grey", dashed=True),
-        Label(f"{own}/revision", x, first, name, size=size, fill="muted"),
-    ]
+    outline = Rect(own, 0, 0, box.w, box.h, r=5, stroke="orange" if is_new else "grey", dashed=True)
+    revision = Label(f"{own}/revision", x, first, name, size=size, fill="muted")
+    parts: list[Shape] = [outline, revision]
     if needs_second_line:
         last = Words(f"to {slot.last.main}", f"到 {slot.last.main}")
         parts.append(Label(f"{own}/last", x, second, last, fill="muted"))
@@ -510,7 +530,8 @@ def _draw_fold(slot: Slot, count: int, box: Box) -> Group:
     dots = "M-7,0h0.1M0,0h0.1M7,0h0.1"
     parts: list[Shape] = [Path(f"{own}/dots", dots, stroke="muted", width=3)]
     if count:
-        parts.append(Label(f"{own}/count", 0, 17, f"+{count}", fill="muted"))
+        parts.append(Label(f"{own}/count", 0, FOLD_COUNT_DROP, f"+{count}", fill="muted"))
     span = f"{slot.first.main}–{slot.last.main}"
     label = Words(f"revisions {span} are not shown", f"未显示修订版本 {span}")
-    return Group(own, box.middle, box.level - 8, tuple(parts), layer=NODES, label=label)
+    y = box.level - FOLD_DOTS_RISE
+    return Group(own, box.middle, y, tuple(parts), layer=NODES, label=label)

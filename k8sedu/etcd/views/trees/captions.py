@@ -53,7 +53,7 @@ class Told(NamedTuple):
         """One line: the title, and the brief reason if it fits."""
         title = self.title
         brief = self.brief
-        if brief.en and len(title.en) + len(brief.en) + 3 <= SLIDE_LETTERS:
+        if brief.en and len(f"{title.en}: {brief.en}.") <= SLIDE_LETTERS:
             return Words(f"**{title.en}:** {brief.en}.", f"**{title.zh}：**{brief.zh}。")
         return Words(f"**{title.en}.**", f"**{title.zh}。**")
 
@@ -176,14 +176,12 @@ def _key_found(moment: Moment) -> Told:
         )
     key = spell_key(moment.key, moment.labels)
     found = _name(moment.anchor)
-    return Told(
-        Words(f"The index picks revision {found}", f"索引选出修订版本 {found}"),
-        Words(
-            f"Revision {found} is the last change of {key} up to revision {at}.",
-            f"截至修订版本 {at}，{key} 的最后一次修改是修订版本 {found}。",
-        ),
-        Words(f"the newest one up to {at}", f"不大于 {at} 的最新一个"),
+    title = Words(f"The index picks revision {found}", f"索引选出修订版本 {found}")
+    why = Words(
+        f"Revision {found} is the last change of {key} up to revision {at}.",
+        f"截至修订版本 {at}，{key} 的最后一次修改是修订版本 {found}。",
     )
+    return Told(title, why, Words(f"the newest one up to {at}", f"不大于 {at} 的最新一个"))
 
 
 def _why_missing(moment: Moment) -> Words:
@@ -376,24 +374,20 @@ def _read(moment: Moment) -> Told:
             ),
         )
     if not count:
-        why = _why_missing(moment)
-        return Told(
-            Words(f"At revision {at}, {key} does not exist", f"在修订版本 {at}，{key} 不存在"),
-            Words(
-                f"The read never reaches the disk: {why.en}.", f"这次读取没有访问磁盘：{why.zh}。"
-            ),
-            why,
+        brief = _why_missing(moment)
+        title = Words(f"At revision {at}, {key} does not exist", f"在修订版本 {at}，{key} 不存在")
+        why = Words(
+            f"The read never reaches the disk: {brief.en}.", f"这次读取没有访问磁盘：{brief.zh}。"
         )
+        return Told(title, why, brief)
     value = _spell_value(moment.records[0].value, key)
     written = moment.records[0].revision.main
-    return Told(
-        Words(f"At revision {at}, {key} is {value}", f"在修订版本 {at}，{key} 的值是 {value}"),
-        Words(
-            f"One read walks two trees, and finds the value that was written at revision {written}.",
-            f"一次读取经过两棵树，找到在修订版本 {written} 写入的值。",
-        ),
-        Words(f"written at {written}", f"写于修订版本 {written}"),
+    title = Words(f"At revision {at}, {key} is {value}", f"在修订版本 {at}，{key} 的值是 {value}")
+    why = Words(
+        f"One read walks two trees, and finds the value that was written at revision {written}.",
+        f"一次读取经过两棵树，找到在修订版本 {written} 写入的值。",
     )
+    return Told(title, why, Words(f"written at {written}", f"写于修订版本 {written}"))
 
 
 def _written(moment: Moment) -> Told:
@@ -434,14 +428,12 @@ def _written(moment: Moment) -> Told:
 
 def _compacted(moment: Moment) -> Told:
     at = moment.frame["compact_revision"]
-    return Told(
-        Words(f"The store is compacted at revision {at}", f"存储已压缩到修订版本 {at}"),
-        Words(
-            f"Reads at revision {at} or later return what they did before; earlier reads fail.",
-            f"读取修订版本 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
-        ),
-        Words(f"what {at} can see stays", f"{at} 能看到的都保留"),
+    title = Words(f"The store is compacted at revision {at}", f"存储已压缩到修订版本 {at}")
+    why = Words(
+        f"Reads at revision {at} or later return what they did before; earlier reads fail.",
+        f"读取修订版本 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
     )
+    return Told(title, why, Words(f"what {at} can see stays", f"{at} 能看到的都保留"))
 
 
 def _refused(moment: Moment) -> Told:
@@ -554,13 +546,10 @@ def request_texts(moment: Moment) -> Iterator[str | Words]:
 def describe_condition(row: Comparison, labels: Labels) -> list[str | Words]:
     """Return a comparison with the value that it saw, and shorter wordings."""
     text = fit(label_command(compare_text(row), labels, 100), 260)
-    met = met_text(row)
-    en, zh = both(met)
-    return [
-        Words(f"if {text} (found: {_value(en)})", f"if {text}（实际：{_value(zh)}）"),
-        f"if {text}",
-        Words("true", "成立") if row["holds"] else Words("false", "不成立"),
-    ]
+    en, zh = both(met_text(row))
+    full = Words(f"if {text} (found: {_value(en)})", f"if {text}（实际：{_value(zh)}）")
+    verdict = Words("true", "成立") if row["holds"] else Words("false", "不成立")
+    return [full, f"if {text}", verdict]
 
 
 def _error(moment: Moment) -> str:

@@ -137,7 +137,8 @@ def describe_generations(strip: Strip) -> Iterator[StateRow]:
 @lru_cache(maxsize=256)
 def _list_generations(generations: Generations, first: int) -> tuple[Fact, ...]:
     facts = []
-    for number, texts in list(enumerate(filter(None, generations), first))[-MOST_LISTED:]:
+    numbered = list(enumerate(filter(None, generations), start=first))
+    for number, texts in numbered[-MOST_LISTED:]:
         revisions = _list_revisions([text.removesuffix("t") for text in texts])
         end = Words("the key exists", "键仍存在")
         if texts[-1].endswith("t"):
@@ -179,11 +180,9 @@ def _name_action(moment: Moment) -> Words | None:
         return Words("Records to be removed", "将被删除的记录")
     if moment.reached < RECORD and not moment.has_events:
         return None
-    return (
-        Words("Records appended", "追加的记录")
-        if moment.is_write
-        else Words("Records read", "读取的记录")
-    )
+    if moment.is_write:
+        return Words("Records appended", "追加的记录")
+    return Words("Records read", "读取的记录")
 
 
 @lru_cache(maxsize=256)

@@ -56,6 +56,7 @@ def _used_kib(frame: StoreFrame) -> int:
     """Count the pages of a frame as `file_size.used_bytes` counts those of a store."""
     pages = 0
     for page in frame["pages"]["pages"].values():
-        sizes = (RECORD_BYTES + len(f"{row[1]}{row[2]}".encode()) for row in page["records"])
+        payloads = (f"{key}{value}".encode() for _, key, value, *_ in page["records"])
+        sizes = (RECORD_BYTES + len(payload) for payload in payloads)
         pages += ceil((HEADER_BYTES + sum(sizes)) / PAGE_BYTES)
     return pages * PAGE_BYTES // 1024

@@ -123,8 +123,10 @@ class Story(NamedTuple):
         if trace is old:
             return self
         both = range(min(len(old), len(trace)))
+        # Search for the first step that differs: the key is False before it, and True from it on.
         kept = bisect_left(both, 1, key=lambda index: old[index] is not trace[index])
-        if kept == len(trace):  # the rest of a film needs a frame
+        if kept == len(trace):
+            # The continuation needs at least one frame, so the last request is drawn again.
             kept -= len(self.moments[kept - 1].stages) or 1
         if not kept:
             return Story.of(trace)
@@ -137,7 +139,9 @@ class Story(NamedTuple):
 
 
 def _changes_labels(old: Labels, new: Labels, painters: Painters) -> bool:
-    """A new key can change what tells the others apart, and the room that they have."""
+    """Return whether any existing key gets another label. A new key can change which part
+    distinguishes the others, and how much room they have.
+    """
     pairs = [(old, new)]
     pairs += (
         (label_cells(old, painter.areas), label_cells(new, painter.areas)) for painter in painters
@@ -170,20 +174,23 @@ def _film(
     times_us = [step.time_us for step in steps]
     asks = tuple(number for number, step in enumerate(steps) if step.kind == "ask")
     splits = tuple(number for number, step in enumerate(steps) if step.detail.get("splits"))
+    is_live = painters.page.is_live
+    frames = FramesOnDemand(times_us, partial(draw, painters.page), None if is_live else redraw)
+    phone_frames = FramesOnDemand(times_us, partial(draw, painters.phone))
+    jumps = Jump(Words("request", "请求"), asks), Jump(Words("split", "分裂"), splits)
+    end_us = steps[-1].time_us + STEP_US
     return Document(
         title=TITLE,
-        frames=FramesOnDemand(
-            times_us, partial(draw, painters.page), None if painters.page.is_live else redraw
-        ),
-        phone=FramesOnDemand(times_us, partial(draw, painters.phone)),
-        jumps=(Jump(Words("request", "请求"), asks), Jump(Words("split", "分裂"), splits)),
+        frames=frames,
+        phone=phone_frames,
+        jumps=jumps,
         legend=LEGEND,
         parts=PARTS,
-        menus={KEY_MENU: (Action(OPEN, ""),)} if painters.page.is_live else {},
+        menus={KEY_MENU: (Action(OPEN, ""),)} if is_live else {},
         source="\n".join(trace.parameters["lines"]),
         pace="step",
         spotlight=False,
-        end_us=steps[-1].time_us + STEP_US,
+        end_us=end_us,
     )
 
 

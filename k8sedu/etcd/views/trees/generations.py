@@ -1,7 +1,7 @@
 """The strip between the two trees: the revisions of one key, by generation, and the one that a
-request picks. This is the second step of the thread.
+request picks. This is the second step of the thread, the orange line that traces a request.
 
-Each revision stands above its record. So the strip has the columns of the backend, and counts the
+Each revision is drawn above its record. So the strip has the columns of the backend, and counts the
 key's revisions where the backend is folded.
 
 Left out: compacted revisions of a real file, which no longer knows their keys.
@@ -35,12 +35,26 @@ AT = "at"
 """The id of the handle, and of the control that it sets."""
 RADIUS = 14.0
 BAND_RADIUS = 17
-BAND_OVERHANG, ARROW_OVERHANG = 21, 8
-"""How far a generation's band reaches past the center of a dot, and past the tip of its arrow."""
+# How far a generation's band reaches past the center of a dot, and past the tip of its arrow.
+BAND_OVERHANG = 21
+ARROW_OVERHANG = 8
 ARROW_REACH = 30
 """How far the arrow of a live generation reaches past the center of the last column."""
 LIMIT_RADIUS = 10
 """Half the height of the box that names the revision of a read or a compaction."""
+LIMIT_PADDING = 9
+LIMIT_LINE_INSET = 6
+LIMIT_LINE_DROP = 20
+EMPTY_STORE_OFFSET = 12
+"""How far before the first column revision 1 is, which has no record."""
+FUTURE_OFFSET = 44
+"""How far after the last column a revision is that does not exist yet."""
+SIDE_INSET = 12
+BAND_NAME_INSET = 6
+DOT_PADDING = 3
+RING_WIDTH = 4
+MAX_COMPACTED_DOTS = 12
+HEADER_SHIFTS = (10, 42)
 HEADER_INSET = 10
 HEADER_BELOW_TOP = {"page": 18, "slide": 13, "phone": 18}
 LABELS_ABOVE_BOTTOM = {"page": 14, "slide": 9, "phone": 14}
@@ -166,19 +180,15 @@ class Strip:
         history = self.history
         shown = {history.generation(mark.numbers[0]) for mark in marks if not mark.column.is_fold}
         for generation in sorted(shown):
-            own = [
-                mark
-                for mark in marks
-                if history.generation(mark.numbers[0])
-                <= generation
-                <= history.generation(mark.numbers[-1])
-            ]
+            own = [mark for mark in marks if self._has_generation(mark, generation)]
             left = own[0].column.middle
             right = own[-1].column.middle
             is_alive = generation == history.generation(len(history) - 1)
             is_alive = is_alive and not history.is_tombstone(len(history) - 1)
             if is_alive:
-                right = min(self.columns[-1].middle + ARROW_REACH, self.box.x + self.box.w - 12)
+                right = min(
+                    self.columns[-1].middle + ARROW_REACH, self.box.x + self.box.w - SIDE_INSET
+                )
             # Two generations can meet in one fold.
             before = 0 if own[0].column.is_fold else BAND_OVERHANG
             after = 0 if own[-1].column.is_fold else BAND_OVERHANG
@@ -189,19 +199,27 @@ class Strip:
             number = self.moment.first_generation + generation - 1
             self.shapes += _draw_band(number, band, (left, right), is_alive=is_alive)
             words = [Words(f"{en} {number}", f"第 {number} 代") for en in ("generation", "gen.")]
-            spots = [Spot(band.x + 6, self.label_y), Spot(band.x + band.w, self.label_y, "end")]
+            spots = [
+                Spot(band.x + BAND_NAME_INSET, self.label_y),
+                Spot(band.x + band.w, self.label_y, "end"),
+            ]
             spots += self._spots(left)
             self._labels.append((f"generation/{number}/name", words, spots, "text:blue"))
 
+    def _has_generation(self, mark: Mark, generation: int) -> bool:
+        first = self.history.generation(mark.numbers[0])
+        return first <= generation <= self.history.generation(mark.numbers[-1])
+
     def _draw_compacted(self) -> None:
-        removed = self.moment.compacted[-12:]
+        removed = self.moment.compacted[-MAX_COMPACTED_DOTS:]
         places = []
         for column in self.columns:
             own = [each for each in removed if column.slot.first <= each <= column.slot.last]
             if own and not column.is_fold:
-                name = self.records.name(own[-1])
+                newest = own[-1]
+                name = self.records.name(newest)
                 at = column.middle, self.y
-                self._add_dot(_draw_dot(f"revision/{own[-1]}#{own[-1]}", name, at, "compacted", 13))
+                self._add_dot(_draw_dot(f"revision/{newest}#{newest}", name, at, "compacted", 13))
                 places.append(column.middle)
         if places:
             spots = self._spots((places[0] + places[-1]) / 2, places[0])
@@ -210,7 +228,7 @@ class Strip:
     def _stops(self) -> dict[int, float]:
         """Return the x coordinate of each revision that has a column, and of the request's."""
         at = self.moment.read_at
-        stops = {1: self.columns[0].x - 12 if self.columns else self.box.middle}
+        stops = {1: self.columns[0].x - EMPTY_STORE_OFFSET if self.columns else self.box.middle}
         for column in self.columns:
             first = column.slot.first.main
             last = column.slot.last.main
@@ -218,7 +236,7 @@ class Strip:
                 stops[at] = column.middle
             elif not column.is_fold:
                 stops[last] = column.middle
-        stops.setdefault(at, max(stops.values()) + 44)
+        stops.setdefault(at, max(stops.values()) + FUTURE_OFFSET)
         return stops
 
     def _draw_limit(self, *, has_handle: bool) -> None:
@@ -226,7 +244,7 @@ class Strip:
         at = self.moment.read_at
         stops = self._stops()
         text = Words(f"at {at}", f"截至 {at}")
-        half = widest(text, weight=600) / 2 + 9
+        half = widest(text, weight=600) / 2 + LIMIT_PADDING
         left = self.box.x + half + 2
         right = self.box.x + self.box.w - half - 2
         x = min(max(stops[at], left), right)
@@ -240,9 +258,11 @@ class Strip:
         )
         label = Words(f"read at revision {at}", f"读取修订版本 {at}") if has_handle else None
         self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
-        line_x = min(max(stops[at], left - half + 6), right + half - 6)
+        line_x = max(stops[at], left - half + LIMIT_LINE_INSET)
+        line_x = min(line_x, right + half - LIMIT_LINE_INSET)
         top = y + LIMIT_RADIUS
-        line = Line(f"{AT}/line", line_x, top, line_x, self.y + 20, stroke=role, layer=NODES)
+        bottom = self.y + LIMIT_LINE_DROP
+        line = Line(f"{AT}/line", line_x, top, line_x, bottom, stroke=role, layer=NODES)
         self.shapes.append(line)
         self.sheet.notes.keep_clear(Box(x - half, y - LIMIT_RADIUS, box.w, box.h))
         if self.moment.reached >= REVISION and self.moment.anchor is None:
@@ -252,15 +272,17 @@ class Strip:
             self.handles = (Handle(AT, AT, tuple(places), at),)
 
     def _draw_thread(self, start: Point) -> None:
+        # The thread turns halfway between the lowest possible row of the index and the strip.
         top, height = self.sheet.areas.index_rows[-1][-1]
         turn = (top + height + self.box.y) / 2
+        start_x, _ = start
         if self.picked is None:
-            self.sheet.thread("thread/key", [start, (start[0], self.box.y)], is_arrow=False)
+            self.sheet.thread("thread/key", [start, (start_x, self.box.y)], is_arrow=False)
             return
         x, y = self.picked
-        points = [start, (start[0], turn), (x, turn), (x, y)]
+        points = [start, (start_x, turn), (x, turn), (x, y)]
         self.sheet.thread("thread/key", points, is_arrow=False)
-        # The way on to the record stays free, so that no label changes when the thread grows.
+        # The path down to the record stays free, so that no label changes when the thread grows.
         self.sheet.keep_clear_of([(x, y), (x, self.box.y + self.box.h)])
 
     def _draw_header(self, *, is_open: bool) -> None:
@@ -269,12 +291,16 @@ class Strip:
         spots = [Spot(self.box.x + HEADER_INSET, self.header_y)]
         spots.append(Spot(self.box.x + self.box.w - HEADER_INSET, self.header_y, "end"))
         if self.picked:
-            spots += [Spot(self.picked[0] + shift, self.header_y) for shift in (10, 42)]
+            picked_x, _ = self.picked
+            spots += [Spot(picked_x + shift, self.header_y) for shift in HEADER_SHIFTS]
         names = spell_out(moment.key), label_key(moment.key, moment.labels)
         condition = moment.condition
         if is_open and not self.history and not moment.removed.get(moment.key):
             absent = [Words(f"{name} is not in the index", f"索引中没有 {name}") for name in names]
-            places = [Spot(self.box.middle, self.y, "middle"), Spot(self.box.x + 12, self.y)]
+            places = [
+                Spot(self.box.middle, self.y, "middle"),
+                Spot(self.box.x + SIDE_INSET, self.y),
+            ]
             sheet.write("strip/absent", absent, places, fill="muted")
         if condition is not None and condition["holds"] is not None:
             mark = "check" if condition["holds"] else "cross"
@@ -300,9 +326,8 @@ def _draw_band(generation: int, box: Box, ends: Point, *, is_alive: bool) -> tup
     own = f"generation/{generation}"
     y = box.level
     band = Rect(own, *box, r=BAND_RADIUS, fill="tint:blue", opacity=0.55, layer=LINKS)
-    line = Line(
-        f"{own}/line", ends[0], y, ends[1], y, stroke="text:blue", arrow=is_alive, layer=LINKS
-    )
+    left, right = ends
+    line = Line(f"{own}/line", left, y, right, y, stroke="text:blue", arrow=is_alive, layer=LINKS)
     return band, line
 
 
@@ -314,18 +339,20 @@ DOTS = {
     "compacted": ("paper", "grey", "muted"),
     "folded": ("paper", "tint:blue", "text:blue"),
 }
-"""Look of a revision → its fill, its outline, and its letters."""
+"""Style of a revision → its fill, its outline, and its text color."""
 
 
 @lru_cache(maxsize=1024)
-def _draw_dot(name: str, text: str, at: Point, look: str, size: float) -> Group:
+def _draw_dot(name: str, text: str, center: Point, look: str, size: float) -> Group:
     own = name.partition("#")[0]
     fill, stroke, ink = DOTS[look]
-    half = max(RADIUS, widest(text, size, weight=600) / 2 + 3)
+    half = max(RADIUS, widest(text, size, weight=600) / 2 + DOT_PADDING)
     parts: list[Shape] = []
     if look.endswith("tombstone"):
         if stroke:
-            ring = (-half - 4, -RADIUS - 4, 2 * half + 8, 2 * RADIUS + 8)
+            reach_x = half + RING_WIDTH
+            reach_y = RADIUS + RING_WIDTH
+            ring = (-reach_x, -reach_y, 2 * reach_x, 2 * reach_y)
             parts.append(Rect(f"{own}/ring", *ring, r=9, fill=stroke))
         # Square lower corners turn the disc into a tombstone.
         parts.append(Rect(f"{own}/foot", -half, 0, 2 * half, RADIUS, fill=fill))
@@ -334,4 +361,4 @@ def _draw_dot(name: str, text: str, at: Point, look: str, size: float) -> Group:
     is_dashed = look == "compacted"
     parts.append(Rect(f"{own}/disc", *disc, r=RADIUS, fill=fill, stroke=stroke, dashed=is_dashed))
     parts.append(Label(f"{own}/text", 0, 0, text, size=size, weight=600, fill=ink))
-    return Group(name, *at, tuple(parts), layer=MARKS)
+    return Group(name, *center, tuple(parts), layer=MARKS)

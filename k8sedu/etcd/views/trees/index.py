@@ -1,7 +1,7 @@
 """The upper tree, the key index, with the request and the first step of its thread.
 
-Inner nodes of a B-tree contain keys, too. From such a key, the thread runs down between its two
-subtrees, where no node can be.
+The thread is the orange line that traces a request. Inner nodes of a B-tree contain keys, too. From
+such a key, the thread runs down between its two subtrees, where no node can be.
 
 Left out: nodes that are far from the path, and the middle levels of a deep tree. A short line under
 a node stands for a folded child, and a note counts the keys that are shown.
@@ -49,24 +49,39 @@ LONE_REQUEST = 480
 """The same on a page whose index is a single node, where the request has its own line."""
 REQUEST_HEIGHT = 26
 REQUEST_MARGIN = 12
+REQUEST_PADDING = 22
+MIN_SIDEWAYS_RUN = 12
+"""The thread leaves the request sideways if the root's key is more than this far to its left."""
+TURN_BELOW_REQUEST = 21
+TURN_ABOVE_ROOT = 9
+THREAD_MARGIN = 4
 MARGIN = 8
 PORT_INSET = 8
-"""The least distance from the start of a link to a corner of its box."""
+"""The minimum distance from the start of a link to a corner of its box."""
 EMPTY_NODE_WIDTH = 120
 MIN_TEXT_WIDTH = 38
 CELL_PADDING = 13
-NEAR_NODES, NEAR_KEYS = 4, 10
-"""How many nodes of a row, and keys of a node, may be shown on each side of the path."""
+NAME_RISE = 8
+REVISIONS_DROP = 9
+STUB_LENGTH = 6
+# How many nodes of a row, and keys of a node, may be shown on each side of the path.
+NEAR_NODES = 4
+NEAR_KEYS = 10
 REVISIONS_LENGTH = 13
 """How many characters a cell has for a complete list of revisions."""
+LAST_TWO_LENGTH = 10
+TOO_MANY_REVISIONS = 5
+DETAIL_REVISIONS = 6
 TITLE_Y = 18
 ABOUT_YS = (37, 54, 71)
 PHONE_ABOUT_X = 112
 STEP_Y = {"page": 98, "slide": 66, "phone": 46}
 NOTE_GAP = 12
+NOTE_INSET = 7
 COMPARED_WIDTHS = (150, 90, 60)
 KEY_MENU = "key"
 Lives = tuple[tuple[str, ...], ...]
+"""The generations of a key, each with its revisions. A tombstone ends in "t"."""
 
 
 class Node(NamedTuple):
@@ -85,7 +100,8 @@ class Node(NamedTuple):
 
     def cell(self, place: int) -> Box:
         """Return the box of a key."""
-        left, right = self.edges[place - self.shown.start : place - self.shown.start + 2]
+        offset = place - self.shown.start
+        left, right = self.edges[offset : offset + 2]
         return Box(left, self.box.y, right - left, self.box.h)
 
     def moved(self, x: float) -> Node:
@@ -107,10 +123,11 @@ class IndexLayout:
         self.labels = label_cells(moment.labels, areas)
         self.path = key_path(frame, key)
         self.is_found = key in frame["keys"]
-        self._chain = self._down_to_a_leaf()
-        self.depths = _depths(len(self._chain), len(self.path), len(areas.index_rows))
+        self._path_to_leaf = self._down_to_a_leaf()
+        self.depths = _depths(len(self._path_to_leaf), len(self.path), len(areas.index_rows))
         self._rows = areas.index_rows[len(self.depths) - 1]
-        self.is_beside = self._rows[0][0] < areas.request_y
+        root_top, _ = self._rows[0]
+        self.is_beside = root_top < areas.request_y
         """Whether the root is in one line with the request."""
         self._request_width = request_width(moment, areas)
         self.rows: list[list[Node]] = []
@@ -122,9 +139,11 @@ class IndexLayout:
 
     def _down_to_a_leaf(self) -> list[tuple[str, int]]:
         chain = list(self.path)
-        while children := self.nodes[chain[-1][0]]["children"]:
-            child = children[chain[-1][1]]
-            chain.append((child, len(self.nodes[child]["keys"])))
+        name, position = chain[-1]
+        while children := self.nodes[name]["children"]:
+            name = children[position]
+            position = len(self.nodes[name]["keys"])
+            chain.append((name, position))
         return chain
 
     def _limits(self, number: int) -> tuple[float, float]:
@@ -136,17 +155,18 @@ class IndexLayout:
 
     def _row(self, number: int) -> list[Node]:
         depth = self.depths[number]
-        name, place = self._chain[depth]
+        name, place = self._path_to_leaf[depth]
         names = [name]
         if number and self.depths[number - 1] == depth - 1:
             names = [child for node in self.rows[-1] for child in _shown_children(node)]
         elif number:
-            parent, position = self._chain[depth - 1]
+            # The level above is skipped, so this row shows only siblings.
+            parent, position = self._path_to_leaf[depth - 1]
             siblings = self.nodes[parent]["children"]
             names = list(siblings[max(position - NEAR_NODES, 0) : position + NEAR_NODES + 1])
         center = names.index(name)
         # If levels are folded anyway, more neighbors would only distract from the path.
-        reach = NEAR_NODES if len(self.depths) == len(self._chain) else 1
+        reach = NEAR_NODES if len(self.depths) == len(self._path_to_leaf) else 1
         names = names[max(center - reach, 0) : center + reach + 1]
         center = names.index(name)
         left, right = self._limits(number)
@@ -182,7 +202,8 @@ class IndexLayout:
         row = self.rows[number]
         left, right = self._limits(number)
         widths = [node.box.w + GAP for node in row]
-        middle = (self._limits(1)[0] / 2 + self.areas.key_index.w) / 2
+        leftmost, _ = self._limits(1)
+        middle = (leftmost / 2 + self.areas.key_index.w) / 2
         wanted = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
         for position, node in enumerate(row):
             below = [self.placed[name].box for name in _shown_children(node) if name in self.placed]
@@ -212,18 +233,23 @@ def _shown_children(node: Node) -> Sequence[str]:
     return children[node.shown.start : node.shown.stop + 1]
 
 
-def _revisions_text(lives: Lives) -> str:
+def _revisions_text(generations: Lives) -> str:
     """Return the newest revisions of a key, as many as a cell has room for."""
-    newest = [text.removesuffix("t") for life in lives[-6:] for text in life[-5:]][-5:]
-    if len(newest) < 5 and len(", ".join(newest)) <= REVISIONS_LENGTH:
+    limit = TOO_MANY_REVISIONS
+    recent = generations[-(limit + 1) :]  # the last generation may be empty
+    texts = [text.removesuffix("t") for life in recent for text in life[-limit:]]
+    newest = texts[-limit:]
+    if len(newest) < limit and len(", ".join(newest)) <= REVISIONS_LENGTH:
         return ", ".join(newest)
     last_two = ", ".join(newest[-2:])
-    return f"… {last_two if len(newest) > 2 and len(last_two) <= 10 else newest[-1]}"
+    if len(newest) > 2 and len(last_two) <= LAST_TWO_LENGTH:
+        return f"… {last_two}"
+    return f"… {newest[-1]}"
 
 
-def _cell_width(key: str, lives: Lives, height: float, size: float) -> float:
+def _cell_width(key: str, generations: Lives, height: float, size: float) -> float:
     name = bold_width(key, size)
-    revisions = text_width(_revisions_text(lives), 13) if height >= TALL else 0
+    revisions = text_width(_revisions_text(generations), 13) if height >= TALL else 0
     return int(max(name, revisions, MIN_TEXT_WIDTH)) + CELL_PADDING
 
 
@@ -244,7 +270,7 @@ def _request_text(moment: Moment, areas: Areas) -> str | Words:
         if pill_width(text) <= most:
             return text
     # No wording fits, so the last one is cut short.
-    return fit(text, (most - 22) / BOLD)
+    return fit(text, (most - REQUEST_PADDING) / BOLD)
 
 
 def draw_index(
@@ -252,7 +278,7 @@ def draw_index(
 ) -> tuple[list[Shape], Point | None]:
     """Return the shapes of the key index, and the point at which the thread leaves it."""
     areas = layout.areas
-    sheet = Sheet(areas, areas.key_index._replace(h=areas.strip.y - 8))
+    sheet = Sheet(areas, areas.key_index._replace(h=areas.strip.y - MARGIN))
     walked = {name for name, _ in layout.path} if moment.reached else set()
     lit = {moment.key} if moment.reached else set()
     if moment.reached >= REVISION:
@@ -269,7 +295,7 @@ def draw_index(
 
 
 def _draw_node(
-    sheet: Sheet, node: Node, moment: Moment, lit: set[str], *, is_walked: bool, is_live: bool
+    sheet: Sheet, node: Node, moment: Moment, lit_keys: set[str], *, is_walked: bool, is_live: bool
 ) -> None:
     keys = node.node["keys"]
     box = node.box
@@ -282,22 +308,19 @@ def _draw_node(
         sheet.shapes.append(
             Label("index/empty", box.middle, box.level, empty, fill="muted", layer=MARKS)
         )
+    menu = KEY_MENU if is_live else None
+    size = sheet.areas.size
     for place in node.shown:
         key = keys[place]
         look = "risen" if key in moment.risen else "plain"
+        if key in lit_keys:
+            look = "lit"
         lives = node.node["lives"][place]
-        sheet.shapes.append(
-            _draw_cell(
-                key,
-                label_key(key, labels),
-                # A cell shows only the newest revisions, so its cache key needs no others.
-                tuple(life[-9:] for life in lives[-7:]),
-                node.cell(place),
-                "lit" if key in lit else look,
-                size=sheet.areas.size,
-                menu=KEY_MENU if is_live else None,
-            )
-        )
+        # A cell shows only the newest revisions, so its cache key needs no others.
+        recent = tuple(life[-9:] for life in lives[-7:])
+        label = label_key(key, labels)
+        cell = _draw_cell(key, label, recent, node.cell(place), look, size=size, menu=menu)
+        sheet.shapes.append(cell)
 
 
 @lru_cache(maxsize=256)
@@ -321,49 +344,41 @@ def _draw_frame(
 
 
 CELLS = {"plain": ("paper", None), "lit": ("tint:orange", "orange"), "risen": ("tint:blue", "blue")}
-"""Look of a key → its fill and its outline."""
+"""Style of a key → its fill and its outline."""
 
 
 @lru_cache(maxsize=1024)
 def _draw_cell(
-    key: str, short: str, lives: Lives, box: Box, look: str, *, size: float, menu: str | None
+    key: str, short: str, generations: Lives, box: Box, look: str, *, size: float, menu: str | None
 ) -> Group:
     """Draw a key with its revisions. Its id stays, so it glides to its new node in a split."""
     fill, stroke = CELLS[look]
     inset = 2 if look == "plain" else 0
     inside = (inset, inset, box.w - 2 * inset, box.h - 2 * inset)
     is_tall = box.h >= TALL
-    name_y = box.h / 2 - 8 if is_tall else box.h / 2
-    tip = None if short == key else printable(key)
-    parts: list[Shape] = [
-        Rect(f"key-box/{key}", *inside, r=6, fill=fill, stroke=stroke, width=2.5),
-        Label(
-            f"key-name/{key}",
-            box.w / 2,
-            name_y,
-            short,
-            size=size,
-            weight=600,
-            label=tip,
-        ),
-    ]
+    name_y = box.h / 2 - NAME_RISE if is_tall else box.h / 2
+    full_name = printable(key)
+    tip = None if short == key else full_name
+    background = Rect(f"key-box/{key}", *inside, r=6, fill=fill, stroke=stroke, width=2.5)
+    name = Label(f"key-name/{key}", box.w / 2, name_y, short, size=size, weight=600, label=tip)
+    parts: list[Shape] = [background, name]
     if is_tall:
         ink = "muted" if look == "plain" else "ink"
-        revisions = _revisions_text(lives)
-        parts.append(Label(f"key-revisions/{key}", box.w / 2, box.h / 2 + 9, revisions, fill=ink))
-    newest = ", ".join(text for life in lives for text in life).split(", ")[-6:]
-    latest = (
-        Words("latest revisions (t: tombstone)", "最近的修订版本（t：墓碑）"),
-        ", ".join(newest),
-    )
+        revisions = _revisions_text(generations)
+        y = box.h / 2 + REVISIONS_DROP
+        parts.append(Label(f"key-revisions/{key}", box.w / 2, y, revisions, fill=ink))
+    newest = [text for life in generations for text in life][-DETAIL_REVISIONS:]
+    heading = Words("latest revisions (t: tombstone)", "最近的修订版本（t：墓碑）")
+    details = () if menu else ((Words("key", "键"), full_name), (heading, ", ".join(newest)))
+    label = Words(f"key {full_name}", f"键 {full_name}")
     return Group(
         f"key/{key}",
         box.x,
         box.y,
         tuple(parts),
         layer=MARKS,
-        label=Words(f"key {printable(key)}", f"键 {printable(key)}"),
-        details=() if menu else ((Words("key", "键"), printable(key)), latest),
+        label=label,
+        details=details,
         menu=menu,
     )
 
@@ -371,8 +386,10 @@ def _draw_cell(
 def _entry_point(layout: IndexLayout, node: Node) -> Point:
     """Return the point at which the thread enters a node: above the key, or above its place."""
     place = dict(layout.path)[node.name]
-    is_holder = layout.is_found and node.name == layout.path[-1][0]
-    return node.cell(place).middle if is_holder else node.port(place), node.box.y
+    last_name, _ = layout.path[-1]
+    has_key = layout.is_found and node.name == last_name
+    x = node.cell(place).middle if has_key else node.port(place)
+    return x, node.box.y
 
 
 def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked: set[str]) -> None:
@@ -380,9 +397,10 @@ def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked: set[str])
     stubs = []
     for place, name in enumerate(_shown_children(node), start=node.shown.start):
         child = layout.placed.get(name)
-        start = (node.port(place), bottom)
+        x = node.port(place)
+        start = (x, bottom)
         if child is None:
-            stubs.append(f"M{start[0]:.0f},{bottom:.0f}v6")
+            stubs.append(f"M{x:.0f},{bottom:.0f}v{STUB_LENGTH}")
         elif name in walked:
             sheet.link(f"link/{name}", start, _entry_point(layout, child), "orange")
         else:
@@ -396,8 +414,10 @@ def _draw_skipped_levels(sheet: Sheet, layout: IndexLayout, *, is_walked: bool) 
     if len(layout.depths) < 2 or layout.depths[1] == 1:
         return
     root = layout.rows[0][0]
-    below = layout.placed[layout.path[layout.depths[1]][0]]
-    start = root.port(layout.path[0][1]), root.box.y + root.box.h
+    below_name, _ = layout.path[layout.depths[1]]
+    below = layout.placed[below_name]
+    _, root_position = layout.path[0]
+    start = root.port(root_position), root.box.y + root.box.h
     role = "orange" if is_walked else "text:blue"
     sheet.link("link/skipped", start, _entry_point(layout, below), role, dashed=True)
 
@@ -418,11 +438,11 @@ def _draw_request(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
     x, top = _entry_point(layout, layout.rows[0][0])
     if layout.is_beside:
         points = [(box.x, y), (root.x + root.w + 2, y)]
-    elif x < box.x - 12 and areas.form.name != "phone":
+    elif x < box.x - MIN_SIDEWAYS_RUN and areas.form.name != "phone":
         points = [(box.x, y), (x, y), (x, top - 1)]
     else:
         start = x if box.x + PORT_INSET <= x <= box.x + box.w - PORT_INSET else box.middle
-        turn = min(y + 21, top - 9)
+        turn = min(y + TURN_BELOW_REQUEST, top - TURN_ABOVE_ROOT)
         points = [(start, y), (start, turn), (x, turn), (x, top - 1)]
     sheet.thread("thread/request", points)
 
@@ -437,16 +457,22 @@ def _draw_way_out(sheet: Sheet, layout: IndexLayout) -> Point:
         top = row[0].box.y
         height = row[0].box.h
         if top > holder.box.y:
-            # The thread passes between the nodes with smaller keys and those with larger keys.
-            smaller = [node.box for node in row if node.node["keys"][0] < key]
-            x = (smaller[-1].x + smaller[-1].w if smaller else row[0].box.x - GAP) + GAP / 2
-            larger = [node.box.x for node in row if node.box.x > x]
-            x = min(max(point[0], x), larger[0] - GAP / 2 if larger else layout.areas.key_index.w)
-            x = min(max(x, 4), layout.areas.key_index.w - 4)
+            x = _find_passage(row, key, near_x=point[0], width=layout.areas.key_index.w)
             sheet.link(f"thread/past/{number}", point, (x, top), "orange")
             sheet.link(f"thread/beside/{number}", (x, top), (x, top + height), "orange")
             point = x, top + height
     return point
+
+
+def _find_passage(row: Sequence[Node], key: str, *, near_x: float, width: float) -> float:
+    """Return an x between the nodes with smaller keys and those with larger keys."""
+    smaller = [node.box for node in row if node.node["keys"][0] < key]
+    gap_left = smaller[-1].x + smaller[-1].w if smaller else row[0].box.x - GAP
+    min_x = gap_left + GAP / 2
+    larger = [node.box for node in row if node.box.x > min_x]
+    max_x = larger[0].x - GAP / 2 if larger else width
+    x = min(max(near_x, min_x), max_x)
+    return min(max(x, THREAD_MARGIN), width - THREAD_MARGIN)
 
 
 # -- notes -----------------------------------------------------------------------------------------
@@ -467,9 +493,9 @@ def _draw_notes(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
         sheet.sign("step/1", step_names(moment)[KEY], [spot], number=KEY)
     for number, text in enumerate(_about(layout, moment)):
         sheet.write(f"index/about/{number}", [text], lines[number : number + 1], fill="muted")
-    for key in moment.risen[-1:]:
-        _draw_split_note(sheet, layout, key)
-    if moment.reached and len(layout.path) > 1 and not moment.risen:
+    if moment.risen:
+        _draw_split_note(sheet, layout, moment.risen[-1])
+    elif moment.reached and len(layout.path) > 1:
         _draw_comparison(sheet, layout, moment.key)
 
 
@@ -481,16 +507,15 @@ def _about(layout: IndexLayout, moment: Moment) -> list[Words]:
     ]
     shown = sum(len(node.shown) for node in layout.placed.values())
     count = len(moment.frame["keys"])
-    folded = (
-        [Words(f"{shown} of {count} keys", f"{count} 个键中的 {shown} 个")] if shown < count else []
-    )
-    if layout.areas.form.name == "page":
-        return lines + folded
-    return (folded or lines)[:1]
+    is_page = layout.areas.form.name == "page"
+    if shown < count:
+        folded = Words(f"{shown} of {count} keys", f"{count} 个键中的 {shown} 个")
+        return [*lines, folded] if is_page else [folded]
+    return lines if is_page else lines[:1]
 
 
 def _spots_beside(box: Box) -> list[Spot]:
-    levels = (box.y + box.h - 7, box.y + 7)
+    levels = (box.y + box.h - NOTE_INSET, box.y + NOTE_INSET)
     left = [Spot(box.x - NOTE_GAP, y, "end") for y in levels]
     right = [Spot(box.x + box.w + NOTE_GAP, y) for y in levels]
     return left + right
@@ -513,7 +538,7 @@ def _draw_split_note(sheet: Sheet, layout: IndexLayout, key: str) -> None:
 def _draw_comparison(sheet: Sheet, layout: IndexLayout, key: str) -> None:
     """Say why the search leaves the root where it does."""
     root = layout.rows[0][0]
-    place = layout.path[0][1]
+    _, place = layout.path[0]
     keys = root.node["keys"]
     names = spell_out(key), spell_out(keys[min(place, len(keys) - 1)])
     forms = "{a} sorts after {b}", "{a} 排在 {b} 之后"
@@ -532,7 +557,9 @@ def _shorten_compared(one: str, other: str) -> list[tuple[str, str]]:
     """
     shared = commonprefix([one, other])  # noqa: RUF071 (keys sort letter by letter)
     pairs = [(one, other)]
-    for start in (shared.rfind("/") + 1, max(len(shared) - 1, 0)):
-        ends = [f"…{key[start:]}" if start > 1 else key for key in (one, other)]
-        pairs += [(fit(ends[0], width), fit(ends[1], width)) for width in COMPARED_WIDTHS]
-    return [pair for pair in dict.fromkeys(pairs) if pair[0] != pair[1]]
+    after_shared_folder = shared.rfind("/") + 1
+    last_shared_letter = max(len(shared) - 1, 0)
+    for start in (after_shared_folder, last_shared_letter):
+        left, right = (f"…{key[start:]}" if start > 1 else key for key in (one, other))
+        pairs += [(fit(left, width), fit(right, width)) for width in COMPARED_WIDTHS]
+    return [(left, right) for left, right in dict.fromkeys(pairs) if left != right]

@@ -33,8 +33,11 @@ TEXT_PADDING = 4
 """How much wider a record is than its key or its value."""
 TEXT_INSET = 14
 """The distance from the side of a tree's area to its title and its notes."""
-WIDTH_NEIGHBORS, MAX_NEIGHBORS = 8, 13
-"""How many slots on each side of the request's slot decide the width, and may be shown."""
+# How many slots on each side of the request's slot decide the width, and may be shown.
+WIDTH_NEIGHBORS = 8
+MAX_NEIGHBORS = 13
+MAX_REQUEST_RECORDS = 5
+"""How many records of one request are preferred to all others."""
 MAX_MISSES = 4
 """The choice of slots ends once more than this many did not fit."""
 LAST_SUB = 2**62
@@ -50,7 +53,7 @@ class Areas(NamedTuple):
         size: the size of names and values.
         gutter: the room on the left for the names of the two trees.
         index_rows, branch_rows: the rows of a tree with one level, with two levels, and so on.
-        slot_widths: the least and the greatest width of a record.
+        slot_widths: the minimum and maximum width of a record.
     """
 
     form: Form
@@ -194,10 +197,10 @@ def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
     parts = list(_parts(slots, chosen))
     right = areas.leaves.x + areas.leaves.w
     x = min(areas.gutter + GUTTER_GAP, right - _width(slots, chosen, width)) + LEAF_PADDING
-    placed = []
-    for number, (slot, is_fold) in enumerate(parts):
-        if number:
-            x += _gap(parts[number - 1][0], slot)
+    placed: list[Column] = []
+    for slot, is_fold in parts:
+        if placed:
+            x += _gap(placed[-1].slot, slot)
         placed.append(Column(x, FOLD if is_fold else width, slot, is_fold))
         x += placed[-1].w
     return placed
@@ -225,7 +228,9 @@ def _rank_slots(moment: Moment, records: Records, center: int) -> Iterator[int]:
     """Yield numbers of slots, the most important first."""
     yield center
     if moment.verb != "compact":  # scattered holes would crowd out the records between them
-        yield from (records.place(record.revision) for record in moment.records[1:5])
+        further_records = moment.records[1:MAX_REQUEST_RECORDS]
+        yield from (records.place(record.revision) for record in further_records)
+    # Next come the key's own revisions, one and then two steps away from the center.
     history = KeyHistory(moment.final, moment.key)
     own = len(history.between(Revision(0), records.slots[center].last)) - 1
     for numbers in ((own + 1, own - 1), (own - 2, own + 2)):

@@ -35,9 +35,8 @@ def slides(
     opening = at_rest(first.frame)._replace(removed=first.removed, run_labels=first.run_labels)
     painter = Painter(SLIDE, script=script)
     frames = []
-    for point in choose_steps(
-        [Point(0, "opening", told(opening).on_a_slide), *_find_points(moments)]
-    ):
+    points = [Point(0, "opening", told(opening).on_a_slide), *_find_points(moments)]
+    for point in choose_steps(points):
         number = point.place
         moment = moments[number] if number else opening
         step = steps[number]
@@ -57,8 +56,9 @@ def _find_points(moments: Sequence[Moment]) -> Iterator[Point]:
     for number, moment in enumerate(moments):
         if moment.kind in FAULTS:
             yield Point(number, "line", told(moment).on_a_slide, moment.kind)
-    for number in _last_steps(moments, ends[-1]) if ends else ():
-        yield Point(number, "detail", told(moments[number]).on_a_slide)
+    if ends:
+        for number in _last_steps(moments, ends[-1]):
+            yield Point(number, "detail", told(moments[number]).on_a_slide)
 
 
 def _last_steps(moments: Sequence[Moment], end: int) -> Iterator[int]:

@@ -1,9 +1,9 @@
 """What the two trees show at one step of a request: its key, and how far the thread has come.
 
-All steps of a request are about the same key and the same part of the backend. So the picture
-stays in place while the thread grows.
+The thread is the orange line that traces the request. All steps of a request are about the same key
+and the same part of the backend. So the picture stays in place while the thread grows.
 
-Left out: shapes and words; see `two_trees` and `story_captions`.
+Left out: shapes and words; see `scene` and `captions`.
 """
 
 from __future__ import annotations
@@ -22,8 +22,10 @@ from k8sedu.etcd.views.trees.search import KeyHistory, Record, newest_record, re
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.trace import Frozen, Step
 
-KEY, REVISION, RECORD = 1, 2, 3
-"""The three steps of the thread."""
+# The three steps of the thread.
+KEY = 1
+REVISION = 2
+RECORD = 3
 REACHED = {
     "index_walk": KEY,
     "compare": REVISION,
@@ -159,7 +161,7 @@ def changed(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
 
 
 def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Moment:
-    """Return the moment of a single frame. Without `kind`, its `walk` tells how far it is."""
+    """Return the moment of a single frame. Without `kind`, the step is inferred from its `walk`."""
     walk = frame.get("walk")
     if not walk or not (walk["command"] or walk["revisions"]):
         return at_rest(frame)
@@ -247,14 +249,18 @@ def _subject(steps: Sequence[Step]) -> Moment:
     final = replay_frame_of(steps[-1])
     command = final["walk"]["command"]
     request = parse(command) if command else None
+    requested_key = readable(getattr(request, "key", b"")) or final["walk"]["key"]
+    revision = max(getattr(request, "revision", 0), 0)
+    is_range = bool(getattr(request, "range_end", b""))
+    stages = tuple(step.kind for step in steps)
     moment = Moment(
         final,
         final,
         command=command,
-        key=readable(getattr(request, "key", b"")) or final["walk"]["key"],
-        at=max(getattr(request, "revision", 0), 0),
-        is_range=bool(getattr(request, "range_end", b"")),
-        stages=tuple(step.kind for step in steps),
+        key=requested_key,
+        at=revision,
+        is_range=is_range,
+        stages=stages,
     )
     if moment.verb == "compact":
         records = _only_in(before, final)
@@ -309,10 +315,9 @@ def _risen(before: ReplayFrame, after: ReplayFrame) -> tuple[str, ...]:
     """Return the keys that splits have moved up. Each is to the left of the link to a new node."""
     nodes = after["index"]["nodes"]
     new = nodes.keys() - before["index"]["nodes"].keys()
-    return tuple(
-        key
-        for node in nodes.values()
-        if not new.isdisjoint(node["children"])
-        for key, child in zip(node["keys"], node["children"][1:], strict=True)
-        if child in new
-    )
+    keys: list[str] = []
+    for node in nodes.values():
+        if not new.isdisjoint(node["children"]):
+            keys_and_right_children = zip(node["keys"], node["children"][1:], strict=True)
+            keys += [key for key, child in keys_and_right_children if child in new]
+    return tuple(keys)

@@ -68,9 +68,9 @@ class Painter:
     """Draws the moments of a run in one form. What a step does not change is not computed again.
 
     Args:
-        form: the paper.
+        form: a page, a slide or a phone.
         is_live: whether keys can be clicked and the revision of a read can be dragged.
-        script: the faults of a cluster, for which the paper grows at its bottom.
+        script: the faults of a cluster, for which the picture grows at its bottom.
     """
 
     def __init__(self, form: Form, *, is_live: bool = False, script: Description = ()) -> None:
@@ -80,24 +80,28 @@ class Painter:
         areas = self.areas
         lines = wrap_script(script, form.width - 2 * TEXT_INSET)
         top = areas.form.height + SCRIPT_LINE / 2
-        self._paper = areas.form._replace(height=areas.form.height + SCRIPT_LINE * len(lines))
+        self._form = areas.form._replace(height=areas.form.height + SCRIPT_LINE * len(lines))
         self.script = script
-        self._ground = (
-            *(
-                body_text(f"script/{row}", TEXT_INSET, top + SCRIPT_LINE * row, line)
-                for row, line in enumerate(lines)
-            ),
-            Rect("index", *areas.key_index, r=10, fill="wash:blue", layer=-2),
-            Rect("backend", *areas.backend, r=10, fill="wash:grey", layer=-2),
-            Rect("strip", *areas.strip, r=8, fill="paper", stroke="tint:blue", layer=-1),
-        )
+        script_lines = [
+            body_text(f"script/{row}", TEXT_INSET, top + SCRIPT_LINE * row, line)
+            for row, line in enumerate(lines)
+        ]
+        index = Rect("index", *areas.key_index, r=10, fill="wash:blue", layer=-2)
+        backend = Rect("backend", *areas.backend, r=10, fill="wash:grey", layer=-2)
+        strip = Rect("strip", *areas.strip, r=8, fill="paper", stroke="tint:blue", layer=-1)
+        self._background = (*script_lines, index, backend, strip)
         self._recent_records: list[tuple[int, Records]] = []
-        self._layout: tuple[object, IndexLayout] | None = None
-        self._index: tuple[object, list[Shape], Point | None] | None = None
-        self._backend: tuple[object, list[Shape]] | None = None
+        # Each part is cached with the inputs from which it was last computed.
+        self._layout_inputs: object = None
+        self._layout: IndexLayout | None = None
+        self._index_inputs: object = None
+        self._index: tuple[list[Shape], Point | None] = ([], None)
         self._index_rows: Description = ()
+        self._backend_inputs: object = None
+        self._backend: list[Shape] = []
         self._backend_rows: Description = ()
-        self._columns: tuple[object, list[Column]] | None = None
+        self._columns_inputs: object = None
+        self._columns: list[Column] = []
 
     def scene(self, moment: Moment) -> Scene:
         """Draw a moment with its title, its caption, and the names of its request's steps."""
@@ -121,55 +125,63 @@ class Painter:
         strip.draw(start, is_live=self.is_live)
         backend = self._draw_backend(moment, placed, now, strip.picked)
         last_line = draw_footer(moment, now, self.areas, note)
-        return self._paper.scene(
-            (*self._ground, *index, *strip.shapes, *backend, *last_line),
-            handles=strip.handles,
-            description=(
-                *self._index_rows,
-                *describe_generations(strip),
-                *self._backend_rows,
-                *describe_footer(moment, note),
-                *self.script,
-            ),
+        shapes = (*self._background, *index, *strip.shapes, *backend, *last_line)
+        description = (
+            *self._index_rows,
+            *describe_generations(strip),
+            *self._backend_rows,
+            *describe_footer(moment, note),
+            *self.script,
         )
+        return self._form.scene(shapes, handles=strip.handles, description=description)
 
     def _records(self, frame: ReplayFrame) -> Records:
+        latest = None
         for revision, records in self._recent_records:
             if records.pages is frame["pages"] and revision == frame["revision"]:
                 return records
-        records = Records(frame, self._recent_records[-1][1] if self._recent_records else None)
+            latest = records
+        records = Records(frame, latest)
         # Two are kept, because each picture needs both its own frame and the request's final one.
         self._recent_records = [*self._recent_records[-1:], (frame["revision"], records)]
         return records
 
     def _place_columns(self, moment: Moment, records: Records) -> list[Column]:
-        subject = (records, moment.key, moment.at, moment.anchor, moment.records, moment.is_write)
-        if self._columns is None or self._columns[0] != subject:
-            self._columns = subject, columns(moment, records, self.areas)
-        return self._columns[1]
+        inputs = (records, moment.key, moment.at, moment.anchor, moment.records, moment.is_write)
+        if self._columns_inputs != inputs:
+            self._columns = columns(moment, records, self.areas)
+            self._columns_inputs = inputs
+        return self._columns
 
     def _draw_backend(
         self, moment: Moment, placed: list[Column], records: Records, start: Point | None
     ) -> list[Shape]:
         phase = moment.kind if moment.kind in ("ask", "index_change", "index_compact") else ""
         request = moment.key, moment.anchor, moment.records, moment.is_write, moment.has_events
-        state = (records, placed, request, phase, moment.reached >= RECORD and start)
-        if self._backend is None or self._backend[0] != state:
+        thread_start = start if moment.reached >= RECORD else False
+        inputs = (records, placed, request, phase, thread_start)
+        if self._backend_inputs != inputs:
             backend = Backend(moment, placed, records, self.areas)
             backend.draw(start)
-            self._backend = state, backend.shapes
+            self._backend = backend.shapes
+            self._backend_inputs = inputs
             self._backend_rows = tuple(describe_backend(backend))
-        return self._backend[1]
+        return self._backend
 
     def _draw_index(self, moment: Moment) -> tuple[list[Shape], Point | None]:
-        subject = moment.key, moment.labels, request_width(moment, self.areas)
-        nodes = moment.frame["index"]["nodes"]
-        if not self._layout or self._layout[1].nodes is not nodes or self._layout[0] != subject:
-            self._layout = subject, IndexLayout(moment, self.areas)
-        layout = self._layout[1]
+        layout = self._lay_out_index(moment)
         progress = min(moment.reached, REVISION), moment.risen, moment.records
-        state = (layout, moment.command, moment.frame.get("txn"), progress)
-        if self._index is None or self._index[0] != state:
-            self._index = (state, *draw_index(moment, layout, is_live=self.is_live))
+        inputs = (layout, moment.command, moment.frame.get("txn"), progress)
+        if self._index_inputs != inputs:
+            self._index = draw_index(moment, layout, is_live=self.is_live)
+            self._index_inputs = inputs
             self._index_rows = (*describe_request(moment), *describe_index(moment, layout))
-        return self._index[1], self._index[2]
+        return self._index
+
+    def _lay_out_index(self, moment: Moment) -> IndexLayout:
+        inputs = moment.key, moment.labels, request_width(moment, self.areas)
+        nodes = moment.frame["index"]["nodes"]
+        if self._layout is None or self._layout.nodes is not nodes or self._layout_inputs != inputs:
+            self._layout = IndexLayout(moment, self.areas)
+            self._layout_inputs = inputs
+        return self._layout

@@ -1,7 +1,7 @@
 """Look things up in the frame of a store: the path to a key, its revisions, and the records.
 
-The path is searched in the tree that the frame shows. The path that a request took earlier can be
-another one, because a put may split the nodes on its way.
+The path is searched in the tree that the frame shows. It can differ from the path that a request
+took earlier, because a put may split the nodes on its way.
 
 Left out: changing a store. `k8sedu.etcd.frames` describes the frame.
 """
@@ -65,7 +65,7 @@ def key_path(frame: StoreFrame, key: str) -> list[tuple[str, int]]:
         children = nodes[name]["children"]
         place = bisect_left(keys, key)
         path.append((name, place))
-        if keys[place : place + 1] == (key,):
+        if place < len(keys) and keys[place] == key:
             return path
         if not children:
             break
@@ -75,6 +75,7 @@ def key_path(frame: StoreFrame, key: str) -> list[tuple[str, int]]:
 
 
 def _scanned(nodes: Mapping[str, IndexNodeFrame], name: str, key: str) -> list[tuple[str, int]]:
+    """Return the path to a key by searching the whole subtree; empty if the key is not there."""
     if key in nodes[name]["keys"]:
         return [(name, nodes[name]["keys"].index(key))]
     for place, child in enumerate(nodes[name]["children"]):
@@ -186,6 +187,7 @@ class Records:
         self.slots += _gap(previous, frame["revision"] + 1, "")
 
     def _leaf_names(self) -> list[str]:
+        """Return the leaf pages from left to right, and fill `parents` on the way down."""
         pages = self.pages["pages"]
         level = [self.pages["root"]]
         while pages[level[0]]["children"]:
@@ -208,7 +210,8 @@ class Records:
 
     def name(self, revision: Revision) -> str:
         """Return "10", or "10.0" if the same transaction has written another record."""
-        is_shared = revision.sub or self.count(revision, Revision(revision.main + 1, -1)) > 1
+        before_next_main = Revision(revision.main + 1, -1)
+        is_shared = revision.sub or self.count(revision, before_next_main) > 1
         return str(revision) if is_shared else str(revision.main)
 
 
@@ -220,12 +223,13 @@ def _leaf(name: str, page: PageFrame, previous: Revision) -> Leaf:
 def _slots(name: str, page: PageFrame, previous: Revision) -> Iterator[Slot]:
     rows = {revision_of(row[0]): row for row in page["records"]}
     for place, revision in enumerate(sorted([*rows, *map(revision_of, page["holes"])])):
-        yield from _gap(previous, revision.main, name if place else "")
+        hole_page = name if place else ""  # a hole before the first slot is between two pages
+        yield from _gap(previous, revision.main, hole_page)
         # A compaction can remove the first changes of a transaction together with their page.
         first_sub = previous.sub + 1 if previous.main == revision.main else 0
         if first_sub < revision.sub:
             last = Revision(revision.main, revision.sub - 1)
-            yield Slot(Revision(revision.main, first_sub), last, name if place else "")
+            yield Slot(Revision(revision.main, first_sub), last, hole_page)
         record = Record(revision, *rows[revision][1:]) if revision in rows else None
         yield Slot(revision, revision, name, record)
         previous = revision

@@ -1,7 +1,7 @@
 """The sheet on which the three parts of the two trees are drawn, with the thread that joins them.
 
-Nodes and the thread take their places first. Labels then go where there is room, so the thread
-never runs through a label, wherever the run puts its key and its record.
+The thread is the orange line that traces a request. It is placed first, with the nodes. Labels then
+go where there is room, so the thread never runs through one, wherever its key and its record are.
 """
 
 from __future__ import annotations
@@ -20,12 +20,24 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Icon, Label, Path, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
-LINKS, NODES, THREAD, MARKS = 1, 2, 3, 4
-"""The layers, from the bottom up."""
+# The layers, from the bottom up.
+LINKS = 1
+NODES = 2
+THREAD = 3
+MARKS = 4
+
 THICK = 4.0
 APART = 8.0
-BADGE_RADIUS, BADGE_PITCH = 10, 24
+SIDE_MARGIN = 4
+# How far labels stay from a line.
+CLEARANCE_X = 4
+CLEARANCE_Y = 2
+LINK_END_LENGTH = 3
+"""How much of each end of a link does not keep labels away."""
+BADGE_RADIUS = 10
 """A badge is the number or the icon before the text of a sign."""
+BADGE_PITCH = 24
+ICON_TO_TEXT = 14
 
 
 class Sheet:
@@ -35,7 +47,7 @@ class Sheet:
         """Begin with nothing in an area."""
         self.areas = areas
         self.shapes: list[Shape] = []
-        self.notes = Notes(Box(area.x + 4, area.y, area.w - 8, area.h))
+        self.notes = Notes(Box(area.x + SIDE_MARGIN, area.y, area.w - 2 * SIDE_MARGIN, area.h))
 
     def thread(self, name: str, points: Sequence[Point], *, is_arrow: bool = True) -> None:
         """Draw a piece of the thread with right angles."""
@@ -45,13 +57,17 @@ class Sheet:
     def keep_clear_of(self, points: Sequence[Point]) -> None:
         """Keep labels away from a line through points."""
         for (x1, y1), (x2, y2) in pairwise(points):
-            box = Box(min(x1, x2) - 4, min(y1, y2) - 2, abs(x2 - x1) + 8, abs(y2 - y1) + 4)
+            width = abs(x2 - x1) + 2 * CLEARANCE_X
+            height = abs(y2 - y1) + 2 * CLEARANCE_Y
+            box = Box(min(x1, x2) - CLEARANCE_X, min(y1, y2) - CLEARANCE_Y, width, height)
             self.notes.keep_clear(box)
 
     def link(self, name: str, start: Point, end: Point, role: str, *, dashed: bool = False) -> None:
         """Draw a link from a node down to its child. An orange link is part of the thread."""
         self.shapes.append(_draw_link(name, start, end, role, dashed=dashed))
-        self.keep_clear_of([(start[0], start[1] + 3), (end[0], end[1] - 3)])
+        x1, y1 = start
+        x2, y2 = end
+        self.keep_clear_of([(x1, y1 + LINK_END_LENGTH), (x2, y2 - LINK_END_LENGTH)])
 
     def write(
         self, name: str, wordings: Sequence[str | Words], spots: Sequence[Spot], **style: Any
@@ -102,13 +118,13 @@ def _draw_sign(
     if not icon:
         return (numbered(name, at, number, text),)
     parts: list[Shape] = [numbered(name, at, number)] if number else []
-    x = at[0] + BADGE_PITCH * len(parts)
-    y = at[1]
+    x, y = at
+    x += BADGE_PITCH * len(parts)
     role = "green" if icon == "check" else "vermillion"
     parts.append(Icon(f"{name}/icon", x, y, icon, size=15, fill=role, layer=MARKS))
     if text:
         ink = f"text:{role}"
-        parts.append(body_text(f"{name}/text", x + 14, y, text, fill=ink, layer=MARKS))
+        parts.append(body_text(f"{name}/text", x + ICON_TO_TEXT, y, text, fill=ink, layer=MARKS))
     return tuple(parts)
 
 
@@ -119,16 +135,14 @@ def _draw_thread(name: str, points: tuple[Point, ...], *, is_arrow: bool) -> Sha
 
 @lru_cache(maxsize=1024)
 def _draw_link(name: str, start: Point, end: Point, role: str, *, dashed: bool) -> Path:
-    wide = end[0] - start[0]
-    high = end[1] - start[1]
+    x, y = start
+    end_x, end_y = end
+    dx = end_x - x
+    dy = end_y - y
+    # An S-shaped curve that is vertical at both ends.
+    controls = f"0,{0.75 * dy:.1f} {dx:.1f},{0.25 * dy:.1f}"
+    curve = f"M0,0C{controls} {dx:.1f},{dy:.1f}"
     is_thread = role == "orange"
-    return Path(
-        name,
-        f"M0,0C0,{0.75 * high:.1f} {wide:.1f},{0.25 * high:.1f} {wide:.1f},{high:.1f}",
-        x=start[0],
-        y=start[1],
-        stroke=role,
-        width=THICK if is_thread else 1.3,
-        dashed=dashed,
-        layer=THREAD if is_thread else LINKS,
-    )
+    width = THICK if is_thread else 1.3
+    layer = THREAD if is_thread else LINKS
+    return Path(name, curve, x=x, y=y, stroke=role, width=width, dashed=dashed, layer=layer)

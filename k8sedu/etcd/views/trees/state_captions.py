@@ -9,6 +9,11 @@ from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.etcd.views.trees.search import Records, Slot
 from k8sedu.language import Words, joined, plural
 
+# The removed revisions are named only if the store is small and has few holes.
+MAX_NAMED_HOLES = 3
+MAX_COMPACT_REVISION = 40
+MAX_SEARCHED_SLOTS = 60
+
 
 def state_texts(moment: Moment, records: Records) -> list[Words]:
     """Return the store's revision and what compaction has removed, and shorter wordings."""
@@ -20,9 +25,10 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
         Words(f"Revision {revision}, compacted at {at}", f"修订版本 {revision}，已压缩到 {at}"),
         Words(f"Compacted at {at}", f"已压缩到修订版本 {at}"),
     ]
-    if len(records.slots) - len(records.revisions) not in (1, 2, 3) or at > 40:
+    hole_count = len(records.slots) - len(records.revisions)
+    if not 1 <= hole_count <= MAX_NAMED_HOLES or at > MAX_COMPACT_REVISION:
         return short
-    holes = [slot for slot in records.slots[:60] if slot.record is None]
+    holes = [slot for slot in records.slots[:MAX_SEARCHED_SLOTS] if slot.record is None]
     split = {revision.main for revision in records.revisions}
     names = [_name_hole(slot, split) for slot in holes]
     if not names:
@@ -39,7 +45,7 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
 
 
 def _name_hole(hole: Slot, split: Container[int]) -> str:
-    """Name a hole. A bare 5 would mean all of revision 5, so one that is `split` needs its 5.0."""
+    """Name a hole. A bare 5 means all of revision 5, so it is 5.0 if a part of 5 survives."""
 
     def name(revision: Revision) -> str:
         return str(revision) if revision.sub or revision.main in split else str(revision.main)

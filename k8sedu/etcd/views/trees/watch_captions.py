@@ -7,6 +7,7 @@ from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.language import Words, plural
 
 MOST_LISTED = 6
+VALUE_WIDTH = 70
 
 
 def describe_watch(moment: Moment) -> tuple[Words, Words]:
@@ -35,6 +36,9 @@ def list_events(moment: Moment) -> Words:
     events = moment.detail["events"]
     if not 0 < len(events) <= MOST_LISTED or moment.is_range:
         return watch_answer(moment)
-    values = (value_text(value, 70, 13) if kind == "PUT" else kind for kind, _, value, _ in events)
+    values = (
+        value_text(value, VALUE_WIDTH, 13) if kind == "PUT" else kind
+        for kind, _, value, _ in events
+    )
     history = " → ".join(values)
     return Words(f"reply: {history}", f"回复：{history}")
