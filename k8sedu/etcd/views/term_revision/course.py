@@ -64,7 +64,7 @@ class Beat(NamedTuple):
     @property
     def is_change(self) -> bool:
         """Whether the step makes a revision."""
-        return any(each.entry.is_change for each in self.entries)
+        return any(moment.entry.is_change for moment in self.entries)
 
 
 class Course(NamedTuple):
@@ -125,8 +125,11 @@ class Course(NamedTuple):
         from that time on are read.
         """
         fork_us = min(fork_us, self.leaders.end_us)
-        kept = self.moments[: bisect_left(self.moments, fork_us, key=_TIME)]
-        moments = (*kept, *moments_after(kept[-1], trace.between(fork_us, trace.duration_us + 1)))
+        shared_moments = self.moments[: bisect_left(self.moments, fork_us, key=_TIME)]
+        moments = (
+            *shared_moments,
+            *moments_after(shared_moments[-1], trace.between(fork_us, trace.duration_us + 1)),
+        )
         return Course(self.leaders.forked(trace, fork_us), moments, label_keys(_find_keys(moments)))
 
     @property
@@ -147,22 +150,22 @@ class Course(NamedTuple):
         """Yield the faults of a period. Changes to the network at one instant become one incident
         for each member that they cut off or reconnect, if there is any.
         """
-        for time_us, same in groupby(self.leaders.between(start_us, end_us), key=_TIME):
-            found = list(same)
+        for time_us, simultaneous in groupby(self.leaders.between(start_us, end_us), key=_TIME):
+            faults = list(simultaneous)
             # The stop and the start are parts of this one fault.
-            forced = {each.actor for each in found if each.kind == "force_new_cluster"}
-            found = [
-                each
-                for each in found
-                if each.actor not in forced or each.kind not in ("crash", "restart")
+            forced_members = {fault.actor for fault in faults if fault.kind == "force_new_cluster"}
+            faults = [
+                fault
+                for fault in faults
+                if fault.actor not in forced_members or fault.kind not in ("crash", "restart")
             ]
-            network = [each for each in found if each.kind in NETWORK]
+            network_faults = [fault for fault in faults if fault.kind in NETWORK]
             pairs = zip(self.at(time_us - 1).members, self.at(time_us).members, strict=True)
             changed = [now for before, now in pairs if now.is_cut != before.is_cut]
-            yield from (each for each in found if each.kind not in NETWORK or not changed)
+            yield from (fault for fault in faults if fault.kind not in NETWORK or not changed)
             for member in sorted(changed, key=attrgetter("is_cut")):
                 kind = "partition" if member.is_cut else "heal"
-                yield _of_members(network[-1], kind, [member.name])
+                yield _restate_for_members(network_faults[-1], kind, [member.name])
 
     def list_faults(self, start_us: int, end_us: int) -> list[Incident]:
         """Return the `incidents` of a period, and also the blocked links that cut a member off."""
@@ -174,11 +177,12 @@ class Course(NamedTuple):
     def beats(self, start_us: int, end_us: int) -> list[Beat]:
         """Return the steps of a period, including both ends."""
         beats = sorted(
-            self._beats(start_us, end_us), key=lambda beat: (beat.step, beat.kind == "failed")
+            self._collect_beats(start_us, end_us),
+            key=lambda beat: (beat.step, beat.kind == "failed"),
         )
         beats = self._add_results(beats, start_us, end_us)
         limits = [*(beat.time_us - 1 for beat in beats[1:]), end_us]
-        return list(map(self._settled, beats, limits))
+        return list(map(self._delay_for_followers, beats, limits))
 
     def opening(self, kind: str, time_us: int) -> Beat:
         """Return the step that shows the state just before a time."""
@@ -196,7 +200,7 @@ class Course(NamedTuple):
         if not first.term and last.term:
             first = reigns[1]
         steps = {step for result in self.results for step in result.steps}
-        scripted = tuple(each for each in moment.ended if not each.client or each.step in steps)
+        scripted = tuple(write for write in moment.ended if not write.client or write.step in steps)
         return Beat(
             time_us=end_us,
             step=moment.step,
@@ -209,18 +213,18 @@ class Course(NamedTuple):
             scripted=scripted,
         )
 
-    def _beats(self, start_us: int, end_us: int) -> Iterator[Beat]:
-        for _, same in groupby(self.incidents(start_us, end_us), key=attrgetter("step", "kind")):
-            incident, *more = same
-            if more:
-                names = [each.actor for each in (incident, *more)]
-                incident = _of_members(incident, incident.kind, names)
-            beat = self._beat(incident.time_us, incident.step, incident.kind, incident.actor)
+    def _collect_beats(self, start_us: int, end_us: int) -> Iterator[Beat]:
+        for _, group in groupby(self.incidents(start_us, end_us), key=attrgetter("step", "kind")):
+            incident, *others = group
+            if others:
+                names = [fault.actor for fault in (incident, *others)]
+                incident = _restate_for_members(incident, incident.kind, names)
+            beat = self._make_beat(incident.time_us, incident.step, incident.kind, incident.actor)
             yield beat._replace(incident=incident)
         for reign, _ in self.leaders.spans(start_us, end_us):
             if reign.cause.startswith("become_") and reign.start_us >= start_us:
                 actor = reign.leader or reign.former
-                yield self._beat(reign.start_us, reign.step, reign.cause, actor)
+                yield self._make_beat(reign.start_us, reign.step, reign.cause, actor)
         moments = self.between(start_us, end_us)
         for moment in moments:
             if moment.kind in TOLD:
@@ -231,7 +235,7 @@ class Course(NamedTuple):
             yield self._make_moment_beat(entries[-1], entries)
 
     def _make_moment_beat(self, moment: Moment, entries: tuple[Moment, ...] = ()) -> Beat:
-        reign = self._reign(moment.step)
+        reign = self._find_reign(moment.step)
         return Beat(
             moment.time_us,
             moment.step,
@@ -248,10 +252,10 @@ class Course(NamedTuple):
         steps = []
         for beat in beats:
             failures = (beat.moment,) if beat.kind == "failed" else ()
-            writes = _find_ended_writes(beat.entries or failures)
-            result = next((by_step[step] for step in writes if step in by_step), None)
+            write_steps = _find_ended_writes(beat.entries or failures)
+            result = next((by_step[step] for step in write_steps if step in by_step), None)
             steps.append(beat._replace(labels=self.labels, result=result))
-        results = [each for each in self.results if start_us <= each.time_us <= end_us]
+        results = [result for result in self.results if start_us <= result.time_us <= end_us]
         ended = set(_find_ended_writes(self.moments)) if results else set()
         for result in results:
             if ended.isdisjoint(result.steps):
@@ -259,7 +263,7 @@ class Course(NamedTuple):
                 steps.append(state._replace(time_us=result.time_us, result=result))
         return sorted(steps, key=_TIME)
 
-    def _settled(self, beat: Beat, limit_us: int) -> Beat:
+    def _delay_for_followers(self, beat: Beat, limit_us: int) -> Beat:
         """Move an entry's step to when the followers have it, which is a few milliseconds later."""
         if beat.kind != "entry":
             return beat
@@ -269,7 +273,7 @@ class Course(NamedTuple):
                 beat = beat._replace(time_us=later.time_us, moment=moment)
         return beat
 
-    def _beat(self, time_us: int, step: int, kind: str, actor: str) -> Beat:
+    def _make_beat(self, time_us: int, step: int, kind: str, actor: str) -> Beat:
         moment = self.moments[bisect_right(self.moments, step, key=_STEP) - 1]
         return Beat(
             time_us,
@@ -277,12 +281,12 @@ class Course(NamedTuple):
             kind,
             actor,
             moment,
-            reign=self._reign(step),
+            reign=self._find_reign(step),
             incident=None,
-            former=self._reign(step - 1),
+            former=self._find_reign(step - 1),
         )
 
-    def _reign(self, step: int) -> Reign:
+    def _find_reign(self, step: int) -> Reign:
         return self.leaders.reigns[bisect_right(self.leaders.reigns, step, key=_STEP) - 1]
 
 
@@ -293,10 +297,14 @@ def _find_keys(moments: Sequence[Moment]) -> frozenset[str]:
 
 def _find_ended_writes(moments: Sequence[Moment]) -> list[int]:
     """Return the steps that sent the writes which these moments apply or give up."""
-    return [each.write.step for each in moments if each.write and each.kind in ("entry", "failed")]
+    return [
+        moment.write.step
+        for moment in moments
+        if moment.write and moment.kind in ("entry", "failed")
+    ]
 
 
-def _of_members(incident: Incident, kind: str, names: Sequence[str]) -> Incident:
+def _restate_for_members(incident: Incident, kind: str, names: Sequence[str]) -> Incident:
     """Restate a change to the network as its effect on some members."""
     singular, plural, zh = NETWORK[kind]
     subject = Words(", ".join(names), "、".join(names))

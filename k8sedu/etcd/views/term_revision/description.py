@@ -41,12 +41,12 @@ class Describer:
         entries = [moment.entry for moment in moments if moment.kind == "entry"]
         self._period = describe_period(*period, is_sampled=len(entries) > MOST_EVENTS)
         changes = [entry for entry in entries if entry.is_change]
-        others = [entry for entry in entries if not entry.is_change]
+        no_ops = [entry for entry in entries if not entry.is_change]
         rows = [self._describe_fault(fault) for fault in course.list_faults(*period)]
         rows += describe_leaders(course.leaders, *period, "terms")
         rows += _describe_lost_terms(lost_terms, period[0])
         rows += self._describe_writes(moments)
-        rows += map(self._describe_entry, (*sample_events(others), *sample_events(changes)))
+        rows += map(self._describe_entry, (*sample_events(no_ops), *sample_events(changes)))
         rows += _describe_catching_up(moments)
         self._history = History(rows)
 
@@ -134,8 +134,8 @@ class Describer:
                     )
                 )
             if entry.kind == "lease_revoke":
-                forms = "the end of lease {n}", "租约 {n} 结束"
-                facts.append(state_fact(*forms, "log", n=entry.detail["lease"]))
+                templates = "the end of lease {n}", "租约 {n} 结束"
+                facts.append(state_fact(*templates, "log", n=entry.detail["lease"]))
             subject = say("Revision {n}", "修订版本 {n}", n=entry.revision)
             return TimedRow(entry.time_us, StateRow(subject, tuple(facts), "revisions"))
         reason = notes.no_revision(entry, spell_labels(self._course.labels))
@@ -160,11 +160,11 @@ def _describe_lost_terms(
 def _describe_catching_up(moments: Sequence[Moment]) -> Iterator[TimedRow]:
     for moment in moments:
         if moment.kind == "caught_up" and moment.missed and (member := moment.member(moment.actor)):
-            forms = "{n} catches up from revision {a} to {b}", "{n} 从修订版本 {a} 追到 {b}"
+            templates = "{n} catches up from revision {a} to {b}", "{n} 从修订版本 {a} 追到 {b}"
             old_revision, _ = moment.missed
             if old_revision == member.revision:
-                forms = "{n} catches up, still at revision {b}", "{n} 追上，修订版本仍是 {b}"
-            fact = state_fact(*forms, n=member.name, a=old_revision, b=member.revision)
+                templates = "{n} catches up, still at revision {b}", "{n} 追上，修订版本仍是 {b}"
+            fact = state_fact(*templates, n=member.name, a=old_revision, b=member.revision)
             yield describe_event(moment.time_us, [fact], "members")
 
 

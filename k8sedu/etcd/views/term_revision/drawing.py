@@ -100,11 +100,11 @@ class Drawing:
         self.has_margins = has_margins
         self._annotate = annotate
         names = course.names if lanes is None else lanes
-        highest = max(
-            each.entry.revision for each in (course.at(period[0]), *course.between(*period))
+        max_revision = max(
+            moment.entry.revision for moment in (course.at(period[0]), *course.between(*period))
         )
         # The margin holds the box that moves ahead of the playhead, with at least two digits.
-        margin = head_width(max(highest, 99)) + HEAD_MARGIN if names and has_margins else 0
+        margin = head_width(max(max_revision, 99)) + HEAD_MARGIN if names and has_margins else 0
         self.axis = axis_of(form, *period, margin=margin)
         self.sheet = Sheet(course, form, self.axis, names)
         self.lanes = {name: Lane(self.sheet, name) for name in names}
@@ -112,9 +112,9 @@ class Drawing:
         self._band = self._draw_faults()
         self.stairs = Staircase(self.sheet)
         self._lost_terms = lost_terms or [
-            (each.time_us, each.futile_term)
-            for each in self.sheet.moments
-            if each.kind == "campaign"
+            (moment.time_us, moment.futile_term)
+            for moment in self.sheet.moments
+            if moment.kind == "campaign"
         ]
         self.shapes = tuple(self._draw_window())
 
@@ -142,9 +142,9 @@ class Drawing:
         The other rows get the remaining height.
         """
         sheet = self.sheet
-        of_clients = list(filter(is_of_client, self._incidents))
-        of_members = [fault for fault in self._incidents if not is_of_client(fault)]
-        on_band = {fault.id: fault for fault in of_members if self._is_on_band(fault)}.values()
+        client_faults = list(filter(is_of_client, self._incidents))
+        member_faults = [fault for fault in self._incidents if not is_of_client(fault)]
+        on_band = {fault.id: fault for fault in member_faults if self._is_on_band(fault)}.values()
         band = leader_band(
             sheet.course.leaders,
             self.axis,
@@ -153,13 +153,17 @@ class Drawing:
             wash_bottom=min(sheet.rows.log + WASH_BELOW_LOG, self.axis.bottom),
         )
         # Which labels of the clients have room does not depend on the height of their row.
-        labeled = (*band, *draw_client_faults(of_clients, self.axis, 0))
-        named = find_named([*on_band, *of_clients], labeled)
+        labeled = (*band, *draw_client_faults(client_faults, self.axis, 0))
+        named = find_named([*on_band, *client_faults], labeled)
         for name, lane in self.lanes.items():
-            own = [fault for fault in of_members if self._has_lane(fault) and fault.actor == name]
-            lane.draw(own)
+            lane_faults = [
+                fault for fault in member_faults if self._has_lane(fault) and fault.actor == name
+            ]
+            lane.draw(lane_faults)
             # In a lane, a repair is the end of a named absence.
-            named.update(fault for fault in own if fault.is_repair or lane.names_fault(fault))
+            named.update(
+                fault for fault in lane_faults if fault.is_repair or lane.names_fault(fault)
+            )
         faults = sheet.course.list_faults(self.axis.start_us, sheet.end_us)
         unnamed = [fault for fault in faults if fault not in named]
         strip = draw_fault_notes(unnamed, self.axis, self.form, sheet.notes.area.y + 1)
@@ -169,9 +173,11 @@ class Drawing:
     def _draw_clients(self, incidents: Sequence[Incident]) -> Iterator[Shape]:
         """Draw the faults of clients just below their writes, before other labels take the room."""
         top = self.sheet.rows.writes + ROW / 3
-        for each in incidents:
-            reach = ROW + widest(each.text)
-            self.sheet.notes.keep_clear(Box(self.axis.x(each.time_us) - reach, top, 2 * reach, ROW))
+        for fault in incidents:
+            reach = ROW + widest(fault.text)
+            self.sheet.notes.keep_clear(
+                Box(self.axis.x(fault.time_us) - reach, top, 2 * reach, ROW)
+            )
         yield from draw_client_faults(incidents, self.axis, top)
 
     def _draw_window(self) -> Iterator[Shape]:
@@ -181,10 +187,10 @@ class Drawing:
         self._draw_rows()
         yield from self._band
         yield Group("lanes", 0, 0, tuple(sheet.under), layer=1)
-        notes = [each for each in sheet.over if not each.id.startswith("why/")]
+        notes = [shape for shape in sheet.over if not shape.id.startswith("why/")]
         yield Group("notes", 0, 0, (*names, *notes), layer=NOTES)
         # These long notes have a halo, so the playhead passes behind them.
-        reasons = tuple(each for each in sheet.over if each.id.startswith("why/"))
+        reasons = tuple(shape for shape in sheet.over if shape.id.startswith("why/"))
         yield Group("reasons", 0, 0, reasons, layer=PLAYHEAD + 1)
         yield from self.axis.shapes()
 
@@ -231,20 +237,20 @@ class Drawing:
         if not sheet.has_log:
             return
         if self.form.name == "phone":
-            yield _draw_aside("row/log", rows.log, LOG)
-            yield _draw_aside("row/members", lanes[0].y - LANES_TITLE_RISE, ALL_MEMBERS)
+            yield _draw_muted_name("row/log", rows.log, LOG)
+            yield _draw_muted_name("row/members", lanes[0].y - LANES_TITLE_RISE, ALL_MEMBERS)
             return
         yield body_text("row/writes", 0, rows.writes, WRITES, weight=700, size=ROW_NAME_SIZE)
         if not lanes:
             return
         middle = (lanes[0].level + lanes[-1].level) / 2
         size = len(sheet.course.names)
-        some = (
+        partial_title = (
             NAMES["revision"],
             Words(f"{len(lanes)} of {size} shown", f"{size} 个中的 {len(lanes)} 个"),
         )
-        for number, text in enumerate(MEMBERS if len(lanes) == size else some):
-            yield _draw_aside(f"row/members/{number}", middle + LINE * number - LINE / 2, text)
+        for number, text in enumerate(MEMBERS if len(lanes) == size else partial_title):
+            yield _draw_muted_name(f"row/members/{number}", middle + LINE * number - LINE / 2, text)
 
     def _draw_values(self, beat: Beat) -> Iterator[Shape]:
         """Draw the three current values. Those that this step changes are orange."""
@@ -260,16 +266,16 @@ class Drawing:
         if self.sheet.has_log:
             values.append(("index", entry.number, rows.log, is_entry))
         is_phone = self.form.name == "phone"
-        for place, (name, value, y, is_new) in enumerate(values):
-            at = (place * self.form.width / 3, PHONE_VALUES_Y) if is_phone else (0.0, y)
-            yield _draw_value(name, value, at, self.form.name, is_new=is_new)
+        for column, (name, value, y, is_new) in enumerate(values):
+            position = (column * self.form.width / 3, PHONE_VALUES_Y) if is_phone else (0.0, y)
+            yield _draw_value(name, value, position, self.form.name, is_new=is_new)
 
     def _draw_members(self, beat: Beat) -> Iterator[Shape]:
         for member in beat.moment.members:
             if lane := self.sheet.rows.lanes.get(member.name):
                 # Without the revision, the cached drawing stays valid from step to step.
-                plain = Standing(member.name, member.status, is_cut=member.is_cut)
-                yield _draw_member(plain, lane, is_live=self.is_live)
+                status_only = Standing(member.name, member.status, is_cut=member.is_cut)
+                yield _draw_member(status_only, lane, is_live=self.is_live)
                 yield self.lanes[member.name].head(beat)
 
     def _draw_ring(self, beat: Beat) -> Iterator[Shape]:
@@ -277,28 +283,28 @@ class Drawing:
         if beat.kind != "entry":
             return
         entry = beat.moment.entry
-        own = f"acts/{entry.number}"
-        top = PLAYHEAD + 1
+        shape_id = f"acts/{entry.number}"
+        layer = PLAYHEAD + 1
         center = self.stairs.point(entry)
-        yield Circle(own, *center, RING_RADIUS, stroke="orange", width=3, layer=top)
+        yield Circle(shape_id, *center, RING_RADIUS, stroke="orange", width=3, layer=layer)
         if chip := self.stairs.chips.get((entry.term, entry.number)):
             box, index = (replace(part, id=f"acts/{part.id}") for part in chip.shapes)
             parts = (replace(box, stroke="orange", width=3), index)
-            yield replace(chip, id=f"acts/{chip.id}", shapes=parts, layer=top)
+            yield replace(chip, id=f"acts/{chip.id}", shapes=parts, layer=layer)
 
 
-def _draw_aside(name: str, y: float, text: Words) -> Label:
+def _draw_muted_name(name: str, y: float, text: Words) -> Label:
     return muted_text(name, 0, y, text)
 
 
 @lru_cache(maxsize=64)
 def _draw_value(
-    name: str, value: int, at: tuple[float, float], form: str, *, is_new: bool
+    name: str, value: int, position: tuple[float, float], form: str, *, is_new: bool
 ) -> Group:
     is_phone = form == "phone"
     text = "–" if name == "term" and not value else str(value)
-    words = NAMES[name]
-    name_width = widest(words, ROW_NAME_SIZE, weight=700)
+    row_name = NAMES[name]
+    name_width = widest(row_name, ROW_NAME_SIZE, weight=700)
     room = (PHONE_VALUE_WIDTH if is_phone else VALUE_WIDTH) - name_width - VALUE_GAP
     full_size = SLIDE_VALUE_SIZE if form == "slide" else VALUE_SIZE
     # A long number shrinks to fit beside its name.
@@ -313,24 +319,26 @@ def _draw_value(
         anchor="start" if is_phone else "end",
         fill="text:orange" if is_new else "ink",
     )
-    title = body_text(f"row/{name}", 0, 0, words, weight=700, size=ROW_NAME_SIZE)
-    return Group(f"value/{name}", *at, (title, number), layer=NOTES)
+    title = body_text(f"row/{name}", 0, 0, row_name, weight=700, size=ROW_NAME_SIZE)
+    return Group(f"value/{name}", *position, (title, number), layer=NOTES)
 
 
 @lru_cache(maxsize=64)
 def _draw_member(member: Standing, lane: Box, *, is_live: bool) -> Group:
-    own = f"member/{member.name}"
+    shape_id = f"member/{member.name}"
     state = STATES[member.state]
     ink = "ink" if member.state == "up" else "text:bad"
     name = label_names([member.name], lane.x - 2, weight=700)[member.name]
-    parts: list[Shape] = [Label(f"{own}/name", 0, 0, name, weight=700, fill=ink)]
+    parts: list[Shape] = [Label(f"{shape_id}/name", 0, 0, name, weight=700, fill=ink)]
     if is_live:
         button = (-BUTTON_WIDTH // 2, -lane.h / 2, BUTTON_WIDTH, lane.h)
-        parts.insert(0, Rect(f"{own}/button", *button, r=6, fill="card", stroke="grey", width=1))
+        parts.insert(
+            0, Rect(f"{shape_id}/button", *button, r=6, fill="card", stroke="grey", width=1)
+        )
     x = lane.x - max(MIN_NAME_OFFSET, widest(name, weight=700) / 2 + 2)
     label = Words(f"{member.name} {state.en}", f"{member.name} {state.zh}")
     menu = menu_of(member.status, is_cut=member.is_cut) if is_live else None
-    return Group(own, x, lane.level, tuple(parts), layer=NOTES, label=label, menu=menu)
+    return Group(shape_id, x, lane.level, tuple(parts), layer=NOTES, label=label, menu=menu)
 
 
 def menu_of(status: str, *, is_cut: bool) -> str:

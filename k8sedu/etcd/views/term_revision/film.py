@@ -121,13 +121,13 @@ def term_film(
         )
     course = course._replace(leaders=course.leaders._replace(end_us=end_us))
     course = course._replace(results=tuple(find_results(trace, course.labels)))
-    first = Window(start_us, start_us, start_us + _span_us(trace, course, start_us))
-    windows = _windows(course, first)
+    first = Window(start_us, start_us, start_us + _choose_window_length_us(trace, course, start_us))
+    windows = _list_windows(course, first)
     # Shift the last window back, so that it is full, too.
-    back_us = windows[-1].end_us - end_us
-    windows[-1] = Window(windows[-1].opens_us, windows[-1].start_us - back_us, end_us)
-    timeouts = set(_wins_after_timeouts(trace))
-    film = _film(course, windows, start_us, title=title or TITLE, timeout_terms=timeouts)
+    shift_us = windows[-1].end_us - end_us
+    windows[-1] = Window(windows[-1].opens_us, windows[-1].start_us - shift_us, end_us)
+    timeout_terms = set(_find_timeout_terms(trace))
+    film = _build_film(course, windows, start_us, title=title or TITLE, timeout_terms=timeout_terms)
     return replace(film, language=language, theme=theme, source=scenario_text(trace))
 
 
@@ -139,7 +139,7 @@ def overview(course: Course, *, caption: str | Words = "", form: Form = PAGE) ->
     drawing = Drawing(course, form, (start_us, max(end_us, start_us + 1)))
     scene = drawing.scene(beat, title=chart_title(beat), caption=caption or said(beat).sentence)
     # A still has no playhead, so everything is visible whichever time it is drawn for.
-    return replace(scene, shapes=tuple(_at_rest(scene.shapes, drawing.axis.end_us)))
+    return replace(scene, shapes=tuple(_freeze_shapes(scene.shapes, drawing.axis.end_us)))
 
 
 class LiveFilm(NamedTuple):
@@ -153,57 +153,59 @@ class LiveFilm(NamedTuple):
     def of(cls, trace: Trace, *, start_us: int, span_us: int) -> LiveFilm:
         """Draw a run from a time on, in windows of one length."""
         course = Course.of(trace)
-        windows = _windows(course, Window(start_us, start_us, start_us + span_us))
-        return cls(course, tuple(windows), _film(course, windows, start_us, is_live=True))
+        windows = _list_windows(course, Window(start_us, start_us, start_us + span_us))
+        return cls(course, tuple(windows), _build_film(course, windows, start_us, is_live=True))
 
     def forked(self, trace: Trace, fork_us: int) -> LiveFilm:
         """Draw a run that is the same as this one before a time, from that time's window on."""
         fork_us = min(fork_us, self.course.leaders.end_us)
         course = self.course.forked(trace, fork_us)
-        place = max(bisect_left(self.windows, fork_us, key=attrgetter("opens_us")) - 1, 0)
-        windows = _windows(course, self.windows[place])
-        rest = _film(course, windows, self.windows[0].start_us, is_live=True)
-        film = continued(self.film, rest, kept=self.film.steps_before(windows[0].opens_us))
-        return LiveFilm(course, (*self.windows[:place], *windows), film)
+        position = max(bisect_left(self.windows, fork_us, key=attrgetter("opens_us")) - 1, 0)
+        windows = _list_windows(course, self.windows[position])
+        continuation = _build_film(course, windows, self.windows[0].start_us, is_live=True)
+        film = continued(self.film, continuation, kept=self.film.steps_before(windows[0].opens_us))
+        return LiveFilm(course, (*self.windows[:position], *windows), film)
 
 
-def _at_rest(shapes: tuple[Shape, ...], time_us: int) -> Iterator[Shape]:
+def _freeze_shapes(shapes: tuple[Shape, ...], time_us: int) -> Iterator[Shape]:
     """Yield the shapes that are visible at the end of a window, without curtain and playhead."""
     for shape in shapes:
         if shape.id in ("axis/ahead", "axis/playhead") or not number_at(shape.opacity, time_us):
             continue
         if isinstance(shape, Group):
-            parts = tuple(_at_rest(shape.shapes, time_us))
+            parts = tuple(_freeze_shapes(shape.shapes, time_us))
             yield replace(shape, x=number_at(shape.x, time_us), opacity=1.0, shapes=parts)
         else:
             yield replace(shape, opacity=1.0)
 
 
-def _span_us(trace: Trace, course: Course, start_us: int) -> int:
+def _choose_window_length_us(trace: Trace, course: Course, start_us: int) -> int:
     """Return the length of a window. However busy the run is, it has room for an election."""
-    whole_us = course.leaders.end_us - start_us
-    entries = sum(each.kind == "entry" for each in course.between(start_us, course.leaders.end_us))
+    run_us = course.leaders.end_us - start_us
+    entries = sum(
+        moment.kind == "entry" for moment in course.between(start_us, course.leaders.end_us)
+    )
     parameters = Parameters.thaw(trace.parameters)
-    least_us = MIN_ELECTION_TIMEOUTS * parameters.config.election_ticks_min * parameters.tick_us
-    span_us = max(whole_us * ENTRIES // max(entries, 1), least_us)
-    return whole_us if whole_us < MAX_STRETCH * span_us else span_us
+    min_span_us = MIN_ELECTION_TIMEOUTS * parameters.config.election_ticks_min * parameters.tick_us
+    span_us = max(run_us * ENTRIES // max(entries, 1), min_span_us)
+    return run_us if run_us < MAX_STRETCH * span_us else span_us
 
 
-def _windows(course: Course, first: Window) -> list[Window]:
+def _list_windows(course: Course, first: Window) -> list[Window]:
     """Return a window and all that follow it."""
     windows = [first]
     span_us = first.end_us - first.start_us
     margin_us = span_us // 16
     min_overlap_us, max_overlap_us = (share * span_us for share in OVERLAP)
     while (opens_us := windows[-1].end_us) < course.leaders.end_us:
-        needed_us = opens_us - _cause_us(course, opens_us, span_us) + margin_us
+        needed_us = opens_us - _find_cause_us(course, opens_us, span_us) + margin_us
         overlap_us = round(min(max(needed_us, min_overlap_us), max_overlap_us))
         start_us = opens_us - overlap_us
         windows.append(Window(opens_us, start_us, start_us + span_us))
     return windows
 
 
-def _cause_us(course: Course, opens_us: int, span_us: int) -> int:
+def _find_cause_us(course: Course, opens_us: int, span_us: int) -> int:
     """Return the earliest time that explains the state in which a window opens."""
     reign = course.leaders.at(opens_us - 1)
     moment = course.at(opens_us - 1)
@@ -213,11 +215,11 @@ def _cause_us(course: Course, opens_us: int, span_us: int) -> int:
     recent = course.leaders.between(opens_us - 3 * span_us // 4, opens_us - 1)
     # A member that is still away needs its fault in view when it catches up.
     is_away = any(member.status != "up" or member.is_cut for member in moment.members)
-    causes += [each.time_us for each in (recent if is_away else recent[-1:])]
+    causes += [fault.time_us for fault in (recent if is_away else recent[-1:])]
     return min(causes, default=opens_us)
 
 
-def _film(
+def _build_film(
     course: Course,
     windows: Sequence[Window],
     start_us: int,
@@ -229,41 +231,45 @@ def _film(
     """Draw the windows up to the end of an animation that begins at `start_us`."""
     end_us = course.leaders.end_us
     ends = [*(window.opens_us - 1 for window in windows[1:]), end_us]
-    beats = [
+    beats_by_window = [
         [
             course.opening("start" if window.opens_us == start_us else "window", window.opens_us),
             *course.beats(window.opens_us, last_us),
         ]
         for window, last_us in zip(windows, ends, strict=True)
     ]
-    beats[-1].append(course.ending(start_us, end_us))
-    steps = list(chain.from_iterable(beats))
+    beats_by_window[-1].append(course.ending(start_us, end_us))
+    steps = list(chain.from_iterable(beats_by_window))
     story = [] if is_live else choose_steps(list(_find_points(steps, timeout_terms)))
-    keys = {point.place for point in story}
+    key_steps = {point.place for point in story}
 
-    window_of = [window for window, some in zip(windows, beats, strict=True) for _ in some]
+    window_of = [
+        window
+        for window, window_beats in zip(windows, beats_by_window, strict=True)
+        for _ in window_beats
+    ]
     times_us = [beat.time_us for beat in steps]
 
     @cache
     def draw_window(form: Form, window: Window) -> Drawing:
         return Drawing(course, form, (window.start_us, window.end_us), is_live=is_live)
 
-    def draw(form: Form, place: int) -> Frame:
-        beat = steps[place]
+    def draw(form: Form, position: int) -> Frame:
+        beat = steps[position]
         headline, sentence = said(beat)
-        scene = draw_window(form, window_of[place]).scene(beat, title=headline, caption=sentence)
-        return _frame(beat, scene, is_key=place in keys)
+        scene = draw_window(form, window_of[position]).scene(beat, title=headline, caption=sentence)
+        return _make_frame(beat, scene, is_key=position in key_steps)
 
-    def redraw(staging: Staging, place: int) -> Frame:
-        beat = steps[place]
-        paper = choose_paper(staging, len(course.names))
-        drawing = draw_window(paper, Window(staging.period[0], *staging.period))
-        return _frame(beat, drawing.scene(beat, title=said(beat).headline), is_key=False)
+    def redraw(staging: Staging, position: int) -> Frame:
+        beat = steps[position]
+        form = choose_paper(staging, len(course.names))
+        drawing = draw_window(form, Window(staging.period[0], *staging.period))
+        return _make_frame(beat, drawing.scene(beat, title=said(beat).headline), is_key=False)
 
-    draw_slides = partial(_slides, course, steps, story)
+    draw_slides = partial(_draw_slides, course, steps, story)
     frames = FramesOnDemand(times_us, partial(draw, PAGE), None if is_live else redraw)
     phone_frames = FramesOnDemand(times_us, partial(draw, PHONE))
-    marks = tuple(mark for beat in steps for mark in _marks(beat))
+    marks = tuple(mark for beat in steps for mark in _make_marks(beat))
     return Document(
         title=title,
         frames=frames,
@@ -272,23 +278,23 @@ def _film(
         legend=LEGEND,
         parts=PARTS,
         spotlight=False,
-        key_steps=frozenset(keys),
+        key_steps=frozenset(key_steps),
         slowdown=SLOWDOWN,
         lecture=None if is_live else defer_lecture(title, len(story), draw_slides),
     )
 
 
-def _frame(beat: Beat, scene: Scene, *, is_key: bool) -> Frame:
-    return Frame(beat.time_us, _kind(beat), beat.actor, scene, is_key=is_key)
+def _make_frame(beat: Beat, scene: Scene, *, is_key: bool) -> Frame:
+    return Frame(beat.time_us, _name_frame_kind(beat), beat.actor, scene, is_key=is_key)
 
 
-def _kind(beat: Beat) -> str:
+def _name_frame_kind(beat: Beat) -> str:
     if beat.kind != "entry":
         return beat.kind
     return "change" if beat.is_change else "no change"
 
 
-def _marks(beat: Beat) -> Iterator[Mark]:
+def _make_marks(beat: Beat) -> Iterator[Mark]:
     if beat.incident is not None:
         yield Mark(beat.time_us, beat.incident.icon, beat.incident.text)
     elif beat.kind in ("become_leader", "caught_up"):
@@ -296,15 +302,15 @@ def _marks(beat: Beat) -> Iterator[Mark]:
         yield Mark(beat.time_us, icon, said(beat).headline)
 
 
-def _slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) -> list[Frame]:
+def _draw_slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) -> list[Frame]:
     """Draw the chosen steps in one window. If not all members can have a lane, those that
     fail or lead come first, after the one that the step is about.
     """
     start_us = beats[0].time_us
     end_us = course.leaders.end_us
-    wanted = [each.actor for each in course.incidents(start_us, end_us)]
-    wanted += [reign.leader for reign, _ in course.leaders.spans(start_us, end_us)]
-    ranked = [name for name in dict.fromkeys((*wanted, *course.names)) if name in course.names]
+    preferred = [fault.actor for fault in course.incidents(start_us, end_us)]
+    preferred += [reign.leader for reign, _ in course.leaders.spans(start_us, end_us)]
+    ranked = [name for name in dict.fromkeys((*preferred, *course.names)) if name in course.names]
 
     @cache
     def draw_lanes(chosen: frozenset[str]) -> Drawing:
@@ -318,11 +324,13 @@ def _slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) -> li
         if beat.kind != "entry" and beat.actor in ranked[SLIDE_LANES:]:
             chosen[-1] = beat.actor
         drawing = draw_lanes(frozenset(chosen))
-        frames.append(_frame(beat, drawing.scene(beat, caption=point.full_caption), is_key=True))
+        frames.append(
+            _make_frame(beat, drawing.scene(beat, caption=point.full_caption), is_key=True)
+        )
     return frames
 
 
-def _wins_after_timeouts(trace: Trace) -> Iterator[int]:
+def _find_timeout_terms(trace: Trace) -> Iterator[int]:
     """Yield the terms whose leader campaigned after its election timeout, not after a transfer."""
     timed_out: set[str] = set()
     for step in trace:
@@ -339,9 +347,9 @@ def _find_points(beats: Sequence[Beat], timeout_terms: Container[int]) -> Iterat
     the first one under a new leader: it shows that the revision continues.
     """
     has_new_leader = False
-    for place, beat in enumerate(beats):
+    for position, beat in enumerate(beats):
         role = ROLES.get(beat.kind, "detail")
-        topic = _kind(beat)
+        topic = _name_frame_kind(beat)
         if beat.result:
             role = "line"
             topic = "change" if beat.is_change else beat.result.topic
@@ -359,4 +367,4 @@ def _find_points(beats: Sequence[Beat], timeout_terms: Container[int]) -> Iterat
             # This picture has no timers, so a step of its own would show nothing.
             caption = Words(f"{caption.en} after its election timeout", f"选举超时后，{caption.zh}")
         if beat.kind != "window":
-            yield Point(place, role, caption, topic)
+            yield Point(position, role, caption, topic)

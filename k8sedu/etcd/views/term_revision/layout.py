@@ -76,13 +76,13 @@ class Rows(NamedTuple):
         pitch = min(measures.lane_pitch, LANES_HEIGHT / max(len(names), 1))
         if form.has_all_parts and len(names) * pitch > SLIDE_LANES_HEIGHT:
             pitch = TIGHT_PITCH
-        first = axis.bottom - pitch * len(names)
-        high = pitch - (WIDE_GAP if pitch > ROOMY_PITCH else NARROW_GAP)
+        lanes_top = axis.bottom - pitch * len(names)
+        lane_height = pitch - (WIDE_GAP if pitch > ROOMY_PITCH else NARROW_GAP)
         lanes = {
-            name: Box(axis.left, first + pitch * place, axis.right - axis.left, high)
-            for place, name in enumerate(names)
+            name: Box(axis.left, lanes_top + pitch * row, axis.right - axis.left, lane_height)
+            for row, name in enumerate(names)
         }
-        log = first - measures.log_to_lanes
+        log = lanes_top - measures.log_to_lanes
         band = measures.band
         if not has_log:
             top = axis.top + band + BAND_TO_STAIRS
@@ -165,9 +165,9 @@ class Sheet:
             self.notes.keep_clear(box)
             style["opacity"] = self.shown(time_us, box.x + box.w - AHEAD)
             for number, line in enumerate(lines):
-                own = f"{name}/{number}" if number else name
+                shape_id = f"{name}/{number}" if number else name
                 y = spot.y + LINE * number
-                self.over.append(Label(own, spot.x, y, line, anchor=spot.anchor, **style))
+                self.over.append(Label(shape_id, spot.x, y, line, anchor=spot.anchor, **style))
             return box
         return None
 
@@ -176,9 +176,9 @@ def box_of(
     lines: Sequence[str | Words], spot: Spot, size: float = LETTER, weight: int = 400
 ) -> Box:
     """Return the room that a note takes at a spot."""
-    wide = max(widest(line, size, weight=weight) for line in lines)
-    high = size + LINE * (len(lines) - 1)
-    return Box(spot.x - wide * BEFORE[spot.anchor], spot.y - size / 2, wide, high)
+    width = max(widest(line, size, weight=weight) for line in lines)
+    height = size + LINE * (len(lines) - 1)
+    return Box(spot.x - width * BEFORE[spot.anchor], spot.y - size / 2, width, height)
 
 
 def link(index: int) -> str:

@@ -69,16 +69,16 @@ class Lane:
         self._crown_role = ""
         self._member_index = sheet.course.names.index(name)
         # States that differ only in their start time are one cell.
-        states = groupby(self._states(), key=lambda cell: cell[1:])
-        self._changes = [next(same) for _, same in states]
+        states = groupby(self._list_states(), key=lambda cell: cell[1:])
+        self._changes = [next(group) for _, group in states]
         self._times = [cell.start_us for cell in self._changes]
         self._heads: dict[tuple[Cell, int], Group] = {}
 
     def draw(self, incidents: Sequence[Incident]) -> None:
         """Draw the lane, with the member's own faults."""
         for incident in incidents:
-            self._draw_sign(incident)
-        cells = list(self._cells())
+            self._draw_fault_icon(incident)
+        cells = list(self._merge_cells())
         for cell, end_us in cells:
             self._draw_cell(cell, end_us)
         for moment in self.sheet.moments:
@@ -94,35 +94,48 @@ class Lane:
         """Return the member's revision after a step, in a box that moves with the playhead until
         the revision changes.
         """
-        place = bisect_right(self._times, beat.time_us)
-        start_us = self._times[max(place - 1, 0)]
-        key = self._state(start_us, beat.moment.members[self._member_index], beat.reign), place
+        next_change = bisect_right(self._times, beat.time_us)
+        start_us = self._times[max(next_change - 1, 0)]
+        key = (
+            self._make_cell(start_us, beat.moment.members[self._member_index], beat.reign),
+            next_change,
+        )
         if key not in self._heads:
             self._heads[key] = self._draw_head(*key)
         return self._heads[key]
 
-    def _draw_head(self, cell: Cell, following: int) -> Group:
-        own = f"head/{self.name}"
-        wide = head_width(cell.revision)
-        high = self.box.h
-        fill, ink = _colors(cell)
-        rim = None if cell.state == "up" else "bad"
-        box = Rect(f"{own}/box", 0, -high / 2, wide, high, r=3, fill=fill, stroke=rim, width=1)
-        number = Label(f"{own}/revision", wide / 2, 0, str(cell.revision), weight=700, fill=ink)
-        x = self._rider_x(cell, HEAD_GAP)
-        opacity = until(self._times[following]) if following < len(self._times) else 1.0
-        tip = words.cell_tip(self.name, cell.revision, cell.revision)
+    def _draw_head(self, cell: Cell, next_change: int) -> Group:
+        shape_id = f"head/{self.name}"
+        width = head_width(cell.revision)
+        height = self.box.h
+        fill, ink = _choose_colors(cell)
+        stroke = None if cell.state == "up" else "bad"
+        box = Rect(
+            f"{shape_id}/box", 0, -height / 2, width, height, r=3, fill=fill, stroke=stroke, width=1
+        )
+        number = Label(
+            f"{shape_id}/revision", width / 2, 0, str(cell.revision), weight=700, fill=ink
+        )
+        x = self._follow_playhead(cell, HEAD_GAP)
+        opacity = until(self._times[next_change]) if next_change < len(self._times) else 1.0
+        tooltip = words.cell_tip(self.name, cell.revision, cell.revision)
         return Group(
-            own, x, self.box.level, (box, number), layer=PLAYHEAD, opacity=opacity, label=tip
+            shape_id,
+            x,
+            self.box.level,
+            (box, number),
+            layer=PLAYHEAD,
+            opacity=opacity,
+            label=tooltip,
         )
 
-    def _rider_x(self, cell: Cell, ahead: float) -> Ramp:
+    def _follow_playhead(self, cell: Cell, ahead: float) -> Ramp:
         """Return an x ahead of the playhead, and of the sign with which an absence begins."""
         axis = self.sheet.axis
         has_sign = cell.state != "up" and cell.start_us > axis.start_us
         return riding(axis, ahead, axis.x(cell.start_us) + SIGN - 2 if has_sign else 0)
 
-    def _cells(self) -> Iterator[tuple[Cell, int]]:
+    def _merge_cells(self) -> Iterator[tuple[Cell, int]]:
         """Yield the cells that are wide enough to be seen, each with its end. Neighbors that have
         no room for their numbers share a cell.
         """
@@ -130,20 +143,20 @@ class Lane:
         cells = self._changes
         ends = [*self._times[1:], self.sheet.end_us]
 
-        def kind(each: tuple[Cell, int]) -> object:
-            cell, end_us = each
+        def merge_key(cell_and_end: tuple[Cell, int]) -> object:
+            cell, end_us = cell_and_end
             width = axis.x(end_us) - axis.x(cell.start_us)
             is_narrow = width < widest(str(cell.revision)) + CELL_PADDING
             return cell.role if is_narrow and cell.state == "up" else cell
 
-        for _, same in groupby(zip(cells, ends, strict=True), key=kind):
-            shared = list(same)
+        for _, group in groupby(zip(cells, ends, strict=True), key=merge_key):
+            shared = list(group)
             first, _ = shared[0]
             last, end_us = shared[-1]
             if axis.x(end_us) - axis.x(first.start_us) >= MIN_CELL_WIDTH:
                 yield first._replace(last=last.revision), end_us
 
-    def _states(self) -> Iterator[Cell]:
+    def _list_states(self) -> Iterator[Cell]:
         sheet = self.sheet
         leaders = self.sheet.course.leaders
         start_us = sheet.axis.start_us
@@ -153,9 +166,9 @@ class Lane:
             changes[time_us] = sheet.course.at(time_us).members[self._member_index]
         changes |= {moment.time_us: moment.members[self._member_index] for moment in sheet.moments}
         for time_us in sorted(changes):
-            yield self._state(time_us, changes[time_us], leaders.at(time_us))
+            yield self._make_cell(time_us, changes[time_us], leaders.at(time_us))
 
-    def _state(self, time_us: int, member: Standing, reign: Reign) -> Cell:
+    def _make_cell(self, time_us: int, member: Standing, reign: Reign) -> Cell:
         role = reign.role if reign.leader == self.name and member.state == "up" else ""
         return Cell(
             start_us=time_us,
@@ -165,60 +178,75 @@ class Lane:
             role=role,
         )
 
-    def _area(self, start_us: int, end_us: int) -> Box:
+    def _place_cell(self, start_us: int, end_us: int) -> Box:
         left = self.sheet.axis.x(start_us)
         right = self.sheet.axis.x(end_us)
         return Box(left + 1, self.box.y, max(right - left - 2, 1), self.box.h)
 
     def _draw_cell(self, cell: Cell, end_us: int) -> None:
         sheet = self.sheet
-        box = self._area(cell.start_us, end_us)
-        own = f"lane/{self.name}/{cell.start_us}"
-        tip = words.cell_tip(self.name, cell.revision, cell.last)
+        box = self._place_cell(cell.start_us, end_us)
+        shape_id = f"lane/{self.name}/{cell.start_us}"
+        tooltip = words.cell_tip(self.name, cell.revision, cell.last)
         if cell.state != "up":
             sheet.under.append(
-                Rect(own, *box, r=3, fill="paper", stroke="grey", width=1, dashed=True, label=tip)
+                Rect(
+                    shape_id,
+                    *box,
+                    r=3,
+                    fill="paper",
+                    stroke="grey",
+                    width=1,
+                    dashed=True,
+                    label=tooltip,
+                )
             )
-            self._draw_absence(own, cell, end_us)
+            self._draw_absence(shape_id, cell, end_us)
             return
-        fill, ink = _colors(cell)
-        sheet.under.append(Rect(own + link(cell.source), *box, r=3, fill=fill, label=tip))
+        fill, ink = _choose_colors(cell)
+        sheet.under.append(Rect(shape_id + link(cell.source), *box, r=3, fill=fill, label=tooltip))
         if cell.last != cell.revision:
             inner = box._replace(x=box.x + 2, w=box.w - 4)
             spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in RANGE_INSETS]
             texts = [f"{cell.revision} … {cell.last}", str(cell.last)]
-            self.notes.write(f"{own}/revisions", texts, spots, fill=ink, opacity=since(end_us))
+            self.notes.write(f"{shape_id}/revisions", texts, spots, fill=ink, opacity=since(end_us))
             return
         text = str(cell.revision)
-        wide = widest(text)
-        x = box.x + min(TEXT_INSET, max((box.w - wide) / 2, 2))
-        shown = sheet.shown(cell.start_us, x + wide)
+        width = widest(text)
+        x = box.x + min(TEXT_INSET, max((box.w - width) / 2, 2))
+        opacity = sheet.shown(cell.start_us, x + width)
         spots = [Spot(x, box.level, within=box._replace(w=box.w - 2))]
-        self.notes.write(f"{own}/revision", [text], spots, fill=ink, opacity=shown)
+        self.notes.write(f"{shape_id}/revision", [text], spots, fill=ink, opacity=opacity)
         # Only the first cell of a term that has room gets the crown.
-        if cell.role not in ("", self._crown_role) and box.w >= wide + CROWN_ROOM:
+        if cell.role not in ("", self._crown_role) and box.w >= width + CROWN_ROOM:
             self._crown_role = cell.role
-            at = (x + wide + CROWN_CENTER, box.level)
-            shown = sheet.shown(cell.start_us, x + wide + CROWN_END)
-            sheet.over.append(Icon(f"{own}/crown", *at, "crown", size=13, fill=ink, opacity=shown))
+            position = (x + width + CROWN_CENTER, box.level)
+            opacity = sheet.shown(cell.start_us, x + width + CROWN_END)
+            sheet.over.append(
+                Icon(f"{shape_id}/crown", *position, "crown", size=13, fill=ink, opacity=opacity)
+            )
 
-    def _draw_absence(self, own: str, cell: Cell, end_us: int) -> None:
+    def _draw_absence(self, shape_id: str, cell: Cell, end_us: int) -> None:
         """Say why the member is away: beside its head at first, and then in the cell."""
         sheet = self.sheet
-        box = self._area(cell.start_us, end_us)
+        box = self._place_cell(cell.start_us, end_us)
         spots = [Spot(box.x + dx, box.level, within=box) for dx in (TEXT_INSET, PAST_SIGN)]
         for text in words.absence(cell.state, cell.revision):
-            shown = sheet.shown(cell.start_us, box.x + PAST_SIGN + widest(text))
-            if self.notes.write(f"{own}/away", [text], spots, fill="text:bad", opacity=shown):
+            opacity = sheet.shown(cell.start_us, box.x + PAST_SIGN + widest(text))
+            if self.notes.write(
+                f"{shape_id}/away", [text], spots, fill="text:bad", opacity=opacity
+            ):
                 self._named_absences.add((cell.start_us, cell.state))
-                end_us = min(shown.start_us, end_us)
+                end_us = min(opacity.start_us, end_us)
                 break
-        at = self._rider_x(cell, head_width(cell.revision) + ABSENCE_GAP), box.level
+        position = self._follow_playhead(cell, head_width(cell.revision) + ABSENCE_GAP), box.level
         texts = [words.ABSENCES[cell.state]]
         period = (cell.start_us, end_us)
-        sheet.over.extend(rider(f"{own}/now", texts, sheet.axis, at, period, fill="text:bad"))
+        sheet.over.extend(
+            rider(f"{shape_id}/now", texts, sheet.axis, position, period, fill="text:bad")
+        )
 
-    def _draw_sign(self, incident: Incident) -> None:
+    def _draw_fault_icon(self, incident: Incident) -> None:
         """Draw a fault just inside the period that it begins or ends."""
         axis = self.sheet.axis
         x = axis.x(incident.time_us) + (-SIGN if incident.is_repair else SIGN) / 2
@@ -226,7 +254,7 @@ class Lane:
             x += PAST_SIGN  # a short absence has room only for the sign that begins it
         x = min(max(x, axis.left + SIGN_MARGIN), axis.right - SIGN_MARGIN)
         self.notes.keep_clear(Box(x - SIGN_SIZE / 2, self.box.y, SIGN_SIZE, self.box.h))
-        sign = Icon(
+        icon = Icon(
             f"{incident.id}/{self.name}",
             x,
             self.box.level,
@@ -236,23 +264,23 @@ class Lane:
             opacity=since(incident.time_us),
             label=incident.text,
         )
-        self.sheet.over.append(sign)
+        self.sheet.over.append(icon)
 
     def _draw_catch_up(self, time_us: int, cells: list[tuple[Cell, int]]) -> None:
         """Point at the place where the member has caught up, from the cell before it."""
         x = self.sheet.axis.x(time_us)
-        boxes = [self._area(cell.start_us, end_us) for cell, end_us in cells if not cell.role]
+        boxes = [self._place_cell(cell.start_us, end_us) for cell, end_us in cells if not cell.role]
         spots: list[Spot] = []
         for box in boxes:
             right = box.x + box.w
             if x - SIGN <= right <= x:
                 spots += [Spot(right - inset, box.level, "end", box) for inset in CATCH_UP_INSETS]
         name = f"lane/{self.name}/{time_us}/back"
-        shown = since(time_us)
-        self.notes.write(name, [words.CATCHES_UP], spots, opacity=shown)
+        opacity = since(time_us)
+        self.notes.write(name, [words.CATCHES_UP], spots, opacity=opacity)
 
 
-def _colors(cell: Cell) -> tuple[str, str]:
+def _choose_colors(cell: Cell) -> tuple[str, str]:
     """Return the background of a cell, and the color of its number."""
     if cell.state != "up":
         return "paper", "text:bad"

@@ -125,13 +125,13 @@ class Moment(NamedTuple):
     @property
     def has_quorum(self) -> bool | None:
         """Whether a majority is running and connected; None if the voters are not known."""
-        if self.is_reconfigured or not all(each.applied for each in self.members):
+        if self.is_reconfigured or not all(member.applied for member in self.members):
             return None
-        return 2 * sum(each.state == "up" for each in self.members) > len(self.members)
+        return 2 * sum(member.state == "up" for member in self.members) > len(self.members)
 
     def member(self, name: str) -> Standing | None:
         """Return the member with this name, if there is one."""
-        return next((each for each in self.members if each.name == name), None)
+        return next((member for member in self.members if member.name == name), None)
 
 
 def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
@@ -148,10 +148,10 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
         read = READERS.get(step.kind)
         if read is None:
             continue
-        plain = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
-        found = list(read(plain._replace(write=None, missed=None, late=None), step))
-        now = found[-1] if found else now
-        yield from found
+        advanced = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
+        moments = list(read(advanced._replace(write=None, missed=None, late=None), step))
+        now = moments[-1] if moments else now
+        yield from moments
 
 
 def is_write(command: str) -> bool:
@@ -169,23 +169,23 @@ def is_write(command: str) -> bool:
 # -- entries and members ---------------------------------------------------------------------------
 
 
-def _applied(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_applied_entry(now: Moment, step: Step) -> Iterator[Moment]:
     detail = step.detail
     term = detail["term"]
     index = detail["index"]
     revision = detail["revision"]
     source = {"source": index} if detail["changed"] else {}
-    now = _with_member(now, step.actor, revision=revision, applied=index, **source)
+    now = _update_member(now, step.actor, revision=revision, applied=index, **source)
     if (term, index) <= (now.entry.term, now.entry.number):
         # Another member has already applied this entry.
-        yield _caught_up(now, step.actor)
+        yield _mark_if_caught_up(now, step.actor)
         return
-    write = _of_request(now.waiting, step)
-    late = _of_request(now.ended, step)
-    if known := write or late:
-        now = _ended(now, known._replace(is_applied=True))
+    write = _find_write_by_request(now.waiting, step)
+    late = _find_write_by_request(now.ended, step)
+    if applied_write := write or late:
+        now = _remember_ended_write(now, applied_write._replace(is_applied=True))
     if _is_back(now, step.actor):
-        now = _with_member(now, step.actor, left_at=None)
+        now = _update_member(now, step.actor, left_at=None)
     entry = Entry(
         step.time_us,
         term,
@@ -195,7 +195,7 @@ def _applied(now: Moment, step: Step) -> Iterator[Moment]:
         kind=step.kind,
         detail=detail,
     )
-    waiting = tuple(each for each in now.waiting if each is not write)
+    waiting = tuple(pending for pending in now.waiting if pending is not write)
     now = now._replace(
         kind="entry",
         entry=entry,
@@ -207,13 +207,13 @@ def _applied(now: Moment, step: Step) -> Iterator[Moment]:
     )
     yield now
     # No client repeats these writes, and a log has no entry of an old term after one of a new term.
-    yield from _failed(now, [each for each in now.waiting if 0 < each.term < term])
+    yield from _fail_writes(now, [pending for pending in now.waiting if 0 < pending.term < term])
 
 
-def _installed(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_snapshot(now: Moment, step: Step) -> Iterator[Moment]:
     index = step.detail["index"]
-    now = _with_member(now, step.actor, revision=step.detail["revision"], applied=index, source=0)
-    yield _caught_up(now, step.actor)
+    now = _update_member(now, step.actor, revision=step.detail["revision"], applied=index, source=0)
+    yield _mark_if_caught_up(now, step.actor)
 
 
 def _is_back(now: Moment, name: str) -> bool:
@@ -221,32 +221,36 @@ def _is_back(now: Moment, name: str) -> bool:
     return member is not None and member.left_at is not None and member.state == "up"
 
 
-def _caught_up(now: Moment, name: str) -> Moment:
+def _mark_if_caught_up(now: Moment, name: str) -> Moment:
     """Return the moment, marked as "caught_up" if a member that was away has every entry again."""
     member = now.member(name)
     if member is None or not _is_back(now, name) or member.applied < now.entry.number:
         return now
-    return _with_member(now, name, left_at=None)._replace(kind="caught_up", missed=member.left_at)
+    return _update_member(now, name, left_at=None)._replace(kind="caught_up", missed=member.left_at)
 
 
-def _status(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_status_change(now: Moment, step: Step) -> Iterator[Moment]:
     name = step.actor
     detail = step.detail
-    now = _with_member(now, name, status=STATUS[step.kind])
+    now = _update_member(now, name, status=STATUS[step.kind])
     if step.kind == "restart":
         revision = detail["revision"]
         applied = detail["consistent_index"]
         left_at = revision, applied
-        now = _with_member(now, name, revision=revision, applied=applied, left_at=left_at, source=0)
-    now = _regrouped(now._replace(kind=step.kind))
+        now = _update_member(
+            now, name, revision=revision, applied=applied, left_at=left_at, source=0
+        )
+    now = _update_absences(now._replace(kind=step.kind))
     yield now
     if step.kind == "crash":
         # The member loses the writes that it has only held, and no client will retry them.
-        held = [each for each in now.waiting if each.member == name and not each.client]
-        yield from _failed(now, [each for each in held if not each.term])
+        direct_writes = [
+            write for write in now.waiting if write.member == name and not write.client
+        ]
+        yield from _fail_writes(now, [write for write in direct_writes if not write.term])
 
 
-def _campaign(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_campaign(now: Moment, step: Step) -> Iterator[Moment]:
     """Yield an election that cannot be won, because it raises the term all the same."""
     member = now.member(step.actor)
     is_futile = now.has_quorum is False or (member is not None and member.is_cut)
@@ -256,15 +260,15 @@ def _campaign(now: Moment, step: Step) -> Iterator[Moment]:
         yield now._replace(kind="campaign", futile_term=step.detail["term"])
 
 
-def _network(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_network_change(now: Moment, step: Step) -> Iterator[Moment]:
     if step.frame is not None:
-        cut = _cut_off(cluster_frame_of(step))
-        members = tuple(each._replace(is_cut=each.name in cut) for each in now.members)
+        cut = _find_cut_off_members(cluster_frame_of(step))
+        members = tuple(member._replace(is_cut=member.name in cut) for member in now.members)
         now = now._replace(members=members)
-    yield _regrouped(now._replace(kind=step.kind))
+    yield _update_absences(now._replace(kind=step.kind))
 
 
-def _cut_off(frame: ClusterFrame) -> list[str]:
+def _find_cut_off_members(frame: ClusterFrame) -> list[str]:
     """Return the members that cannot exchange messages with a majority."""
     blocked = {(sender, receiver) for sender, receiver in frame["blocked"]}
     blocked |= {(receiver, sender) for sender, receiver in blocked}
@@ -277,29 +281,31 @@ def _cut_off(frame: ClusterFrame) -> list[str]:
     return cut_off
 
 
-def _regrouped(now: Moment) -> Moment:
+def _update_absences(now: Moment) -> Moment:
     """Note which members have dropped out or are back, and which writes that stops."""
-    members = tuple(_noted(each, now.entry) for each in now.members)
+    members = tuple(_update_left_at(member, now.entry) for member in now.members)
     now = now._replace(members=members)
-    waiting = (each if each.obstacles else _obstructed(now, each) for each in now.waiting)
+    waiting = (write if write.obstacles else _detect_obstacle(now, write) for write in now.waiting)
     return now._replace(waiting=tuple(waiting))
 
 
-def _noted(member: Standing, entry: Entry) -> Standing:
+def _update_left_at(member: Standing, entry: Entry) -> Standing:
     if member.state != "up":
         return member._replace(left_at=member.left_at or (member.revision, member.applied))
     return member._replace(left_at=None) if member.applied >= entry.number else member
 
 
-def _with_member(now: Moment, name: str, **changes: Any) -> Moment:
-    members = (each._replace(**changes) if each.name == name else each for each in now.members)
+def _update_member(now: Moment, name: str, **changes: Any) -> Moment:
+    members = (
+        member._replace(**changes) if member.name == name else member for member in now.members
+    )
     return now._replace(members=tuple(members))
 
 
 # -- writes ----------------------------------------------------------------------------------------
 
 
-def _sent(now: Moment, step: Step) -> Iterator[Moment]:
+def _read_sent_request(now: Moment, step: Step) -> Iterator[Moment]:
     detail = step.detail
     if not is_write(detail.get("command", "")):
         return
@@ -312,7 +318,7 @@ def _sent(now: Moment, step: Step) -> Iterator[Moment]:
             command=detail["command"],
             member=step.actor,
         )
-        yield from _taken(now._replace(waiting=(*now.waiting, write)), step, write)
+        yield from _follow_write(now._replace(waiting=(*now.waiting, write)), step, write)
     elif detail["attempt"] == 1:
         write = Write(
             step=step.index,
@@ -321,49 +327,55 @@ def _sent(now: Moment, step: Step) -> Iterator[Moment]:
             command=detail["command"],
             member=detail["to"],
         )
-        yield _moved(now, write, _obstructed(now, write, is_direct=True))
-    elif (old := _of_client(now, step.actor)) is not None:
-        retries_us = (*old.retries_us, step.time_us)
-        again = old._replace(member=detail["to"], via="", retries_us=retries_us)
-        yield _moved(now, old, _obstructed(now, again, is_direct=True))._replace(kind="retry")
+        yield _replace_write(now, write, _detect_obstacle(now, write, is_direct=True))
+    elif (pending := _find_write_by_client(now, step.actor)) is not None:
+        retries_us = (*pending.retries_us, step.time_us)
+        retry = pending._replace(member=detail["to"], via="", retries_us=retries_us)
+        yield _replace_write(now, pending, _detect_obstacle(now, retry, is_direct=True))._replace(
+            kind="retry"
+        )
 
 
-def _received(now: Moment, step: Step) -> Iterator[Moment]:
-    write = _of_client(now, step.detail["client"])
+def _read_received_request(now: Moment, step: Step) -> Iterator[Moment]:
+    write = _find_write_by_client(now, step.detail["client"])
     if write is not None and write.command == step.detail["command"]:
-        yield from _taken(now, step, write)
+        yield from _follow_write(now, step, write)
 
 
-def _released(now: Moment, step: Step) -> Iterator[Moment]:
-    write = _of_request(now.waiting, step)
+def _read_delayed_proposal(now: Moment, step: Step) -> Iterator[Moment]:
+    write = _find_write_by_request(now.waiting, step)
     if write is not None:
-        yield from _taken(now, step, write)
+        yield from _follow_write(now, step, write)
 
 
-def _taken(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
+def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
     """Follow a write that a member holds, forwards or appends."""
     detail = step.detail
     if not detail.get("accepted", True):
         if not write.client:
-            yield from _failed(now, [write])
+            yield from _fail_writes(now, [write])
         return
     requests = tuple(dict.fromkeys((*write.requests, detail.get("request", ""))))
-    taken = write._replace(member=step.actor, via="", requests=requests)
+    accepted = write._replace(member=step.actor, via="", requests=requests)
     sender = now.member(step.actor)
     is_cut = sender is not None and sender.is_cut
     if detail.get("waits"):
-        yield _moved(now, write, _stopped_by(now, taken, "cut" if is_cut else "held", step.actor))
+        yield _replace_write(
+            now, write, _add_obstacle(now, accepted, "cut" if is_cut else "held", step.actor)
+        )
         return
-    taken = taken._replace(term=0 if write.client else detail["term"])
+    accepted = accepted._replace(term=0 if write.client else detail["term"])
     if "to" in detail and is_cut:
-        yield _moved(now, write, _stopped_by(now, taken, "cut", step.actor))
+        yield _replace_write(now, write, _add_obstacle(now, accepted, "cut", step.actor))
     else:
         if "to" in detail:
-            taken = taken._replace(member=detail["to"], via=step.actor)
-        yield _moved(now, write, _obstructed(now, taken, is_forwarded="to" in detail))
+            accepted = accepted._replace(member=detail["to"], via=step.actor)
+        yield _replace_write(
+            now, write, _detect_obstacle(now, accepted, is_forwarded="to" in detail)
+        )
 
 
-def _obstructed(
+def _detect_obstacle(
     now: Moment, write: Write, *, is_direct: bool = False, is_forwarded: bool = False
 ) -> Write:
     """Add what stops a write at its member. A partition between members does not stop a client."""
@@ -371,63 +383,65 @@ def _obstructed(
     if member is None or (is_direct and member.status == "up"):
         return write
     if member.status != "up" or (member.is_cut and is_forwarded):
-        return _stopped_by(now, write, member.state, member.name)
+        return _add_obstacle(now, write, member.state, member.name)
     if member.is_cut or now.has_quorum is False:
-        return _stopped_by(now, write, "quorum", member.name)
+        return _add_obstacle(now, write, "quorum", member.name)
     return write
 
 
-def _stopped_by(now: Moment, write: Write, kind: str, member: str) -> Write:
+def _add_obstacle(now: Moment, write: Write, kind: str, member: str) -> Write:
     obstacle = Obstacle(now.time_us, kind, member, write.via)
     return write._replace(obstacles=(*write.obstacles, obstacle))
 
 
-def _moved(now: Moment, before: Write, after: Write) -> Moment:
+def _replace_write(now: Moment, before: Write, after: Write) -> Moment:
     kind = "waits" if len(after.obstacles) > len(before.obstacles) else ""
-    waiting = (*(each for each in now.waiting if each is not before), after)
+    waiting = (*(write for write in now.waiting if write is not before), after)
     return now._replace(kind=kind, waiting=waiting, write=after)
 
 
-def _abandoned(now: Moment, step: Step) -> Iterator[Moment]:
-    write = _of_client(now, step.actor)
-    yield from _failed(now, [write] if write else [])
+def _read_end_of_wait(now: Moment, step: Step) -> Iterator[Moment]:
+    write = _find_write_by_client(now, step.actor)
+    yield from _fail_writes(now, [write] if write else [])
 
 
-def _failed(now: Moment, writes: list[Write]) -> Iterator[Moment]:
+def _fail_writes(now: Moment, writes: list[Write]) -> Iterator[Moment]:
     for write in writes:
-        waiting = tuple(each for each in now.waiting if each is not write)
-        now = _ended(now, write)._replace(kind="failed", waiting=waiting, write=write, late=None)
+        waiting = tuple(pending for pending in now.waiting if pending is not write)
+        now = _remember_ended_write(now, write)._replace(
+            kind="failed", waiting=waiting, write=write, late=None
+        )
         yield now
 
 
-def _ended(now: Moment, write: Write) -> Moment:
+def _remember_ended_write(now: Moment, write: Write) -> Moment:
     """Remember an ended write if one of its attempts may still be committed."""
     if write.is_applied and not write.retries_us:
         return now
-    others = (each for each in now.ended if each.step != write.step)
+    others = (ended for ended in now.ended if ended.step != write.step)
     return now._replace(ended=(*others, write)[-REMEMBERED:])
 
 
-def _of_request(writes: tuple[Write, ...], step: Step) -> Write | None:
+def _find_write_by_request(writes: tuple[Write, ...], step: Step) -> Write | None:
     request = step.detail["request"]
-    return next((each for each in writes if request and request in each.requests), None)
+    return next((write for write in writes if request and request in write.requests), None)
 
 
-def _of_client(now: Moment, client: str) -> Write | None:
-    return next((each for each in now.waiting if each.client == client), None)
+def _find_write_by_client(now: Moment, client: str) -> Write | None:
+    return next((write for write in now.waiting if write.client == client), None)
 
 
 READERS: dict[str, Callable[[Moment, Step], Iterator[Moment]]] = {
-    **dict.fromkeys((*KINDS, "empty_entry", "member_change"), _applied),
-    **dict.fromkeys(STATUS, _status),
-    **dict.fromkeys(("partition", "heal"), _network),
-    **dict.fromkeys(("client_reply", "client_gives_up", "client_crash"), _abandoned),
+    **dict.fromkeys((*KINDS, "empty_entry", "member_change"), _read_applied_entry),
+    **dict.fromkeys(STATUS, _read_status_change),
+    **dict.fromkeys(("partition", "heal"), _read_network_change),
+    **dict.fromkeys(("client_reply", "client_gives_up", "client_crash"), _read_end_of_wait),
     "force_new_cluster": lambda now, _: iter([now._replace(is_reconfigured=True)]),
     "violation": lambda now, _: iter([now._replace(kind="violation")]),
-    "become_candidate": _campaign,
-    "snapshot_installed": _installed,
-    "client_request": _sent,
-    "receive_client_request": _received,
-    "propose_waiting": _released,
+    "become_candidate": _read_campaign,
+    "snapshot_installed": _read_snapshot,
+    "client_request": _read_sent_request,
+    "receive_client_request": _read_received_request,
+    "propose_waiting": _read_delayed_proposal,
 }
 """Kind of step → the function that yields its moments."""

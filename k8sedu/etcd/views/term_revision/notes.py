@@ -87,12 +87,12 @@ def name_write(write: Write, labels: Labels = NO_LABELS) -> str:
     >>> name_write(Write(0, 0, "c1", "delete a c"))
     'delete a c'
     """
-    verb, *rest = write.command.split()
+    verb, *arguments = write.command.split()
     if verb == "delete":  # without its end, a range would look like one key
         return label_command(write.command, labels)
     if key := key_of(write.command):
         return f"{verb} {label_key(key, labels)}"
-    return verb if verb == "txn" else f"{verb} {rest[0]}"
+    return verb if verb == "txn" else f"{verb} {arguments[0]}"
 
 
 def has_waited(write: Write, time_us: int) -> bool:
@@ -122,18 +122,18 @@ def waited(name: str, count: int, span_us: int) -> list[Words]:
 def obstacle_words(obstacle: Obstacle, reign: Reign) -> list[Words]:
     """Return why a write waits under a reign: as a sentence, and then as notes."""
     kind = "unaware" if obstacle.kind == "held" and reign.leader else obstacle.kind
-    who = obstacle.member
-    texts = [Words(en.format(who), zh.format(who)) for en, zh in OBSTACLES[kind]]
+    member = obstacle.member
+    texts = [Words(en.format(member), zh.format(member)) for en, zh in OBSTACLES[kind]]
     if not obstacle.via or kind not in ABSENCES:
         return texts
     via = obstacle.via
     en, zh = ABSENCES[kind]
-    target = Words(f"{ADJECTIVES[kind]} {who}", f"{zh}的 {who}")
+    target = Words(f"{ADJECTIVES[kind]} {member}", f"{zh}的 {member}")
     sentence = Words(
-        f"{via} forwarded it to {who}, which is {en}.", f"{via} 把它转发给了{target.zh}。"
+        f"{via} forwarded it to {member}, which is {en}.", f"{via} 把它转发给了{target.zh}。"
     )
     long_note = Words(f"{via} forwards to {target.en}", f"{via} 转发给{target.zh}")
-    short_note = Words(f"{via} → {target.en}", f"{via} → {who} {zh}")
+    short_note = Words(f"{via} → {target.en}", f"{via} → {member} {zh}")
     return [sentence, long_note, short_note, texts[-1]]
 
 
@@ -143,13 +143,15 @@ def retried(write: Write) -> list[Words]:
     >>> retried(Write(0, 0, "c1", "put a 1", retries_us=(500_000, 1_000_000)))[0].en
     'client times out every 500 ms'
     """
-    spans = [duration(end - start) for start, end in pairwise((write.sent_us, *write.retries_us))]
-    en = f"after {spans[0]}"
-    zh = f"{spans[0]} 后"
+    intervals = [
+        duration(end - start) for start, end in pairwise((write.sent_us, *write.retries_us))
+    ]
+    en = f"after {intervals[0]}"
+    zh = f"{intervals[0]} 后"
     # A client that is paused meanwhile retries at uneven intervals.
-    if len(spans) > 1 and len(set(spans)) == 1:
-        en = f"every {spans[0]}"
-        zh = f"每 {spans[0]} "
+    if len(intervals) > 1 and len(set(intervals)) == 1:
+        en = f"every {intervals[0]}"
+        zh = f"每 {intervals[0]} "
     return [
         Words(f"client times out {en}", f"客户端超时，{zh}重试"),
         Words(f"retried {en}", f"{zh}重试"),
@@ -186,15 +188,15 @@ _UNCHANGED = {
 
 def entry_tip(entry: Entry, *, has_log: bool) -> Words:
     """Return the tooltip of an entry."""
-    made = f"revision {entry.revision}", f"修订版本 {entry.revision}"
-    en, zh = made if entry.is_change else NO_REVISION
+    revision = f"revision {entry.revision}", f"修订版本 {entry.revision}"
+    en, zh = revision if entry.is_change else NO_REVISION
     if not has_log:
         return Words(f"term {entry.term}: {en}", f"任期 {entry.term}：{zh}")
-    what = command_of(entry) if entry.is_change else no_revision(entry)
+    action = command_of(entry) if entry.is_change else no_revision(entry)
     name = Words(
         f"entry {entry.number}, term {entry.term}", f"条目 {entry.number}，任期 {entry.term}"
     )
-    return Words(f"{name.en}: {what.en}, {en}", f"{name.zh}：{what.zh}，{zh}")
+    return Words(f"{name.en}: {action.en}, {en}", f"{name.zh}：{action.zh}，{zh}")
 
 
 def cell_tip(name: str, first: int, last: int) -> Words:
@@ -209,11 +211,11 @@ def cell_tip(name: str, first: int, last: int) -> Words:
 def gap_note(gap: Reign, reign: Reign) -> list[str | Words]:
     """Return the two lines that say how long a gap lasted."""
     span = duration(reign.start_us - gap.start_us)
-    who = reign.leader
-    if who == UNNAMED:
+    leader = reign.leader
+    if leader == UNNAMED:
         return [SILENCE, span]
-    ends = Words("resumes", "恢复") if reign.cause == "resume" else Words("is elected", "当选")
-    return [Words(f"{span} until {who}", f"{span} 后"), Words(ends.en, f"{who} {ends.zh}")]
+    verb = Words("resumes", "恢复") if reign.cause == "resume" else Words("is elected", "当选")
+    return [Words(f"{span} until {leader}", f"{span} 后"), Words(verb.en, f"{leader} {verb.zh}")]
 
 
 def transfer_note(gap: Reign, reign: Reign) -> list[str | Words]:

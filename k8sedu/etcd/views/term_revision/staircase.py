@@ -70,14 +70,14 @@ class Staircase:
     def __init__(self, sheet: Sheet) -> None:
         """Choose the scale for the revisions of the window."""
         self.sheet = sheet
-        self.entries = [each.entry for each in sheet.moments if each.kind == "entry"]
+        self.entries = [moment.entry for moment in sheet.moments if moment.kind == "entry"]
         self.steps = [sheet.first.entry, *self.entries]
         revisions = [entry.revision for entry in self.steps]
         self.lowest = min(revisions)
-        room = sheet.rows.base - sheet.rows.top
-        self.rise = min(RISE, room / max(max(revisions) - self.lowest, 1))
+        height = sheet.rows.base - sheet.rows.top
+        self.rise = min(RISE, height / max(max(revisions) - self.lowest, 1))
         self.is_crowded = len(self.entries) * (CHIP + CHIP_GAP) > sheet.axis.right - sheet.axis.left
-        self.dotted = list(self._entries_with_dots())
+        self.dotted = list(self._choose_dotted_entries())
         self.chips: dict[tuple[int, int], Group] = {}
         """Term and index → the box of an entry that has room for one."""
 
@@ -89,11 +89,11 @@ class Staircase:
     def draw(self) -> None:
         """Draw the line, its dots and the log entries."""
         sheet = self.sheet
-        corners = list(self._corners())
-        way = "".join(f"H{fixed(x)}V{fixed(y)}" for x, y in corners[1:])
+        corners = list(self._list_corners())
+        path = "".join(f"H{fixed(x)}V{fixed(y)}" for x, y in corners[1:])
         start_x, start_y = corners[0]
         start = f"M{fixed(start_x)},{fixed(start_y)}"
-        sheet.under.append(Path("stairs", start + way, stroke="ink", width=2.2, layer=1))
+        sheet.under.append(Path("stairs", start + path, stroke="ink", width=2.2, layer=1))
         margin = LINE_CLEARANCE
         for (x, y), (next_x, next_y) in pairwise(corners):
             tread = Box(x + margin, y - margin, max(next_x - x - 2 * margin, 0), 2 * margin)
@@ -145,7 +145,7 @@ class Staircase:
             if not entry.is_change and entry.kind not in named_kinds and self._draw_reason(entry):
                 named_kinds.add(entry.kind)
 
-    def _entries_with_dots(self) -> Iterator[Entry]:
+    def _choose_dotted_entries(self) -> Iterator[Entry]:
         """Yield the entries that are far enough from the one before to get a dot."""
         last_x = -DOT_ROOM
         last_y = 0.0
@@ -156,10 +156,14 @@ class Staircase:
                 last_y = y
                 yield entry
 
-    def _corners(self) -> Iterator[tuple[float, float]]:
+    def _list_corners(self) -> Iterator[tuple[float, float]]:
         """Yield the upper corners of the steps, at most one for each pixel."""
         points = [self.point(self.steps[0])]
-        points += [self.point(b) for a, b in pairwise(self.steps) if a.revision != b.revision]
+        points += [
+            self.point(after)
+            for before, after in pairwise(self.steps)
+            if before.revision != after.revision
+        ]
         yield points[0]
         yield from {round(x): (x, y) for x, y in points[1:]}.values()
         _, last_y = points[-1]
@@ -171,7 +175,7 @@ class Staircase:
         if self.is_crowded:
             radius *= CROWDED_SCALE
         return Circle(
-            self._id("step", entry),
+            self._make_id("step", entry),
             *self.point(entry),
             radius,
             fill="ink" if entry.is_change else "paper",
@@ -180,31 +184,33 @@ class Staircase:
             label=words.entry_tip(entry, has_log=self.sheet.has_log),
         )
 
-    def _id(self, part: str, entry: Entry) -> str:
+    def _make_id(self, part: str, entry: Entry) -> str:
         return f"{part}/{entry.term}{link(entry.number)}"
 
     def _draw_chips(self) -> None:
         """Draw the entries as boxes. One that follows closely moves aside, or becomes a stroke."""
         sheet = self.sheet
         axis = self.sheet.axis
-        free = axis.left + 1
+        free_x = axis.left + 1
         y = sheet.rows.log
         sheet.notes.keep_clear(Box(axis.left, y - CHIP / 2, axis.right - axis.left, CHIP))
-        places = [axis.x(entry.time_us) for entry in self.dotted]
+        xs = [axis.x(entry.time_us) for entry in self.dotted]
         for number, entry in enumerate(self.dotted):
-            x = places[number]
-            wide = max(widest(str(entry.number), weight=700) + CHIP_PADDING, CHIP)
-            wanted, left, right = self._plan_chip(number, places, wide)
-            middle = min(max(wanted, free + wide / 2), right - wide / 2 - 1)
-            reach = CROWDED_REACH if self.is_crowded else wide + CHIP_GAP
+            x = xs[number]
+            width = max(widest(str(entry.number), weight=700) + CHIP_PADDING, CHIP)
+            ideal_x, left, right = self._plan_chip(number, xs, width)
+            middle = min(max(ideal_x, free_x + width / 2), right - width / 2 - 1)
+            max_shift = CROWDED_REACH if self.is_crowded else width + CHIP_GAP
             role = sheet.course.leaders.role_of(entry.term)
-            overlaps = middle - wide / 2 < max(free, left) - 0.5
-            if middle - wanted > reach or overlaps:
+            overlaps = middle - width / 2 < max(free_x, left) - 0.5
+            if middle - ideal_x > max_shift or overlaps:
                 stroke = (x - 1, y - STROKE_HEIGHT / 2, 2, STROKE_HEIGHT)
-                sheet.under.append(Rect(self._id("entry", entry), *stroke, fill=role))
+                sheet.under.append(Rect(self._make_id("entry", entry), *stroke, fill=role))
                 continue
-            free = middle + wide / 2 + (CROWDED_CHIP_GAP if self.is_crowded else CHIP_GAP)
-            self.chips[entry.term, entry.number] = chip = self._draw_chip(entry, middle, wide, role)
+            free_x = middle + width / 2 + (CROWDED_CHIP_GAP if self.is_crowded else CHIP_GAP)
+            self.chips[entry.term, entry.number] = chip = self._draw_chip(
+                entry, middle, width, role
+            )
             sheet.over.append(chip)
             sheet.under.append(self._draw_guide(entry, middle))
 
@@ -218,7 +224,7 @@ class Staircase:
         # Entries of one instant line up before it, so that the latest is at the playhead.
         later_count = 0 if self.is_crowded else bisect_right(xs, x + 1) - number - 1
         earlier_count = 0 if self.is_crowded else number - bisect_left(xs, x - 1)
-        left, right = self._room_of(entry)
+        left, right = self._find_reign_edges(entry)
         pitch = width + CHIP_GAP
         first = self.dotted[number - earlier_count]
         if first.kind == "member_change" and entry.term < self.dotted[number + later_count].term:
@@ -243,9 +249,9 @@ class Staircase:
         bend_y = rows.log - GUIDE_BEND
         chip_top = rows.log - CHIP / 2
         path = f"M{fixed(x)},{fixed(top)}V{fixed(bend_y)}L{fixed(chip_x)},{fixed(chip_top)}"
-        return Path(self._id("guide", entry), path, stroke="tint:grey", width=1, dashed=True)
+        return Path(self._make_id("guide", entry), path, stroke="tint:grey", width=1, dashed=True)
 
-    def _room_of(self, entry: Entry) -> tuple[float, float]:
+    def _find_reign_edges(self, entry: Entry) -> tuple[float, float]:
         """Return the edges of the reign in which an entry is committed. Its box stays inside."""
         axis = self.sheet.axis
         reign, end_us = self.sheet.course.leaders.spans(entry.time_us, entry.time_us)[-1]
@@ -254,13 +260,15 @@ class Staircase:
         right = axis.x(end_us) if end_us < self.sheet.end_us else axis.right
         return axis.x(reign.start_us), right
 
-    def _draw_chip(self, entry: Entry, x: float, wide: float, role: str) -> Group:
-        own = f"entry/{entry.term}/{entry.number}"
+    def _draw_chip(self, entry: Entry, x: float, width: float, role: str) -> Group:
+        shape_id = f"entry/{entry.term}/{entry.number}"
         fill, ink = (role, f"on:{role}") if entry.is_change else ("paper", f"text:{role}")
-        box = Rect(f"{own}/box", -wide / 2, -CHIP / 2, wide, CHIP, r=6, fill=fill, stroke=role)
-        index = Label(f"{own}/index", 0, 0, str(entry.number), weight=700, fill=ink)
+        box = Rect(
+            f"{shape_id}/box", -width / 2, -CHIP / 2, width, CHIP, r=6, fill=fill, stroke=role
+        )
+        index = Label(f"{shape_id}/index", 0, 0, str(entry.number), weight=700, fill=ink)
         return Group(
-            self._id("entry", entry),
+            self._make_id("entry", entry),
             x,
             self.sheet.rows.log,
             (box, index),
@@ -270,30 +278,35 @@ class Staircase:
 
     def _draw_gap(self, gap: Reign, reign: Reign) -> None:
         sheet = self.sheet
-        own = f"gap/{gap.start_us}"
+        shape_id = f"gap/{gap.start_us}"
         left = sheet.axis.x(gap.start_us)
         right = sheet.axis.x(reign.start_us)
         middle = (left + right) / 2
-        _, level = self.point(sheet.course.at(gap.start_us).entry)
+        _, step_y = self.point(sheet.course.at(gap.start_us).entry)
         if right - left >= ARROW_ROOM:
-            arrow = Box(left + 2, level + ARROW_DROP, right - left - 4, 0)
-            self._draw_gap_arrow(f"{own}/arrow", arrow, reign)
+            arrow = Box(left + 2, step_y + ARROW_DROP, right - left - 4, 0)
+            self._draw_gap_arrow(f"{shape_id}/arrow", arrow, reign)
         for lines in self._list_gap_wordings(gap, reign, right - left):
-            high = LINE * (len(lines) - 1)
-            heights = (level + GAP_NOTE_DROP, *(level - rise - high for rise in GAP_NOTE_RISES))
+            extra_height = LINE * (len(lines) - 1)
+            heights = (
+                step_y + GAP_NOTE_DROP,
+                *(step_y - rise - extra_height for rise in GAP_NOTE_RISES),
+            )
             # A note that is wider than its gap must not cross the line of the fault.
             x = max(middle, left + NOTE_MARGIN + max(map(widest, lines)) / 2)
             spots = [Spot(x, y, "middle") for y in heights]
-            if box := sheet.write(f"{own}/length", lines, spots, reign.start_us, fill="text:bad"):
+            if box := sheet.write(
+                f"{shape_id}/length", lines, spots, reign.start_us, fill="text:bad"
+            ):
                 padded = box._replace(y=box.y - NOTE_MARGIN, h=box.h + 2 * NOTE_MARGIN)
                 sheet.notes.keep_clear(padded)
                 break
         # A forced cluster skips a term without an election.
         faults = sheet.course.leaders.between(gap.start_us, reign.start_us)
         if reign.term > gap.term + 1 and all(fault.kind != "force_new_cluster" for fault in faults):
-            spots = [Spot(middle, level + drop, "middle") for drop in LOST_TERMS_DROPS]
+            spots = [Spot(middle, step_y + drop, "middle") for drop in LOST_TERMS_DROPS]
             text = [words.lost_terms(gap, reign)]
-            sheet.write(f"{own}/terms", text, spots, reign.start_us, fill="muted")
+            sheet.write(f"{shape_id}/terms", text, spots, reign.start_us, fill="muted")
 
     def _list_gap_wordings(self, gap: Reign, reign: Reign, width: float) -> list[list[str | Words]]:
         wordings: list[list[str | Words]] = []
@@ -310,9 +323,9 @@ class Staircase:
 
     def _draw_gap_arrow(self, name: str, box: Box, reign: Reign) -> None:
         """Draw an arrow with two heads across a gap."""
-        way = f"M5,-3l-5,3l5,3M0,0H{fixed(box.w)}m-5,-3l5,3l-5,3"
-        shown = since(reign.start_us)
-        self.sheet.over.append(Path(name, way, x=box.x, y=box.y, stroke="bad", opacity=shown))
+        path = f"M5,-3l-5,3l5,3M0,0H{fixed(box.w)}m-5,-3l5,3l-5,3"
+        opacity = since(reign.start_us)
+        self.sheet.over.append(Path(name, path, x=box.x, y=box.y, stroke="bad", opacity=opacity))
         self.sheet.notes.keep_clear(Box(box.x, box.y - 3, box.w, 6))
 
     def _draw_reason(self, entry: Entry) -> bool:
@@ -338,28 +351,30 @@ class Staircase:
         box = box_of(lines, spot)
         if not sheet.notes.is_free(box):
             return False
-        own = f"why/{entry.term}/{entry.number}"
+        shape_id = f"why/{entry.term}/{entry.number}"
         side = 1 if box.y > y else -1
         to_x = min(max(x - POINTER_SLANT, box.x - 2), box.x + box.w - 4)
         to_y = box.y + 2 if box.y > y else box.y + box.h + 2
         # The pointer is slanted, so its room is checked at points along it.
         height = abs(to_y - y) - POINTER_START
-        way = []
+        probes = []
         for distance in range(FIRST_PROBE, int(abs(to_y - y)), PROBE_SPACING):
             probe_x = x + (to_x - x) * (distance - POINTER_START) / height
-            way.append(Box(probe_x, y + side * distance, 0, 0))
-        if not all(map(sheet.notes.is_free, way)):
+            probes.append(Box(probe_x, y + side * distance, 0, 0))
+        if not all(map(sheet.notes.is_free, probes)):
             return False
         # The halo hides the line of a fault where the note crosses it.
-        ground = sheet.course.leaders.at(sheet.axis.time_at(box.x + box.w / 2)).role
-        sheet.write(own, lines, [spot], entry.time_us, fill="muted", halo=f"wash:{ground}")
+        background = sheet.course.leaders.at(sheet.axis.time_at(box.x + box.w / 2)).role
+        sheet.write(shape_id, lines, [spot], entry.time_us, fill="muted", halo=f"wash:{background}")
         padded = Box(box.x - 4, box.y - NOTE_MARGIN, box.w + 8, box.h + 2 * NOTE_MARGIN)
-        for taken in (*way, padded):
-            sheet.notes.keep_clear(taken)
+        for area in (*probes, padded):
+            sheet.notes.keep_clear(area)
         pointer = (x, y + side * POINTER_START, to_x, to_y)
         # The pointer appears together with the note that was just written.
-        shown = sheet.over[-1].opacity
-        sheet.over.append(Line(f"{own}/line", *pointer, stroke="grey", width=1, opacity=shown))
+        opacity = sheet.over[-1].opacity
+        sheet.over.append(
+            Line(f"{shape_id}/line", *pointer, stroke="grey", width=1, opacity=opacity)
+        )
         return True
 
 

@@ -179,20 +179,22 @@ def watch_lanes(
 def _draw_watches(
     trace: Trace, scale: TimeScale, *, ax: Axes | None, language: str | None, theme: Theme
 ) -> Axes:
-    news = received(trace)
-    clients = sorted({row.client for row in news})
-    title = _watch_title(trace, len(clients))
+    deliveries = received(trace)
+    clients = sorted({row.client for row in deliveries})
+    title = _make_watch_title(trace, len(clients))
     size = CHART_WIDTH, BASE_HEIGHT + LANE_HEIGHT * (len(clients) + 1)
     axes = charts.axes(ax, title=in_language(title, language), size=size, theme=theme)
     # Read backward, so that each revision keeps the entry that created it.
-    made = {point.revision: point for point in reversed(points(trace)) if point.revision > 1}
-    terms = {revision: point.term for revision, point in made.items()}
-    rows = [_describe_lane(Words("Store", "存储"), sorted(made.values()), scale)]
+    changes = {point.revision: point for point in reversed(points(trace)) if point.revision > 1}
+    terms = {revision: point.term for revision, point in changes.items()}
+    rows = [_describe_lane(Words("Store", "存储"), sorted(changes.values()), scale)]
     with charts.style(theme):
-        _draw_lane(axes, scale, 0, sorted(made.values()), theme)
+        _draw_lane(axes, scale, 0, sorted(changes.values()), theme)
         for number, client in enumerate(clients, start=1):
-            own = (row for row in news if row.client == client)
-            events = [Point(row.time_us, terms.get(row.last, 0), row.last) for row in own]
+            client_deliveries = (row for row in deliveries if row.client == client)
+            events = [
+                Point(row.time_us, terms.get(row.last, 0), row.last) for row in client_deliveries
+            ]
             _draw_lane(axes, scale, number, events, theme)
             rows.append(_describe_lane(client, events, scale))
         _draw_reconnects(axes, scale, trace, clients, theme)
@@ -208,9 +210,9 @@ def _draw_watches(
 
 
 def _describe_lane(name: str | Words, events: list[Point], scale: TimeScale) -> StateRow:
-    shown = [event for event in events if scale.shows(event.time_us)]
-    facts = [state_fact("{n} in all", "共 {n} 个", n=len(shown))]
-    for event in dict.fromkeys((*sample_events(shown), *shown[-1:])):
+    visible = [event for event in events if scale.shows(event.time_us)]
+    facts = [state_fact("{n} in all", "共 {n} 个", n=len(visible))]
+    for event in dict.fromkeys((*sample_events(visible), *visible[-1:])):
         time = duration(event.time_us)
         facts.append(
             state_fact("revision {r} at {t}", "{t} 时修订版本 {r}", r=event.revision, t=time)
@@ -219,14 +221,14 @@ def _describe_lane(name: str | Words, events: list[Point], scale: TimeScale) -> 
 
 
 def _describe_reconnects(trace: Trace, scale: TimeScale) -> Iterable[StateRow]:
-    forms = "reconnects to {n} at {t}", "{t} 时改连 {n}"
+    templates = "reconnects to {n} at {t}", "{t} 时改连 {n}"
     for step in trace.where("watch_reconnect"):
         if scale.shows(step.time_us):
-            fact = state_fact(*forms, n=step.detail["to"], t=duration(step.time_us))
+            fact = state_fact(*templates, n=step.detail["to"], t=duration(step.time_us))
             yield StateRow(step.actor, (fact,))
 
 
-def _watch_title(trace: Trace, count: int) -> Words:
+def _make_watch_title(trace: Trace, count: int) -> Words:
     """Say whether each watch received its events once and in order, and whether one was ended."""
     if not count:
         return Words("No watcher received an event", "没有监视方收到事件")
@@ -234,12 +236,12 @@ def _watch_title(trace: Trace, count: int) -> Words:
     zh = f"{count} 个监视方"
     if any(step.detail.get("compact_revision") for step in trace.where("watch_canceled")):
         return Words(f"{en}: a compaction ended a watch", f"{zh}：压缩使一个监视终止")
-    seen: dict[tuple[str, int], int] = {}
+    last_revisions: dict[tuple[str, int], int] = {}
     for step in trace.where("watch_event"):
         watch = step.actor, step.detail["watch"]
-        if step.detail["first"] <= seen.get(watch, 0):
+        if step.detail["first"] <= last_revisions.get(watch, 0):
             return Words(f"{en}: some events arrive again", f"{zh}：有些事件再次到达")
-        seen[watch] = step.detail["last"]
+        last_revisions[watch] = step.detail["last"]
     return Words(f"{en}: events arrive in order, none twice", f"{zh}：事件按顺序到达，没有重复")
 
 
@@ -247,8 +249,10 @@ def _mark_incidents(
     axes: Axes, scale: TimeScale, leaders: Leadership, language: str | None, theme: Theme
 ) -> None:
     faults = [
-        Incident(each.time_us, "repair" if each.is_repair else "fault", each.text, (each.actor,))
-        for each in leaders.incidents
+        Incident(
+            fault.time_us, "repair" if fault.is_repair else "fault", fault.text, (fault.actor,)
+        )
+        for fault in leaders.incidents
     ]
     wins: dict[Incident, str] = {}
     for reign in leaders.reigns:
@@ -262,10 +266,10 @@ def _mark_incidents(
 def _draw_lane(axes: Axes, scale: TimeScale, lane: int, events: list[Point], theme: Theme) -> None:
     """Draw marks with their revisions; numbers that would overlap are left out."""
     axes.axhline(lane, color=colour("line", theme), linewidth=1, zorder=0)
-    xs = [scale.x(each.time_us) for each in events]
-    shades = [colour(term_role(each.term), theme) for each in events]
-    axes.scatter(xs, [lane] * len(events), color=shades, s=30, zorder=3)
-    room_us = (scale.end_us - scale.start_us) / DIGITS_PER_LANE
+    xs = [scale.x(event.time_us) for event in events]
+    colors = [colour(term_role(event.term), theme) for event in events]
+    axes.scatter(xs, [lane] * len(events), color=colors, s=30, zorder=3)
+    digit_us = (scale.end_us - scale.start_us) / DIGITS_PER_LANE
     free_us = -1.0
     for time_us, _, revision in events:
         if time_us >= free_us and scale.shows(time_us):
@@ -281,7 +285,7 @@ def _draw_lane(axes: Axes, scale: TimeScale, lane: int, events: list[Point], the
                 bbox=background,
                 zorder=4,
             )
-            free_us = time_us + room_us * (len(str(revision + 1)) + NUMBER_GAP_DIGITS)
+            free_us = time_us + digit_us * (len(str(revision + 1)) + NUMBER_GAP_DIGITS)
 
 
 def _draw_reconnects(

@@ -63,72 +63,76 @@ def draw_waits(sheet: Sheet) -> None:
     y = sheet.rows.writes
     width = sheet.axis.right - sheet.axis.left
     sheet.notes.keep_clear(Box(sheet.axis.left, y - CLEARANCE, width, 2 * CLEARANCE))
-    stalls = _stalls(sheet)
-    middles = [(one.right + other.left) / 2 for one, other in pairwise(stalls)]
+    stalls = _group_into_stalls(sheet)
+    middles = [(earlier.right + later.left) / 2 for earlier, later in pairwise(stalls)]
     borders = [sheet.axis.left + 2, *middles, sheet.axis.right]
-    dots = [sheet.axis.x(end.time_us) for _, end in _waits(sheet) if end is not None]
-    for stall, (first, last) in zip(stalls, pairwise(borders), strict=False):
+    dot_xs = [sheet.axis.x(end.time_us) for _, end in _list_waits(sheet) if end is not None]
+    for stall, (left_border, right_border) in zip(stalls, pairwise(borders), strict=False):
         for wait in stall.waits:
             _draw_bar(sheet, wait)
-        left = max(first, stall.left - OVERHANG)
-        right = min(last, stall.right + OVERHANG)
+        left = max(left_border, stall.left - OVERHANG)
+        right = min(right_border, stall.right + OVERHANG)
         _draw_reasons(sheet, stall, (left, right))
         # Above another write's dot, the title would be taken for that write's name.
-        left = max([left, *(x + CLEARANCE for x in dots if x < stall.left)])
-        right = min([right, *(x - CLEARANCE for x in dots if x > stall.right + 1)])
+        left = max([left, *(x + CLEARANCE for x in dot_xs if x < stall.left)])
+        right = min([right, *(x - CLEARANCE for x in dot_xs if x > stall.right + 1)])
         _draw_title(sheet, stall, (left, right))
 
 
 def draw_writes(sheet: Sheet) -> None:
     """Draw the end of each write: a dot if it was applied, and a cross if it was given up."""
     y = sheet.rows.writes
-    free = 0.0
-    ended = [(write, end) for write, end in _waits(sheet) if end is not None]
-    places = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended), math.inf]
-    for (write, end), before, x, after in zip(ended, places, places[1:], places[2:], strict=False):
+    free_x = 0.0
+    ended = [(write, end) for write, end in _list_waits(sheet) if end is not None]
+    xs = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended), math.inf]
+    for (write, end), previous_x, x, next_x in zip(ended, xs, xs[1:], xs[2:], strict=False):
         is_long = words.has_waited(write, end.time_us)
-        if x >= free or is_long:
+        if x >= free_x or is_long:
             sheet.over.append(_draw_end(write, end, (x, y)))
-            free = x + DOT_ROOM
+            free_x = x + DOT_ROOM
         # A name above a cluster of dots would not say which of them it means.
-        is_clear = min(x - before, after - x) >= NAME_ROOM
+        is_clear = min(x - previous_x, next_x - x) >= NAME_ROOM
         is_wanted = not sheet.form.is_brief or not end.entry.is_change
         if is_clear and is_wanted and not is_long:
-            _draw_name(sheet, write, end, min(x - before, after - x))
+            _draw_name(sheet, write, end, min(x - previous_x, next_x - x))
 
 
-def _draw_name(sheet: Sheet, write: Write, end: Moment, room: float) -> None:
+def _draw_name(sheet: Sheet, write: Write, end: Moment, max_width: float) -> None:
     """Name a write above its dot. In little room, `delete` is shortened as in etcdctl."""
     name = words.name_write(write, sheet.course.labels)
-    if widest(name) + 2 * NAME_MARGIN > room:
+    if widest(name) + 2 * NAME_MARGIN > max_width:
         name = name.replace("delete ", "del ", 1)
-    half = widest(name) / 2 + 1
-    x = min(max(sheet.axis.x(end.time_us), sheet.axis.left + half), sheet.axis.right - half)
+    half_width = widest(name) / 2 + 1
+    x = min(
+        max(sheet.axis.x(end.time_us), sheet.axis.left + half_width), sheet.axis.right - half_width
+    )
     spots = [Spot(x + dx, sheet.rows.writes - TEXT_OFFSET, "middle") for dx in NAME_SHIFTS]
     if box := sheet.write(f"write/{write.step}/text", [name], spots, end.time_us):
         sheet.notes.keep_clear(box._replace(w=box.w + NAME_MARGIN))
 
 
-def _draw_end(write: Write, end: Moment, at: tuple[float, float]) -> Shape:
-    own = f"write/{write.step}"
-    shown = since(end.time_us)
+def _draw_end(write: Write, end: Moment, position: tuple[float, float]) -> Shape:
+    shape_id = f"write/{write.step}"
+    opacity = since(end.time_us)
     if end.kind == "failed":
-        tip = words.failure(write)
-        return Icon(f"{own}/failed", *at, "cross", fill="bad", opacity=shown, label=tip)
-    own += link(end.entry.number)
-    return Circle(own, *at, DOT_RADIUS, fill="ink", opacity=shown, label=write.command)
+        tooltip = words.failure(write)
+        return Icon(
+            f"{shape_id}/failed", *position, "cross", fill="bad", opacity=opacity, label=tooltip
+        )
+    shape_id += link(end.entry.number)
+    return Circle(shape_id, *position, DOT_RADIUS, fill="ink", opacity=opacity, label=write.command)
 
 
-def _waits(sheet: Sheet) -> Iterator[Wait]:
+def _list_waits(sheet: Sheet) -> Iterator[Wait]:
     for moment in sheet.moments:
         if moment.write is not None and moment.kind in ("entry", "failed"):
             yield Wait(moment.write, moment)
     yield from (Wait(write, None) for write in sheet.course.at(sheet.end_us).waiting)
 
 
-def _stalls(sheet: Sheet) -> list[Stall]:
+def _group_into_stalls(sheet: Sheet) -> list[Stall]:
     stalls: list[Stall] = []
-    for wait in sorted(_waits(sheet), key=lambda wait: wait.write.step):
+    for wait in sorted(_list_waits(sheet), key=lambda wait: wait.write.step):
         end_us = wait.end.time_us if wait.end else sheet.end_us
         if not words.has_waited(wait.write, end_us):
             continue
@@ -146,46 +150,48 @@ def _draw_bar(sheet: Sheet, wait: Wait) -> None:
     write, end = wait
     left = sheet.axis.x(write.sent_us)
     right = sheet.axis.x(end.time_us if end else sheet.end_us)
-    own = f"wait/{write.step}"
+    shape_id = f"wait/{write.step}"
     y = sheet.rows.writes
-    tail = link(end.entry.number) if end and end.kind == "entry" else ""
+    id_suffix = link(end.entry.number) if end and end.kind == "entry" else ""
     bar = (left, y - BAR / 2, right - left, BAR)
-    sheet.under.append(Rect(own + tail, *bar, r=BAR / 2, fill="orange", label=write.command))
+    sheet.under.append(
+        Rect(shape_id + id_suffix, *bar, r=BAR / 2, fill="orange", label=write.command)
+    )
     for time_us in filter(sheet.axis.holds, write.retries_us):
         notch = (sheet.axis.x(time_us) - 1, y - BAR / 2, 2, BAR)
-        sheet.under.append(Rect(f"{own}/retry/{time_us}", *notch, fill="paper", layer=1))
+        sheet.under.append(Rect(f"{shape_id}/retry/{time_us}", *notch, fill="paper", layer=1))
 
 
-def _draw_title(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
+def _draw_title(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> None:
     """Say above a bar what waits, and once that is over, for how long."""
-    own = f"wait/{stall.waits[0].write.step}/title"
+    shape_id = f"wait/{stall.waits[0].write.step}/title"
     y = sheet.rows.writes - TEXT_OFFSET
     style: dict[str, Any] = {"anchor": "start", "fill": "text:orange", "weight": 700}
-    for stages in _titles(stall, sheet.course.labels):
-        wide = max(widest(text, weight=700) for _, text in stages)
-        centered_x = (stall.left + stall.right - wide) / 2
-        x = _slide_to_fit(min(stall.left, centered_x), wide, room)
+    for stages in _list_title_wordings(stall, sheet.course.labels):
+        width = max(widest(text, weight=700) for _, text in stages)
+        centered_x = (stall.left + stall.right - width) / 2
+        x = _slide_to_fit(min(stall.left, centered_x), width, bounds)
         if x is None:
             continue
-        box = Box(x, y - LETTER / 2, wide, LETTER)
+        box = Box(x, y - LETTER / 2, width, LETTER)
         if not sheet.notes.is_free(box):
             continue
-        sheet.notes.keep_clear(box._replace(x=x - TITLE_MARGIN, w=wide + 2 * TITLE_MARGIN))
+        sheet.notes.keep_clear(box._replace(x=x - TITLE_MARGIN, w=width + 2 * TITLE_MARGIN))
         for number, ((start_us, text), (end_us, _)) in enumerate(pairwise(stages)):
-            label = Label(f"{own}/{number}", x, y, text, **style)
+            label = Label(f"{shape_id}/{number}", x, y, text, **style)
             sheet.over.append(during(label, start_us, end_us))
         start_us, text = stages[-1]
-        sheet.over.append(Label(own, x, y, text, opacity=since(start_us), **style))
+        sheet.over.append(Label(shape_id, x, y, text, opacity=since(start_us), **style))
         return
 
 
-def _titles(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
+def _list_title_wordings(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
     """Yield the wordings of a title, the longest first, as texts with the times they begin."""
     first, *others = (wait.write for wait in stall.waits)
     name = words.name_write(first, labels)
-    several = [(others[0].sent_us, SEVERAL)] if others else []
+    plural_stage = [(others[0].sent_us, SEVERAL)] if others else []
     beginnings = [
-        [(first.sent_us, text), *several] for text in (words.waiting(name), Words(name, name))
+        [(first.sent_us, text), *plural_stage] for text in (words.waiting(name), Words(name, name))
     ]
     ends = [(end.time_us, write.sent_us) for write, end in stall.waits if end is not None]
     if len(ends) < len(stall.waits):
@@ -197,49 +203,53 @@ def _titles(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
         yield from ([*beginning, (last_end_us, text)] for beginning in beginnings)
 
 
-def _draw_reasons(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
+def _draw_reasons(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> None:
     """Say below a bar what stops its writes, and what their clients do about it."""
     y = sheet.rows.writes + TEXT_OFFSET
-    own = f"wait/{stall.waits[0].write.step}"
-    left, right = room
-    inside = left, stall.right
-    obstacles = sorted({each for wait in stall.waits for each in wait.write.obstacles})
+    shape_id = f"wait/{stall.waits[0].write.step}"
+    left, right = bounds
+    bar_bounds = left, stall.right
+    obstacles = sorted({obstacle for wait in stall.waits for obstacle in wait.write.obstacles})
     for number, obstacle in enumerate(obstacles):
         # The first wording is a whole sentence; only the others are notes.
         wordings = words.obstacle_words(obstacle, sheet.course.leaders.at(obstacle.time_us))[1:]
         if number + 1 < len(obstacles):
             # A wording that leaves room for the next reason comes first.
             next_x = sheet.axis.x(obstacles[number + 1].time_us)
-            free = next_x - sheet.axis.x(obstacle.time_us) - APART - GAP
-            wordings = [*(text for text in wordings if widest(text) <= free), *wordings]
+            free_width = next_x - sheet.axis.x(obstacle.time_us) - APART - GAP
+            wordings = [*(text for text in wordings if widest(text) <= free_width), *wordings]
         # A later reason moves back under the bar; the first one may be longer than the bar.
-        valid = _reason_room(sheet, obstacle, inside if number else room)
-        _draw_note(sheet, f"{own}/why/{number}", wordings, (obstacle.time_us, y), valid)
+        reason_bounds = _find_reason_bounds(sheet, obstacle, bar_bounds if number else bounds)
+        _draw_note(
+            sheet, f"{shape_id}/why/{number}", wordings, (obstacle.time_us, y), reason_bounds
+        )
     if sheet.form.is_brief:
         return
     for write, end in stall.waits:
-        own = f"wait/{write.step}"
+        shape_id = f"wait/{write.step}"
         if end is not None and end.kind == "failed":
-            _draw_note(sheet, f"{own}/over", [words.GIVEN_UP], (end.time_us, y + LINE), inside)
+            _draw_note(
+                sheet, f"{shape_id}/over", [words.GIVEN_UP], (end.time_us, y + LINE), bar_bounds
+            )
         elif write.retries_us and len(stall.waits) == 1:
             spots = [Spot(stall.left, y + LINE, within=Box(left, 0, right - left, 0))]
             time_us = write.retries_us[0]
             # The playhead pauses at the end of the bar, and would cut a longer wording.
-            wide = stall.right - stall.left
-            wordings = [text for text in words.retried(write) if widest(text) < wide]
+            width = stall.right - stall.left
+            wordings = [text for text in words.retried(write) if widest(text) < width]
             for text in (*wordings, words.RETRIED):
-                if sheet.write(f"{own}/again", [text], spots, time_us, fill="text:orange"):
+                if sheet.write(f"{shape_id}/again", [text], spots, time_us, fill="text:orange"):
                     break
 
 
-def _reason_room(
-    sheet: Sheet, obstacle: Obstacle, room: tuple[float, float]
+def _find_reason_bounds(
+    sheet: Sheet, obstacle: Obstacle, bounds: tuple[float, float]
 ) -> tuple[float, float]:
     """Return the room of a reason. One about the leader stays below its part of the band."""
     if obstacle.kind != "held":
-        return room
+        return bounds
     reign, end_us = sheet.course.leaders.spans(obstacle.time_us, obstacle.time_us)[-1]
-    left, right = room
+    left, right = bounds
     return max(left, sheet.axis.x(reign.start_us)), min(right, sheet.axis.x(end_us))
 
 
@@ -247,13 +257,13 @@ def _draw_note(
     sheet: Sheet,
     name: str,
     wordings: Sequence[Words],
-    at: tuple[int, float],
-    room: tuple[float, float],
+    position: tuple[int, float],
+    bounds: tuple[float, float],
 ) -> None:
     """Write a note at a time and a height. It moves sideways as needed to stay within bounds."""
-    time_us, y = at
+    time_us, y = position
     for text in wordings:
-        x = _slide_to_fit(sheet.axis.x(time_us), widest(text), room)
+        x = _slide_to_fit(sheet.axis.x(time_us), widest(text), bounds)
         if x is None:
             continue
         if box := sheet.write(name, [text], [Spot(x, y)], time_us, fill="text:orange"):
@@ -261,9 +271,9 @@ def _draw_note(
             return
 
 
-def _slide_to_fit(x: float, wide: float, room: tuple[float, float]) -> float | None:
+def _slide_to_fit(x: float, width: float, bounds: tuple[float, float]) -> float | None:
     """Return the place nearest to `x` at which something fits between two edges, if any."""
-    left, right = room
-    if wide + 1 > right - left:
+    left, right = bounds
+    if width + 1 > right - left:
         return None
-    return min(max(x, left), right - wide - 1)
+    return min(max(x, left), right - width - 1)

@@ -90,9 +90,9 @@ class Branch(NamedTuple):
 
     def port(self, child: str) -> float | None:
         """Return the x coordinate of the link to a child, if that link is shown."""
-        for place, (name, _) in enumerate(self.links):
+        for index, (name, _) in enumerate(self.links):
             if name == child:
-                return self.box.x + _count_width(self.folded[0]) + self.cell * (place + 0.5)
+                return self.box.x + _count_width(self.folded[0]) + self.cell * (index + 0.5)
         return None
 
 
@@ -133,25 +133,29 @@ class Backend:
         self._draw_leaves()
         self._draw_slots()
         filled = [column for column in self.columns if column.slot.record]
-        aim = next((each for each in filled if each.slot.first == self.moment.anchor), None)
-        is_walked = self.moment.reached >= RECORD and start is not None and aim is not None
+        target = next(
+            (column for column in filled if column.slot.first == self.moment.anchor), None
+        )
+        is_walked = self.moment.reached >= RECORD and start is not None and target is not None
         if filled:
-            self._draw_branches(aim or filled[-1], is_walked=is_walked)
-        if is_walked and start and aim:
-            self._draw_thread(start, aim)
-        self._draw_notes(aim if is_walked else None, len(filled))
+            self._draw_branches(target or filled[-1], is_walked=is_walked)
+        if is_walked and start and target:
+            self._draw_thread(start, target)
+        self._draw_notes(target if is_walked else None, len(filled))
 
     # -- leaves ------------------------------------------------------------------------------------
 
     def _draw_leaves(self) -> None:
         row = self.areas.leaves
-        coming = self.pending if self.moment.kind == "index_change" else []
-        coming = [column for column in coming if column.slot.page in self.records.pages["pages"]]
-        for name, group in groupby([*self.columns, *coming], key=lambda column: column.slot.page):
-            own = list(group)
-            if name and not all(column.is_fold for column in own):
-                width = own[-1].x + own[-1].w - own[0].x + 2 * LEAF_PADDING
-                self.leaves[name] = Box(own[0].x - LEAF_PADDING, row.y, width, row.h)
+        incoming = self.pending if self.moment.kind == "index_change" else []
+        incoming = [
+            column for column in incoming if column.slot.page in self.records.pages["pages"]
+        ]
+        for name, group in groupby([*self.columns, *incoming], key=lambda column: column.slot.page):
+            columns = list(group)
+            if name and not all(column.is_fold for column in columns):
+                width = columns[-1].x + columns[-1].w - columns[0].x + 2 * LEAF_PADDING
+                self.leaves[name] = Box(columns[0].x - LEAF_PADDING, row.y, width, row.h)
         if not self.columns:
             box = Box(self.areas.gutter + GUTTER_GAP, row.y, EMPTY_LEAF_WIDTH, row.h)
             if self.pending:
@@ -180,20 +184,22 @@ class Backend:
                 is_new = slot.first in touched
                 self.shapes.append(_draw_hole(slot, box, self.areas.size, is_new=is_new))
             else:
-                look = self._look(slot.record, is_touched=slot.first in touched)
+                style = self._choose_record_style(slot.record, is_touched=slot.first in touched)
                 sizes = self.areas.size, value_size(self.areas)
                 names = self.records.name(slot.first), label_key(slot.record.key, labels)
                 self.shapes.append(
-                    _draw_record(slot.record, slot.page, names, box, look, sizes=sizes)
+                    _draw_record(slot.record, slot.page, names, box, style, sizes=sizes)
                 )
         if moment.kind != "index_change":
             return
         for column in self.pending:
-            place = (column.x, row.y + SLOT_INSET, column.w, row.h - 2 * SLOT_INSET)
-            own = f"pending/{column.slot.first}"
-            self.shapes.append(Rect(own, *place, r=5, stroke="orange", dashed=True, layer=NODES))
+            bounds = (column.x, row.y + SLOT_INSET, column.w, row.h - 2 * SLOT_INSET)
+            shape_id = f"pending/{column.slot.first}"
+            self.shapes.append(
+                Rect(shape_id, *bounds, r=5, stroke="orange", dashed=True, layer=NODES)
+            )
 
-    def _look(self, record: Record, *, is_touched: bool) -> str:
+    def _choose_record_style(self, record: Record, *, is_touched: bool) -> str:
         moment = self.moment
         if is_touched and moment.kind == "index_compact":
             return "doomed"
@@ -203,105 +209,112 @@ class Backend:
 
     # -- branches ----------------------------------------------------------------------------------
 
-    def _draw_branches(self, aim: Column, *, is_walked: bool) -> None:
+    def _draw_branches(self, target: Column, *, is_walked: bool) -> None:
         """Draw the branch pages on the path to a record above it, and their siblings beside."""
-        path = self.records.path(aim.slot.page)
+        path = self.records.path(target.slot.page)
         depths = list(range(len(path) - 1))
         if not depths:
             return
-        most = len(self.areas.branch_rows)
-        if len(depths) > most:
-            depths = [*depths[: most - 1], depths[-1]]
+        max_levels = len(self.areas.branch_rows)
+        if len(depths) > max_levels:
+            depths = [*depths[: max_levels - 1], depths[-1]]
         rows = self.areas.branch_rows[len(depths) - 1]
-        x = aim.middle
+        x = target.middle
         # Pages are placed from the bottom up, so that the links on the path line up.
         for depth, row in reversed(list(zip(depths, rows, strict=True))):
             branch = self._place_branch(path[depth], path[depth + 1], x, row)
             self.branches.insert(0, branch)
             x = branch.port(path[depth + 1]) or x
-        drawn = list(self.branches)
+        branches = list(self.branches)
         if len(depths) == len(path) - 1:  # no level is skipped
-            drawn += self._place_siblings()
-        self.drawn_branches = drawn
-        for branch in drawn:
-            lit = path[path.index(branch.name) + 1] if is_walked and branch.name in path else ""
-            self.shapes.append(_draw_branch_page(branch, lit))
+            branches += self._place_siblings()
+        self.drawn_branches = branches
+        for branch in branches:
+            lit_child = (
+                path[path.index(branch.name) + 1] if is_walked and branch.name in path else ""
+            )
+            self.shapes.append(_draw_branch_page(branch, lit_child))
             self.sheet.notes.keep_clear(branch.box)
-        self._draw_links(drawn, path if is_walked else [])
+        self._draw_links(branches, path if is_walked else [])
 
     def _place_branch(self, name: str, child: str, x: float, row: tuple[float, float]) -> Branch:
         """Place a branch page so that its link to a child is at x, if there is room."""
         page = self.records.pages["pages"][name]
         center = page["children"].index(child)
         count = len(page["children"])
-        near = range(max(center - NEAR_LINKS, 0), min(center + NEAR_LINKS + 1, count))
-        firsts = {place: self._first(page["keys"][place]) for place in near}
-        longest = max(firsts.values(), key=len)
-        cell = int(text_width(f"from {longest}", 13)) + BRANCH_CELL_PADDING
+        nearby = range(max(center - NEAR_LINKS, 0), min(center + NEAR_LINKS + 1, count))
+        first_revisions = {index: self._name_revision(page["keys"][index]) for index in nearby}
+        longest = max(first_revisions.values(), key=len)
+        cell_width = int(text_width(f"from {longest}", 13)) + BRANCH_CELL_PADDING
         left = self._left
         right = self.areas.backend.w - MARGIN
-        room = min(right - left, MAX_BRANCH_WIDTH)
-        if count * cell > room:
-            room -= 2 * MORE  # links may be folded on both sides
-        shown = around(center, [cell] * count, room)
-        links = tuple((page["children"][at], firsts[at]) for at in shown)
-        folded = shown.start, count - shown.stop
-        width = cell * len(shown) + sum(map(_count_width, folded))
-        x -= _count_width(shown.start) + cell * (center - shown.start + 0.5)
+        max_width = min(right - left, MAX_BRANCH_WIDTH)
+        if count * cell_width > max_width:
+            max_width -= 2 * MORE  # links may be folded on both sides
+        visible = around(center, [cell_width] * count, max_width)
+        links = tuple((page["children"][index], first_revisions[index]) for index in visible)
+        folded = visible.start, count - visible.stop
+        width = cell_width * len(visible) + sum(map(_count_width, folded))
+        x -= _count_width(visible.start) + cell_width * (center - visible.start + 0.5)
         top, height = row
         box = Box(max(min(x, right - width), left), top, width, height)
-        return Branch(name, links, folded, cell, box)
+        return Branch(name, links, folded, cell_width, box)
 
-    def _first(self, text: str) -> str:
+    def _name_revision(self, text: str) -> str:
         return self.records.name(revision_of(text))
 
     def _place_siblings(self) -> Iterator[Branch]:
         """Yield the parents of the other leaves, as far as they fit beside the one on the path."""
-        own = self.branches[-1]
-        taken = [own]
+        on_path = self.branches[-1]
+        placed = [on_path]
         for leaf, box in self.leaves.items():
             parent = self.records.parents[leaf]
-            if all(parent != branch.name for branch in taken):
-                branch = self._place_branch(parent, leaf, box.middle, (own.box.y, own.box.h))
-                if _first_revision_of(branch) < _first_revision_of(own):
-                    x = min(branch.box.x, own.box.x - branch.box.w - BRANCH_GAP)
+            if all(parent != branch.name for branch in placed):
+                branch = self._place_branch(
+                    parent, leaf, box.middle, (on_path.box.y, on_path.box.h)
+                )
+                if _first_revision_of(branch) < _first_revision_of(on_path):
+                    x = min(branch.box.x, on_path.box.x - branch.box.w - BRANCH_GAP)
                 else:
-                    x = max(branch.box.x, own.box.x + own.box.w + BRANCH_GAP)
+                    x = max(branch.box.x, on_path.box.x + on_path.box.w + BRANCH_GAP)
                 end = x + branch.box.w
-                is_free = all(end < each.box.x or each.box.x + each.box.w < x for each in taken)
+                is_free = all(
+                    end < neighbor.box.x or neighbor.box.x + neighbor.box.w < x
+                    for neighbor in placed
+                )
                 if is_free and self._left <= x and end <= self.areas.backend.w - MARGIN:
-                    taken.append(branch._replace(box=branch.box._replace(x=x)))
-                    yield taken[-1]
+                    placed.append(branch._replace(box=branch.box._replace(x=x)))
+                    yield placed[-1]
 
-    def _draw_links(self, drawn: Sequence[Branch], walked: Sequence[str]) -> None:
-        parents = {branch.name: branch for branch in drawn}
-        children = {**self.leaves, **{branch.name: branch.box for branch in drawn}}
+    def _draw_links(self, branches: Sequence[Branch], walked_pages: Sequence[str]) -> None:
+        parents = {branch.name: branch for branch in branches}
+        children = {**self.leaves, **{branch.name: branch.box for branch in branches}}
         for name, box in children.items():
-            if name not in self.records.parents or (name in walked and name in self.leaves):
+            if name not in self.records.parents or (name in walked_pages and name in self.leaves):
                 continue
             parent = parents.get(self.records.parents[name])
             x = parent.port(name) if parent else None
             if parent is None or x is None:
-                way = f"M0,0v-{STUB}"
-                stub = Path(f"page-link/{name}", way, x=box.middle, y=box.y, stroke="grey")
+                path = f"M0,0v-{STUB}"
+                stub = Path(f"page-link/{name}", path, x=box.middle, y=box.y, stroke="grey")
                 self.shapes.append(stub)
                 self.sheet.keep_clear_of([(box.middle, box.y - STUB), (box.middle, box.y)])
-            elif name not in walked:
+            elif name not in walked_pages:
                 end = min(max(x, box.x + LINK_INSET), box.x + box.w - LINK_INSET), box.y
                 self.sheet.link(f"page-link/{name}", (x, parent.box.y + parent.box.h), end, "grey")
 
-    def _draw_thread(self, start: Point, aim: Column) -> None:
+    def _draw_thread(self, start: Point, target: Column) -> None:
         """Lead the thread through the branch pages to the record, around the backend's title."""
         areas = self.areas
         sheet = self.sheet
-        path = self.records.path(aim.slot.page)
+        path = self.records.path(target.slot.page)
         next_page = dict(pairwise(path))
         ports = [branch.port(next_page[branch.name]) or 0 for branch in self.branches]
-        x = ports[0] if ports else max(aim.middle, areas.gutter + GUTTER_GAP)
-        turn = areas.backend.y - TURN_ABOVE_BACKEND
+        x = ports[0] if ports else max(target.middle, areas.gutter + GUTTER_GAP)
+        turn_y = areas.backend.y - TURN_ABOVE_BACKEND
         top = areas.leaves.y
         start_x, _ = start
-        points = [start, (start_x, turn), (x, turn)]
+        points = [start, (start_x, turn_y), (x, turn_y)]
         if self.branches:
             sheet.thread("thread/revision", [*points, (x, self.branches[0].box.y - 1)])
             upper = self.branches[0]
@@ -312,20 +325,20 @@ class Backend:
                 sheet.link("thread/branch", *ends, "orange", dashed=len(path) > 3)
             x = ports[-1]
             points = [(x, lower.box.y + lower.box.h + 2)]
-        turn = top - TURN_ABOVE_LEAVES[areas.form.name]
-        points += [(x, turn), (aim.middle, turn), (aim.middle, top + SLOT_INSET)]
+        turn_y = top - TURN_ABOVE_LEAVES[areas.form.name]
+        points += [(x, turn_y), (target.middle, turn_y), (target.middle, top + SLOT_INSET)]
         sheet.thread("thread/record", points)
         if self.branches:
             # The thread covers this link, which must remain when the path is hidden.
-            way = [*points[:-1], (aim.middle, top)]
-            name = f"page-link/{aim.slot.page}"
+            link_points = [*points[:-1], (target.middle, top)]
+            name = f"page-link/{target.slot.page}"
             self.shapes.append(
-                thread(name, way, role="grey", width=1.3, is_arrow=False, layer=LINKS)
+                thread(name, link_points, role="grey", width=1.3, is_arrow=False, layer=LINKS)
             )
 
     # -- notes -------------------------------------------------------------------------------------
 
-    def _draw_notes(self, aim: Column | None, shown: int) -> None:
+    def _draw_notes(self, target: Column | None, visible_count: int) -> None:
         areas = self.areas
         sheet = self.sheet
         top = areas.backend.y
@@ -339,9 +352,9 @@ class Backend:
             weight=600,
         )
         branch = self.branches[0].box if self.branches else None
-        if aim is not None:
+        if target is not None:
             # Without a branch page, the sign goes beside the thread, where that page would be.
-            box = branch or Box(max(aim.middle, areas.gutter + GUTTER_GAP), top + 8, 0, 28)
+            box = branch or Box(max(target.middle, areas.gutter + GUTTER_GAP), top + 8, 0, 28)
             spots = [
                 Spot(box.x + box.w + SIGN_GAP, box.level),
                 Spot(box.x - SIGN_GAP, box.level, "end"),
@@ -349,26 +362,28 @@ class Backend:
             spots += [top_right, Spot(areas.gutter + SIGN_INDENT, top + TITLE_Y)]
             sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
         count = len(self.records.revisions)
-        about = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
-        folded = Words(f"{shown} of {count} records", f"{count} 条记录中的 {shown} 条")
-        above = areas.leaves.y - NAME_GAP
-        spots = [Spot(TEXT_INSET, above), Spot(right, above, "end"), top_right]
+        subtitles = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
+        folded = Words(
+            f"{visible_count} of {count} records", f"{count} 条记录中的 {visible_count} 条"
+        )
+        above_leaves_y = areas.leaves.y - NAME_GAP
+        spots = [Spot(TEXT_INSET, above_leaves_y), Spot(right, above_leaves_y, "end"), top_right]
         if areas.form.name == "page":
-            about.append(Words("revision → key, value", "修订版本 → 键、值"))
-            for number, text in enumerate(about):
+            subtitles.append(Words("revision → key, value", "修订版本 → 键、值"))
+            for number, text in enumerate(subtitles):
                 line = [Spot(TEXT_INSET, top + ABOUT_Y + LINE * number)]
                 sheet.write(f"backend/about/{number}", [text], line, fill="muted")
-        elif shown == count:
+        elif visible_count == count:
             line = [Spot(TEXT_INSET, top + COMPACT_ABOUT_Y), Spot(areas.gutter + 4, top + TITLE_Y)]
-            sheet.write("backend/about/0", about, line, fill="muted")
-        if shown < count:
+            sheet.write("backend/about/0", subtitles, line, fill="muted")
+        if visible_count < count:
             sheet.write("backend/folded", [folded], spots, fill="muted")
         if areas.form.name == "page":
             self._draw_page_names()
 
     def _draw_page_names(self) -> None:
-        last = list(self.leaves.values())[-1:]
-        spots = [Spot(box.x + box.w, box.y - NAME_GAP, "end") for box in last]
+        last_leaf = list(self.leaves.values())[-1:]
+        spots = [Spot(box.x + box.w, box.y - NAME_GAP, "end") for box in last_leaf]
         leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
         self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
         if self.branches:
@@ -394,8 +409,8 @@ def draw_footer(moment: Moment, records: Records, areas: Areas, note: Words | No
         texts = answer_texts(moment)
         if moment.is_read and areas.form.name != "phone":
             # A long key leaves room for the state of the store, which shares its line.
-            room = areas.backend.w - 3 * TEXT_INSET - widest(wordings[-1])
-            fitting = [text for text in texts if widest(text, areas.size, weight=600) <= room]
+            max_width = areas.backend.w - 3 * TEXT_INSET - widest(wordings[-1])
+            fitting = [text for text in texts if widest(text, areas.size, weight=600) <= max_width]
             texts = fitting or texts
         if moment.verb in SIZE_VERBS and moment.size.after_kib:
             texts.insert(0, moment.size.label)
@@ -415,29 +430,31 @@ def _draw_leaf(name: str, box: Box) -> Rect:
 
 @lru_cache(maxsize=256)
 def _draw_branch_page(branch: Branch, lit_child: str) -> Group:
-    own = f"page/{branch.name}"
+    shape_id = f"page/{branch.name}"
     _, _, width, height = branch.box
     parts: list[Shape] = [
-        Rect(f"{own}/box", 0, 0, width, height, r=6, fill="paper", stroke="grey", width=1.2)
+        Rect(f"{shape_id}/box", 0, 0, width, height, r=6, fill="paper", stroke="grey", width=1.2)
     ]
     left = _count_width(branch.folded[0])
-    edges = [left + branch.cell * place for place in range(len(branch.links) + 1)]
+    edges = [left + branch.cell * index for index in range(len(branch.links) + 1)]
     if lines := "".join(f"M{x:.0f},1V{height - 1:.0f}" for x in edges if 0 < x < width):
-        parts.append(Path(f"{own}/lines", lines, stroke="line", width=1))
+        parts.append(Path(f"{shape_id}/lines", lines, stroke="line", width=1))
     # The player stacks ids in one order for all steps, so this must precede every label.
     if (middle := branch.port(lit_child)) is not None:
         cell = (middle - branch.box.x - branch.cell / 2, 0, branch.cell, height)
-        parts.append(Rect(f"{own}/lit", *cell, r=6, fill="tint:orange", stroke="orange", width=2.5))
+        parts.append(
+            Rect(f"{shape_id}/lit", *cell, r=6, fill="tint:orange", stroke="orange", width=2.5)
+        )
     for (child, first), x in zip(branch.links, edges, strict=False):
         text = Words(f"from {first}", f"自 {first}")
-        parts.append(Label(f"{own}/to/{child}", x + branch.cell / 2, height / 2, text))
+        parts.append(Label(f"{shape_id}/to/{child}", x + branch.cell / 2, height / 2, text))
     for side, count, x in zip(("left", "right"), branch.folded, (0, width - MORE), strict=True):
         if count:
             parts.append(
-                Label(f"{own}/{side}", x + MORE / 2, height / 2, f"+{count}", fill="muted")
+                Label(f"{shape_id}/{side}", x + MORE / 2, height / 2, f"+{count}", fill="muted")
             )
     label = Words(f"branch page {branch.name}", f"分支页 {branch.name}")
-    return Group(own, branch.box.x, branch.box.y, tuple(parts), layer=NODES, label=label)
+    return Group(shape_id, branch.box.x, branch.box.y, tuple(parts), layer=NODES, label=label)
 
 
 RECORDS = {
@@ -449,7 +466,7 @@ RECORDS = {
 """Style of a record → its fill, its outline, and its text color."""
 
 
-def _lines(box: Box) -> tuple[float, float, float]:
+def _place_text_lines(box: Box) -> tuple[float, float, float]:
     """Return the y coordinates of the three lines of a slot."""
     pitch = min(MAX_LINE_PITCH, box.h / 3 - 1)
     return box.h / 2 - pitch, box.h / 2, box.h / 2 + pitch
@@ -461,35 +478,41 @@ def _draw_record(
     page: str,
     names: tuple[str, str],
     box: Box,
-    look: str,
+    style: str,
     *,
     sizes: tuple[float, float],
 ) -> Group:
-    own = f"record/{record.revision}"
+    shape_id = f"record/{record.revision}"
     x = box.w / 2
     name, key = names
-    tip = None if key == record.key else printable(record.key)
-    fill, stroke, ink = RECORDS[look]
-    first, second, third = _lines(box)
+    tooltip = None if key == record.key else printable(record.key)
+    fill, stroke, ink = RECORDS[style]
+    top_y, middle_y, bottom_y = _place_text_lines(box)
     revision_size, text_size = sizes
-    background = Rect(own, 0, 0, box.w, box.h, r=5, fill=fill, stroke=stroke, dashed=bool(stroke))
-    revision = Label(f"{own}/revision", x, first, name, size=revision_size, weight=600, fill=ink)
-    key_label = Label(f"{own}/key", x, second, key, fill=ink, label=tip)
+    background = Rect(
+        shape_id, 0, 0, box.w, box.h, r=5, fill=fill, stroke=stroke, dashed=bool(stroke)
+    )
+    revision = Label(
+        f"{shape_id}/revision", x, top_y, name, size=revision_size, weight=600, fill=ink
+    )
+    key_label = Label(f"{shape_id}/key", x, middle_y, key, fill=ink, label=tooltip)
     content: Shape
     if record.is_tombstone:
-        content = Icon(f"{own}/tombstone", x, third, "tombstone", size=15, fill=ink)
+        content = Icon(f"{shape_id}/tombstone", x, bottom_y, "tombstone", size=15, fill=ink)
     else:
         value = value_text(record.value, box.w - TEXT_PADDING, text_size)
-        weight = 600 if look == "lit" else 400
-        content = Label(f"{own}/value", x, third, value, size=text_size, weight=weight, fill=ink)
+        weight = 600 if style == "lit" else 400
+        content = Label(
+            f"{shape_id}/value", x, bottom_y, value, size=text_size, weight=weight, fill=ink
+        )
     slot_id = f"slot/{record.revision}#{record.revision}"
     parts = background, revision, key_label, content
     label = Words(f"record {name}", f"记录 {name}")
-    details = tuple(_details(record, page))
+    details = tuple(_list_details(record, page))
     return Group(slot_id, box.x, box.y, parts, layer=NODES, label=label, details=details)
 
 
-def _details(record: Record, page: str) -> Iterator[Detail]:
+def _list_details(record: Record, page: str) -> Iterator[Detail]:
     yield Words("key", "键"), printable(record.key)
     tombstone = Words("none: a tombstone", "无：墓碑")
     value = record.value
@@ -503,35 +526,37 @@ def _details(record: Record, page: str) -> Iterator[Detail]:
 
 @lru_cache(maxsize=256)
 def _draw_hole(slot: Slot, box: Box, size: float, *, is_new: bool) -> Group:
-    own = f"record/{slot.first}"
+    shape_id = f"record/{slot.first}"
     x = box.w / 2
-    first, second, third = _lines(box)
+    top_y, middle_y, bottom_y = _place_text_lines(box)
     name = str(slot.first) if slot.first.sub else str(slot.first.main)
     needs_second_line = slot.last != slot.first
-    whole = f"{name}–{slot.last if slot.last.sub else slot.last.main}"
-    if needs_second_line and widest(whole, size) < box.w:
-        name = whole
+    full_range = f"{name}–{slot.last if slot.last.sub else slot.last.main}"
+    if needs_second_line and widest(full_range, size) < box.w:
+        name = full_range
         needs_second_line = False
-    outline = Rect(own, 0, 0, box.w, box.h, r=5, stroke="orange" if is_new else "grey", dashed=True)
-    revision = Label(f"{own}/revision", x, first, name, size=size, fill="muted")
+    outline = Rect(
+        shape_id, 0, 0, box.w, box.h, r=5, stroke="orange" if is_new else "grey", dashed=True
+    )
+    revision = Label(f"{shape_id}/revision", x, top_y, name, size=size, fill="muted")
     parts: list[Shape] = [outline, revision]
     if needs_second_line:
         last = Words(f"to {slot.last.main}", f"到 {slot.last.main}")
-        parts.append(Label(f"{own}/last", x, second, last, fill="muted"))
+        parts.append(Label(f"{shape_id}/last", x, middle_y, last, fill="muted"))
     else:
-        third = (second + third) / 2
-    parts.append(Label(f"{own}/hole", x, third, Words("hole", "空洞"), fill="muted"))
+        bottom_y = (middle_y + bottom_y) / 2
+    parts.append(Label(f"{shape_id}/hole", x, bottom_y, Words("hole", "空洞"), fill="muted"))
     return Group(f"slot/{slot.first}#{slot.first}", box.x, box.y, tuple(parts), layer=NODES)
 
 
 @lru_cache(maxsize=256)
 def _draw_fold(slot: Slot, count: int, box: Box) -> Group:
-    own = f"fold/{slot.first}"
+    shape_id = f"fold/{slot.first}"
     dots = "M-7,0h0.1M0,0h0.1M7,0h0.1"
-    parts: list[Shape] = [Path(f"{own}/dots", dots, stroke="muted", width=3)]
+    parts: list[Shape] = [Path(f"{shape_id}/dots", dots, stroke="muted", width=3)]
     if count:
-        parts.append(Label(f"{own}/count", 0, FOLD_COUNT_DROP, f"+{count}", fill="muted"))
+        parts.append(Label(f"{shape_id}/count", 0, FOLD_COUNT_DROP, f"+{count}", fill="muted"))
     span = f"{slot.first.main}–{slot.last.main}"
     label = Words(f"revisions {span} are not shown", f"未显示修订版本 {span}")
     y = box.level - FOLD_DOTS_RISE
-    return Group(own, box.middle, y, tuple(parts), layer=NODES, label=label)
+    return Group(shape_id, box.middle, y, tuple(parts), layer=NODES, label=label)

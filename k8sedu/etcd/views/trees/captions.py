@@ -76,7 +76,7 @@ def caption(step: Step) -> Words:
     return Words(f"**{title.en}.** {why.en}", f"**{title.zh}。**{why.zh}")
 
 
-def _value(value: str) -> str:
+def _shorten_value(value: str) -> str:
     return value_text(value, VALUE_ROOM, 13)
 
 
@@ -84,7 +84,7 @@ def _spell_value(value: str, key: str) -> str:
     return value_text(value, max(PAIR_ROOM - text_width(key), VALUE_ROOM), 13)
 
 
-def _name(revision: Revision | None) -> str:
+def _name_revision(revision: Revision | None) -> str:
     assert revision is not None
     return str(revision) if revision.sub else str(revision.main)
 
@@ -126,13 +126,13 @@ ASKED = {
 NO_KEY = Words("This request is not about a key.", "这个请求不涉及键。")
 
 
-def _ask(moment: Moment) -> Told:
+def _describe_request(moment: Moment) -> Told:
     command = fit_command(moment.command, moment.labels, REQUEST_ROOM)
     title = Words(f"A client sends: {command}", f"客户端发送：{command}")
     return Told(title, ASKED.get(moment.verb, NO_KEY))
 
 
-def _index_walk(moment: Moment) -> Told:
+def _describe_index_walk(moment: Moment) -> Told:
     key = spell_key(moment.key, moment.labels)
     if moment.is_range:
         return Told(
@@ -160,63 +160,70 @@ def _index_walk(moment: Moment) -> Told:
     )
 
 
-def _key_found(moment: Moment) -> Told:
-    at = moment.read_at
+def _describe_picked_revision(moment: Moment) -> Told:
+    revision = moment.read_at
     count = len(moment.records)
     if count > 1:
         return Told(
             Words(
-                f"{count} keys of the range exist at revision {at}",
-                f"在修订版本 {at}，范围内有 {count} 个键",
+                f"{count} keys of the range exist at revision {revision}",
+                f"在修订版本 {revision}，范围内有 {count} 个键",
             ),
             Words(
-                f"For each key, the index picks the newest revision up to {at}.",
-                f"索引为每个键选出不大于 {at} 的最新修订版本。",
+                f"For each key, the index picks the newest revision up to {revision}.",
+                f"索引为每个键选出不大于 {revision} 的最新修订版本。",
             ),
         )
     key = spell_key(moment.key, moment.labels)
-    found = _name(moment.anchor)
-    title = Words(f"The index picks revision {found}", f"索引选出修订版本 {found}")
+    anchor = _name_revision(moment.anchor)
+    title = Words(f"The index picks revision {anchor}", f"索引选出修订版本 {anchor}")
     why = Words(
-        f"Revision {found} is the last change of {key} up to revision {at}.",
-        f"截至修订版本 {at}，{key} 的最后一次修改是修订版本 {found}。",
+        f"Revision {anchor} is the last change of {key} up to revision {revision}.",
+        f"截至修订版本 {revision}，{key} 的最后一次修改是修订版本 {anchor}。",
     )
-    return Told(title, why, Words(f"the newest one up to {at}", f"不大于 {at} 的最新一个"))
+    return Told(
+        title, why, Words(f"the newest one up to {revision}", f"不大于 {revision} 的最新一个")
+    )
 
 
-def _why_missing(moment: Moment) -> Words:
+def _explain_missing_key(moment: Moment) -> Words:
     if moment.is_range:
         return Words("no key in the range has a value then", "范围内的键当时都没有值")
     if moment.anchor is not None:
-        found = _name(moment.anchor)
-        return Words(f"the key was deleted at {found}", f"这个键在修订版本 {found} 被删除")
+        anchor = _name_revision(moment.anchor)
+        return Words(f"the key was deleted at {anchor}", f"这个键在修订版本 {anchor} 被删除")
     history = KeyHistory(moment.frame, moment.key)
     if history:
-        first = _name(history[0])
+        first = _name_revision(history[0])
         return Words(
             f"its first revision in the index is {first}", f"它在索引中的第一个修订版本是 {first}"
         )
     return Words("the key is not in the index", "索引中没有这个键")
 
 
-def _key_missing(moment: Moment) -> Told:
-    at = moment.read_at
-    why = _why_missing(moment)
-    title = Words(f"The index has no revision up to {at}", f"索引中没有不大于 {at} 的修订版本")
+def _describe_missing_key(moment: Moment) -> Told:
+    revision = moment.read_at
+    why = _explain_missing_key(moment)
+    title = Words(
+        f"The index has no revision up to {revision}", f"索引中没有不大于 {revision} 的修订版本"
+    )
     if moment.is_range:
-        title = Words(f"The range is empty at revision {at}", f"在修订版本 {at}，这个范围是空的")
+        title = Words(
+            f"The range is empty at revision {revision}", f"在修订版本 {revision}，这个范围是空的"
+        )
     elif moment.anchor is not None:
         title = Words(
-            f"The newest revision up to {at} is a tombstone", f"不大于 {at} 的最新修订版本是墓碑"
+            f"The newest revision up to {revision} is a tombstone",
+            f"不大于 {revision} 的最新修订版本是墓碑",
         )
     return Told(title, Words(f"There is nothing to read: {why.en}.", f"没有可读的内容：{why.zh}。"))
 
 
-def _store_walk(moment: Moment) -> Told:
-    found = _name(moment.anchor)
+def _describe_backend_walk(moment: Moment) -> Told:
+    anchor = _name_revision(moment.anchor)
     count = len(moment.records)
     title = Words(
-        f"The backend reads the record of revision {found}", f"后端读出修订版本 {found} 的记录"
+        f"The backend reads the record of revision {anchor}", f"后端读出修订版本 {anchor} 的记录"
     )
     if count > 1:
         title = Words(f"The backend reads {count} records", f"后端读出 {count} 条记录")
@@ -227,7 +234,7 @@ def _store_walk(moment: Moment) -> Told:
     return Told(title, why)
 
 
-def _index_change(moment: Moment) -> Told:
+def _describe_index_change(moment: Moment) -> Told:
     main = moment.frame["revision"] + 1
     key = spell_key(moment.key, moment.labels)
     title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加修订版本 {main}")
@@ -255,16 +262,16 @@ def _index_change(moment: Moment) -> Told:
             "这个键原本不存在，所以这个修订版本开始新的一代（generation）。",
         )
     if moment.risen:
-        risen = label_key(moment.risen[-1], moment.labels)
+        middle_key = label_key(moment.risen[-1], moment.labels)
         why = Words(
-            f"The node was full, so it splits, and its middle key {risen} moves up.",
-            f"节点已满，于是分裂，中间的键 {risen} 上移一层。",
+            f"The node was full, so it splits, and its middle key {middle_key} moves up.",
+            f"节点已满，于是分裂，中间的键 {middle_key} 上移一层。",
         )
         return Told(title, why, Words("a full node splits", "已满的节点分裂"))
     return Told(title, why)
 
 
-def _pages_append(moment: Moment) -> Told:
+def _describe_append(moment: Moment) -> Told:
     main = moment.frame["revision"]
     count = len(moment.records)
     title = Words(f"The backend appends record {main}", f"后端追加记录 {main}")
@@ -282,18 +289,20 @@ def _pages_append(moment: Moment) -> Told:
     return Told(title, why)
 
 
-def _index_compact(moment: Moment) -> Told:
-    at = moment.at
+def _describe_index_compaction(moment: Moment) -> Told:
+    revision = moment.at
     return Told(
-        Words(f"Compaction at {at} starts in the key index", f"压缩到 {at}：先处理键索引"),
         Words(
-            f"Each key keeps its value at revision {at} and all later revisions.",
-            f"每个键保留它在修订版本 {at} 的值，以及之后的所有修订版本。",
+            f"Compaction at {revision} starts in the key index", f"压缩到 {revision}：先处理键索引"
+        ),
+        Words(
+            f"Each key keeps its value at revision {revision} and all later revisions.",
+            f"每个键保留它在修订版本 {revision} 的值，以及之后的所有修订版本。",
         ),
     )
 
 
-def _pages_compact(moment: Moment) -> Told:
+def _describe_backend_compaction(moment: Moment) -> Told:
     count = moment.detail.get("removed", 0)
     title = Words(f"The backend removes {plural(count, 'record')}", f"后端删除 {count} 条记录")
     if not count:
@@ -314,7 +323,7 @@ def _has_succeeded(moment: Moment) -> bool:
     return account is not None and bool(account["txn"]["succeeded"])
 
 
-def _compare(moment: Moment) -> Told:
+def _describe_comparison(moment: Moment) -> Told:
     if _has_succeeded(moment):
         title = Words("The condition is true, so “then” runs", "条件成立，执行 then 分支")
     else:
@@ -327,46 +336,46 @@ def _compare(moment: Moment) -> Told:
     return Told(title, why)
 
 
-def _answer(moment: Moment) -> Told:
+def _describe_answer(moment: Moment) -> Told:
     if moment.verb == "get":
-        return _read(moment)
+        return _describe_read(moment)
     if moment.has_events:
         return Told(*describe_watch(moment))
     if moment.verb == "compact":
-        return _compacted(moment)
+        return _describe_compacted_store(moment)
     if moment.verb == "defrag" and moment.size.after_kib:
         return Told(*moment.size.describe_defrag())
     if moment.is_write:
-        return _written(moment)
+        return _describe_write(moment)
     revision = moment.frame["revision"]
-    stays = Words(f"the revision stays {revision}", f"修订版本仍是 {revision}")
+    brief = Words(f"the revision stays {revision}", f"修订版本仍是 {revision}")
     title = Words(f"“{moment.verb}” changes no key", f"“{moment.verb}”不改动任何键")
     if moment.verb == "delete":
         title = Words("There is nothing to delete", "没有可删除的键")
     elif moment.verb == "txn" and not _has_succeeded(moment):
         title = Words("The condition is false", "条件不成立")
-        stays = Words(f"nothing is written, {stays.en}", f"没有写入，{stays.zh}")
+        brief = Words(f"nothing is written, {brief.en}", f"没有写入，{brief.zh}")
         why = Words(
             f"The “else” branch changes no key, so the revision stays {revision}.",
             f"else 分支没有修改任何键，所以修订版本仍是 {revision}。",
         )
-        return Told(title, why, stays)
+        return Told(title, why, brief)
     why = Words(
-        f"Only a change makes a revision, so {stays.en}.",
-        f"只有修改才产生修订版本，所以{stays.zh}。",
+        f"Only a change makes a revision, so {brief.en}.",
+        f"只有修改才产生修订版本，所以{brief.zh}。",
     )
-    return Told(title, why, stays)
+    return Told(title, why, brief)
 
 
-def _read(moment: Moment) -> Told:
-    at = moment.read_at
+def _describe_read(moment: Moment) -> Told:
+    revision = moment.read_at
     key = spell_key(moment.key, moment.labels)
     count = len(moment.records)
     if moment.is_range:
         return Told(
             Words(
-                f"At revision {at}, the range has {plural(count, 'key')}",
-                f"在修订版本 {at}，范围内有 {count} 个键",
+                f"At revision {revision}, the range has {plural(count, 'key')}",
+                f"在修订版本 {revision}，范围内有 {count} 个键",
             ),
             Words(
                 "A range read sees all its keys at the same revision.",
@@ -374,23 +383,27 @@ def _read(moment: Moment) -> Told:
             ),
         )
     if not count:
-        brief = _why_missing(moment)
-        title = Words(f"At revision {at}, {key} does not exist", f"在修订版本 {at}，{key} 不存在")
+        brief = _explain_missing_key(moment)
+        title = Words(
+            f"At revision {revision}, {key} does not exist", f"在修订版本 {revision}，{key} 不存在"
+        )
         why = Words(
             f"The read never reaches the disk: {brief.en}.", f"这次读取没有访问磁盘：{brief.zh}。"
         )
         return Told(title, why, brief)
     value = _spell_value(moment.records[0].value, key)
-    written = moment.records[0].revision.main
-    title = Words(f"At revision {at}, {key} is {value}", f"在修订版本 {at}，{key} 的值是 {value}")
-    why = Words(
-        f"One read walks two trees, and finds the value that was written at revision {written}.",
-        f"一次读取经过两棵树，找到在修订版本 {written} 写入的值。",
+    mod_revision = moment.records[0].revision.main
+    title = Words(
+        f"At revision {revision}, {key} is {value}", f"在修订版本 {revision}，{key} 的值是 {value}"
     )
-    return Told(title, why, Words(f"written at {written}", f"写于修订版本 {written}"))
+    why = Words(
+        f"One read walks two trees, and finds the value that was written at revision {mod_revision}.",
+        f"一次读取经过两棵树，找到在修订版本 {mod_revision} 写入的值。",
+    )
+    return Told(title, why, Words(f"written at {mod_revision}", f"写于修订版本 {mod_revision}"))
 
 
-def _written(moment: Moment) -> Told:
+def _describe_write(moment: Moment) -> Told:
     main = moment.frame["revision"]
     key = spell_key(moment.key, moment.labels)
     count = len(moment.records)
@@ -426,24 +439,26 @@ def _written(moment: Moment) -> Told:
     )
 
 
-def _compacted(moment: Moment) -> Told:
-    at = moment.frame["compact_revision"]
-    title = Words(f"The store is compacted at revision {at}", f"存储已压缩到修订版本 {at}")
-    why = Words(
-        f"Reads at revision {at} or later return what they did before; earlier reads fail.",
-        f"读取修订版本 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
+def _describe_compacted_store(moment: Moment) -> Told:
+    revision = moment.frame["compact_revision"]
+    title = Words(
+        f"The store is compacted at revision {revision}", f"存储已压缩到修订版本 {revision}"
     )
-    return Told(title, why, Words(f"what {at} can see stays", f"{at} 能看到的都保留"))
+    why = Words(
+        f"Reads at revision {revision} or later return what they did before; earlier reads fail.",
+        f"读取修订版本 {revision} 及之后的内容，结果不变；读取更早的内容会失败。",
+    )
+    return Told(title, why, Words(f"what {revision} can see stays", f"{revision} 能看到的都保留"))
 
 
-def _refused(moment: Moment) -> Told:
+def _describe_rejection(moment: Moment) -> Told:
     message = moment.detail["message"]
     frame = moment.frame
     compacted = frame["compact_revision"]
     revision = frame["revision"]
     why = Words(f"Nothing changes: {message}.", f"没有任何变化：{message}。")
     title = Words("etcd rejects the request", "etcd 拒绝了请求")
-    brief = Words(_error(moment), _error(moment))
+    brief = Words(_shorten_error(moment), _shorten_error(moment))
     if message == CompactedError().message:
         why = Words(
             f"The store is compacted at revision {compacted}, so the history before it is gone.",
@@ -462,18 +477,18 @@ def _refused(moment: Moment) -> Told:
 SENTENCES: dict[str, Callable[[Moment], Told]] = {
     "start": lambda moment: Told(*describe_store(moment)),
     **dict.fromkeys(FAULTS, lambda moment: Told(*describe_fault(moment))),
-    "ask": _ask,
-    "index_walk": _index_walk,
-    "key_found": _key_found,
-    "key_missing": _key_missing,
-    "store_walk": _store_walk,
-    "index_change": _index_change,
-    "pages_append": _pages_append,
-    "index_compact": _index_compact,
-    "pages_compact": _pages_compact,
-    "compare": _compare,
-    "answer": _answer,
-    "refused": _refused,
+    "ask": _describe_request,
+    "index_walk": _describe_index_walk,
+    "key_found": _describe_picked_revision,
+    "key_missing": _describe_missing_key,
+    "store_walk": _describe_backend_walk,
+    "index_change": _describe_index_change,
+    "pages_append": _describe_append,
+    "index_compact": _describe_index_compaction,
+    "pages_compact": _describe_backend_compaction,
+    "compare": _describe_comparison,
+    "answer": _describe_answer,
+    "refused": _describe_rejection,
 }
 """Kind of step → its words."""
 
@@ -508,9 +523,9 @@ def step_names(moment: Moment) -> dict[int, list[Words]]:
         names[REVISION] = [Words("add a revision", "添加修订版本"), Words("add", "添加")]
         names[RECORD] = [Words("append a record", "追加记录"), Words("append", "追加")]
         return names
-    at = moment.read_at
+    revision = moment.read_at
     names[REVISION] = [
-        Words(f"take its newest revision up to {at}", f"取不大于 {at} 的最新修订版本"),
+        Words(f"take its newest revision up to {revision}", f"取不大于 {revision} 的最新修订版本"),
         Words("pick a revision", "选出修订版本"),
         Words("pick", "选出"),
     ]
@@ -547,12 +562,14 @@ def describe_condition(row: Comparison, labels: Labels) -> list[str | Words]:
     """Return a comparison with the value that it saw, and shorter wordings."""
     text = fit(label_command(compare_text(row), labels, 100), 260)
     en, zh = both(met_text(row))
-    full = Words(f"if {text} (found: {_value(en)})", f"if {text}（实际：{_value(zh)}）")
+    full = Words(
+        f"if {text} (found: {_shorten_value(en)})", f"if {text}（实际：{_shorten_value(zh)}）"
+    )
     verdict = Words("true", "成立") if row["holds"] else Words("false", "不成立")
     return [full, f"if {text}", verdict]
 
 
-def _error(moment: Moment) -> str:
+def _shorten_error(moment: Moment) -> str:
     """Return etcd's message without the names of the packages that it comes from."""
     return str(moment.detail["message"]).removeprefix("etcdserver: ").removeprefix("mvcc: ")
 
@@ -560,7 +577,7 @@ def _error(moment: Moment) -> str:
 def answer_texts(moment: Moment) -> list[str | Words]:
     """Return the answer to a request for the last line of the picture, and shorter wordings."""
     if moment.kind == "refused":
-        return [_error(moment), Words("rejected", "被拒绝")]
+        return [_shorten_error(moment), Words("rejected", "被拒绝")]
     if moment.has_events:
         return [list_events(moment), watch_answer(moment)]
     records = moment.records
@@ -572,6 +589,6 @@ def answer_texts(moment: Moment) -> list[str | Words]:
     count = Words(f"reply: {plural(len(records), 'key')}", f"回复：{len(records)} 个键")
     if len(records) > 1:
         return [count]
-    value = _value(records[0].value)
+    value = _shorten_value(records[0].value)
     pairs = (f"{key} = {value}" for key in list_key_forms(records[0].key, moment.labels))
     return [Words(f"reply: {text}", f"回复：{text}") for text in (*pairs, value)]

@@ -37,9 +37,9 @@ def describe_request(moment: Moment) -> Iterator[StateRow]:
     if condition is not None and condition["holds"] is not None:
         verdict = Words("true", "成立") if condition["holds"] else Words("false", "不成立")
         actual = Words(*map(spell_out, both(met_text(condition))))
-        forms = "the condition {c} is {verdict} (found: {a})", "条件 {c} {verdict}（实际：{a}）"
+        templates = "the condition {c} is {verdict} (found: {a})", "条件 {c} {verdict}（实际：{a}）"
         facts.append(
-            state_fact(*forms, c=spell_out(compare_text(condition)), verdict=verdict, a=actual)
+            state_fact(*templates, c=spell_out(compare_text(condition)), verdict=verdict, a=actual)
         )
     account = moment.frame.get("txn")
     if account and account["txn"]["succeeded"] is not None:
@@ -51,15 +51,15 @@ def describe_request(moment: Moment) -> Iterator[StateRow]:
 def describe_index(moment: Moment, layout: IndexLayout) -> Iterator[StateRow]:
     """Yield the nodes of the key index from the root down, and the search for a key."""
     count = len(moment.frame["keys"])
-    listed = sum(len(node.shown) for node in layout.placed.values())
+    visible_count = sum(len(node.shown) for node in layout.placed.values())
     facts = [
         state_fact("a B-tree in memory", "内存中的 B 树", "notes"),
         Fact(Words(plural(count, "key"), f"{count} 个键")),
     ]
-    if listed < count:
-        facts.append(state_fact("{n} of them shown", "显示其中 {n} 个", n=listed))
-    forms = "a split has moved {k} up", "分裂使 {k} 上移"
-    facts += (state_fact(*forms, k=spell_out(key)) for key in moment.risen)
+    if visible_count < count:
+        facts.append(state_fact("{n} of them shown", "显示其中 {n} 个", n=visible_count))
+    templates = "a split has moved {k} up", "分裂使 {k} 上移"
+    facts += (state_fact(*templates, k=spell_out(key)) for key in moment.risen)
     yield StateRow(Words("Key index", "键索引"), tuple(facts), "index")
     for depth, row in zip(layout.depths, layout.rows, strict=True):
         yield from (_describe_node(node, depth) for node in row if node.shown)
@@ -78,10 +78,10 @@ def _describe_node(node: Node, depth: int) -> StateRow:
     if not depth:
         kind = Words("root", "根节点")
     facts = []
-    for place in node.shown:
+    for index in node.shown:
         # A low node does not show revisions, and a question may ask for them.
-        generations = node.node["lives"][place] if node.box.h >= TALL else ()
-        facts.append(_describe_key(keys[place], generations))
+        generations = node.node["lives"][index] if node.box.h >= TALL else ()
+        facts.append(_describe_key(keys[index], generations))
     if folded := len(keys) - len(node.shown):
         facts.append(Fact(Words(plural(folded, "more key"), f"另有 {folded} 个键")))
     if children:
@@ -128,8 +128,8 @@ def describe_generations(strip: Strip) -> Iterator[StateRow]:
         subject = Words("Revision picked", "选出的修订版本")
         if moment.is_write and moment.kind != "compare":
             subject = Words("Revision added", "添加的修订版本")
-        aim = strip.find_aim()
-        fact = Fact(strip.records.name(aim) if aim else Words("none", "无"))
+        target = strip.find_aim()
+        fact = Fact(strip.records.name(target) if target else Words("none", "无"))
         # Its dot is orange even if the path is hidden.
         yield StateRow(subject, (fact,), "generations")
 
@@ -143,8 +143,8 @@ def _list_generations(generations: Generations, first: int) -> tuple[Fact, ...]:
         end = Words("the key exists", "键仍存在")
         if texts[-1].endswith("t"):
             end = say("{r} is a tombstone", "{r} 是墓碑", r=texts[-1].removesuffix("t"))
-        forms = "generation {n} ({r}; {end})", "第 {n} 代（{r}；{end}）"
-        facts.append(state_fact(*forms, n=number, r=revisions, end=end))
+        templates = "generation {n} ({r}; {end})", "第 {n} 代（{r}；{end}）"
+        facts.append(state_fact(*templates, n=number, r=revisions, end=end))
     return tuple(facts) or (state_fact("not in the index", "不在索引中"),)
 
 
@@ -187,8 +187,8 @@ def _name_action(moment: Moment) -> Words | None:
 
 @lru_cache(maxsize=256)
 def _describe_branch(branch: Branch) -> StateRow:
-    forms = "page {n} from revision {r}", "页 {n} 自修订版本 {r} 起"
-    facts = [state_fact(*forms, n=page, r=first) for page, first in branch.links]
+    templates = "page {n} from revision {r}", "页 {n} 自修订版本 {r} 起"
+    facts = [state_fact(*templates, n=page, r=first) for page, first in branch.links]
     if folded := sum(branch.folded):
         facts.append(Fact(Words(plural(folded, "more page"), f"另有 {folded} 页")))
     return StateRow(say("Branch page {n}", "分支页 {n}", n=branch.name), tuple(facts), "backend")
@@ -207,8 +207,8 @@ def _describe_column(column: Column, records: Records) -> Fact:
             "{span} (a hole left by compaction)", "{span}（压缩留下的空洞）", span=span
         )
     count = records.count(slot.first, slot.last)
-    forms = "{span} ({records}, not shown)", "{span}（{n} 条记录，未显示）"
-    return state_fact(*forms, span=span, records=plural(count, "record"), n=count)
+    templates = "{span} ({records}, not shown)", "{span}（{n} 条记录，未显示）"
+    return state_fact(*templates, span=span, records=plural(count, "record"), n=count)
 
 
 @lru_cache(maxsize=1024)

@@ -82,9 +82,9 @@ def story_film(
     moments = read_run(trace.steps)[answers[after] :]
     script = describe_script(list(_list_faults(trace)), "notes")
     painters = Painters(Painter(PAGE, script=script), Painter(PHONE, script=script))
-    film = _film(trace, steps, moments, painters)
+    film = _build_film(trace, steps, moments, painters)
     film = replace(
-        _with_useful_jumps(film),
+        _drop_empty_jumps(film),
         title=title or TITLE,
         language=language,
         theme=theme,
@@ -114,7 +114,7 @@ class Story(NamedTuple):
         """Draw a whole run, with keys to click and a handle to drag."""
         painters = Painters(Painter(PAGE, is_live=True), Painter(PHONE, is_live=True))
         moments = read_run(trace.steps)
-        film = _with_useful_jumps(_film(trace, trace.steps, moments, painters))
+        film = _drop_empty_jumps(_build_film(trace, trace.steps, moments, painters))
         return cls(trace, moments, film, painters)
 
     def followed_by(self, trace: Trace) -> Story:
@@ -122,20 +122,24 @@ class Story(NamedTuple):
         old = self.trace
         if trace is old:
             return self
-        both = range(min(len(old), len(trace)))
+        indexes = range(min(len(old), len(trace)))
         # Search for the first step that differs: the key is False before it, and True from it on.
-        kept = bisect_left(both, 1, key=lambda index: old[index] is not trace[index])
-        if kept == len(trace):
+        shared_count = bisect_left(indexes, 1, key=lambda index: old[index] is not trace[index])
+        if shared_count == len(trace):
             # The continuation needs at least one frame, so the last request is drawn again.
-            kept -= len(self.moments[kept - 1].stages) or 1
-        if not kept:
+            shared_count -= len(self.moments[shared_count - 1].stages) or 1
+        if not shared_count:
             return Story.of(trace)
-        steps = trace[kept:]
-        moments = read_run(steps, self.moments[:kept])
+        steps = trace[shared_count:]
+        moments = read_run(steps, self.moments[:shared_count])
         if _changes_labels(self.moments[-1].labels, moments[0].labels, self.painters):
             return Story.of(trace)
-        film = continued(self.film, _film(trace, steps, moments, self.painters), kept=kept)
-        return Story(trace, self.moments[:kept] + moments, _with_useful_jumps(film), self.painters)
+        film = continued(
+            self.film, _build_film(trace, steps, moments, self.painters), kept=shared_count
+        )
+        return Story(
+            trace, self.moments[:shared_count] + moments, _drop_empty_jumps(film), self.painters
+        )
 
 
 def _changes_labels(old: Labels, new: Labels, painters: Painters) -> bool:
@@ -156,28 +160,28 @@ def _list_faults(trace: Trace) -> Iterator[ScriptEvent]:
         yield ScriptEvent(incident.time_us, incident.verb, incident.text)
 
 
-def _film(
+def _build_film(
     trace: Trace, steps: Sequence[Step], moments: Sequence[Moment], painters: Painters
 ) -> Document:
-    def draw(painter: Painter, place: int) -> Frame:
-        step = steps[place]
-        scene = painter.scene(moments[place])
+    def draw(painter: Painter, position: int) -> Frame:
+        step = steps[position]
+        scene = painter.scene(moments[position])
         return Frame(
             step.time_us, step.kind, step.actor, scene, is_key=step.kind in (*ENDS, *FAULTS)
         )
 
     choose_painter = cache(partial(Painter, script=painters.page.script))
 
-    def redraw(staging: Staging, place: int) -> Frame:
-        return draw(choose_painter(staging.form), place)
+    def redraw(staging: Staging, position: int) -> Frame:
+        return draw(choose_painter(staging.form), position)
 
     times_us = [step.time_us for step in steps]
-    asks = tuple(number for number, step in enumerate(steps) if step.kind == "ask")
+    requests = tuple(number for number, step in enumerate(steps) if step.kind == "ask")
     splits = tuple(number for number, step in enumerate(steps) if step.detail.get("splits"))
     is_live = painters.page.is_live
     frames = FramesOnDemand(times_us, partial(draw, painters.page), None if is_live else redraw)
     phone_frames = FramesOnDemand(times_us, partial(draw, painters.phone))
-    jumps = Jump(Words("request", "请求"), asks), Jump(Words("split", "分裂"), splits)
+    jumps = Jump(Words("request", "请求"), requests), Jump(Words("split", "分裂"), splits)
     end_us = steps[-1].time_us + STEP_US
     return Document(
         title=TITLE,
@@ -194,5 +198,5 @@ def _film(
     )
 
 
-def _with_useful_jumps(film: Document) -> Document:
+def _drop_empty_jumps(film: Document) -> Document:
     return replace(film, jumps=tuple(jump for jump in film.jumps if jump.steps))

@@ -136,23 +136,23 @@ class Strip:
             if (numbers := history.between(column.slot.first, column.slot.last))
         ]
         for column, numbers in marks:
-            at = column.middle, self.y
+            center = column.middle, self.y
             if column.is_fold:
                 self._add_dot(
-                    _draw_dot(f"folded/{numbers.start}", f"+{len(numbers)}", at, "folded", 13)
+                    _draw_dot(f"folded/{numbers.start}", f"+{len(numbers)}", center, "folded", 13)
                 )
                 continue
             revision = history[numbers.start]
             is_picked = moment.reached >= REVISION and revision == self.find_aim()
-            look = "picked" if is_picked else "plain"
+            style = "picked" if is_picked else "plain"
             if history.is_tombstone(numbers.start):
-                look = f"{look} tombstone"
+                style = f"{style} tombstone"
                 self._label_tombstone(revision, column.middle, is_first=is_picked)
             name = self.records.name(revision)
             size = min(self.sheet.areas.size, 15 if len(name) > 2 else 17)
-            self._add_dot(_draw_dot(f"revision/{revision}#{revision}", name, at, look, size))
+            self._add_dot(_draw_dot(f"revision/{revision}#{revision}", name, center, style, size))
             if is_picked:
-                self.picked = at
+                self.picked = center
         self._draw_generations(marks)
 
     def find_aim(self) -> Revision | None:
@@ -166,23 +166,23 @@ class Strip:
         assert isinstance(dot.x, float | int)
         self.sheet.notes.keep_clear(Box(dot.x - RADIUS, self.y - RADIUS, 2 * RADIUS, 2 * RADIUS))
 
-    def _spots(self, *places: float) -> list[Spot]:
-        return [Spot(x + shift, self.label_y, anchor) for x in places for shift, anchor in SHIFTS]
+    def _list_label_spots(self, *xs: float) -> list[Spot]:
+        return [Spot(x + shift, self.label_y, anchor) for x in xs for shift, anchor in SHIFTS]
 
     def _label_tombstone(self, revision: Revision, x: float, *, is_first: bool) -> None:
         wordings = [Words("tombstone: deleted", "墓碑：已删除"), Words("tombstone", "墓碑")]
         if len(self.columns) < 8 or self.sheet.areas.form.name != "page":
             del wordings[0]  # the generations need the room for their names
-        label = (f"tombstone/{revision}", wordings, self._spots(x), "ink")
+        label = (f"tombstone/{revision}", wordings, self._list_label_spots(x), "ink")
         self._labels.insert(0 if is_first else len(self._labels), label)
 
     def _draw_generations(self, marks: Sequence[Mark]) -> None:
         history = self.history
-        shown = {history.generation(mark.numbers[0]) for mark in marks if not mark.column.is_fold}
-        for generation in sorted(shown):
-            own = [mark for mark in marks if self._has_generation(mark, generation)]
-            left = own[0].column.middle
-            right = own[-1].column.middle
+        visible = {history.generation(mark.numbers[0]) for mark in marks if not mark.column.is_fold}
+        for generation in sorted(visible):
+            members = [mark for mark in marks if self._has_generation(mark, generation)]
+            left = members[0].column.middle
+            right = members[-1].column.middle
             is_alive = generation == history.generation(len(history) - 1)
             is_alive = is_alive and not history.is_tombstone(len(history) - 1)
             if is_alive:
@@ -190,21 +190,21 @@ class Strip:
                     self.columns[-1].middle + ARROW_REACH, self.box.x + self.box.w - SIDE_INSET
                 )
             # Two generations can meet in one fold.
-            before = 0 if own[0].column.is_fold else BAND_OVERHANG
-            after = 0 if own[-1].column.is_fold else BAND_OVERHANG
+            left_overhang = 0 if members[0].column.is_fold else BAND_OVERHANG
+            right_overhang = 0 if members[-1].column.is_fold else BAND_OVERHANG
             if is_alive:
-                after = ARROW_OVERHANG
-            width = right - left + before + after
-            band = Box(left - before, self.y - BAND_RADIUS, width, 2 * BAND_RADIUS)
+                right_overhang = ARROW_OVERHANG
+            width = right - left + left_overhang + right_overhang
+            band = Box(left - left_overhang, self.y - BAND_RADIUS, width, 2 * BAND_RADIUS)
             number = self.moment.first_generation + generation - 1
             self.shapes += _draw_band(number, band, (left, right), is_alive=is_alive)
-            words = [Words(f"{en} {number}", f"第 {number} 代") for en in ("generation", "gen.")]
+            wordings = [Words(f"{en} {number}", f"第 {number} 代") for en in ("generation", "gen.")]
             spots = [
                 Spot(band.x + BAND_NAME_INSET, self.label_y),
                 Spot(band.x + band.w, self.label_y, "end"),
             ]
-            spots += self._spots(left)
-            self._labels.append((f"generation/{number}/name", words, spots, "text:blue"))
+            spots += self._list_label_spots(left)
+            self._labels.append((f"generation/{number}/name", wordings, spots, "text:blue"))
 
     def _has_generation(self, mark: Mark, generation: int) -> bool:
         first = self.history.generation(mark.numbers[0])
@@ -212,75 +212,85 @@ class Strip:
 
     def _draw_compacted(self) -> None:
         removed = self.moment.compacted[-MAX_COMPACTED_DOTS:]
-        places = []
+        xs = []
         for column in self.columns:
-            own = [each for each in removed if column.slot.first <= each <= column.slot.last]
-            if own and not column.is_fold:
-                newest = own[-1]
+            in_column = [
+                revision
+                for revision in removed
+                if column.slot.first <= revision <= column.slot.last
+            ]
+            if in_column and not column.is_fold:
+                newest = in_column[-1]
                 name = self.records.name(newest)
-                at = column.middle, self.y
-                self._add_dot(_draw_dot(f"revision/{newest}#{newest}", name, at, "compacted", 13))
-                places.append(column.middle)
-        if places:
-            spots = self._spots((places[0] + places[-1]) / 2, places[0])
+                center = column.middle, self.y
+                self._add_dot(
+                    _draw_dot(f"revision/{newest}#{newest}", name, center, "compacted", 13)
+                )
+                xs.append(column.middle)
+        if xs:
+            spots = self._list_label_spots((xs[0] + xs[-1]) / 2, xs[0])
             self._labels.append(("compacted", [Words("compacted", "已压缩")], spots, "muted"))
 
-    def _stops(self) -> dict[int, float]:
+    def _locate_revisions(self) -> dict[int, float]:
         """Return the x coordinate of each revision that has a column, and of the request's."""
-        at = self.moment.read_at
+        read_revision = self.moment.read_at
         stops = {1: self.columns[0].x - EMPTY_STORE_OFFSET if self.columns else self.box.middle}
         for column in self.columns:
             first = column.slot.first.main
             last = column.slot.last.main
-            if first <= at <= last:
-                stops[at] = column.middle
+            if first <= read_revision <= last:
+                stops[read_revision] = column.middle
             elif not column.is_fold:
                 stops[last] = column.middle
-        stops.setdefault(at, max(stops.values()) + FUTURE_OFFSET)
+        stops.setdefault(read_revision, max(stops.values()) + FUTURE_OFFSET)
         return stops
 
     def _draw_limit(self, *, has_handle: bool) -> None:
         """Draw the line up to which a read looks, or up to which a compaction removes."""
-        at = self.moment.read_at
-        stops = self._stops()
-        text = Words(f"at {at}", f"截至 {at}")
-        half = widest(text, weight=600) / 2 + LIMIT_PADDING
-        left = self.box.x + half + 2
-        right = self.box.x + self.box.w - half - 2
-        x = min(max(stops[at], left), right)
+        revision = self.moment.read_at
+        stops = self._locate_revisions()
+        text = Words(f"at {revision}", f"截至 {revision}")
+        half_width = widest(text, weight=600) / 2 + LIMIT_PADDING
+        left = self.box.x + half_width + 2
+        right = self.box.x + self.box.w - half_width - 2
+        x = min(max(stops[revision], left), right)
         y = self.y - LIMIT_ABOVE_DOTS[self.sheet.areas.form.name]
         is_refused = self.moment.kind == "refused"
         role = "vermillion" if is_refused else "ink"
-        box = Box(-half, -LIMIT_RADIUS, 2 * half, 2 * LIMIT_RADIUS)
+        box = Box(-half_width, -LIMIT_RADIUS, 2 * half_width, 2 * LIMIT_RADIUS)
         parts = (
             Rect(f"{AT}/box", *box, r=LIMIT_RADIUS, fill="paper", stroke=role),
             Label(f"{AT}/text", 0, 0, text, weight=600),
         )
-        label = Words(f"read at revision {at}", f"读取修订版本 {at}") if has_handle else None
+        label = (
+            Words(f"read at revision {revision}", f"读取修订版本 {revision}")
+            if has_handle
+            else None
+        )
         self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
-        line_x = max(stops[at], left - half + LIMIT_LINE_INSET)
-        line_x = min(line_x, right + half - LIMIT_LINE_INSET)
+        line_x = max(stops[revision], left - half_width + LIMIT_LINE_INSET)
+        line_x = min(line_x, right + half_width - LIMIT_LINE_INSET)
         top = y + LIMIT_RADIUS
         bottom = self.y + LIMIT_LINE_DROP
         line = Line(f"{AT}/line", line_x, top, line_x, bottom, stroke=role, layer=NODES)
         self.shapes.append(line)
-        self.sheet.notes.keep_clear(Box(x - half, y - LIMIT_RADIUS, box.w, box.h))
+        self.sheet.notes.keep_clear(Box(x - half_width, y - LIMIT_RADIUS, box.w, box.h))
         if self.moment.reached >= REVISION and self.moment.anchor is None:
             self.picked = x, y  # the key has no revision up to here
         if has_handle:
-            places = ((stops[main], main) for main in sorted(stops))
-            self.handles = (Handle(AT, AT, tuple(places), at),)
+            handle_stops = ((stops[main], main) for main in sorted(stops))
+            self.handles = (Handle(AT, AT, tuple(handle_stops), revision),)
 
     def _draw_thread(self, start: Point) -> None:
         # The thread turns halfway between the lowest possible row of the index and the strip.
         top, height = self.sheet.areas.index_rows[-1][-1]
-        turn = (top + height + self.box.y) / 2
+        turn_y = (top + height + self.box.y) / 2
         start_x, _ = start
         if self.picked is None:
             self.sheet.thread("thread/key", [start, (start_x, self.box.y)], is_arrow=False)
             return
         x, y = self.picked
-        points = [start, (start_x, turn), (x, turn), (x, y)]
+        points = [start, (start_x, turn_y), (x, turn_y), (x, y)]
         self.sheet.thread("thread/key", points, is_arrow=False)
         # The path down to the record stays free, so that no label changes when the thread grows.
         self.sheet.keep_clear_of([(x, y), (x, self.box.y + self.box.h)])
@@ -297,11 +307,11 @@ class Strip:
         condition = moment.condition
         if is_open and not self.history and not moment.removed.get(moment.key):
             absent = [Words(f"{name} is not in the index", f"索引中没有 {name}") for name in names]
-            places = [
+            absent_spots = [
                 Spot(self.box.middle, self.y, "middle"),
                 Spot(self.box.x + SIDE_INSET, self.y),
             ]
-            sheet.write("strip/absent", absent, places, fill="muted")
+            sheet.write("strip/absent", absent, absent_spots, fill="muted")
         if condition is not None and condition["holds"] is not None:
             mark = "check" if condition["holds"] else "cross"
             sheet.sign(
@@ -314,20 +324,22 @@ class Strip:
         elif moment.reached >= REVISION:
             sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
         elif is_open:
-            own = [Words(f"revisions of {name}", f"{name} 的修订版本") for name in names]
-            sheet.write("strip/title", [*own, names[-1]], spots, fill="muted")
+            titles = [Words(f"revisions of {name}", f"{name} 的修订版本") for name in names]
+            sheet.write("strip/title", [*titles, names[-1]], spots, fill="muted")
         else:
-            what = Words("the revisions of one key", "某个键的修订版本")
-            sheet.write("strip/title", [what], spots, fill="muted")
+            title = Words("the revisions of one key", "某个键的修订版本")
+            sheet.write("strip/title", [title], spots, fill="muted")
 
 
 @lru_cache(maxsize=256)
 def _draw_band(generation: int, box: Box, ends: Point, *, is_alive: bool) -> tuple[Shape, ...]:
-    own = f"generation/{generation}"
+    shape_id = f"generation/{generation}"
     y = box.level
-    band = Rect(own, *box, r=BAND_RADIUS, fill="tint:blue", opacity=0.55, layer=LINKS)
+    band = Rect(shape_id, *box, r=BAND_RADIUS, fill="tint:blue", opacity=0.55, layer=LINKS)
     left, right = ends
-    line = Line(f"{own}/line", left, y, right, y, stroke="text:blue", arrow=is_alive, layer=LINKS)
+    line = Line(
+        f"{shape_id}/line", left, y, right, y, stroke="text:blue", arrow=is_alive, layer=LINKS
+    )
     return band, line
 
 
@@ -343,22 +355,24 @@ DOTS = {
 
 
 @lru_cache(maxsize=1024)
-def _draw_dot(name: str, text: str, center: Point, look: str, size: float) -> Group:
-    own = name.partition("#")[0]
-    fill, stroke, ink = DOTS[look]
-    half = max(RADIUS, widest(text, size, weight=600) / 2 + DOT_PADDING)
+def _draw_dot(name: str, text: str, center: Point, style: str, size: float) -> Group:
+    shape_id = name.partition("#")[0]
+    fill, stroke, ink = DOTS[style]
+    half_width = max(RADIUS, widest(text, size, weight=600) / 2 + DOT_PADDING)
     parts: list[Shape] = []
-    if look.endswith("tombstone"):
+    if style.endswith("tombstone"):
         if stroke:
-            reach_x = half + RING_WIDTH
+            reach_x = half_width + RING_WIDTH
             reach_y = RADIUS + RING_WIDTH
             ring = (-reach_x, -reach_y, 2 * reach_x, 2 * reach_y)
-            parts.append(Rect(f"{own}/ring", *ring, r=9, fill=stroke))
+            parts.append(Rect(f"{shape_id}/ring", *ring, r=9, fill=stroke))
         # Square lower corners turn the disc into a tombstone.
-        parts.append(Rect(f"{own}/foot", -half, 0, 2 * half, RADIUS, fill=fill))
+        parts.append(Rect(f"{shape_id}/foot", -half_width, 0, 2 * half_width, RADIUS, fill=fill))
         stroke = None
-    disc = (-half, -RADIUS, 2 * half, 2 * RADIUS)
-    is_dashed = look == "compacted"
-    parts.append(Rect(f"{own}/disc", *disc, r=RADIUS, fill=fill, stroke=stroke, dashed=is_dashed))
-    parts.append(Label(f"{own}/text", 0, 0, text, size=size, weight=600, fill=ink))
+    disc = (-half_width, -RADIUS, 2 * half_width, 2 * RADIUS)
+    is_dashed = style == "compacted"
+    parts.append(
+        Rect(f"{shape_id}/disc", *disc, r=RADIUS, fill=fill, stroke=stroke, dashed=is_dashed)
+    )
+    parts.append(Label(f"{shape_id}/text", 0, 0, text, size=size, weight=600, fill=ink))
     return Group(name, *center, tuple(parts), layer=MARKS)

@@ -123,8 +123,8 @@ class IndexLayout:
         self.labels = label_cells(moment.labels, areas)
         self.path = key_path(frame, key)
         self.is_found = key in frame["keys"]
-        self._path_to_leaf = self._down_to_a_leaf()
-        self.depths = _depths(len(self._path_to_leaf), len(self.path), len(areas.index_rows))
+        self._path_to_leaf = self._extend_path_to_leaf()
+        self.depths = _choose_depths(len(self._path_to_leaf), len(self.path), len(areas.index_rows))
         self._rows = areas.index_rows[len(self.depths) - 1]
         root_top, _ = self._rows[0]
         self.is_beside = root_top < areas.request_y
@@ -132,12 +132,12 @@ class IndexLayout:
         self._request_width = request_width(moment, areas)
         self.rows: list[list[Node]] = []
         for number in range(len(self.depths)):
-            self.rows.append(self._row(number))
+            self.rows.append(self._choose_row(number))
         self.placed: dict[str, Node] = {}
         for number in reversed(range(len(self.rows))):
-            self._place(number)
+            self._place_row(number)
 
-    def _down_to_a_leaf(self) -> list[tuple[str, int]]:
+    def _extend_path_to_leaf(self) -> list[tuple[str, int]]:
         chain = list(self.path)
         name, position = chain[-1]
         while children := self.nodes[name]["children"]:
@@ -146,19 +146,19 @@ class IndexLayout:
             chain.append((name, position))
         return chain
 
-    def _limits(self, number: int) -> tuple[float, float]:
+    def _find_row_edges(self, number: int) -> tuple[float, float]:
         left = MARGIN if self.areas.form.name == "phone" else self.areas.gutter
         right = self.areas.key_index.w - MARGIN
         if self.is_beside and number == 0:
             right -= self._request_width + (REQUEST_MARGIN + GAP)
         return left, right
 
-    def _row(self, number: int) -> list[Node]:
+    def _choose_row(self, number: int) -> list[Node]:
         depth = self.depths[number]
-        name, place = self._path_to_leaf[depth]
+        name, key_position = self._path_to_leaf[depth]
         names = [name]
         if number and self.depths[number - 1] == depth - 1:
-            names = [child for node in self.rows[-1] for child in _shown_children(node)]
+            names = [child for node in self.rows[-1] for child in _list_visible_children(node)]
         elif number:
             # The level above is skipped, so this row shows only siblings.
             parent, position = self._path_to_leaf[depth - 1]
@@ -169,47 +169,56 @@ class IndexLayout:
         reach = NEAR_NODES if len(self.depths) == len(self._path_to_leaf) else 1
         names = names[max(center - reach, 0) : center + reach + 1]
         center = names.index(name)
-        left, right = self._limits(number)
-        row = [self._node(each, place if each == name else 0, number) for each in names]
+        left, right = self._find_row_edges(number)
+        row = [
+            self._measure_node(node_name, key_position if node_name == name else 0, number)
+            for node_name in names
+        ]
         fitting = around(center, [node.box.w + GAP for node in row], right - left + GAP)
         return row[fitting.start : fitting.stop]
 
-    def _node(self, name: str, place: int, number: int) -> Node:
+    def _measure_node(self, name: str, position: int, number: int) -> Node:
         node = self.nodes[name]
         top, height = self._rows[number]
-        left, right = self._limits(number)
+        left, right = self._find_row_edges(number)
         count = len(node["keys"])
         if not count:
             box = Box(0, top, EMPTY_NODE_WIDTH, height)
             return Node(name, node, shown=range(0), edges=[0, box.w], box=box)
-        center = min(place, count - 1)
+        center = min(position, count - 1)
         start = max(center - NEAR_KEYS, 0)
         stop = center + NEAR_KEYS + 1
-        near = zip(node["keys"][start:stop], node["lives"][start:], strict=False)
+        nearby = zip(node["keys"][start:stop], node["lives"][start:], strict=False)
         widths = [
-            _cell_width(label_key(key, self.labels), lives, height, self.areas.size)
-            for key, lives in near
+            _measure_cell(label_key(key, self.labels), generations, height, self.areas.size)
+            for key, generations in nearby
         ]
         is_whole = len(widths) == count and sum(widths) <= right - left
         fitting = around(center - start, widths, right - left - (0 if is_whole else 2 * MORE))
-        shown = range(start + fitting.start, start + fitting.stop)
-        edges = edges_of(MORE if shown.start else 0, widths[fitting.start : fitting.stop])
-        width = edges[-1] + (MORE if shown.stop < count else 0)
-        return Node(name, node, shown, edges, box=Box(0, top, width, height))
+        visible = range(start + fitting.start, start + fitting.stop)
+        edges = edges_of(MORE if visible.start else 0, widths[fitting.start : fitting.stop])
+        width = edges[-1] + (MORE if visible.stop < count else 0)
+        return Node(name, node, visible, edges, box=Box(0, top, width, height))
 
-    def _place(self, number: int) -> None:
+    def _place_row(self, number: int) -> None:
         """Center each node above its children, or else its row in the picture."""
         row = self.rows[number]
-        left, right = self._limits(number)
+        left, right = self._find_row_edges(number)
         widths = [node.box.w + GAP for node in row]
-        leftmost, _ = self._limits(1)
+        leftmost, _ = self._find_row_edges(1)
         middle = (leftmost / 2 + self.areas.key_index.w) / 2
-        wanted = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
+        ideal_xs = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
         for position, node in enumerate(row):
-            below = [self.placed[name].box for name in _shown_children(node) if name in self.placed]
-            if below:
-                wanted[position] = (below[0].middle + below[-1].middle - node.box.w) / 2
-        edges = spread(wanted, widths, left, right + GAP)
+            child_boxes = [
+                self.placed[name].box
+                for name in _list_visible_children(node)
+                if name in self.placed
+            ]
+            if child_boxes:
+                ideal_xs[position] = (
+                    child_boxes[0].middle + child_boxes[-1].middle - node.box.w
+                ) / 2
+        edges = spread(ideal_xs, widths, left, right + GAP)
         self.rows[number] = [node.moved(round(x)) for node, x in zip(row, edges, strict=True)]
         self.placed |= {node.name: node for node in self.rows[number]}
 
@@ -221,23 +230,23 @@ def label_cells(labels: Labels, areas: Areas) -> Labels:
     return widen_labels(labels, min(room / BOLD * LETTER / areas.size, SENTENCE_ROOM))
 
 
-def _depths(levels: int, walked: int, most: int) -> list[int]:
+def _choose_depths(levels: int, path_length: int, max_rows: int) -> list[int]:
     """Return the levels to show: always the root, and the level at which the search ends."""
-    if walked <= most:
-        return list(range(min(levels, most)))
-    return [0, *range(walked - most + 1, walked)]
+    if path_length <= max_rows:
+        return list(range(min(levels, max_rows)))
+    return [0, *range(path_length - max_rows + 1, path_length)]
 
 
-def _shown_children(node: Node) -> Sequence[str]:
+def _list_visible_children(node: Node) -> Sequence[str]:
     children: Sequence[str] = node.node["children"]
     return children[node.shown.start : node.shown.stop + 1]
 
 
-def _revisions_text(generations: Lives) -> str:
+def _format_revisions(generations: Lives) -> str:
     """Return the newest revisions of a key, as many as a cell has room for."""
     limit = TOO_MANY_REVISIONS
     recent = generations[-(limit + 1) :]  # the last generation may be empty
-    texts = [text.removesuffix("t") for life in recent for text in life[-limit:]]
+    texts = [text.removesuffix("t") for generation in recent for text in generation[-limit:]]
     newest = texts[-limit:]
     if len(newest) < limit and len(", ".join(newest)) <= REVISIONS_LENGTH:
         return ", ".join(newest)
@@ -247,10 +256,10 @@ def _revisions_text(generations: Lives) -> str:
     return f"… {newest[-1]}"
 
 
-def _cell_width(key: str, generations: Lives, height: float, size: float) -> float:
-    name = bold_width(key, size)
-    revisions = text_width(_revisions_text(generations), 13) if height >= TALL else 0
-    return int(max(name, revisions, MIN_TEXT_WIDTH)) + CELL_PADDING
+def _measure_cell(key: str, generations: Lives, height: float, size: float) -> float:
+    name_width = bold_width(key, size)
+    revisions_width = text_width(_format_revisions(generations), 13) if height >= TALL else 0
+    return int(max(name_width, revisions_width, MIN_TEXT_WIDTH)) + CELL_PADDING
 
 
 # -- shapes ----------------------------------------------------------------------------------------
@@ -259,18 +268,20 @@ def _cell_width(key: str, generations: Lives, height: float, size: float) -> flo
 def request_width(moment: Moment, areas: Areas) -> float:
     """Return the room for the request. That of a transaction changes from step to step."""
     is_changing = moment.verb == "txn"
-    return REQUEST[areas.form.name] if is_changing else pill_width(_request_text(moment, areas))
+    return (
+        REQUEST[areas.form.name] if is_changing else pill_width(_choose_request_text(moment, areas))
+    )
 
 
-def _request_text(moment: Moment, areas: Areas) -> str | Words:
-    most = REQUEST[areas.form.name]
+def _choose_request_text(moment: Moment, areas: Areas) -> str | Words:
+    max_width = REQUEST[areas.form.name]
     if areas.form.name == "page" and len(moment.frame["index"]["nodes"]) == 1:
-        most = LONE_REQUEST
+        max_width = LONE_REQUEST
     for text in request_texts(moment):
-        if pill_width(text) <= most:
+        if pill_width(text) <= max_width:
             return text
     # No wording fits, so the last one is cut short.
-    return fit(text, (most - REQUEST_PADDING) / BOLD)
+    return fit(text, (max_width - REQUEST_PADDING) / BOLD)
 
 
 def draw_index(
@@ -279,19 +290,21 @@ def draw_index(
     """Return the shapes of the key index, and the point at which the thread leaves it."""
     areas = layout.areas
     sheet = Sheet(areas, areas.key_index._replace(h=areas.strip.y - MARGIN))
-    walked = {name for name, _ in layout.path} if moment.reached else set()
-    lit = {moment.key} if moment.reached else set()
+    walked_nodes = {name for name, _ in layout.path} if moment.reached else set()
+    lit_keys = {moment.key} if moment.reached else set()
     if moment.reached >= REVISION:
-        lit |= {record.key for record in moment.records}
+        lit_keys |= {record.key for record in moment.records}
     for node in layout.placed.values():
-        _draw_node(sheet, node, moment, lit, is_walked=node.name in walked, is_live=is_live)
-        _draw_links(sheet, layout, node, walked)
-    _draw_skipped_levels(sheet, layout, is_walked=bool(walked))
+        _draw_node(
+            sheet, node, moment, lit_keys, is_walked=node.name in walked_nodes, is_live=is_live
+        )
+        _draw_links(sheet, layout, node, walked_nodes)
+    _draw_skipped_levels(sheet, layout, is_walked=bool(walked_nodes))
     if moment.command:
         _draw_request(sheet, layout, moment)
-    leaves_at = _draw_way_out(sheet, layout) if moment.reached and layout.is_found else None
+    exit_point = _draw_thread_exit(sheet, layout) if moment.reached and layout.is_found else None
     _draw_notes(sheet, layout, moment)
-    return sheet.shapes, leaves_at
+    return sheet.shapes, exit_point
 
 
 def _draw_node(
@@ -310,16 +323,16 @@ def _draw_node(
         )
     menu = KEY_MENU if is_live else None
     size = sheet.areas.size
-    for place in node.shown:
-        key = keys[place]
-        look = "risen" if key in moment.risen else "plain"
+    for position in node.shown:
+        key = keys[position]
+        style = "risen" if key in moment.risen else "plain"
         if key in lit_keys:
-            look = "lit"
-        lives = node.node["lives"][place]
+            style = "lit"
+        generations = node.node["lives"][position]
         # A cell shows only the newest revisions, so its cache key needs no others.
-        recent = tuple(life[-9:] for life in lives[-7:])
+        recent = tuple(generation[-9:] for generation in generations[-7:])
         label = label_key(key, labels)
-        cell = _draw_cell(key, label, recent, node.cell(place), look, size=size, menu=menu)
+        cell = _draw_cell(key, label, recent, node.cell(position), style, size=size, menu=menu)
         sheet.shapes.append(cell)
 
 
@@ -328,19 +341,19 @@ def _draw_frame(
     name: str, box: Box, edges: tuple[float, ...], folded: tuple[int, int], *, is_walked: bool
 ) -> Group:
     """Draw the outline of a node, the lines between its keys, and the counts of folded keys."""
-    own = f"node/{name}"
+    shape_id = f"node/{name}"
     stroke = "orange" if is_walked else "text:blue"
     parts: list[Shape] = [
-        Rect(f"{own}/box", 0, 0, box.w, box.h, r=6, fill="paper", stroke=stroke, width=1.4)
+        Rect(f"{shape_id}/box", 0, 0, box.w, box.h, r=6, fill="paper", stroke=stroke, width=1.4)
     ]
     inner = [edge - box.x for edge in edges if 1 < edge - box.x < box.w - 1]
     if inner:
         lines = "".join(f"M{x:.0f},1V{box.h - 1:.0f}" for x in inner)
-        parts.append(Path(f"{own}/lines", lines, stroke="tint:blue", width=1))
+        parts.append(Path(f"{shape_id}/lines", lines, stroke="tint:blue", width=1))
     for side, count, x in zip(("left", "right"), folded, (MORE / 2, box.w - MORE / 2), strict=True):
         if count:
-            parts.append(Label(f"{own}/{side}", x, box.h / 2, f"+{count}", fill="muted"))
-    return Group(own, box.x, box.y, tuple(parts), layer=NODES)
+            parts.append(Label(f"{shape_id}/{side}", x, box.h / 2, f"+{count}", fill="muted"))
+    return Group(shape_id, box.x, box.y, tuple(parts), layer=NODES)
 
 
 CELLS = {"plain": ("paper", None), "lit": ("tint:orange", "orange"), "risen": ("tint:blue", "blue")}
@@ -349,25 +362,34 @@ CELLS = {"plain": ("paper", None), "lit": ("tint:orange", "orange"), "risen": ("
 
 @lru_cache(maxsize=1024)
 def _draw_cell(
-    key: str, short: str, generations: Lives, box: Box, look: str, *, size: float, menu: str | None
+    key: str,
+    short_name: str,
+    generations: Lives,
+    box: Box,
+    style: str,
+    *,
+    size: float,
+    menu: str | None,
 ) -> Group:
     """Draw a key with its revisions. Its id stays, so it glides to its new node in a split."""
-    fill, stroke = CELLS[look]
-    inset = 2 if look == "plain" else 0
+    fill, stroke = CELLS[style]
+    inset = 2 if style == "plain" else 0
     inside = (inset, inset, box.w - 2 * inset, box.h - 2 * inset)
     is_tall = box.h >= TALL
     name_y = box.h / 2 - NAME_RISE if is_tall else box.h / 2
     full_name = printable(key)
-    tip = None if short == key else full_name
+    tooltip = None if short_name == key else full_name
     background = Rect(f"key-box/{key}", *inside, r=6, fill=fill, stroke=stroke, width=2.5)
-    name = Label(f"key-name/{key}", box.w / 2, name_y, short, size=size, weight=600, label=tip)
+    name = Label(
+        f"key-name/{key}", box.w / 2, name_y, short_name, size=size, weight=600, label=tooltip
+    )
     parts: list[Shape] = [background, name]
     if is_tall:
-        ink = "muted" if look == "plain" else "ink"
-        revisions = _revisions_text(generations)
+        ink = "muted" if style == "plain" else "ink"
+        revisions = _format_revisions(generations)
         y = box.h / 2 + REVISIONS_DROP
         parts.append(Label(f"key-revisions/{key}", box.w / 2, y, revisions, fill=ink))
-    newest = [text for life in generations for text in life][-DETAIL_REVISIONS:]
+    newest = [text for generation in generations for text in generation][-DETAIL_REVISIONS:]
     heading = Words("latest revisions (t: tombstone)", "最近的修订版本（t：墓碑）")
     details = () if menu else ((Words("key", "键"), full_name), (heading, ", ".join(newest)))
     label = Words(f"key {full_name}", f"键 {full_name}")
@@ -383,26 +405,26 @@ def _draw_cell(
     )
 
 
-def _entry_point(layout: IndexLayout, node: Node) -> Point:
+def _find_entry_point(layout: IndexLayout, node: Node) -> Point:
     """Return the point at which the thread enters a node: above the key, or above its place."""
-    place = dict(layout.path)[node.name]
+    position = dict(layout.path)[node.name]
     last_name, _ = layout.path[-1]
     has_key = layout.is_found and node.name == last_name
-    x = node.cell(place).middle if has_key else node.port(place)
+    x = node.cell(position).middle if has_key else node.port(position)
     return x, node.box.y
 
 
-def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked: set[str]) -> None:
+def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked_nodes: set[str]) -> None:
     bottom = node.box.y + node.box.h
     stubs = []
-    for place, name in enumerate(_shown_children(node), start=node.shown.start):
+    for position, name in enumerate(_list_visible_children(node), start=node.shown.start):
         child = layout.placed.get(name)
-        x = node.port(place)
+        x = node.port(position)
         start = (x, bottom)
         if child is None:
             stubs.append(f"M{x:.0f},{bottom:.0f}v{STUB_LENGTH}")
-        elif name in walked:
-            sheet.link(f"link/{name}", start, _entry_point(layout, child), "orange")
+        elif name in walked_nodes:
+            sheet.link(f"link/{name}", start, _find_entry_point(layout, child), "orange")
         else:
             sheet.link(f"link/{name}", start, (child.box.middle, child.box.y), "text:blue")
     if stubs:
@@ -419,40 +441,40 @@ def _draw_skipped_levels(sheet: Sheet, layout: IndexLayout, *, is_walked: bool) 
     _, root_position = layout.path[0]
     start = root.port(root_position), root.box.y + root.box.h
     role = "orange" if is_walked else "text:blue"
-    sheet.link("link/skipped", start, _entry_point(layout, below), role, dashed=True)
+    sheet.link("link/skipped", start, _find_entry_point(layout, below), role, dashed=True)
 
 
 def _draw_request(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
     areas = layout.areas
     root = layout.rows[0][0].box
-    text = _request_text(moment, areas)
-    wide = pill_width(text)
+    text = _choose_request_text(moment, areas)
+    width = pill_width(text)
     y = root.level if layout.is_beside else areas.request_y
-    left = areas.key_index.w - REQUEST_MARGIN - wide
-    box = Box(left, y - REQUEST_HEIGHT // 2, wide, REQUEST_HEIGHT)
+    left = areas.key_index.w - REQUEST_MARGIN - width
+    box = Box(left, y - REQUEST_HEIGHT // 2, width, REQUEST_HEIGHT)
     label = printable(moment.command)
     sheet.shapes.append(pill("request", (box.middle, y), text, layer=MARKS, label=label))
     sheet.notes.keep_clear(box)
     if not moment.reached:
         return
-    x, top = _entry_point(layout, layout.rows[0][0])
+    x, top = _find_entry_point(layout, layout.rows[0][0])
     if layout.is_beside:
         points = [(box.x, y), (root.x + root.w + 2, y)]
     elif x < box.x - MIN_SIDEWAYS_RUN and areas.form.name != "phone":
         points = [(box.x, y), (x, y), (x, top - 1)]
     else:
-        start = x if box.x + PORT_INSET <= x <= box.x + box.w - PORT_INSET else box.middle
-        turn = min(y + TURN_BELOW_REQUEST, top - TURN_ABOVE_ROOT)
-        points = [(start, y), (start, turn), (x, turn), (x, top - 1)]
+        start_x = x if box.x + PORT_INSET <= x <= box.x + box.w - PORT_INSET else box.middle
+        turn_y = min(y + TURN_BELOW_REQUEST, top - TURN_ABOVE_ROOT)
+        points = [(start_x, y), (start_x, turn_y), (x, turn_y), (x, top - 1)]
     sheet.thread("thread/request", points)
 
 
-def _draw_way_out(sheet: Sheet, layout: IndexLayout) -> Point:
+def _draw_thread_exit(sheet: Sheet, layout: IndexLayout) -> Point:
     """Draw the thread from the key past the rows below it, and return its end."""
-    name, place = layout.path[-1]
+    name, position = layout.path[-1]
     holder = layout.placed[name]
-    key = holder.node["keys"][place]
-    point = holder.cell(place).middle, holder.box.y + holder.box.h
+    key = holder.node["keys"][position]
+    point = holder.cell(position).middle, holder.box.y + holder.box.h
     for number, row in enumerate(layout.rows):
         top = row[0].box.y
         height = row[0].box.h
@@ -491,7 +513,7 @@ def _draw_notes(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
     if moment.reached >= KEY:
         spot = Spot(TEXT_INSET, STEP_Y[form])
         sheet.sign("step/1", step_names(moment)[KEY], [spot], number=KEY)
-    for number, text in enumerate(_about(layout, moment)):
+    for number, text in enumerate(_list_subtitles(layout, moment)):
         sheet.write(f"index/about/{number}", [text], lines[number : number + 1], fill="muted")
     if moment.risen:
         _draw_split_note(sheet, layout, moment.risen[-1])
@@ -499,22 +521,22 @@ def _draw_notes(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
         _draw_comparison(sheet, layout, moment.key)
 
 
-def _about(layout: IndexLayout, moment: Moment) -> list[Words]:
+def _list_subtitles(layout: IndexLayout, moment: Moment) -> list[Words]:
     """Return the lines under the title. What is folded comes first if room is short."""
     lines = [
         Words("B-tree, in memory", "B 树，在内存中"),
         Words("key → its revisions", "键 → 修订版本"),
     ]
-    shown = sum(len(node.shown) for node in layout.placed.values())
+    visible_count = sum(len(node.shown) for node in layout.placed.values())
     count = len(moment.frame["keys"])
     is_page = layout.areas.form.name == "page"
-    if shown < count:
-        folded = Words(f"{shown} of {count} keys", f"{count} 个键中的 {shown} 个")
+    if visible_count < count:
+        folded = Words(f"{visible_count} of {count} keys", f"{count} 个键中的 {visible_count} 个")
         return [*lines, folded] if is_page else [folded]
     return lines if is_page else lines[:1]
 
 
-def _spots_beside(box: Box) -> list[Spot]:
+def _list_spots_beside(box: Box) -> list[Spot]:
     levels = (box.y + box.h - NOTE_INSET, box.y + NOTE_INSET)
     left = [Spot(box.x - NOTE_GAP, y, "end") for y in levels]
     right = [Spot(box.x + box.w + NOTE_GAP, y) for y in levels]
@@ -531,35 +553,35 @@ def _draw_split_note(sheet: Sheet, layout: IndexLayout, key: str) -> None:
     for node in layout.placed.values():
         if key in node.node["keys"]:
             sheet.write(
-                "index/split", wordings, _spots_beside(node.box), fill="text:blue", weight=600
+                "index/split", wordings, _list_spots_beside(node.box), fill="text:blue", weight=600
             )
 
 
 def _draw_comparison(sheet: Sheet, layout: IndexLayout, key: str) -> None:
     """Say why the search leaves the root where it does."""
     root = layout.rows[0][0]
-    _, place = layout.path[0]
+    _, position = layout.path[0]
     keys = root.node["keys"]
-    names = spell_out(key), spell_out(keys[min(place, len(keys) - 1)])
-    forms = "{a} sorts after {b}", "{a} 排在 {b} 之后"
-    if place < len(keys):
-        forms = "{a} sorts before {b}", "{a} 排在 {b} 之前"
-    wordings = [say(*forms, a=one, b=other) for one, other in _shorten_compared(*names)]
-    sheet.write("index/why", wordings, _spots_beside(root.box), fill="text:orange")
+    names = spell_out(key), spell_out(keys[min(position, len(keys) - 1)])
+    templates = "{a} sorts after {b}", "{a} 排在 {b} 之后"
+    if position < len(keys):
+        templates = "{a} sorts before {b}", "{a} 排在 {b} 之前"
+    wordings = [say(*templates, a=first, b=second) for first, second in _shorten_compared(*names)]
+    sheet.write("index/why", wordings, _list_spots_beside(root.box), fill="text:orange")
 
 
 @lru_cache(maxsize=256)
-def _shorten_compared(one: str, other: str) -> list[tuple[str, str]]:
+def _shorten_compared(first: str, second: str) -> list[tuple[str, str]]:
     """Return ever shorter forms of two keys that keep their first difference, which sorts them.
 
     >>> _shorten_compared("/services/redis/10.0.3.9:8080", "/services/web/10.0.3.1:8080")[1]
     ('…redis/10.0.3.9:8080', '…web/10.0.3.1:8080')
     """
-    shared = commonprefix([one, other])  # noqa: RUF071 (keys sort letter by letter)
-    pairs = [(one, other)]
+    shared = commonprefix([first, second])  # noqa: RUF071 (keys sort letter by letter)
+    pairs = [(first, second)]
     after_shared_folder = shared.rfind("/") + 1
     last_shared_letter = max(len(shared) - 1, 0)
     for start in (after_shared_folder, last_shared_letter):
-        left, right = (f"…{key[start:]}" if start > 1 else key for key in (one, other))
+        left, right = (f"…{key[start:]}" if start > 1 else key for key in (first, second))
         pairs += [(fit(left, width), fit(right, width)) for width in COMPARED_WIDTHS]
     return [(left, right) for left, right in dict.fromkeys(pairs) if left != right]

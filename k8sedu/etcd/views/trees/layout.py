@@ -126,14 +126,14 @@ def around(center: int, widths: Sequence[float], room: float) -> range:
     stop = center + 1
     room -= widths[center]
     while True:
-        shown = stop - start
+        previous_count = stop - start
         if stop < len(widths) and widths[stop] <= room:
             room -= widths[stop]
             stop += 1
         if start > 0 and widths[start - 1] <= room:
             start -= 1
             room -= widths[start]
-        if stop - start == shown:
+        if stop - start == previous_count:
             return range(start, stop)
 
 
@@ -146,11 +146,11 @@ def spread(
     [0, 10, 90]
     """
     edges = []
-    after = sum(widths)
+    remaining_width = sum(widths)
     for x, width in zip(wanted, widths, strict=True):
-        edges.append(max(min(x, right - after), left))
+        edges.append(max(min(x, right - remaining_width), left))
         left = edges[-1] + width
-        after -= width
+        remaining_width -= width
     return edges
 
 
@@ -185,38 +185,38 @@ def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
         return []
     focus = moment.anchor or Revision(moment.read_at, LAST_SUB)
     center = records.place(focus)
-    wanted = list(_rank_slots(moment, records, center))
+    ranked = list(_rank_slots(moment, records, center))
     labels = moment.labels
-    keys = {record.key for place in wanted if (record := slots[place].record)}
+    keys = {record.key for index in ranked if (record := slots[index].record)}
     key_width = max((text_width(label_key(key, labels)) for key in keys), default=0)
-    near = slots[max(center - WIDTH_NEIGHBORS, 0) : center + WIDTH_NEIGHBORS + 1]
-    width = _slot_width(near, key_width, areas)
+    nearby = slots[max(center - WIDTH_NEIGHBORS, 0) : center + WIDTH_NEIGHBORS + 1]
+    width = _choose_slot_width(nearby, key_width, areas)
     chosen = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
-    if not chosen or _width(slots, chosen, width) > areas.leaves.w:
-        chosen = _choose_slots(slots, wanted, width, areas.leaves.w)
-    parts = list(_parts(slots, chosen))
+    if not chosen or _measure_row(slots, chosen, width) > areas.leaves.w:
+        chosen = _choose_slots(slots, ranked, width, areas.leaves.w)
+    parts = list(_insert_folds(slots, chosen))
     right = areas.leaves.x + areas.leaves.w
-    x = min(areas.gutter + GUTTER_GAP, right - _width(slots, chosen, width)) + LEAF_PADDING
+    x = min(areas.gutter + GUTTER_GAP, right - _measure_row(slots, chosen, width)) + LEAF_PADDING
     placed: list[Column] = []
     for slot, is_fold in parts:
         if placed:
-            x += _gap(placed[-1].slot, slot)
+            x += _measure_gap(placed[-1].slot, slot)
         placed.append(Column(x, FOLD if is_fold else width, slot, is_fold))
         x += placed[-1].w
     return placed
 
 
-def _slot_width(near: Sequence[Slot], key_width: float, areas: Areas) -> float:
-    least, most = areas.slot_widths
+def _choose_slot_width(nearby: Sequence[Slot], key_width: float, areas: Areas) -> float:
+    min_width, max_width = areas.slot_widths
     # Few records fill the width, which leaves room for the labels of their revisions.
     room = areas.leaves.w - (0 if areas.form.name == "phone" else areas.gutter)
-    needed = [least, room // len(near) - PAGE_GAP, key_width + TEXT_PADDING]
+    needed = [min_width, room // len(nearby) - PAGE_GAP, key_width + TEXT_PADDING]
     needed += (
         bold_width(slot.record.value, value_size(areas)) + TEXT_PADDING
-        for slot in near
+        for slot in nearby
         if slot.record
     )
-    return min(max(needed), most)
+    return min(max(needed), max_width)
 
 
 def value_size(areas: Areas) -> float:
@@ -232,27 +232,29 @@ def _rank_slots(moment: Moment, records: Records, center: int) -> Iterator[int]:
         yield from (records.place(record.revision) for record in further_records)
     # Next come the key's own revisions, one and then two steps away from the center.
     history = KeyHistory(moment.final, moment.key)
-    own = len(history.between(Revision(0), records.slots[center].last)) - 1
-    for numbers in ((own + 1, own - 1), (own - 2, own + 2)):
-        yield from (records.place(history[each]) for each in numbers if 0 <= each < len(history))
+    current = len(history.between(Revision(0), records.slots[center].last)) - 1
+    for numbers in ((current + 1, current - 1), (current - 2, current + 2)):
+        yield from (
+            records.place(history[number]) for number in numbers if 0 <= number < len(history)
+        )
         yield records.place(Revision(moment.read_at, LAST_SUB))
     for distance in range(1, MAX_NEIGHBORS + 1):
-        near = (center - distance, center + distance)
-        yield from (place for place in near if 0 <= place < len(records.slots))
+        neighbors = (center - distance, center + distance)
+        yield from (index for index in neighbors if 0 <= index < len(records.slots))
 
 
 def _choose_slots(
-    slots: Sequence[Slot], wanted: Iterable[int], width: float, room: float
+    slots: Sequence[Slot], ranked: Iterable[int], width: float, room: float
 ) -> list[int]:
     chosen: list[int] = []
     misses = 0
-    for place in dict.fromkeys(wanted):
-        position = bisect_left(chosen, place)
-        chosen.insert(position, place)
+    for index in dict.fromkeys(ranked):
+        position = bisect_left(chosen, index)
+        chosen.insert(position, index)
         # A slot adds at most itself, a fold and three gaps, so a short row needs no measuring.
         per_slot = width + FOLD + 2 * PAGE_GAP + 2 * SLOT_GAP
         is_short = len(chosen) * per_slot + FOLD + 2 * LEAF_PADDING < room
-        if not is_short and _width(slots, chosen, width) > room:
+        if not is_short and _measure_row(slots, chosen, width) > room:
             del chosen[position]
             misses += 1
         if misses > MAX_MISSES:
@@ -260,32 +262,32 @@ def _choose_slots(
     return chosen
 
 
-def _parts(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
+def _insert_folds(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
     """Yield the chosen slots and the folds between them, each with whether it is a fold."""
     start = 0
-    for place in (*chosen, len(slots)):
-        if place > start:
+    for index in (*chosen, len(slots)):
+        if index > start:
             first = slots[start]
-            last = slots[place - 1]
+            last = slots[index - 1]
             # A fold across several pages belongs to none of them.
             page = first.page if first.page == last.page else ""
             yield Slot(first.first, last.last, page), True
-        if place < len(slots):
-            yield slots[place], False
-        start = place + 1
+        if index < len(slots):
+            yield slots[index], False
+        start = index + 1
 
 
-def _width(slots: Sequence[Slot], chosen: Sequence[int], width: float) -> float:
+def _measure_row(slots: Sequence[Slot], chosen: Sequence[int], width: float) -> float:
     total = 2 * LEAF_PADDING
     previous = None
-    for slot, is_fold in _parts(slots, chosen):
+    for slot, is_fold in _insert_folds(slots, chosen):
         total += FOLD if is_fold else width
-        total += _gap(previous, slot) if previous else 0
+        total += _measure_gap(previous, slot) if previous else 0
         previous = slot
     return total
 
 
-def _gap(left: Slot, right: Slot) -> float:
+def _measure_gap(left: Slot, right: Slot) -> float:
     """Return the distance between two columns, which includes the edges of their pages."""
     if left.page == right.page:
         return SLOT_GAP

@@ -40,7 +40,7 @@ def slides(
         number = point.place
         moment = moments[number] if number else opening
         step = steps[number]
-        scene = painter.picture(moment, note=_without_revision(moments[1:number], moment))
+        scene = painter.picture(moment, note=_describe_no_op_delete(moments[1:number], moment))
         scene = replace(scene, caption=point.full_caption)
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
@@ -57,11 +57,11 @@ def _find_points(moments: Sequence[Moment]) -> Iterator[Point]:
         if moment.kind in FAULTS:
             yield Point(number, "line", told(moment).on_a_slide, moment.kind)
     if ends:
-        for number in _last_steps(moments, ends[-1]):
+        for number in _find_last_request_steps(moments, ends[-1]):
             yield Point(number, "detail", told(moments[number]).on_a_slide)
 
 
-def _last_steps(moments: Sequence[Moment], end: int) -> Iterator[int]:
+def _find_last_request_steps(moments: Sequence[Moment], end: int) -> Iterator[int]:
     """Yield the steps of the last request that show something that its answer does not."""
     for number in range(max(end - len(moments[end].stages) + 1, 1), end):
         moment = moments[number]
@@ -70,12 +70,12 @@ def _last_steps(moments: Sequence[Moment], end: int) -> Iterator[int]:
             yield number
 
 
-def _without_revision(earlier: Sequence[Moment], moment: Moment) -> Words | None:
+def _describe_no_op_delete(earlier: Sequence[Moment], moment: Moment) -> Words | None:
     """Name the latest delete that made no revision, because it leaves no trace in the trees."""
     if moment.frame["compact_revision"] > 0:
         return None
-    for other in reversed(earlier):
-        if other.kind == "answer" and other.verb == "delete" and not other.is_write:
-            command = label_command(other.command, other.labels)
+    for candidate in reversed(earlier):
+        if candidate.kind == "answer" and candidate.verb == "delete" and not candidate.is_write:
+            command = label_command(candidate.command, candidate.labels)
             return Words(f"“{command}” made no revision", f"“{command}”没有产生修订版本")
     return None

@@ -143,7 +143,7 @@ def at_rest(frame: ReplayFrame) -> Moment:
 
 def changed(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
     """Return a store after a request whose steps are not known, with the records that are new."""
-    records = _only_in(after, before) if after["revision"] > before["revision"] else ()
+    records = _subtract_records(after, before) if after["revision"] > before["revision"] else ()
     if records:
         return Moment(
             after,
@@ -171,7 +171,9 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
         "store_walk": walk["pages"],
     }
     kinds = ["ask", *(name for name, path in fields.items() if path)]
-    is_stored = bool(walk["revisions"]) and _main(walk["revisions"][0]) <= frame["revision"]
+    is_stored = (
+        bool(walk["revisions"]) and _parse_main_revision(walk["revisions"][0]) <= frame["revision"]
+    )
     if is_stored and not walk["command"].startswith(("get", "watch")):
         kinds[-1] = "pages_append"
     frozen = cast("Frozen", frame)
@@ -180,7 +182,7 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
         for name in (*kinds, kind)
         if name
     ]
-    return list(_of_request(steps, EMPTY))[-1]
+    return list(_read_request_steps(steps, EMPTY))[-1]
 
 
 def moments_of(
@@ -191,7 +193,7 @@ def moments_of(
         number for number, step in enumerate(steps) if step.kind in ("ask", *FAULTS) and number
     ]
     for start, end in zip([0, *starts], [*starts, len(steps)], strict=True):
-        for moment in _of_request(steps[start:end], removed):
+        for moment in _read_request_steps(steps[start:end], removed):
             yield moment
         removed = moment.removed
 
@@ -199,21 +201,21 @@ def moments_of(
 def read_run(steps: Sequence[Step], earlier: Sequence[Moment] = ()) -> tuple[Moment, ...]:
     """Return the moments of the steps after `earlier`, with labels and the size of the file."""
     moments = list(moments_of(steps, earlier[-1].removed if earlier else EMPTY))
-    whole = (*earlier, *moments)
-    asks = [moment for moment in whole if moment.kind == "ask"]
-    keys = {record.key for moment in asks for record in moment.records}
-    keys.update(moment.key for moment in asks if moment.key and not moment.is_range)
-    labels = label_keys(frozenset(keys.union(whole[0].frame["keys"])))
+    all_moments = (*earlier, *moments)
+    requests = [moment for moment in all_moments if moment.kind == "ask"]
+    keys = {record.key for moment in requests for record in moment.records}
+    keys.update(moment.key for moment in requests if moment.key and not moment.is_range)
+    labels = label_keys(frozenset(keys.union(all_moments[0].frame["keys"])))
     size = earlier[-1].size if earlier else FileSize()
     for number, moment in enumerate(moments):
         if moment.kind == "answer" and moment.verb in SIZE_VERBS:
-            ask = moments[number + 1 - len(moment.stages)]
-            size = size.measure(moment.verb, before=ask.frame, after=moment.frame)
+            request = moments[number + 1 - len(moment.stages)]
+            size = size.measure(moment.verb, before=request.frame, after=moment.frame)
         moments[number] = moment._replace(run_labels=labels, size=size)
     return tuple(moments)
 
 
-def _of_request(
+def _read_request_steps(
     steps: Sequence[Step], removed: Mapping[str, tuple[Record, ...]]
 ) -> Iterator[Moment]:
     before = replay_frame_of(steps[0])
@@ -223,14 +225,14 @@ def _of_request(
     if steps[0].kind != "ask":
         yield from (at_rest(replay_frame_of(step)) for step in steps)
         return
-    moment = _subject(steps)._replace(removed=removed)
+    moment = _make_request_moment(steps)._replace(removed=removed)
     for step in steps:
         frame = replay_frame_of(step)
         reached = REACHED.get(step.kind, moment.reached)
         if step.kind == "answer" and moment.verb == "txn" and moment.records:
             reached = RECORD  # the reads of a transaction have no steps of their own
         if step.kind in ("index_compact", "pages_compact") and moment.removed is removed:
-            moment = moment._replace(removed=_with(removed, moment.records))
+            moment = moment._replace(removed=_add_removed_records(removed, moment.records))
         is_split = step.kind == "index_change" and step.detail.get("splits")
         moment = moment._replace(
             frame=frame,
@@ -238,12 +240,12 @@ def _of_request(
             kind=step.kind,
             detail=step.detail,
             reached=reached if moment.key else 0,
-            risen=_risen(before, frame) if is_split else (),
+            risen=_find_promoted_keys(before, frame) if is_split else (),
         )
         yield moment
 
 
-def _subject(steps: Sequence[Step]) -> Moment:
+def _make_request_moment(steps: Sequence[Step]) -> Moment:
     """Return what all steps of a request have in common."""
     before = replay_frame_of(steps[0])
     final = replay_frame_of(steps[-1])
@@ -263,61 +265,65 @@ def _subject(steps: Sequence[Step]) -> Moment:
         stages=stages,
     )
     if moment.verb == "compact":
-        records = _only_in(before, final)
+        records = _subtract_records(before, final)
     else:
         revisions = [
-            text for text in final["walk"]["revisions"] if _main(text) <= final["revision"]
+            text
+            for text in final["walk"]["revisions"]
+            if _parse_main_revision(text) <= final["revision"]
         ]
-        records = tuple(record_at(final, revision_of(text)) for text in revisions) or _read(final)
+        records = tuple(
+            record_at(final, revision_of(text)) for text in revisions
+        ) or _find_txn_reads(final)
     if records:
         return moment._replace(key=records[0].key, anchor=records[0].revision, records=records)
     key = moment.condition["key"] if moment.condition else moment.key
     return moment._replace(key=key, anchor=KeyHistory(final, key).newest(moment.read_at))
 
 
-def _main(text: str) -> int:
+def _parse_main_revision(text: str) -> int:
     return revision_of(text).main
 
 
-def _read(frame: ReplayFrame) -> tuple[Record, ...]:
+def _find_txn_reads(frame: ReplayFrame) -> tuple[Record, ...]:
     """Return the records that a transaction without writes has read."""
     account = frame.get("txn")
     answers = [operation["answer"] for operation in operations(account["txn"])] if account else []
-    found = [
+    revisions = [
         KeyHistory(frame, key).newest(main)
         for answer in answers
         if answer
         for key, _, main in answer.get("kvs", ())
     ]
-    return tuple(record_at(frame, revision) for revision in dict.fromkeys(found) if revision)
+    return tuple(record_at(frame, revision) for revision in dict.fromkeys(revisions) if revision)
 
 
-def _only_in(one: ReplayFrame, other: ReplayFrame) -> tuple[Record, ...]:
+def _subtract_records(frame: ReplayFrame, baseline: ReplayFrame) -> tuple[Record, ...]:
     """Return the records that one frame has and the other does not, in order."""
-    rows = _rows(one) - _rows(other)
+    rows = _collect_record_rows(frame) - _collect_record_rows(baseline)
     return tuple(sorted(Record(revision_of(row[0]), *row[1:]) for row in rows))
 
 
-def _rows(frame: ReplayFrame) -> set[tuple[str, str, str, bool, int]]:
+def _collect_record_rows(frame: ReplayFrame) -> set[tuple[str, str, str, bool, int]]:
     return {row for page in frame["pages"]["pages"].values() for row in page["records"]}
 
 
-def _with(
+def _add_removed_records(
     removed: Mapping[str, tuple[Record, ...]], records: Sequence[Record]
 ) -> Mapping[str, tuple[Record, ...]]:
-    more = dict(removed)
+    by_key = dict(removed)
     for record in records:
-        more[record.key] = (*more.get(record.key, ()), record)
-    return more
+        by_key[record.key] = (*by_key.get(record.key, ()), record)
+    return by_key
 
 
-def _risen(before: ReplayFrame, after: ReplayFrame) -> tuple[str, ...]:
+def _find_promoted_keys(before: ReplayFrame, after: ReplayFrame) -> tuple[str, ...]:
     """Return the keys that splits have moved up. Each is to the left of the link to a new node."""
     nodes = after["index"]["nodes"]
-    new = nodes.keys() - before["index"]["nodes"].keys()
+    new_nodes = nodes.keys() - before["index"]["nodes"].keys()
     keys: list[str] = []
     for node in nodes.values():
-        if not new.isdisjoint(node["children"]):
+        if not new_nodes.isdisjoint(node["children"]):
             keys_and_right_children = zip(node["keys"], node["children"][1:], strict=True)
-            keys += [key for key, child in keys_and_right_children if child in new]
+            keys += [key for key, child in keys_and_right_children if child in new_nodes]
     return tuple(keys)

@@ -105,27 +105,27 @@ class Painter:
 
     def scene(self, moment: Moment) -> Scene:
         """Draw a moment with its title, its caption, and the names of its request's steps."""
-        words = told(moment)
+        narration = told(moment)
         names = stage_names(moment)
         return replace(
             self.picture(moment),
-            title=words.title,
-            caption=words.caption,
+            title=narration.title,
+            caption=narration.caption,
             stages=names,
             stage=moment.stages.index(moment.kind) if names else 0,
         )
 
     def picture(self, moment: Moment, *, note: Words | None = None) -> Scene:
         """Draw only the stage. `note` replaces the line about the store's state."""
-        now = self._records(moment.frame)
-        final = self._records(moment.final)
-        placed = self._place_columns(moment, final)
+        records = self._read_records(moment.frame)
+        final_records = self._read_records(moment.final)
+        placed_columns = self._place_columns(moment, final_records)
         index, start = self._draw_index(moment)
-        strip = Strip(moment, placed, final, self.areas)
+        strip = Strip(moment, placed_columns, final_records, self.areas)
         strip.draw(start, is_live=self.is_live)
-        backend = self._draw_backend(moment, placed, now, strip.picked)
-        last_line = draw_footer(moment, now, self.areas, note)
-        shapes = (*self._background, *index, *strip.shapes, *backend, *last_line)
+        backend = self._draw_backend(moment, placed_columns, records, strip.picked)
+        footer = draw_footer(moment, records, self.areas, note)
+        shapes = (*self._background, *index, *strip.shapes, *backend, *footer)
         description = (
             *self._index_rows,
             *describe_generations(strip),
@@ -135,7 +135,7 @@ class Painter:
         )
         return self._form.scene(shapes, handles=strip.handles, description=description)
 
-    def _records(self, frame: ReplayFrame) -> Records:
+    def _read_records(self, frame: ReplayFrame) -> Records:
         latest = None
         for revision, records in self._recent_records:
             if records.pages is frame["pages"] and revision == frame["revision"]:
@@ -154,14 +154,14 @@ class Painter:
         return self._columns
 
     def _draw_backend(
-        self, moment: Moment, placed: list[Column], records: Records, start: Point | None
+        self, moment: Moment, placed_columns: list[Column], records: Records, start: Point | None
     ) -> list[Shape]:
         phase = moment.kind if moment.kind in ("ask", "index_change", "index_compact") else ""
         request = moment.key, moment.anchor, moment.records, moment.is_write, moment.has_events
         thread_start = start if moment.reached >= RECORD else False
-        inputs = (records, placed, request, phase, thread_start)
+        inputs = (records, placed_columns, request, phase, thread_start)
         if self._backend_inputs != inputs:
-            backend = Backend(moment, placed, records, self.areas)
+            backend = Backend(moment, placed_columns, records, self.areas)
             backend.draw(start)
             self._backend = backend.shapes
             self._backend_inputs = inputs

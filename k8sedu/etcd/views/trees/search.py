@@ -63,24 +63,26 @@ def key_path(frame: StoreFrame, key: str) -> list[tuple[str, int]]:
     while True:
         keys = nodes[name]["keys"]
         children = nodes[name]["children"]
-        place = bisect_left(keys, key)
-        path.append((name, place))
-        if place < len(keys) and keys[place] == key:
+        position = bisect_left(keys, key)
+        path.append((name, position))
+        if position < len(keys) and keys[position] == key:
             return path
         if not children:
             break
-        name = children[place]
+        name = children[position]
     # Bytes that are not UTF-8 are shown as escapes, which sort differently.
-    return _scanned(nodes, frame["index"]["root"], key) if key in frame["keys"] else path
+    return _scan_for_key(nodes, frame["index"]["root"], key) if key in frame["keys"] else path
 
 
-def _scanned(nodes: Mapping[str, IndexNodeFrame], name: str, key: str) -> list[tuple[str, int]]:
+def _scan_for_key(
+    nodes: Mapping[str, IndexNodeFrame], name: str, key: str
+) -> list[tuple[str, int]]:
     """Return the path to a key by searching the whole subtree; empty if the key is not there."""
     if key in nodes[name]["keys"]:
         return [(name, nodes[name]["keys"].index(key))]
-    for place, child in enumerate(nodes[name]["children"]):
-        if below := _scanned(nodes, child, key):
-            return [(name, place), *below]
+    for position, child in enumerate(nodes[name]["children"]):
+        if subpath := _scan_for_key(nodes, child, key):
+            return [(name, position), *subpath]
     return []
 
 
@@ -89,10 +91,10 @@ def record_at(frame: StoreFrame, revision: Revision) -> Record:
     pages = frame["pages"]["pages"]
     page = pages[frame["pages"]["root"]]
     while page["children"]:
-        place = bisect_right(page["keys"], revision, key=revision_of)
-        page = pages[page["children"][max(place - 1, 0)]]
-    place = bisect_left(page["keys"], revision, key=revision_of)
-    return Record(revision, *page["records"][place][1:])
+        position = bisect_right(page["keys"], revision, key=revision_of)
+        page = pages[page["children"][max(position - 1, 0)]]
+    position = bisect_left(page["keys"], revision, key=revision_of)
+    return Record(revision, *page["records"][position][1:])
 
 
 def newest_record(frame: StoreFrame) -> Record | None:
@@ -173,27 +175,27 @@ class Records:
         self.revisions: list[Revision] = []
         self.parents: dict[str, str] = {}
         self._leaves: dict[str, Leaf] = {}
-        known = before._leaves if before else {}
+        cached_leaves = before._leaves if before else {}
         previous = EMPTY_STORE
-        for name in self._leaf_names():
+        for name in self._walk_to_leaves():
             page = self.pages["pages"][name]
-            leaf = known.get(name)
+            leaf = cached_leaves.get(name)
             if leaf is None or leaf.page is not page or leaf.previous != previous:
-                leaf = _leaf(name, page, previous)
+                leaf = _read_leaf(name, page, previous)
             self._leaves[name] = leaf
             self.slots += leaf.slots
             self.revisions += leaf.revisions
             previous = self.slots[-1].last if self.slots else previous
-        self.slots += _gap(previous, frame["revision"] + 1, "")
+        self.slots += _find_hole(previous, frame["revision"] + 1, "")
 
-    def _leaf_names(self) -> list[str]:
+    def _walk_to_leaves(self) -> list[str]:
         """Return the leaf pages from left to right, and fill `parents` on the way down."""
         pages = self.pages["pages"]
         level = [self.pages["root"]]
         while pages[level[0]]["children"]:
-            below = {child: name for name in level for child in pages[name]["children"]}
-            self.parents |= below
-            level = list(below)
+            parents = {child: name for name in level for child in pages[name]["children"]}
+            self.parents |= parents
+            level = list(parents)
         return level
 
     def place(self, revision: Revision) -> int:
@@ -215,16 +217,16 @@ class Records:
         return str(revision) if is_shared else str(revision.main)
 
 
-def _leaf(name: str, page: PageFrame, previous: Revision) -> Leaf:
-    slots = list(_slots(name, page, previous))
+def _read_leaf(name: str, page: PageFrame, previous: Revision) -> Leaf:
+    slots = list(_list_slots(name, page, previous))
     return Leaf(page, previous, slots, [slot.first for slot in slots if slot.record])
 
 
-def _slots(name: str, page: PageFrame, previous: Revision) -> Iterator[Slot]:
+def _list_slots(name: str, page: PageFrame, previous: Revision) -> Iterator[Slot]:
     rows = {revision_of(row[0]): row for row in page["records"]}
-    for place, revision in enumerate(sorted([*rows, *map(revision_of, page["holes"])])):
-        hole_page = name if place else ""  # a hole before the first slot is between two pages
-        yield from _gap(previous, revision.main, hole_page)
+    for position, revision in enumerate(sorted([*rows, *map(revision_of, page["holes"])])):
+        hole_page = name if position else ""  # a hole before the first slot is between two pages
+        yield from _find_hole(previous, revision.main, hole_page)
         # A compaction can remove the first changes of a transaction together with their page.
         first_sub = previous.sub + 1 if previous.main == revision.main else 0
         if first_sub < revision.sub:
@@ -235,7 +237,7 @@ def _slots(name: str, page: PageFrame, previous: Revision) -> Iterator[Slot]:
         previous = revision
 
 
-def _gap(previous: Revision, following: int, page: str) -> list[Slot]:
+def _find_hole(previous: Revision, following: int, page: str) -> list[Slot]:
     """Return the hole between two revisions. Every revision once had a record, so a real file
     shows its holes, too, although it does not list them.
     """

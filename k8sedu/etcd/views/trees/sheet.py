@@ -83,9 +83,9 @@ class Sheet:
         assert isinstance(label.x, float | int)
         assert isinstance(label.y, float | int)
         assert isinstance(label.text, str | Words)
-        wide = widest(label.text)
-        left = label.x - wide * BEFORE[label.anchor]
-        self.notes.keep_clear(Box(left - APART, label.y - 1, wide + 2 * APART, 2))
+        width = widest(label.text)
+        left = label.x - width * BEFORE[label.anchor]
+        self.notes.keep_clear(Box(left - APART, label.y - 1, width + 2 * APART, 2))
 
     def sign(
         self,
@@ -100,25 +100,25 @@ class Sheet:
         badges = len([badge for badge in (number, icon) if badge])
         # If no wording has room, the badges are drawn alone.
         for text in (*wordings, ""):
-            wide = widest(text) + BADGE_PITCH * badges + 2
+            width = widest(text) + BADGE_PITCH * badges + 2
             for spot in spots:
-                left = spot.x - wide if spot.anchor == "end" else spot.x
-                box = Box(left, spot.y - BADGE_RADIUS, wide, 2 * BADGE_RADIUS)
+                left = spot.x - width if spot.anchor == "end" else spot.x
+                box = Box(left, spot.y - BADGE_RADIUS, width, 2 * BADGE_RADIUS)
                 if self.notes.is_free(box):
                     self.notes.keep_clear(box)
-                    at = box.x + BADGE_RADIUS, spot.y
-                    self.shapes += _draw_sign(name, text, at, number, icon)
+                    center = box.x + BADGE_RADIUS, spot.y
+                    self.shapes += _draw_sign(name, text, center, number, icon)
                     return
 
 
 @lru_cache(maxsize=256)
 def _draw_sign(
-    name: str, text: str | Words, at: Point, number: int, icon: str
+    name: str, text: str | Words, center: Point, number: int, icon: str
 ) -> tuple[Shape, ...]:
     if not icon:
-        return (numbered(name, at, number, text),)
-    parts: list[Shape] = [numbered(name, at, number)] if number else []
-    x, y = at
+        return (numbered(name, center, number, text),)
+    parts: list[Shape] = [numbered(name, center, number)] if number else []
+    x, y = center
     x += BADGE_PITCH * len(parts)
     role = "green" if icon == "check" else "vermillion"
     parts.append(Icon(f"{name}/icon", x, y, icon, size=15, fill=role, layer=MARKS))

@@ -17,38 +17,41 @@ MAX_SEARCHED_SLOTS = 60
 
 def state_texts(moment: Moment, records: Records) -> list[Words]:
     """Return the store's revision and what compaction has removed, and shorter wordings."""
-    at = moment.frame["compact_revision"]
+    compacted = moment.frame["compact_revision"]
     revision = moment.frame["revision"]
-    if at < 1:
+    if compacted < 1:
         return [Words(f"The store is at revision {revision}", f"存储的修订版本是 {revision}")]
-    short = [
-        Words(f"Revision {revision}, compacted at {at}", f"修订版本 {revision}，已压缩到 {at}"),
-        Words(f"Compacted at {at}", f"已压缩到修订版本 {at}"),
+    short_texts = [
+        Words(
+            f"Revision {revision}, compacted at {compacted}",
+            f"修订版本 {revision}，已压缩到 {compacted}",
+        ),
+        Words(f"Compacted at {compacted}", f"已压缩到修订版本 {compacted}"),
     ]
     hole_count = len(records.slots) - len(records.revisions)
-    if not 1 <= hole_count <= MAX_NAMED_HOLES or at > MAX_COMPACT_REVISION:
-        return short
+    if not 1 <= hole_count <= MAX_NAMED_HOLES or compacted > MAX_COMPACT_REVISION:
+        return short_texts
     holes = [slot for slot in records.slots[:MAX_SEARCHED_SLOTS] if slot.record is None]
-    split = {revision.main for revision in records.revisions}
-    names = [_name_hole(slot, split) for slot in holes]
+    surviving = {revision.main for revision in records.revisions}
+    names = [_name_hole(slot, surviving) for slot in holes]
     if not names:
-        return short
-    listed = joined(names)
+        return short_texts
+    name_list = joined(names)
     noun = "revision" if len(holes) == 1 and holes[0].first == holes[0].last else "revisions"
     return [
         Words(
-            f"Compaction up to {at} removed {noun} {listed.en}, no longer needed",
-            f"压缩到 {at} 时删除了修订版本 {listed.zh}：之后的读取用不到",
+            f"Compaction up to {compacted} removed {noun} {name_list.en}, no longer needed",
+            f"压缩到 {compacted} 时删除了修订版本 {name_list.zh}：之后的读取用不到",
         ),
-        *short,
+        *short_texts,
     ]
 
 
-def _name_hole(hole: Slot, split: Container[int]) -> str:
+def _name_hole(hole: Slot, surviving: Container[int]) -> str:
     """Name a hole. A bare 5 means all of revision 5, so it is 5.0 if a part of 5 survives."""
 
     def name(revision: Revision) -> str:
-        return str(revision) if revision.sub or revision.main in split else str(revision.main)
+        return str(revision) if revision.sub or revision.main in surviving else str(revision.main)
 
     return name(hole.first) if hole.first == hole.last else f"{name(hole.first)}–{name(hole.last)}"
 
