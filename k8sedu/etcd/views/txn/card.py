@@ -29,6 +29,8 @@ from k8sedu.trace import Frozen
 WIDTH = 904.0
 ROW = 27.0
 HEAD = 38.0
+COLUMN_HEAD = 22
+"""Height of the headings of the comparisons' columns."""
 FORK = 46.0
 """Distance between the comparisons and the branches."""
 FOOT = 46.0
@@ -36,6 +38,11 @@ LETTERS = 13.0
 BRANCH = 436.0
 """Width of a branch."""
 COLUMNS = {"key": 24.0, "target": 262.0, "wanted": 420.0, "met": 530.0, "since": 690.0}
+"""The left edge of each column. "wanted" has the expected value, and "met" the actual one."""
+COLUMN_WIDTHS = {"key": 240.0, "target": 240.0, "wanted": 104.0, "met": 154.0, "since": 140.0}
+MARGIN = 8
+PADDING = 16
+ELSE_X = WIDTH - MARGIN - BRANCH
 INDENT = 18.0
 PHONE_WIDTH = 12 * LETTERS_ACROSS
 PHONE_COLUMNS = {"key": (10, 94), "target": (108, 100), "wanted": (212, 64), "met": (280, 86)}
@@ -97,15 +104,12 @@ def txn_card(
     account = cast("Account", account)
     now = progress or whole(account)
     top = _compare_height(account) + FORK
-    shapes = (
-        *_comparisons(account, now),
-        *_forks(account, now),
-        *_branch(account, now, "then", 8, top),
-        *_branch(account, now, "otherwise", WIDTH - 8 - BRANCH, top),
-        *_foot(account, now, top + _branch_height(account) + FOOT / 2),
-    )
+    shapes = [*_comparisons(account, now), *_forks(account, now)]
+    shapes += _branch(account, now, "then", MARGIN, top)
+    shapes += _branch(account, now, "otherwise", ELSE_X, top)
+    shapes += _foot(account, now, top + _branch_height(account) + FOOT / 2)
     return Scene(
-        shapes=shapes,
+        shapes=tuple(shapes),
         caption=caption or summary(account),
         subtitle=subtitle,
         width=WIDTH,
@@ -127,15 +131,12 @@ def _phone_panels(account: Account) -> Iterator[Panel]:
     heading = Box(0, 0, PHONE_WIDTH - 30, HEAD)  # it ends before the verdict
     yield Panel(heading._replace(x=14), heading)
     top = height + FORK
-    then = Box(8, top, BRANCH, _branch_height(account))
-    otherwise = then._replace(x=WIDTH - 8 - BRANCH)
+    comparisons = Box(MARGIN, 0, WIDTH - 2 * MARGIN, height)
+    then = Box(MARGIN, top, BRANCH, _branch_height(account))
+    otherwise = then._replace(x=ELSE_X)
+    footer = Box(MARGIN, top + then.h, BRANCH, FOOT)
     y = 0.0
-    for part in (
-        Box(8, 0, WIDTH - 16, height),
-        then,
-        otherwise,
-        Box(8, top + then.h, BRANCH, FOOT),
-    ):
+    for part in (comparisons, then, otherwise, footer):
         yield Panel(part, Box(1, y, PHONE_WIDTH - 2, part.h))
         y += part.h + PHONE_GAP
 
@@ -151,20 +152,20 @@ def summary(account: Account) -> Words:
         )
     if account["txn"]["succeeded"] is None or after is None:
         return Words("**A transaction:** if, then, else.", "**一个事务：** if、then、else。")
-    way = (
-        ("Every comparison holds", "全部比较成立")
-        if account["txn"]["succeeded"]
-        else ("A comparison fails", "有比较不成立")
-    )
-    branch = "then" if account["txn"]["succeeded"] else "else"
+    if account["txn"]["succeeded"]:
+        why = Words("Every comparison holds", "全部比较成立")
+        branch = "then"
+    else:
+        why = Words("A comparison fails", "有比较不成立")
+        branch = "else"
     if after == before:
         return Words(
-            f"**{way[0]}**, so {branch} runs; it writes nothing, and the revision stays {after}.",
-            f"**{way[1]}**，执行 {branch}；没有写入，修订版本仍是 {after}。",
+            f"**{why.en}**, so {branch} runs; it writes nothing, and the revision stays {after}.",
+            f"**{why.zh}**，执行 {branch}；没有写入，修订版本仍是 {after}。",
         )
     return Words(
-        f"**{way[0]}**, so {branch} runs; all its writes have the same revision, {after}.",
-        f"**{way[1]}**，执行 {branch}；所有写入属于同一个修订版本：{after}。",
+        f"**{why.en}**, so {branch} runs; all its writes have the same revision, {after}.",
+        f"**{why.zh}**，执行 {branch}；所有写入属于同一个修订版本：{after}。",
     )
 
 
@@ -172,13 +173,13 @@ def summary(account: Account) -> Words:
 
 
 def _compare_height(account: Account) -> float:
-    return HEAD + 22 + ROW * max(len(account["txn"]["compare"]), 1) + 8
+    return HEAD + COLUMN_HEAD + ROW * max(len(account["txn"]["compare"]), 1) + MARGIN
 
 
 def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
     node = account["txn"]
     height = _compare_height(account)
-    yield Rect("if", 8, 0, WIDTH - 16, height - 1, r=8, fill="card", stroke="line")
+    yield Rect("if", MARGIN, 0, WIDTH - 2 * MARGIN, height - 1, r=8, fill="card", stroke="line")
     yield bold_text("if/head", 24, 20, "if", size=15)
     if account["revision"] is not None and (now.compared or now.is_chosen):
         revision = account["revision"]
@@ -198,13 +199,13 @@ def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
     yield from _heads()
     if not node["compare"]:
         text = Words("no comparisons: “then” always runs", "没有比较：总是执行 then")
-        yield muted_text("if/none", 24, HEAD + 22 + ROW / 2, text)
+        yield muted_text("if/none", 24, HEAD + COLUMN_HEAD + ROW / 2, text)
     for place, row in enumerate(node["compare"]):
         yield from _comparison(
             row,
             place,
             is_answered=place < now.compared,
-            is_next=place == now.compared - 1 and not now.is_chosen,
+            is_current=place == now.compared - 1 and not now.is_chosen,
         )
 
 
@@ -222,28 +223,25 @@ def _heads() -> Iterator[Shape]:
 
 
 def _comparison(
-    row: Comparison, place: int, *, is_answered: bool, is_next: bool
+    row: Comparison, place: int, *, is_answered: bool, is_current: bool
 ) -> Iterator[Shape]:
     own = f"if/{place}"
-    y = HEAD + 22 + ROW * place + ROW / 2
-    if is_next:
+    y = HEAD + COLUMN_HEAD + ROW * place + ROW / 2
+    if is_current:
         yield Rect(f"{own}/mark", 14, y - ROW / 2 + 1, WIDTH - 28, ROW - 2, r=5, fill="tint:orange")
     ink = "ink" if is_answered else "muted"
-    cells: dict[str, Words | str] = {
-        "key": fit(keys_text(row), 228),
-        "target": row["target"],
-        "wanted": f"{row['sign']} {row['wanted']}",
-    }
+    key = fit(keys_text(row), 228)
+    expected = f"{row['sign']} {row['wanted']}"
+    cells: dict[str, Words | str] = {"key": key, "target": row["target"], "wanted": expected}
     if is_answered:
         cells |= {"met": met_text(row), "since": since_text(row)}
     for name, text in cells.items():
-        room = {"wanted": 104.0, "met": 154.0, "since": 140.0}.get(name, 240.0)
         weight = 600 if name == "met" else 400
         yield body_text(
             f"{own}/{name}",
             COLUMNS[name],
             y,
-            fit(text, room),
+            fit(text, COLUMN_WIDTHS[name]),
             weight=weight,
             fill=ink,
             size=LETTERS,
@@ -263,7 +261,7 @@ def _verdict(own: str, x: float, y: float, *, holds: bool | None) -> Iterator[Sh
 def _forks(account: Account, now: Progress) -> Iterator[Shape]:
     top = _compare_height(account)
     words = {"then": Words("all hold", "全部成立"), "otherwise": Words("otherwise", "否则")}
-    for name, middle in (("then", 8 + BRANCH / 2), ("otherwise", WIDTH - 8 - BRANCH / 2)):
+    for name, middle in (("then", MARGIN + BRANCH / 2), ("otherwise", ELSE_X + BRANCH / 2)):
         runs = now.is_chosen and account["txn"]["succeeded"] == (name == "then")
         end = top + FORK - (3 if runs else 1)
         if runs:
@@ -294,44 +292,36 @@ def _branch_height(account: Account) -> float:
 
 def _branch(account: Account, now: Progress, name: str, x: float, top: float) -> Iterator[Shape]:
     node = account["txn"]
-    lines = list[TextRow]()
     runs = node["succeeded"] == (name == "then") if now.is_chosen else None
     ink = "muted" if runs is False else "ink"
+    heading = "then" if name == "then" else "else"
+    lines = [TextRow("head", heading, 20, left=PADDING, weight=600, size=15, fill=ink)]
+    stroke = "line"
     if runs is not None:
-        words, weight = (
-            (Words("runs", "执行"), 600) if runs else (Words("does not run", "不执行"), 400)
-        )
-        lines.append(TextRow("taken", words, 20, right=16, weight=weight, fill=ink))
+        stroke = "orange" if runs else "grey"
+        verdict = Words("runs", "执行") if runs else Words("does not run", "不执行")
+        weight = 600 if runs else 400
+        lines.append(TextRow("taken", verdict, 20, right=PADDING, weight=weight, fill=ink))
     rows = branch_rows(node, "then" if name == "then" else "otherwise")
     if not rows:
         nothing = Words("nothing", "无操作")
-        lines.append(TextRow("none", nothing, HEAD + ROW / 2, left=16, fill="muted"))
-    stroke, width = ("orange", 2.5) if runs else ("line" if runs is None else "grey", 1.5)
-    place = x, top, BRANCH, _branch_height(account)
-    yield from named_box(
-        Rect(name, *place, r=8, fill="card", stroke=stroke, width=width, dashed=runs is False),
-        TextRow(
-            "head", "then" if name == "then" else "else", 20, left=16, weight=600, size=15, fill=ink
-        ),
-        *lines,
-    )
+        lines.append(TextRow("none", nothing, HEAD + ROW / 2, left=PADDING, fill="muted"))
+    width = 2.5 if runs else 1.5
+    bounds = x, top, BRANCH, _branch_height(account)
+    box = Rect(name, *bounds, r=8, fill="card", stroke=stroke, width=width, dashed=runs is False)
+    yield from named_box(box, *lines)
     for number, row in enumerate(rows):
         yield from _row(row, x, top + HEAD + ROW * number + ROW / 2, now)
 
 
 def _row(row: Row, x: float, y: float, now: Progress) -> Iterator[Shape]:
-    left = x + 16 + INDENT * row.depth
+    left = x + PADDING + INDENT * row.depth
     is_known = now.is_chosen and row.runs is not None
     ink = "muted" if is_known and not row.runs else "ink"
     if row.depth:
-        yield Line(
-            f"{row.path}/bar",
-            left - 9,
-            y - ROW / 2,
-            left - 9,
-            y + ROW / 2,
-            stroke="orange" if is_known and row.runs else "grey",
-        )
+        bar_x = left - INDENT / 2
+        stroke = "orange" if is_known and row.runs else "grey"
+        yield Line(f"{row.path}/bar", bar_x, y - ROW / 2, bar_x, y + ROW / 2, stroke=stroke)
     is_last = row.what == "operation" and 0 <= row.number == now.done - 1 and not now.is_over
     if is_last:
         yield Rect(
@@ -345,12 +335,9 @@ def _row(row: Row, x: float, y: float, now: Progress) -> Iterator[Shape]:
         )
     text = f"if {row.text}" if row.what == "if" else row.text
     answer = _shown_answer(row, now)
-    room = (
-        BRANCH
-        - 32
-        - INDENT * row.depth
-        - (max(_width(answer), 20) + 12 if answer or row.what == "if" else 0)
-    )
+    room = BRANCH - 2 * PADDING - INDENT * row.depth
+    if answer or row.what == "if":
+        room -= max(_width(answer), 20) + 12
     weight = 600 if row.what in ("then", "else") else 400
     yield body_text(row.path, left, y, fit(text, room), fill=ink, weight=weight, size=LETTERS)
     has_verdict = row.what == "if" and now.is_chosen and row.holds is not None

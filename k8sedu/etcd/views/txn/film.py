@@ -86,21 +86,21 @@ def txn_film(
         ]
         role = "orange" if account["txn"]["succeeded"] else "grey"
         bands.append(Band(start_us, len(frames) * STEP_US, name, role, faint=number % 2 == 1))
+    jump = Jump(Words("transaction", "事务"), tuple(begins))
+    slides = None
+    if isinstance(source, Trace) and source.system == "etcd-store":
+        slides = store_lecture(source.steps, title or TITLE)
     return Document(
         title=title or TITLE,
         frames=tuple(frames),
         bands=tuple(bands),
-        jumps=(Jump(Words("transaction", "事务"), tuple(begins)),),
+        jumps=(jump,),
         legend=LEGEND,
         pace="step",
         end_us=len(frames) * STEP_US,
         language=language,
         theme=theme,
-        lecture=(
-            store_lecture(source.steps, title or TITLE)
-            if isinstance(source, Trace) and source.system == "etcd-store"
-            else None
-        ),
+        lecture=slides,
     )
 
 
@@ -118,24 +118,18 @@ def _scenes(account: Account, height: float, subtitle: Words) -> Iterator[tuple[
         return txn_card(account, progress, caption=caption, subtitle=subtitle, height=height)
 
     node = account["txn"]
-    yield "ask", scene(Progress(0, is_chosen=False, done=0, is_over=False), ASK)
-    for place, row in enumerate(node["compare"], start=1):
-        yield "compare", scene(Progress(place, is_chosen=False, done=0, is_over=False), _met(row))
-    compared = len(node["compare"])
-    yield "choose", scene(Progress(compared, is_chosen=True, done=0, is_over=False), _chosen(node))
-    ran = () if account["error"] else tuple(operations(node))
-    for done, operation in enumerate(ran, start=1):
-        yield (
-            operation["verb"],
-            scene(
-                Progress(compared, is_chosen=True, done=done, is_over=False),
-                _ran(operation, is_first=done == 1),
-            ),
-        )
-    yield (
-        "answer",
-        scene(Progress(compared, is_chosen=True, done=len(ran), is_over=True), summary(account)),
-    )
+    progress = Progress(compared=0, is_chosen=False, done=0, is_over=False)
+    yield "ask", scene(progress, ASK)
+    for compared, row in enumerate(node["compare"], start=1):
+        progress = progress._replace(compared=compared)
+        yield "compare", scene(progress, _met(row))
+    progress = progress._replace(is_chosen=True)
+    yield "choose", scene(progress, _chosen(node))
+    executed = () if account["error"] else tuple(operations(node))
+    for done, operation in enumerate(executed, start=1):
+        progress = progress._replace(done=done)
+        yield operation["verb"], scene(progress, _ran(operation, is_first=done == 1))
+    yield "answer", scene(progress._replace(is_over=True), summary(account))
 
 
 ASK = Words(
@@ -146,29 +140,28 @@ ASK = Words(
 
 
 def _met(row: Comparison) -> Words:
-    met = met_text(row)
-    pair = both(met)
-    verdict = ("It holds", "成立") if row["holds"] else ("It does not hold", "不成立")
+    actual = both(met_text(row))
+    verdict = Words("It holds", "成立") if row["holds"] else Words("It does not hold", "不成立")
     line = compare_text(row)
     return Words(
-        f"**if {line}?** The store has: {pair.en}. {verdict[0]}.",
-        f"**if {line}？** 存储中是：{pair.zh}。{verdict[1]}。",
+        f"**if {line}?** The store has: {actual.en}. {verdict.en}.",
+        f"**if {line}？** 存储中是：{actual.zh}。{verdict.zh}。",
     )
 
 
 def _chosen(node: Transaction) -> Words:
-    rest = ("", "")
+    note = Words("", "")
     branch = node["then"] if node["succeeded"] else node["otherwise"]
     if any(operation["inner"] is not None for operation in branch):
-        rest = (" The nested comparisons are also evaluated now.", "嵌套的比较也在此刻计算。")
+        note = Words(" The nested comparisons are also evaluated now.", "嵌套的比较也在此刻计算。")
     if node["succeeded"]:
         return Words(
-            f"**All hold, so then runs.** Nothing has been written yet.{rest[0]}",
-            f"**全部成立，执行 then。** 到此还没有任何写入。{rest[1]}",
+            f"**All hold, so then runs.** Nothing has been written yet.{note.en}",
+            f"**全部成立，执行 then。** 到此还没有任何写入。{note.zh}",
         )
     return Words(
-        f"**Not all hold, so else runs.** Nothing has been written yet.{rest[0]}",
-        f"**并非全部成立，执行 else。** 到此还没有任何写入。{rest[1]}",
+        f"**Not all hold, so else runs.** Nothing has been written yet.{note.en}",
+        f"**并非全部成立，执行 else。** 到此还没有任何写入。{note.zh}",
     )
 
 

@@ -79,7 +79,8 @@ def met_text(row: Comparison) -> Words | str:
     if not seen:
         return NO_KEY if row["target"] == "value" else NO_KEY_SO_ZERO
     if len(seen) == 1 and not row["range_end"]:
-        return str(seen[0][1])
+        _, value, _ = seen[0]
+        return str(value)
     met = ", ".join(str(value) for _, value, _ in seen[:3]) + (" …" if len(seen) > 3 else "")
     return Words(f"{len(seen)} keys: {met}", f"{len(seen)} 个键：{met}")
 
@@ -90,11 +91,9 @@ def since_text(row: Comparison) -> Words | str:
     if not seen:
         return "–" if row["holds"] is not None else ""
     newest = max(revision for _, _, revision in seen)
-    return (
-        Words(f"revision {newest}", f"修订版本 {newest}")
-        if len(seen) == 1
-        else Words(f"revision {newest} and before", f"修订版本 {newest} 及以前")
-    )
+    if len(seen) == 1:
+        return Words(f"revision {newest}", f"修订版本 {newest}")
+    return Words(f"revision {newest} and before", f"修订版本 {newest} 及以前")
 
 
 def answer_text(operation: Operation) -> Words | str:
@@ -116,7 +115,8 @@ def _read(answer: Result) -> Words | str:
     if not count:
         return NO_KEY
     if len(kvs) == 1 == count:
-        return Words(f"{kvs[0][1]} (mod {kvs[0][2]})", f"{kvs[0][1]}（mod {kvs[0][2]}）")
+        _, value, revision = kvs[0]
+        return Words(f"{value} (mod {revision})", f"{value}（mod {revision}）")
     return Words(plural(count, "key"), f"{count} 个键")
 
 

@@ -5,7 +5,7 @@ record by record, as at startup.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from itertools import zip_longest
+from itertools import groupby, pairwise, zip_longest
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
@@ -84,9 +84,10 @@ def wal_film(
     end_us = frames[-1].time_us + STEP_US
     slides = wal_lecture(steps, name)
     keys_us = {frame.time_us for frame in slides.frames}
+    frames = tuple(frame._replace(is_key=frame.time_us in keys_us) for frame in frames)
     return Document(
         title=name,
-        frames=tuple(frame._replace(is_key=frame.time_us in keys_us) for frame in frames),
+        frames=frames,
         bands=_bands(frames, end_us),
         marks=_marks(frames),
         jumps=_jumps(frames),
@@ -100,7 +101,7 @@ def wal_film(
     )
 
 
-# -- a story ---------------------------------------------------------------------------------------
+# -- a scripted run --------------------------------------------------------------------------------
 
 
 def _told(step: Step, after: Step | None) -> Shown:
@@ -109,9 +110,10 @@ def _told(step: Step, after: Step | None) -> Shown:
     pieces = take_apart(segments)
     # A scenario first appends the record that it then tears, but that write never completes.
     is_interrupted = step.kind == "append" and after is not None and after.kind == "tear"
-    caption = (_interrupted if is_interrupted else TOLD[step.kind])(step.detail)
-    scene = log_scene(segments, pieces, pieces[frame["selected"]], caption=caption)
-    return Frame(step.time_us, step.kind, step.actor, scene), pieces, pieces[frame["selected"]]
+    describe = _interrupted if is_interrupted else TOLD[step.kind]
+    selected = pieces[frame["selected"]]
+    scene = log_scene(segments, pieces, selected, caption=describe(step.detail))
+    return Frame(step.time_us, step.kind, step.actor, scene), pieces, selected
 
 
 def _appended(d: Any) -> Words:
@@ -236,59 +238,47 @@ def _reads(piece: Piece) -> Words:
 
 def _segment_of(frame: Frame) -> str:
     """Return the segment of the selected record, which is bold."""
-    return next(
-        shape.id.split("/")[1]
-        for shape in frame.scene.shapes
-        if shape.id.startswith("segment/")
-        and shape.id.endswith("/name")
-        and getattr(shape, "weight", 0) == 600
+    bold_ids = (shape.id for shape in frame.scene.shapes if getattr(shape, "weight", 0) == 600)
+    label_id = next(
+        name for name in bold_ids if name.startswith("segment/") and name.endswith("/name")
     )
+    _, segment, *_ = label_id.split("/")
+    return segment
 
 
 def _bands(frames: tuple[Frame, ...], end_us: int) -> tuple[Band, ...]:
-    starts: list[tuple[int, str]] = []
-    for frame in frames:
-        name = _segment_of(frame)
-        if not starts or starts[-1][1] != name:
-            starts.append((frame.time_us, name))
-    ends = [time_us for time_us, _ in starts[1:]] + [end_us]
-    return tuple(
-        Band(
-            time_us,
-            stop_us,
-            Words(f"segment {number}", f"段 {number}"),
-            ("blue", "sky")[number % 2],
-            faint=number % 2 == 1,
-        )
-        for number, ((time_us, _), stop_us) in enumerate(zip(starts, ends, strict=True))
-    )
+    starts_us = [next(group).time_us for _, group in groupby(frames, key=_segment_of)]
+    bands = []
+    for number, (start_us, stop_us) in enumerate(pairwise([*starts_us, end_us])):
+        label = Words(f"segment {number}", f"段 {number}")
+        is_odd = number % 2 == 1
+        bands.append(Band(start_us, stop_us, label, "sky" if is_odd else "blue", faint=is_odd))
+    return tuple(bands)
 
 
 def _marks(frames: tuple[Frame, ...]) -> tuple[Mark, ...]:
+    snapshot = "snapshot", Words("snapshot", "快照")
     looks = {
         "tear": ("bolt", Words("the power fails", "断电")),
         "torn": ("cross", Words("torn", "残缺")),
         "repair": ("heal", Words("repaired", "修复")),
-        "mark": ("snapshot", Words("snapshot", "快照")),
-        "snapshot": ("snapshot", Words("snapshot", "快照")),
+        "mark": snapshot,
+        "snapshot": snapshot,
     }
     return tuple(Mark(frame.time_us, *looks[frame.kind]) for frame in frames if frame.kind in looks)
 
 
 def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
-    wanted = (
-        (Words("next entry", "下一个条目"), Words("entry", "条目"), ("append", "entry")),
-        (
-            Words("next damage or repair", "下一次损坏或修复"),
-            Words("damage", "损坏"),
-            ("tear", "torn", "repair"),
-        ),
+    def find_steps(*kinds: str) -> tuple[int, ...]:
+        return tuple(number for number, frame in enumerate(frames) if frame.kind in kinds)
+
+    entries = find_steps("append", "entry")
+    damage = find_steps("tear", "torn", "repair")
+    jumps = (
+        Jump(Words("next entry", "下一个条目"), entries, Words("entry", "条目")),
+        Jump(Words("next damage or repair", "下一次损坏或修复"), damage, Words("damage", "损坏")),
     )
-    buttons = (
-        (label, short, tuple(n for n, frame in enumerate(frames) if frame.kind in kinds))
-        for label, short, kinds in wanted
-    )
-    return tuple(Jump(label, steps, short) for label, short, steps in buttons if steps)
+    return tuple(jump for jump in jumps if jump.steps)
 
 
 LEGEND = (

@@ -5,6 +5,7 @@ different colors.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import ceil
 
 from k8sedu.etcd.inspection.wal_analysis import PART_NAMES, Part, PartName, Piece
 from k8sedu.language import Words, plural
@@ -46,7 +47,7 @@ def hex_strip(piece: Piece, *, top: float, width: float) -> Iterator[Shape]:
     """Draw the bytes of a record's frame, starting with the first."""
     yield from _legend(piece, top + 8, width)
     shown = min(piece.promised_bytes, PER_ROW * ROWS)
-    rows = -(-shown // PER_ROW)
+    rows = ceil(shown / PER_ROW)
     for part in piece.parts:
         yield from _runs(part, top + LEGEND, shown)
     for number in range(shown):
@@ -92,7 +93,8 @@ def printable(raw: bytes) -> str:
 
 def _place(number: int, top: float) -> tuple[float, float]:
     row, column = divmod(number, PER_ROW)
-    return LEFT + BYTE * column + GAP * (column >= PER_ROW // 2), top + ROW * row
+    gap = GAP if column >= PER_ROW // 2 else 0
+    return LEFT + BYTE * column + gap, top + ROW * row
 
 
 def _runs(part: Part, top: float, shown: int) -> Iterator[Shape]:
@@ -103,19 +105,11 @@ def _runs(part: Part, top: float, shown: int) -> Iterator[Shape]:
         stop = min((start // half + 1) * half, part.end, shown)
         x, y = _place(start, top)
         is_padding = part.name == "padding"
-        yield Rect(
-            f"part/{part.name}/{start}",
-            x + 1,
-            y + 1.5,
-            BYTE * (stop - start) - 2,
-            ROW - 3,
-            r=3,
-            stroke=ROLES[part.name],
-            width=1,
-            fill=None if is_padding else f"tint:{ROLES[part.name]}",
-            dashed=is_padding,
-            layer=-1,
-        )
+        name = f"part/{part.name}/{start}"
+        bounds = x + 1, y + 1.5, BYTE * (stop - start) - 2, ROW - 3
+        role = ROLES[part.name]
+        fill = None if is_padding else f"tint:{role}"
+        yield Rect(name, *bounds, r=3, stroke=role, width=1, fill=fill, dashed=is_padding, layer=-1)
         start = stop
 
 

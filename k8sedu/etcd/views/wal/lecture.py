@@ -32,7 +32,8 @@ LEFT = 40.0
 ROOM = 1200.0
 FILE_Y = 180.0
 ANSWER_Y = 450.0
-YES, NO = Words("acknowledged", "已确认"), Words("never acknowledged", "从未确认")
+YES = Words("acknowledged", "已确认")
+NO = Words("never acknowledged", "从未确认")
 
 
 class Look(NamedTuple):
@@ -66,13 +67,17 @@ def wal_lecture(
     frames = []
     for point, some in zip(story, records, strict=True):
         scene = picture(tuple(_picture(some, max(places, 2))), point.full_caption)
-        frames.append(steps[point.place][0]._replace(scene=scene, is_key=True))
+        frame, _, _ = steps[point.place]
+        frames.append(frame._replace(scene=scene, is_key=True))
     return lecture(title, frames)
 
 
 def _find_points(steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]]) -> Iterator[Point]:
     """Yield each line of a script, or the entries and the damage of a log that is read."""
-    is_script = bool(steps) and steps[0][0].kind == "start"
+    if not steps:
+        return
+    first_frame, _, _ = steps[0]
+    is_script = first_frame.kind == "start"
     for place, (frame, pieces, current) in enumerate(steps):
         if is_script or frame.kind in STEPS or place == len(steps) - 1:
             # An entry that replaces others does not repeat the appends before it.
@@ -91,10 +96,13 @@ def _records(
         for piece in pieces[: current.number + 1]
         if piece.kind == "entry" or piece.status == "torn"
     ]
-    if frame.kind == "append" and number + 1 < len(steps) and steps[number + 1][0].kind == "tear":
-        records[-1] = current, "writing"
+    if frame.kind == "append" and number + 1 < len(steps):
+        next_frame, _, _ = steps[number + 1]
+        if next_frame.kind == "tear":
+            records[-1] = current, "writing"
     if frame.kind == "repair":
-        records += [(piece, "removed") for piece in steps[number - 1][1] if piece.status == "torn"]
+        _, previous_pieces, _ = steps[number - 1]
+        records += [(piece, "removed") for piece in previous_pieces if piece.status == "torn"]
     return records[-MOST:]
 
 
@@ -127,7 +135,6 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
     lines: Sequence[str | Words] = (
         [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", TEXT_WIDTH, 28)
     )
-    role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
     box = Rect(
         f"{name}/box",
         -wide / 2,
@@ -140,23 +147,19 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
         width=4,
         dashed=not is_full,
     )
-    parts = (
+    parts: list[Shape] = [
         box,
         Label(f"{name}/kind", 0, FILE_Y - 54, above, size=36, weight=700, fill=ink),
-        *(
-            Label(
-                f"{name}/text/{row}",
-                0,
-                FILE_Y - 2 + 34 * row,
-                fit(line, wide - 30, 28),
-                size=28,
-                fill=ink,
-            )
-            for row, line in enumerate(lines[:3])
-        ),
-        Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role),
-        Label(
-            f"{name}/answer", 0, ANSWER_Y + 48, look.answer, size=SMALLEST + 2, fill=f"text:{role}"
-        ),
+    ]
+    for row, line in enumerate(lines[:3]):
+        y = FILE_Y - 2 + 34 * row
+        parts.append(Label(f"{name}/text/{row}", 0, y, fit(line, wide - 30, 28), size=28, fill=ink))
+    return Group(name, x, 0, (*parts, *_draw_answer(name, look)))
+
+
+def _draw_answer(name: str, look: Look) -> Iterator[Shape]:
+    role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
+    yield Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role)
+    yield Label(
+        f"{name}/answer", 0, ANSWER_Y + 48, look.answer, size=SMALLEST + 2, fill=f"text:{role}"
     )
-    return Group(name, x, 0, parts)

@@ -3,9 +3,8 @@ of the selected record.
 
 The chain at the right edge is the cumulative checksum: each link continues the link above, even
 across segments. A record that a later leader overwrote is struck out, but it is still in the file.
-A
-torn tail is hatched and dashed: it shows the existing bytes, the missing ones, and the part that a
-repair removes.
+A torn tail is hatched and dashed: it shows the existing bytes, the missing ones, and the part that
+a repair removes.
 
 Left out: records far from the selected one, which are only counted.
 """
@@ -29,7 +28,7 @@ from k8sedu.stage.layout.text_styles import (
     muted_text,
 )
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Path, Rect, Shape
+from k8sedu.stage.scenes.shapes import Anchor, Circle, Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, text_width
 
 WIDTH = 590.0
@@ -47,6 +46,24 @@ SEGMENTS = 4
 """Maximum number of segments; older ones are only counted."""
 LETTERS = 13.0
 CHAIN_X = 580.0
+CHAIN_RADIUS = 4.5
+SEGMENT_GAP = 10
+ROW_WIDTH = WIDTH - 22
+# The columns of the table of records.
+OFFSET_RIGHT = 56
+KIND_LEFT = 64
+KIND_WIDTH = 68
+CONTENT_LEFT = 138
+CONTENT_WIDTH = 322
+SIZE_RIGHT = 486
+CRC_RIGHT = 562
+HEADINGS: tuple[tuple[str, float, Words, Anchor], ...] = (
+    ("offset", OFFSET_RIGHT, Words("offset", "偏移"), "end"),
+    ("kind", KIND_LEFT, Words("record", "记录"), "start"),
+    ("says", CONTENT_LEFT, Words("content", "内容"), "start"),
+    ("size", SIZE_RIGHT, Words("bytes", "字节"), "end"),
+    ("crc", CRC_RIGHT, Words("CRC so far", "累计 CRC"), "end"),
+)
 
 
 def wal_bytes(
@@ -130,25 +147,18 @@ def _bars(
 ) -> Iterator[Shape]:
     """Draw each segment as a bar to scale, with its records."""
     place = [name for name, _ in segments].index(chosen.segment)
-    first = min(
-        max(
-            place - SEGMENTS + 1,
-            len(segments) - SEGMENTS if place >= len(segments) - SEGMENTS else 0,
-            0,
-        ),
-        place,
-    )
+    # Show the newest segments if they include the selected one, or else those up to it.
+    is_recent = place >= len(segments) - SEGMENTS
+    end = len(segments) if is_recent else place + 1
+    first = max(end - SEGMENTS, 0)
     shown = segments[first : first + SEGMENTS]
-    width = (WIDTH - 10 * (len(shown) - 1)) / len(shown)
+    width = (WIDTH - SEGMENT_GAP * (len(shown) - 1)) / len(shown)
     for number, (name, data) in enumerate(shown):
-        x = number * (width + 10)
+        x = number * (width + SEGMENT_GAP)
         weight = 600 if name == chosen.segment else 400
         own = [piece for piece in pieces if piece.segment == name]
-        size = (
-            max(len(data), *(piece.offset + piece.promised_bytes for piece in own), 1)
-            if own
-            else max(len(data), 1)
-        )
+        # A torn record is drawn at its full length, which reaches past the end of the file.
+        size = max(1, len(data), *(piece.offset + piece.promised_bytes for piece in own))
         yield body_text(
             f"segment/{name}/name",
             x,
@@ -187,7 +197,9 @@ def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator
         width = max(piece.promised_bytes * scale - 1, 0.75)
         is_chosen = piece.number == chosen.number
         is_torn = piece.status == "torn"
-        fill = None if is_torn else f"tint:{role_of(piece)}" if piece.status == "counts" else "card"
+        fill = None
+        if not is_torn:
+            fill = f"tint:{role_of(piece)}" if piece.status == "counts" else "card"
         stroke, line = ("ink", 2) if is_chosen else (role_of(piece), 0.75)
         yield Rect(
             f"block/{piece.number}",
@@ -199,7 +211,7 @@ def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator
             stroke=stroke,
             width=line,
             dashed=is_torn,
-            layer=int(is_chosen),
+            layer=1 if is_chosen else 0,
         )
         if is_torn:
             there = max(width * len(piece.raw) / piece.promised_bytes, 1)
@@ -248,31 +260,13 @@ def _rows(pieces: tuple[Piece, ...], chosen: Piece) -> Iterator[Shape]:
 
 
 def _head(before: int, behind: int) -> Iterator[Shape]:
-    heads = (
-        ("offset", 56.0, Words("offset", "偏移"), "end"),
-        ("kind", 64.0, Words("record", "记录"), "start"),
-        ("says", 138.0, Words("content", "内容"), "start"),
-        ("size", 486.0, Words("bytes", "字节"), "end"),
-        ("crc", 562.0, Words("CRC so far", "累计 CRC"), "end"),
-    )
-    for name, x, text, anchor in heads:
-        yield Label(
-            f"head/{name}",
-            x,
-            HEAD,
-            text,
-            anchor="start" if anchor == "start" else "end",
-            size=LETTERS,
-            fill="muted",
-        )
-    hidden = (
-        (before, Words(f"{before} above", f"上方 {before} 条")),
-        (
-            behind,
-            Words(f"{behind} below", f"下方 {behind} 条"),
-        ),
-    )
-    parts = [words for count, words in hidden if count]
+    for name, x, text, anchor in HEADINGS:
+        yield Label(f"head/{name}", float(x), HEAD, text, anchor=anchor, size=LETTERS, fill="muted")
+    parts = []
+    if before:
+        parts.append(Words(f"{before} above", f"上方 {before} 条"))
+    if behind:
+        parts.append(Words(f"{behind} below", f"下方 {behind} 条"))
     if parts:
         text = separated(parts)
         yield muted_text("head/more", 242, HEAD, text, size=LETTERS)
@@ -283,62 +277,52 @@ def _row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Iterator
     middle = y + ROW / 2
     is_torn = piece.status == "torn"
     is_old = piece.status == "overwritten"
-    role = role_of(piece)
     ink = "muted" if is_old else "ink"
+    yield from _draw_row_background(piece, own, y, is_chosen=is_chosen)
+    offset_ink = "ink" if is_chosen else "muted"
+    yield body_right(
+        f"{own}/offset", OFFSET_RIGHT, middle, str(piece.offset), size=LETTERS, fill=offset_ink
+    )
+    yield from _draw_kind(piece, f"{own}/kind", y, ink)
+    content = fit(says(piece), CONTENT_WIDTH, LETTERS)
+    halo = "paper" if is_torn else None
+    yield body_text(f"{own}/says", CONTENT_LEFT, middle, content, size=LETTERS, fill=ink, halo=halo)
+    if is_old:
+        right = CONTENT_LEFT + 2 + max(text_width(label, LETTERS) for label in content)
+        ends = CONTENT_LEFT - 2, middle, right, middle
+        yield Line(f"{own}/struck", *ends, stroke="ink", width=1.2, layer=1)
+    size = f"{len(piece.raw)}/{piece.promised_bytes}" if is_torn else str(len(piece.raw))
+    yield body_right(f"{own}/size", SIZE_RIGHT, middle, size, size=LETTERS, fill=ink)
+    yield from _link(piece, own, middle, is_first=is_first)
+
+
+def _draw_row_background(piece: Piece, name: str, y: float, *, is_chosen: bool) -> Iterator[Shape]:
+    is_torn = piece.status == "torn"
+    bounds = 0, y + 1, ROW_WIDTH, ROW - 2
+    label = f"record {piece.number}: {piece.kind or 'torn'}"
     yield Rect(
-        own,
-        0,
-        y + 1,
-        WIDTH - 22,
-        ROW - 2,
+        name,
+        *bounds,
         r=4,
         fill="tint:yellow" if is_chosen else "paper",
         stroke="bad" if is_torn else None,
         dashed=is_torn,
-        label=f"record {piece.number}: {piece.kind or 'torn'}",
+        label=label,
         details=part_rows(piece),
     )
     if is_torn:
         share = len(piece.raw) / piece.promised_bytes
-        yield Path(
-            "torn/row",
-            hatch((WIDTH - 22) * share, ROW - 2, 9),
-            x=0,
-            y=y + 1,
-            stroke="tint:bad",
-            width=1.5,
-        )
-    yield body_right(
-        f"{own}/offset",
-        56,
-        middle,
-        str(piece.offset),
-        size=LETTERS,
-        fill="ink" if is_chosen else "muted",
-    )
-    yield Rect(
-        f"{own}/kind",
-        64,
-        y + 3,
-        68,
-        ROW - 6,
-        r=4,
-        stroke=role,
-        dashed=is_torn,
-        fill=f"tint:{role}" if piece.kind == "entry" and piece.status == "counts" else "paper",
-    )
-    yield Label(f"{own}/kind/text", 98, middle, kind_words(piece), size=LETTERS, fill=ink)
-    text = says(piece)
-    shown = fit(text, 322, LETTERS)
-    yield body_text(
-        f"{own}/says", 138, middle, shown, size=LETTERS, fill=ink, halo="paper" if is_torn else None
-    )
-    if is_old:
-        reach = 140 + max(text_width(label, LETTERS) for label in shown)
-        yield Line(f"{own}/struck", 136, middle, reach, middle, stroke="ink", width=1.2, layer=1)
-    size = f"{len(piece.raw)}/{piece.promised_bytes}" if is_torn else str(len(piece.raw))
-    yield body_right(f"{own}/size", 486, middle, size, size=LETTERS, fill=ink)
-    yield from _link(piece, own, middle, is_first=is_first)
+        hatching = hatch(ROW_WIDTH * share, ROW - 2, 9)
+        yield Path("torn/row", hatching, x=0, y=y + 1, stroke="tint:bad", width=1.5)
+
+
+def _draw_kind(piece: Piece, name: str, y: float, ink: str) -> Iterator[Shape]:
+    role = role_of(piece)
+    fill = f"tint:{role}" if piece.kind == "entry" and piece.status == "counts" else "paper"
+    bounds = KIND_LEFT, y + 3, KIND_WIDTH, ROW - 6
+    yield Rect(name, *bounds, r=4, stroke=role, dashed=piece.status == "torn", fill=fill)
+    x = KIND_LEFT + KIND_WIDTH // 2
+    yield Label(f"{name}/text", x, y + ROW / 2, kind_words(piece), size=LETTERS, fill=ink)
 
 
 def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[Shape]:
@@ -349,25 +333,24 @@ def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[
         yield Line(
             f"{own}/chain",
             CHAIN_X,
-            middle - ROW + 4.5,
+            middle - ROW + CHAIN_RADIUS,
             CHAIN_X,
-            middle - 4.5,
+            middle - CHAIN_RADIUS,
             stroke=role,
             dashed=is_torn,
             width=1.5,
         )
     if is_torn:
-        yield body_right(
-            f"{own}/crc", 562, middle, Words("torn off", "将被移除"), size=LETTERS, halo="paper"
-        )
+        text = Words("torn off", "将被移除")
+        yield body_right(f"{own}/crc", CRC_RIGHT, middle, text, size=LETTERS, halo="paper")
         yield Icon(f"{own}/broken", CHAIN_X, middle, "cross", size=12, fill="bad")
         return
-    yield body_right(f"{own}/crc", 562, middle, f"{piece.crc:08x}", size=LETTERS)
+    yield body_right(f"{own}/crc", CRC_RIGHT, middle, f"{piece.crc:08x}", size=LETTERS)
     yield Circle(
         f"{own}/ring",
         CHAIN_X,
         middle,
-        4.5,
+        CHAIN_RADIUS,
         fill="paper" if piece.kind == "crc" else "ink",
         stroke="ink",
         width=1.5,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu.etcd.inspection.wal_analysis import Piece
 from k8sedu.etcd.views.wal.hex_dump import WORDS
-from k8sedu.language import Words, plural
+from k8sedu.language import Words, both, plural
 from k8sedu.stage.scenes.shapes import Detail
 from k8sedu.stage.scenes.text_metrics import fit
 
@@ -40,11 +40,9 @@ def says(piece: Piece) -> Words:
         return Words(f"continues from {piece.crc:08x}", f"从 {piece.crc:08x} 继续")
     field = piece.field
     if piece.kind == "entry":
-        return Words(*(f"term {field('Term')} · index {field('Index')} · {field('Data')}",) * 2)
+        return both(f"term {field('Term')} · index {field('Index')} · {field('Data')}")
     if piece.kind == "state":
-        return Words(
-            *(f"term {field('term')} · vote {field('vote')} · commit {field('commit')}",) * 2
-        )
+        return both(f"term {field('term')} · vote {field('vote')} · commit {field('commit')}")
     if piece.kind == "metadata" and field("NodeID"):
         return Words(
             f"member {field('NodeID')}, cluster {field('ClusterID')}",
@@ -57,7 +55,7 @@ def says(piece: Piece) -> Words:
             f"up to entry {field('index')} of term {field('term')}",
             f"到条目 {field('index')}（任期 {field('term')}）为止",
         )
-    return Words(*(field("data"),) * 2)
+    return both(field("data"))
 
 
 def part_rows(piece: Piece) -> tuple[Detail, ...]:
@@ -74,12 +72,8 @@ def part_rows(piece: Piece) -> tuple[Detail, ...]:
         rows.append((WORDS[part.name], text))
     rows += [(name, fit(text, 180, 13)) for name, text in piece.fields]
     if piece.overwritten_by >= 0:
-        rows.append(
-            (
-                Words("overwritten by", "被覆盖"),
-                Words(f"record {piece.overwritten_by}", f"由记录 {piece.overwritten_by}"),
-            )
-        )
+        successor = Words(f"record {piece.overwritten_by}", f"由记录 {piece.overwritten_by}")
+        rows.append((Words("overwritten by", "被覆盖"), successor))
     if piece.status == "torn":
         missing = piece.promised_bytes - len(piece.raw)
         rows.append((Words("missing", "缺失"), Words(plural(missing, "byte"), f"{missing} 字节")))
