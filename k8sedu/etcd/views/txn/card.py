@@ -72,9 +72,9 @@ def whole(account: Account) -> Progress:
 
 def card_height(account: Account) -> float:
     """Return the height of this transaction's card."""
-    compare = _compare_height(account)
-    rows = _branch_height(account)
-    return compare + FORK + rows + FOOT
+    comparisons_height = _compare_height(account)
+    branches_height = _branch_height(account)
+    return comparisons_height + FORK + branches_height + FOOT
 
 
 def txn_card(
@@ -102,12 +102,12 @@ def txn_card(
     'orange'
     """
     account = cast("Account", account)
-    now = progress or whole(account)
+    current = progress or whole(account)
     top = _compare_height(account) + FORK
-    shapes = [*_comparisons(account, now), *_forks(account, now)]
-    shapes += _branch(account, now, "then", MARGIN, top)
-    shapes += _branch(account, now, "otherwise", ELSE_X, top)
-    shapes += _foot(account, now, top + _branch_height(account) + FOOT / 2)
+    shapes = [*_draw_comparisons(account, current), *_draw_branch_arrows(account, current)]
+    shapes += _draw_branch(account, current, "then", MARGIN, top)
+    shapes += _draw_branch(account, current, "otherwise", ELSE_X, top)
+    shapes += _draw_revision_change(account, current, top + _branch_height(account) + FOOT / 2)
     return Scene(
         shapes=tuple(shapes),
         caption=caption or summary(account),
@@ -115,13 +115,13 @@ def txn_card(
         width=WIDTH,
         height=height or card_height(account),
         card_width=0,
-        panels=tuple(_phone_panels(account)),
+        panels=tuple(_make_phone_panels(account)),
     )
 
 
-def _phone_panels(account: Account) -> Iterator[Panel]:
+def _make_phone_panels(account: Account) -> Iterator[Panel]:
     """Stack the comparisons, both branches and the revision."""
-    rows = ["if/column", *(f"if/{place}" for place in range(len(account["txn"]["compare"])))]
+    rows = ["if/column", *(f"if/{index}" for index in range(len(account["txn"]["compare"])))]
     yield left_out("then/way", "then/when", "otherwise/way", "otherwise/when", "if/verdict/text")
     yield left_out(*(f"{row}/since" for row in rows))
     height = _compare_height(account)
@@ -176,40 +176,40 @@ def _compare_height(account: Account) -> float:
     return HEAD + COLUMN_HEAD + ROW * max(len(account["txn"]["compare"]), 1) + MARGIN
 
 
-def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
+def _draw_comparisons(account: Account, progress: Progress) -> Iterator[Shape]:
     node = account["txn"]
     height = _compare_height(account)
     yield Rect("if", MARGIN, 0, WIDTH - 2 * MARGIN, height - 1, r=8, fill="card", stroke="line")
     yield bold_text("if/head", 24, 20, "if", size=15)
-    if account["revision"] is not None and (now.compared or now.is_chosen):
+    if account["revision"] is not None and (progress.compared or progress.is_chosen):
         revision = account["revision"]
         text = Words(
             f"every comparison sees the store at revision {revision}",
             f"所有比较看到的都是修订版本 {revision} 时的存储",
         )
         yield muted_text("if/view", 48, 20, text)
-    if now.is_chosen:
-        yield from _verdict("if/verdict", WIDTH - 40, 20, holds=node["succeeded"])
-        words = (
+    if progress.is_chosen:
+        yield from _draw_verdict("if/verdict", WIDTH - 40, 20, holds=node["succeeded"])
+        verdict = (
             Words("all hold", "全部成立")
             if node["succeeded"]
             else Words("not all hold", "并非全部成立")
         )
-        yield bold_right("if/verdict/text", WIDTH - 56, 20, words)
-    yield from _heads()
+        yield bold_right("if/verdict/text", WIDTH - 56, 20, verdict)
+    yield from _draw_column_headings()
     if not node["compare"]:
         text = Words("no comparisons: “then” always runs", "没有比较：总是执行 then")
         yield muted_text("if/none", 24, HEAD + COLUMN_HEAD + ROW / 2, text)
-    for place, row in enumerate(node["compare"]):
-        yield from _comparison(
+    for index, row in enumerate(node["compare"]):
+        yield from _draw_comparison(
             row,
-            place,
-            is_answered=place < now.compared,
-            is_current=place == now.compared - 1 and not now.is_chosen,
+            index,
+            is_answered=index < progress.compared,
+            is_current=index == progress.compared - 1 and not progress.is_chosen,
         )
 
 
-def _heads() -> Iterator[Shape]:
+def _draw_column_headings() -> Iterator[Shape]:
     names = {
         "key": Words("key", "键"),
         "target": Words("compared", "比较项"),
@@ -217,18 +217,20 @@ def _heads() -> Iterator[Shape]:
         "met": Words("found", "实际"),
         "since": Words("written at", "写于"),
     }
-    for name, words in names.items():
-        yield muted_text(f"if/column/{name}", COLUMNS[name], HEAD + 10, words, size=12)
+    for name, heading in names.items():
+        yield muted_text(f"if/column/{name}", COLUMNS[name], HEAD + 10, heading, size=12)
     yield Line("if/rule", 24, HEAD + 20, WIDTH - 24, HEAD + 20, width=1)
 
 
-def _comparison(
-    row: Comparison, place: int, *, is_answered: bool, is_current: bool
+def _draw_comparison(
+    row: Comparison, index: int, *, is_answered: bool, is_current: bool
 ) -> Iterator[Shape]:
-    own = f"if/{place}"
-    y = HEAD + COLUMN_HEAD + ROW * place + ROW / 2
+    shape_id = f"if/{index}"
+    y = HEAD + COLUMN_HEAD + ROW * index + ROW / 2
     if is_current:
-        yield Rect(f"{own}/mark", 14, y - ROW / 2 + 1, WIDTH - 28, ROW - 2, r=5, fill="tint:orange")
+        yield Rect(
+            f"{shape_id}/mark", 14, y - ROW / 2 + 1, WIDTH - 28, ROW - 2, r=5, fill="tint:orange"
+        )
     ink = "ink" if is_answered else "muted"
     key = fit(keys_text(row), 228)
     expected = f"{row['sign']} {row['wanted']}"
@@ -238,7 +240,7 @@ def _comparison(
     for name, text in cells.items():
         weight = 600 if name == "met" else 400
         yield body_text(
-            f"{own}/{name}",
+            f"{shape_id}/{name}",
             COLUMNS[name],
             y,
             fit(text, COLUMN_WIDTHS[name]),
@@ -247,22 +249,24 @@ def _comparison(
             size=LETTERS,
         )
     if is_answered:
-        yield from _verdict(f"{own}/verdict", WIDTH - 40, y, holds=row["holds"])
+        yield from _draw_verdict(f"{shape_id}/verdict", WIDTH - 40, y, holds=row["holds"])
 
 
-def _verdict(own: str, x: float, y: float, *, holds: bool | None) -> Iterator[Shape]:
+def _draw_verdict(shape_id: str, x: float, y: float, *, holds: bool | None) -> Iterator[Shape]:
     """Draw a check mark or a cross, which are readable without color."""
-    yield Icon(own, x, y, "check" if holds else "cross", size=17, fill="good" if holds else "bad")
+    yield Icon(
+        shape_id, x, y, "check" if holds else "cross", size=17, fill="good" if holds else "bad"
+    )
 
 
 # -- then, else ------------------------------------------------------------------------------------
 
 
-def _forks(account: Account, now: Progress) -> Iterator[Shape]:
+def _draw_branch_arrows(account: Account, progress: Progress) -> Iterator[Shape]:
     top = _compare_height(account)
-    words = {"then": Words("all hold", "全部成立"), "otherwise": Words("otherwise", "否则")}
+    labels = {"then": Words("all hold", "全部成立"), "otherwise": Words("otherwise", "否则")}
     for name, middle in (("then", MARGIN + BRANCH / 2), ("otherwise", ELSE_X + BRANCH / 2)):
-        runs = now.is_chosen and account["txn"]["succeeded"] == (name == "then")
+        runs = progress.is_chosen and account["txn"]["succeeded"] == (name == "then")
         end = top + FORK - (3 if runs else 1)
         if runs:
             yield Line(
@@ -280,7 +284,7 @@ def _forks(account: Account, now: Progress) -> Iterator[Shape]:
             yield Path(
                 f"{name}/way", f"M0,0V{end - top:.1f}", x=middle, y=top, stroke="grey", dashed=True
             )
-        yield muted_text(f"{name}/when", middle + 12, top + FORK / 2 - 1, words[name], size=12)
+        yield muted_text(f"{name}/when", middle + 12, top + FORK / 2 - 1, labels[name], size=12)
 
 
 def _branch_height(account: Account) -> float:
@@ -290,9 +294,11 @@ def _branch_height(account: Account) -> float:
     return HEAD + ROW * rows + 10
 
 
-def _branch(account: Account, now: Progress, name: str, x: float, top: float) -> Iterator[Shape]:
+def _draw_branch(
+    account: Account, progress: Progress, name: str, x: float, top: float
+) -> Iterator[Shape]:
     node = account["txn"]
-    runs = node["succeeded"] == (name == "then") if now.is_chosen else None
+    runs = node["succeeded"] == (name == "then") if progress.is_chosen else None
     ink = "muted" if runs is False else "ink"
     heading = "then" if name == "then" else "else"
     lines = [TextRow("head", heading, 20, left=PADDING, weight=600, size=15, fill=ink)]
@@ -311,19 +317,21 @@ def _branch(account: Account, now: Progress, name: str, x: float, top: float) ->
     box = Rect(name, *bounds, r=8, fill="card", stroke=stroke, width=width, dashed=runs is False)
     yield from named_box(box, *lines)
     for number, row in enumerate(rows):
-        yield from _row(row, x, top + HEAD + ROW * number + ROW / 2, now)
+        yield from _draw_row(row, x, top + HEAD + ROW * number + ROW / 2, progress)
 
 
-def _row(row: Row, x: float, y: float, now: Progress) -> Iterator[Shape]:
+def _draw_row(row: Row, x: float, y: float, progress: Progress) -> Iterator[Shape]:
     left = x + PADDING + INDENT * row.depth
-    is_known = now.is_chosen and row.runs is not None
+    is_known = progress.is_chosen and row.runs is not None
     ink = "muted" if is_known and not row.runs else "ink"
     if row.depth:
         bar_x = left - INDENT / 2
         stroke = "orange" if is_known and row.runs else "grey"
         yield Line(f"{row.path}/bar", bar_x, y - ROW / 2, bar_x, y + ROW / 2, stroke=stroke)
-    is_last = row.what == "operation" and 0 <= row.number == now.done - 1 and not now.is_over
-    if is_last:
+    is_current = (
+        row.what == "operation" and 0 <= row.number == progress.done - 1 and not progress.is_over
+    )
+    if is_current:
         yield Rect(
             f"{row.path}/mark",
             left - 6,
@@ -334,29 +342,29 @@ def _row(row: Row, x: float, y: float, now: Progress) -> Iterator[Shape]:
             fill="tint:orange",
         )
     text = f"if {row.text}" if row.what == "if" else row.text
-    answer = _shown_answer(row, now)
-    room = BRANCH - 2 * PADDING - INDENT * row.depth
+    answer = _choose_visible_answer(row, progress)
+    max_width = BRANCH - 2 * PADDING - INDENT * row.depth
     if answer or row.what == "if":
-        room -= max(_width(answer), 20) + 12
+        max_width -= max(_measure_answer(answer), 20) + 12
     weight = 600 if row.what in ("then", "else") else 400
-    yield body_text(row.path, left, y, fit(text, room), fill=ink, weight=weight, size=LETTERS)
-    has_verdict = row.what == "if" and now.is_chosen and row.holds is not None
+    yield body_text(row.path, left, y, fit(text, max_width), fill=ink, weight=weight, size=LETTERS)
+    has_verdict = row.what == "if" and progress.is_chosen and row.holds is not None
     if has_verdict:
         assert row.holds is not None
-        yield from _verdict(f"{row.path}/verdict", x + BRANCH - 24, y, holds=row.holds)
+        yield from _draw_verdict(f"{row.path}/verdict", x + BRANCH - 24, y, holds=row.holds)
     if answer:
         right = x + BRANCH - (40 if has_verdict else 16)
         yield bold_right(f"{row.path}/answer", right, y, answer, fill=ink, size=LETTERS)
 
 
-def _shown_answer(row: Row, now: Progress) -> Words | str:
+def _choose_visible_answer(row: Row, progress: Progress) -> Words | str:
     if row.what == "if":
-        return row.answer if now.is_chosen else ""
-    is_done = row.what == "operation" and 0 <= row.number < now.done
+        return row.answer if progress.is_chosen else ""
+    is_done = row.what == "operation" and 0 <= row.number < progress.done
     return fit(row.answer, 190) if is_done else ""
 
 
-def _width(text: Words | str) -> float:
+def _measure_answer(text: Words | str) -> float:
     texts = text if isinstance(text, Words) else (text,)
     return max(text_width(text, LETTERS) for text in texts) + 20
 
@@ -364,16 +372,16 @@ def _width(text: Words | str) -> float:
 # -- the revision ----------------------------------------------------------------------------------
 
 
-def _foot(account: Account, now: Progress, y: float) -> Iterator[Shape]:
-    if account["revision"] is None or not (now.compared or now.is_chosen):
+def _draw_revision_change(account: Account, progress: Progress, y: float) -> Iterator[Shape]:
+    if account["revision"] is None or not (progress.compared or progress.is_chosen):
         return
     yield muted_text("revision/what", 8, y, Words("revision", "修订版本"))
-    yield from _pill("revision/before", 78, y, account["revision"], is_new=False)
-    if not now.is_over or account["after"] is None:
+    yield from _draw_pill("revision/before", 78, y, account["revision"], is_new=False)
+    if not progress.is_over or account["after"] is None:
         return
     if account["after"] != account["revision"]:
         yield Line("revision/way", 136, y, 166, y, stroke="orange", width=2, arrow=True)
-        yield from _pill("revision/after", 172, y, account["after"], is_new=True)
+        yield from _draw_pill("revision/after", 172, y, account["after"], is_new=True)
         yield muted_text(
             "revision/why", 236, y, Words("one transaction, one revision", "一个事务，一个修订版本")
         )
@@ -386,8 +394,10 @@ def _foot(account: Account, now: Progress, y: float) -> Iterator[Shape]:
         )
 
 
-def _pill(own: str, x: float, y: float, revision: int, *, is_new: bool) -> Iterator[Shape]:
+def _draw_pill(
+    shape_id: str, x: float, y: float, revision: int, *, is_new: bool
+) -> Iterator[Shape]:
     fill, stroke = ("orange", "orange") if is_new else ("card", "grey")
     weight, ink = (600, "on:orange") if is_new else (400, "ink")
-    pill = Rect(own, x, y - 12, 52, 24, r=12, fill=fill, stroke=stroke)
+    pill = Rect(shape_id, x, y - 12, 52, 24, r=12, fill=fill, stroke=stroke)
     return named_box(pill, TextRow("text", str(revision), weight=weight, fill=ink))

@@ -66,27 +66,27 @@ def txn_film(
     Raises:
         NoTransactionError: the source has no transactions.
     """
-    transactions = _told(source)
+    transactions = _list_transactions(source)
     if not transactions:
         raise NoTransactionError("no transaction was applied in this run.")
     height = max(card_height(account) for _, account in transactions)
     frames: list[Frame] = []
     bands: list[Band] = []
-    begins: list[int] = []
+    first_steps: list[int] = []
     for number, (name, account) in enumerate(transactions):
         start_us = len(frames) * STEP_US
-        begins.append(len(frames))
+        first_steps.append(len(frames))
         subtitle = Words(
             f"transaction {number + 1} of {len(transactions)}",
             f"第 {number + 1} 个事务，共 {len(transactions)} 个",
         )
         frames += [
-            Frame((len(frames) + i) * STEP_US, kind, "store", scene)
-            for i, (kind, scene) in enumerate(_scenes(account, height, subtitle))
+            Frame((len(frames) + offset) * STEP_US, kind, "store", scene)
+            for offset, (kind, scene) in enumerate(_draw_scenes(account, height, subtitle))
         ]
         role = "orange" if account["txn"]["succeeded"] else "grey"
         bands.append(Band(start_us, len(frames) * STEP_US, name, role, faint=number % 2 == 1))
-    jump = Jump(Words("transaction", "事务"), tuple(begins))
+    jump = Jump(Words("transaction", "事务"), tuple(first_steps))
     slides = None
     if isinstance(source, Trace) and source.system == "etcd-store":
         slides = store_lecture(source.steps, title or TITLE)
@@ -104,14 +104,16 @@ def txn_film(
     )
 
 
-def _told(source: Trace | Frozen | Iterable[Frozen]) -> tuple[tuple[str, Account], ...]:
+def _list_transactions(
+    source: Trace | Frozen | Iterable[Frozen],
+) -> tuple[tuple[str, Account], ...]:
     if isinstance(source, Trace):
         return accounts_of(source)
     accounts = cast("Iterable[Account]", (source,) if isinstance(source, Frozen) else source)
     return tuple((f"{number}", account) for number, account in enumerate(accounts, start=1))
 
 
-def _scenes(account: Account, height: float, subtitle: Words) -> Iterator[tuple[str, Scene]]:
+def _draw_scenes(account: Account, height: float, subtitle: Words) -> Iterator[tuple[str, Scene]]:
     """Draw every step of one transaction."""
 
     def scene(progress: Progress, caption: Words) -> Scene:
@@ -122,13 +124,13 @@ def _scenes(account: Account, height: float, subtitle: Words) -> Iterator[tuple[
     yield "ask", scene(progress, ASK)
     for compared, row in enumerate(node["compare"], start=1):
         progress = progress._replace(compared=compared)
-        yield "compare", scene(progress, _met(row))
+        yield "compare", scene(progress, _describe_comparison(row))
     progress = progress._replace(is_chosen=True)
-    yield "choose", scene(progress, _chosen(node))
+    yield "choose", scene(progress, _describe_choice(node))
     executed = () if account["error"] else tuple(operations(node))
     for done, operation in enumerate(executed, start=1):
         progress = progress._replace(done=done)
-        yield operation["verb"], scene(progress, _ran(operation, is_first=done == 1))
+        yield operation["verb"], scene(progress, _describe_operation(operation, is_first=done == 1))
     yield "answer", scene(progress._replace(is_over=True), summary(account))
 
 
@@ -139,7 +141,7 @@ ASK = Words(
 )
 
 
-def _met(row: Comparison) -> Words:
+def _describe_comparison(row: Comparison) -> Words:
     actual = both(met_text(row))
     verdict = Words("It holds", "成立") if row["holds"] else Words("It does not hold", "不成立")
     line = compare_text(row)
@@ -149,7 +151,7 @@ def _met(row: Comparison) -> Words:
     )
 
 
-def _chosen(node: Transaction) -> Words:
+def _describe_choice(node: Transaction) -> Words:
     note = Words("", "")
     branch = node["then"] if node["succeeded"] else node["otherwise"]
     if any(operation["inner"] is not None for operation in branch):
@@ -165,7 +167,7 @@ def _chosen(node: Transaction) -> Words:
     )
 
 
-def _ran(operation: Operation, *, is_first: bool) -> Words:
+def _describe_operation(operation: Operation, *, is_first: bool) -> Words:
     text = operation["text"]
     answer = operation["answer"]
     assert answer is not None, "the operation has run"
@@ -182,11 +184,11 @@ def _ran(operation: Operation, *, is_first: bool) -> Words:
     revisions = answer["revisions"]
     if not revisions:
         return Words(f"**{text}** finds nothing to delete.", f"**{text}** 没有可删的键。")
-    listed = revisions[0] if len(revisions) == 1 else f"{revisions[0]} … {revisions[-1]}"
+    revision_range = revisions[0] if len(revisions) == 1 else f"{revisions[0]} … {revisions[-1]}"
     return Words(
-        f"**{text}** is {listed}: it has the same revision as the whole transaction, but its own"
+        f"**{text}** is {revision_range}: it has the same revision as the whole transaction, but its own"
         " sub-revision.",
-        f"**{text}** 记为 {listed}：与本事务的其他写入同属一个修订版本，只是子编号不同。",
+        f"**{text}** 记为 {revision_range}：与本事务的其他写入同属一个修订版本，只是子编号不同。",
     )
 
 

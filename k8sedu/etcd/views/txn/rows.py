@@ -73,25 +73,27 @@ def keys_text(row: Comparison) -> str:
 
 def met_text(row: Comparison) -> Words | str:
     """Format the actual value in a comparison: a value, nothing, or the values of several keys."""
-    seen = row["seen"]
+    records = row["seen"]
     if row["holds"] is None:
         return ""
-    if not seen:
+    if not records:
         return NO_KEY if row["target"] == "value" else NO_KEY_SO_ZERO
-    if len(seen) == 1 and not row["range_end"]:
-        _, value, _ = seen[0]
+    if len(records) == 1 and not row["range_end"]:
+        _, value, _ = records[0]
         return str(value)
-    met = ", ".join(str(value) for _, value, _ in seen[:3]) + (" …" if len(seen) > 3 else "")
-    return Words(f"{len(seen)} keys: {met}", f"{len(seen)} 个键：{met}")
+    values = ", ".join(str(value) for _, value, _ in records[:3]) + (
+        " …" if len(records) > 3 else ""
+    )
+    return Words(f"{len(records)} keys: {values}", f"{len(records)} 个键：{values}")
 
 
 def since_text(row: Comparison) -> Words | str:
     """Format the revision that wrote this value."""
-    seen = row["seen"]
-    if not seen:
+    records = row["seen"]
+    if not records:
         return "–" if row["holds"] is not None else ""
-    newest = max(revision for _, _, revision in seen)
-    if len(seen) == 1:
+    newest = max(revision for _, _, revision in records)
+    if len(records) == 1:
         return Words(f"revision {newest}", f"修订版本 {newest}")
     return Words(f"revision {newest} and before", f"修订版本 {newest} 及以前")
 
@@ -102,14 +104,14 @@ def answer_text(operation: Operation) -> Words | str:
     if answer is None:
         return ""
     if "kvs" in answer:
-        return _read(answer)
+        return _format_read_result(answer)
     revisions = answer["revisions"]
     if not revisions:
         return Words("nothing to delete", "没有可删的键")
     return f"→ {revisions[0]}" if len(revisions) == 1 else f"→ {revisions[0]} … {revisions[-1]}"
 
 
-def _read(answer: Result) -> Words | str:
+def _format_read_result(answer: Result) -> Words | str:
     kvs = answer["kvs"]
     count = answer["count"]
     if not count:
@@ -122,21 +124,25 @@ def _read(answer: Result) -> Words | str:
 
 def branch_rows(node: Transaction, name: Branch) -> tuple[Row, ...]:
     """Return the rows of one branch of the outer transaction."""
-    return tuple(_numbered(_branch(node, name, depth=0, runs=_runs(node, name), path=name)))
+    return tuple(
+        _number_operations(
+            _list_branch_rows(node, name, depth=0, runs=_is_branch_taken(node, name), path=name)
+        )
+    )
 
 
-def _runs(node: Transaction, name: Branch) -> bool | None:
+def _is_branch_taken(node: Transaction, name: Branch) -> bool | None:
     return None if node["succeeded"] is None else node["succeeded"] == (name == "then")
 
 
-def _branch(
+def _list_branch_rows(
     node: Transaction, name: Branch, *, depth: int, runs: bool | None, path: str
 ) -> Iterator[Row]:
-    for place, operation in enumerate(node[name]):
-        here = f"{path}/{place}"
+    for index, operation in enumerate(node[name]):
+        row_path = f"{path}/{index}"
         if operation["inner"] is None:
             yield Row(
-                path=here,
+                path=row_path,
                 what="operation",
                 depth=depth,
                 text=operation["text"],
@@ -144,13 +150,17 @@ def _branch(
                 answer=answer_text(operation),
             )
         else:
-            yield from _nested(operation["inner"], depth=depth + 1, runs=runs, path=here)
+            yield from _list_nested_rows(
+                operation["inner"], depth=depth + 1, runs=runs, path=row_path
+            )
 
 
-def _nested(node: Transaction, *, depth: int, runs: bool | None, path: str) -> Iterator[Row]:
-    for place, row in enumerate(node["compare"]):
+def _list_nested_rows(
+    node: Transaction, *, depth: int, runs: bool | None, path: str
+) -> Iterator[Row]:
+    for index, row in enumerate(node["compare"]):
         yield Row(
-            path=f"{path}/if/{place}",
+            path=f"{path}/if/{index}",
             what="if",
             depth=depth,
             text=compare_text(row),
@@ -160,12 +170,14 @@ def _nested(node: Transaction, *, depth: int, runs: bool | None, path: str) -> I
         )
     for name, label in LABELS.items():
         if node[name]:
-            inner = False if runs is False else _runs(node, name)
-            yield Row(path=f"{path}/{name}", what=label, depth=depth, text=label, runs=inner)
-            yield from _branch(node, name, depth=depth, runs=inner, path=f"{path}/{name}")
+            branch_runs = False if runs is False else _is_branch_taken(node, name)
+            yield Row(path=f"{path}/{name}", what=label, depth=depth, text=label, runs=branch_runs)
+            yield from _list_branch_rows(
+                node, name, depth=depth, runs=branch_runs, path=f"{path}/{name}"
+            )
 
 
-def _numbered(rows: Iterator[Row]) -> Iterator[Row]:
+def _number_operations(rows: Iterator[Row]) -> Iterator[Row]:
     """Number the operations that run, in order."""
     number = 0
     for row in rows:

@@ -68,14 +68,16 @@ def wal_film(
             raise LogFilmError(
                 f"got a trace of {source.system!r}, expected a trace from etcd.write_log."
             )
-        steps = [_told(step, after) for step, after in zip_longest(source, source[1:])]
+        steps = [_draw_step(step, next_step) for step, next_step in zip_longest(source, source[1:])]
         name = title or Words(
             "A write-ahead log: written, torn, repaired", "预写日志：写入、撕裂、修复"
         )
         lines = "\n".join(source.parameters["lines"])
     else:
         pieces = take_apart(source, last_index=last_index)
-        steps = list(_read(source, pieces, first, len(pieces) if last is None else last + 1))
+        steps = list(
+            _draw_records(source, pieces, first, len(pieces) if last is None else last + 1)
+        )
         name = title or Words("A write-ahead log, read record by record", "逐条读取预写日志")
         lines = ""
     frames = tuple(frame for frame, _, _ in steps)
@@ -88,9 +90,9 @@ def wal_film(
     return Document(
         title=name,
         frames=frames,
-        bands=_bands(frames, end_us),
-        marks=_marks(frames),
-        jumps=_jumps(frames),
+        bands=_make_bands(frames, end_us),
+        marks=_make_marks(frames),
+        jumps=_make_jumps(frames),
         legend=LEGEND,
         source=lines,
         pace="step",
@@ -104,27 +106,27 @@ def wal_film(
 # -- a scripted run --------------------------------------------------------------------------------
 
 
-def _told(step: Step, after: Step | None) -> Shown:
+def _draw_step(step: Step, next_step: Step | None) -> Shown:
     frame = wal_frame_of(step)
     segments = [(name, bytes.fromhex(digits)) for name, digits in frame["segments"]]
     pieces = take_apart(segments)
     # A scenario first appends the record that it then tears, but that write never completes.
-    is_interrupted = step.kind == "append" and after is not None and after.kind == "tear"
-    describe = _interrupted if is_interrupted else TOLD[step.kind]
+    is_interrupted = step.kind == "append" and next_step is not None and next_step.kind == "tear"
+    describe = _describe_interrupted_append if is_interrupted else TOLD[step.kind]
     selected = pieces[frame["selected"]]
     scene = log_scene(segments, pieces, selected, caption=describe(step.detail))
     return Frame(step.time_us, step.kind, step.actor, scene), pieces, selected
 
 
-def _appended(d: Any) -> Words:
-    size = d["bytes"]
-    index = d["index"]
-    if d["replaced"]:
+def _describe_append(detail: Any) -> Words:
+    size = detail["bytes"]
+    index = detail["index"]
+    if detail["replaced"]:
         en = (
-            f"A new leader's entry {index} (term {d['term']}) is appended after the old one."
+            f"A new leader's entry {index} (term {detail['term']}) is appended after the old one."
             " Nothing is erased: "
         )
-        zh = f"新领导者的条目 {index}（任期 {d['term']}）写在旧条目之后。什么也不擦除："
+        zh = f"新领导者的条目 {index}（任期 {detail['term']}）写在旧条目之后。什么也不擦除："
         return Words(
             f"**Overwritten by appending.** {en}a reader drops the old entry {index} and all"
             " entries after it.",
@@ -137,25 +139,25 @@ def _appended(d: Any) -> Words:
     )
 
 
-def _interrupted(d: Any) -> Words:
+def _describe_interrupted_append(detail: Any) -> Words:
     return Words(
-        f"**Entry {d['index']} is being written:** {d['bytes']} bytes. It cannot be acknowledged"
+        f"**Entry {detail['index']} is being written:** {detail['bytes']} bytes. It cannot be acknowledged"
         " until fsync returns.",
-        f"**正在写入条目 {d['index']}：** {d['bytes']} 字节。fsync 返回之前不能确认。",
+        f"**正在写入条目 {detail['index']}：** {detail['bytes']} 字节。fsync 返回之前不能确认。",
     )
 
 
-def _stated(d: Any) -> Words:
-    if d["sync"]:
+def _describe_hard_state(detail: Any) -> Words:
+    if detail["sync"]:
         return Words(
-            f"**The hard state: term {d['term']}, vote {d['vote']}.** Flushed before the vote is"
+            f"**The hard state: term {detail['term']}, vote {detail['vote']}.** Flushed before the vote is"
             " sent, so that the member cannot vote twice.",
-            f"**硬状态：任期 {d['term']}，投票给 {d['vote']}。** 落盘之后才发出投票，因此不会投两次。",
+            f"**硬状态：任期 {detail['term']}，投票给 {detail['vote']}。** 落盘之后才发出投票，因此不会投两次。",
         )
     return Words(
-        f"**Commit index {d['commit']} is written without a flush:** if it is lost, the leader"
+        f"**Commit index {detail['commit']} is written without a flush:** if it is lost, the leader"
         " sends it again.",
-        f"**记下提交索引 {d['commit']}，不刷盘：** 丢了也没关系，领导者会再次告知。",
+        f"**记下提交索引 {detail['commit']}，不刷盘：** 丢了也没关系，领导者会再次告知。",
     )
 
 
@@ -165,29 +167,29 @@ TOLD: dict[str, Callable[[Any], Words]] = {
         " snapshot.",
         "**新日志的开头：** 初始校验和、成员的元数据、一个空快照。",
     ),
-    "append": _appended,
-    "state": _stated,
-    "mark": lambda d: Words(
-        f"**A snapshot up to entry {d['index']} is on disk.** A restart no longer needs the entries"
+    "append": _describe_append,
+    "state": _describe_hard_state,
+    "mark": lambda detail: Words(
+        f"**A snapshot up to entry {detail['index']} is on disk.** A restart no longer needs the entries"
         " before it.",
-        f"**到条目 {d['index']} 为止的快照已落盘。** 从此启动时不再需要它之前的条目。",
+        f"**到条目 {detail['index']} 为止的快照已落盘。** 从此启动时不再需要它之前的条目。",
     ),
-    "cut": lambda d: Words(
-        f"**A new segment starts, for entries from {d['first_index']}.** It repeats the checksum,"
+    "cut": lambda detail: Words(
+        f"**A new segment starts, for entries from {detail['first_index']}.** It repeats the checksum,"
         " metadata and state.",
-        f"**开始新的段，存放自 {d['first_index']} 起的条目。** 它重复校验和、元数据与状态，"
+        f"**开始新的段，存放自 {detail['first_index']} 起的条目。** 它重复校验和、元数据与状态，"
         "旧段因而可以删除。",
     ),
-    "tear": lambda d: Words(
-        f"**The power fails during a write:** {d['bytes']} of {d['of']} bytes are on disk. fsync"
+    "tear": lambda detail: Words(
+        f"**The power fails during a write:** {detail['bytes']} of {detail['of']} bytes are on disk. fsync"
         " did not return, so the entry was not acknowledged.",
-        f"**写到一半断电：** {d['of']} 字节中只有 {d['bytes']} 字节在磁盘上。fsync 没有返回，"
+        f"**写到一半断电：** {detail['of']} 字节中只有 {detail['bytes']} 字节在磁盘上。fsync 没有返回，"
         "所以条目未被确认。",
     ),
-    "repair": lambda d: Words(
-        f"**The restarted member removes {plural(d['bytes'], 'byte')}** and continues after the"
-        f" last complete record, with {plural(d['entries'], 'entry', 'entries')}.",
-        f"**下次启动切掉 {d['bytes']} 字节，** 从最后一条完整记录之后继续，共有 {d['entries']}"
+    "repair": lambda detail: Words(
+        f"**The restarted member removes {plural(detail['bytes'], 'byte')}** and continues after the"
+        f" last complete record, with {plural(detail['entries'], 'entry', 'entries')}.",
+        f"**下次启动切掉 {detail['bytes']} 字节，** 从最后一条完整记录之后继续，共有 {detail['entries']}"
         " 个条目。",
     ),
 }
@@ -197,16 +199,16 @@ TOLD: dict[str, Callable[[Any], Words]] = {
 # -- reading ---------------------------------------------------------------------------------------
 
 
-def _read(
+def _draw_records(
     segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], first: int, end: int
 ) -> Iterator[Shown]:
     for number, piece in enumerate(pieces[max(first, 0) : max(end, 0)]):
-        scene = log_scene(segments, pieces, piece, caption=_reads(piece))
+        scene = log_scene(segments, pieces, piece, caption=_describe_record(piece))
         kind = "torn" if piece.status == "torn" else piece.kind
         yield Frame(number * STEP_US, kind, "log", scene), pieces, piece
 
 
-def _reads(piece: Piece) -> Words:
+def _describe_record(piece: Piece) -> Words:
     """Return the caption for reading a record at startup."""
     if piece.status == "torn":
         return Words(
@@ -222,10 +224,10 @@ def _reads(piece: Piece) -> Words:
             f"**校验和延续：** {text.zh}。因此段不能被替换。",
         )
     if piece.status == "overwritten":
-        by = piece.overwritten_by
+        successor = piece.overwritten_by
         return Words(
-            f"**Read and then dropped:** {text.en}. Record {by} replaces it.",
-            f"**读入之后又丢弃：** {text.zh}。被记录 {by} 取代。",
+            f"**Read and then dropped:** {text.en}. Record {successor} replaces it.",
+            f"**读入之后又丢弃：** {text.zh}。被记录 {successor} 取代。",
         )
     return Words(
         f"**{kind.en.capitalize()}:** {text.en}. Its checksum covers all previous records.",
@@ -246,7 +248,7 @@ def _segment_of(frame: Frame) -> str:
     return segment
 
 
-def _bands(frames: tuple[Frame, ...], end_us: int) -> tuple[Band, ...]:
+def _make_bands(frames: tuple[Frame, ...], end_us: int) -> tuple[Band, ...]:
     starts_us = [next(group).time_us for _, group in groupby(frames, key=_segment_of)]
     bands = []
     for number, (start_us, stop_us) in enumerate(pairwise([*starts_us, end_us])):
@@ -256,19 +258,21 @@ def _bands(frames: tuple[Frame, ...], end_us: int) -> tuple[Band, ...]:
     return tuple(bands)
 
 
-def _marks(frames: tuple[Frame, ...]) -> tuple[Mark, ...]:
+def _make_marks(frames: tuple[Frame, ...]) -> tuple[Mark, ...]:
     snapshot = "snapshot", Words("snapshot", "快照")
-    looks = {
+    styles = {
         "tear": ("bolt", Words("the power fails", "断电")),
         "torn": ("cross", Words("torn", "残缺")),
         "repair": ("heal", Words("repaired", "修复")),
         "mark": snapshot,
         "snapshot": snapshot,
     }
-    return tuple(Mark(frame.time_us, *looks[frame.kind]) for frame in frames if frame.kind in looks)
+    return tuple(
+        Mark(frame.time_us, *styles[frame.kind]) for frame in frames if frame.kind in styles
+    )
 
 
-def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
+def _make_jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
     def find_steps(*kinds: str) -> tuple[int, ...]:
         return tuple(number for number, frame in enumerate(frames) if frame.kind in kinds)
 

@@ -45,13 +45,13 @@ WORDS: dict[PartName, Words] = {
 
 def hex_strip(piece: Piece, *, top: float, width: float) -> Iterator[Shape]:
     """Draw the bytes of a record's frame, starting with the first."""
-    yield from _legend(piece, top + 8, width)
-    shown = min(piece.promised_bytes, PER_ROW * ROWS)
-    rows = ceil(shown / PER_ROW)
+    yield from _draw_legend(piece, top + 8, width)
+    byte_count = min(piece.promised_bytes, PER_ROW * ROWS)
+    rows = ceil(byte_count / PER_ROW)
     for part in piece.parts:
-        yield from _runs(part, top + LEGEND, shown)
-    for number in range(shown):
-        x, y = _place(number, top + LEGEND)
+        yield from _draw_part_boxes(part, top + LEGEND, byte_count)
+    for number in range(byte_count):
+        x, y = _locate_byte(number, top + LEGEND)
         if number < len(piece.raw):
             yield Label(
                 f"byte/{number}",
@@ -73,7 +73,7 @@ def hex_strip(piece: Piece, *, top: float, width: float) -> Iterator[Shape]:
             )
     for row in range(rows):
         y = top + LEGEND + ROW * (row + 0.5)
-        raw = piece.raw[PER_ROW * row : min(PER_ROW * (row + 1), shown)]
+        raw = piece.raw[PER_ROW * row : min(PER_ROW * (row + 1), byte_count)]
         yield muted_right(
             f"hex/{row}/offset", 56, y, str(piece.offset + PER_ROW * row), size=LETTERS
         )
@@ -91,19 +91,19 @@ def printable(raw: bytes) -> str:
     return "".join(chr(byte) if 32 <= byte < 127 else "·" for byte in raw)
 
 
-def _place(number: int, top: float) -> tuple[float, float]:
+def _locate_byte(number: int, top: float) -> tuple[float, float]:
     row, column = divmod(number, PER_ROW)
     gap = GAP if column >= PER_ROW // 2 else 0
     return LEFT + BYTE * column + gap, top + ROW * row
 
 
-def _runs(part: Part, top: float, shown: int) -> Iterator[Shape]:
+def _draw_part_boxes(part: Part, top: float, byte_count: int) -> Iterator[Shape]:
     """Return one box per half row for a part."""
     start = part.start
     half = PER_ROW // 2
-    while start < min(part.end, shown):
-        stop = min((start // half + 1) * half, part.end, shown)
-        x, y = _place(start, top)
+    while start < min(part.end, byte_count):
+        stop = min((start // half + 1) * half, part.end, byte_count)
+        x, y = _locate_byte(start, top)
         is_padding = part.name == "padding"
         name = f"part/{part.name}/{start}"
         bounds = x + 1, y + 1.5, BYTE * (stop - start) - 2, ROW - 3
@@ -113,7 +113,7 @@ def _runs(part: Part, top: float, shown: int) -> Iterator[Shape]:
         start = stop
 
 
-def _legend(piece: Piece, y: float, width: float) -> Iterator[Shape]:
+def _draw_legend(piece: Piece, y: float, width: float) -> Iterator[Shape]:
     """Draw the legend: the existing parts with their sizes."""
     x = 0.0
     sizes = {part.name: part.end - part.start for part in piece.parts}

@@ -62,11 +62,11 @@ def wal_lecture(
 ) -> Document:
     """Return a log for a slide, given the frames of its film, their records and the current one."""
     story = choose_steps(list(_find_points(steps)))
-    records = [_records(steps, point.place) for point in story]
-    places = max(map(len, records), default=1)
+    records = [_list_entries(steps, point.place) for point in story]
+    column_count = max(map(len, records), default=1)
     frames = []
-    for point, some in zip(story, records, strict=True):
-        scene = picture(tuple(_picture(some, max(places, 2))), point.full_caption)
+    for point, slide_records in zip(story, records, strict=True):
+        scene = picture(tuple(_draw_log(slide_records, max(column_count, 2))), point.full_caption)
         frame, _, _ = steps[point.place]
         frames.append(frame._replace(scene=scene, is_key=True))
     return lecture(title, frames)
@@ -78,15 +78,15 @@ def _find_points(steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]]) -> Ite
         return
     first_frame, _, _ = steps[0]
     is_script = first_frame.kind == "start"
-    for place, (frame, pieces, current) in enumerate(steps):
-        if is_script or frame.kind in STEPS or place == len(steps) - 1:
+    for position, (frame, pieces, current) in enumerate(steps):
+        if is_script or frame.kind in STEPS or position == len(steps) - 1:
             # An entry that replaces others does not repeat the appends before it.
             replaced = sum(piece.status == "overwritten" for piece in pieces) if is_script else 0
             topic = f"{frame.kind} {current.status} {replaced}"
-            yield Point(place, "line", beginning(both(frame.scene.caption)), topic)
+            yield Point(position, "line", beginning(both(frame.scene.caption)), topic)
 
 
-def _records(
+def _list_entries(
     steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]], number: int
 ) -> list[tuple[Piece, str]]:
     """Return the last entries up to the current record of a step, each with its state."""
@@ -106,7 +106,7 @@ def _records(
     return records[-MOST:]
 
 
-def _picture(records: list[tuple[Piece, str]], places: int) -> Iterator[Shape]:
+def _draw_log(records: list[tuple[Piece, str]], column_count: int) -> Iterator[Shape]:
     yield Rect(
         "file/box", LEFT, FILE_Y - 116, ROOM, 232, r=16, fill="card", stroke="muted", width=2
     )
@@ -116,50 +116,54 @@ def _picture(records: list[tuple[Piece, str]], places: int) -> Iterator[Shape]:
     )
     for name, y, text in rows:
         yield muted_text(name, LEFT, y, text, size=28)
-    wide = (ROOM - 20) / places
-    for place, (piece, state) in enumerate(records):
-        yield _record(piece, LOOKS[state], LEFT + 10 + wide * (place + 0.5), wide - 20)
+    width = (ROOM - 20) / column_count
+    for position, (piece, state) in enumerate(records):
+        yield _draw_record(piece, LOOKS[state], LEFT + 10 + width * (position + 0.5), width - 20)
 
 
-def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
+def _draw_record(piece: Piece, style: Look, x: float, width: float) -> Group:
     name = f"record/{piece.number}"
-    is_full = look.role in ("blue", "orange")
-    ink = f"on:{look.role}" if is_full else "ink"
+    is_filled = style.role in ("blue", "orange")
+    ink = f"on:{style.role}" if is_filled else "ink"
     number = piece.field("Index")
     data = piece.field("Data")
-    above = (
+    heading = (
         Words(f"entry {number}", f"条目 {number}")
         if number
         else Words("last write", "最后一次写入")
     )
     lines: Sequence[str | Words] = (
-        [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", TEXT_WIDTH, 28)
+        [style.state]
+        if style.state
+        else wrap(data or f"term {piece.field('Term')}", TEXT_WIDTH, 28)
     )
     box = Rect(
         f"{name}/box",
-        -wide / 2,
+        -width / 2,
         FILE_Y - 96,
-        wide,
+        width,
         192,
         r=10,
-        fill=look.role if is_full else "paper",
-        stroke=look.role,
+        fill=style.role if is_filled else "paper",
+        stroke=style.role,
         width=4,
-        dashed=not is_full,
+        dashed=not is_filled,
     )
     parts: list[Shape] = [
         box,
-        Label(f"{name}/kind", 0, FILE_Y - 54, above, size=36, weight=700, fill=ink),
+        Label(f"{name}/kind", 0, FILE_Y - 54, heading, size=36, weight=700, fill=ink),
     ]
     for row, line in enumerate(lines[:3]):
         y = FILE_Y - 2 + 34 * row
-        parts.append(Label(f"{name}/text/{row}", 0, y, fit(line, wide - 30, 28), size=28, fill=ink))
-    return Group(name, x, 0, (*parts, *_draw_answer(name, look)))
+        parts.append(
+            Label(f"{name}/text/{row}", 0, y, fit(line, width - 30, 28), size=28, fill=ink)
+        )
+    return Group(name, x, 0, (*parts, *_draw_answer(name, style)))
 
 
-def _draw_answer(name: str, look: Look) -> Iterator[Shape]:
-    role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
-    yield Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role)
+def _draw_answer(name: str, style: Look) -> Iterator[Shape]:
+    role = {"check": "good", "cross": "bad", "clock": "orange"}[style.icon]
+    yield Icon(f"{name}/sign", 0, ANSWER_Y - 16, style.icon, size=64, fill=role)
     yield Label(
-        f"{name}/answer", 0, ANSWER_Y + 48, look.answer, size=SMALLEST + 2, fill=f"text:{role}"
+        f"{name}/answer", 0, ANSWER_Y + 48, style.answer, size=SMALLEST + 2, fill=f"text:{role}"
     )

@@ -111,8 +111,8 @@ def log_scene(
 ) -> Scene:
     """Draw a log whose records are already analyzed."""
     shapes = (
-        *_bars(segments, pieces, chosen),
-        *_rows(pieces, chosen),
+        *_draw_segments(segments, pieces, chosen),
+        *_draw_rows(pieces, chosen),
         *hex_strip(chosen, top=HEX_TOP, width=WIDTH),
     )
     if subtitle is None:
@@ -122,7 +122,7 @@ def log_scene(
         )
     return Scene(
         shapes=shapes,
-        card=tuple(_checksum(chosen)),
+        card=tuple(_draw_checksum_card(chosen)),
         card_height=CARD_HEIGHT,
         caption=caption,
         subtitle=subtitle,
@@ -142,57 +142,57 @@ def role_of(piece: Piece) -> str:
 # -- segments --------------------------------------------------------------------------------------
 
 
-def _bars(
+def _draw_segments(
     segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], chosen: Piece
 ) -> Iterator[Shape]:
     """Draw each segment as a bar to scale, with its records."""
-    place = [name for name, _ in segments].index(chosen.segment)
+    position = [name for name, _ in segments].index(chosen.segment)
     # Show the newest segments if they include the selected one, or else those up to it.
-    is_recent = place >= len(segments) - SEGMENTS
-    end = len(segments) if is_recent else place + 1
+    is_recent = position >= len(segments) - SEGMENTS
+    end = len(segments) if is_recent else position + 1
     first = max(end - SEGMENTS, 0)
-    shown = segments[first : first + SEGMENTS]
-    width = (WIDTH - SEGMENT_GAP * (len(shown) - 1)) / len(shown)
-    for number, (name, data) in enumerate(shown):
+    visible = segments[first : first + SEGMENTS]
+    width = (WIDTH - SEGMENT_GAP * (len(visible) - 1)) / len(visible)
+    for number, (name, data) in enumerate(visible):
         x = number * (width + SEGMENT_GAP)
         weight = 600 if name == chosen.segment else 400
-        own = [piece for piece in pieces if piece.segment == name]
+        segment_pieces = [piece for piece in pieces if piece.segment == name]
         # A torn record is drawn at its full length, which reaches past the end of the file.
-        size = max(1, len(data), *(piece.offset + piece.promised_bytes for piece in own))
+        size = max(1, len(data), *(piece.offset + piece.promised_bytes for piece in segment_pieces))
         yield body_text(
             f"segment/{name}/name",
             x,
             SEGMENTS_TOP - 10,
-            _segment_words(name, first + number, width),
+            _label_segment(name, first + number, width),
             size=LETTERS,
             weight=weight,
             fill="ink" if weight == 600 else "muted",
         )
         yield Rect(f"segment/{name}", x, SEGMENTS_TOP, width, BAR, r=3, fill="card", stroke="line")
-        yield from _blocks(own, chosen, x, width / size)
+        yield from _draw_blocks(segment_pieces, chosen, x, width / size)
     if first:
         text = Words(f"{first} older", f"更早 {first} 个")
         yield muted_right("segment/older", WIDTH, SEGMENTS_TOP + BAR + 12, text, size=LETTERS)
 
 
-def _segment_words(name: str, number: int, width: float) -> Words:
+def _label_segment(name: str, number: int, width: float) -> Words:
     """Shorten a segment's name, which has sixteen digits for its number and sixteen for its first
     entry.
     """
     stem, _, first = name.removesuffix(".wal").partition("-")
     if len(stem) == 16 and first:
         index = int(first, 16)
-        pair = Words(
+        label = Words(
             f"segment {int(stem, 16)}, starting at entry {index}",
             f"段 {int(stem, 16)}，自条目 {index} 起",
         )
     else:
-        pair = Words(f"segment {number}: {name}", f"段 {number}：{name}")
-    return fit(pair, width, LETTERS)
+        label = Words(f"segment {number}: {name}", f"段 {number}：{name}")
+    return fit(label, width, LETTERS)
 
 
-def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator[Shape]:
-    for piece in own:
+def _draw_blocks(pieces: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator[Shape]:
+    for piece in pieces:
         left = x + piece.offset * scale
         width = max(piece.promised_bytes * scale - 1, 0.75)
         is_chosen = piece.number == chosen.number
@@ -200,7 +200,7 @@ def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator
         fill = None
         if not is_torn:
             fill = f"tint:{role_of(piece)}" if piece.status == "counts" else "card"
-        stroke, line = ("ink", 2) if is_chosen else (role_of(piece), 0.75)
+        stroke, stroke_width = ("ink", 2) if is_chosen else (role_of(piece), 0.75)
         yield Rect(
             f"block/{piece.number}",
             left,
@@ -209,15 +209,15 @@ def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator
             BAR - 4,
             fill=fill,
             stroke=stroke,
-            width=line,
+            width=stroke_width,
             dashed=is_torn,
             layer=1 if is_chosen else 0,
         )
         if is_torn:
-            there = max(width * len(piece.raw) / piece.promised_bytes, 1)
+            written_width = max(width * len(piece.raw) / piece.promised_bytes, 1)
             yield Path(
                 "torn/block",
-                hatch(there, BAR - 4, 5),
+                hatch(written_width, BAR - 4, 5),
                 x=left,
                 y=SEGMENTS_TOP + 2,
                 stroke="bad",
@@ -248,52 +248,54 @@ def hatch(width: float, height: float, gap: float) -> str:
 # -- records ---------------------------------------------------------------------------------------
 
 
-def _rows(pieces: tuple[Piece, ...], chosen: Piece) -> Iterator[Shape]:
+def _draw_rows(pieces: tuple[Piece, ...], chosen: Piece) -> Iterator[Shape]:
     """Draw the records around the selected one."""
     first = min(max(chosen.number - ROWS // 2, 0), max(len(pieces) - ROWS, 0))
-    shown = pieces[first : first + ROWS]
-    yield from _head(first, len(pieces) - first - len(shown))
-    for row, piece in enumerate(shown):
-        yield from _row(
+    visible = pieces[first : first + ROWS]
+    yield from _draw_headings(first, len(pieces) - first - len(visible))
+    for row, piece in enumerate(visible):
+        yield from _draw_row(
             piece, ROWS_TOP + ROW * row, is_chosen=piece.number == chosen.number, is_first=row == 0
         )
 
 
-def _head(before: int, behind: int) -> Iterator[Shape]:
+def _draw_headings(count_above: int, count_below: int) -> Iterator[Shape]:
     for name, x, text, anchor in HEADINGS:
         yield Label(f"head/{name}", float(x), HEAD, text, anchor=anchor, size=LETTERS, fill="muted")
     parts = []
-    if before:
-        parts.append(Words(f"{before} above", f"上方 {before} 条"))
-    if behind:
-        parts.append(Words(f"{behind} below", f"下方 {behind} 条"))
+    if count_above:
+        parts.append(Words(f"{count_above} above", f"上方 {count_above} 条"))
+    if count_below:
+        parts.append(Words(f"{count_below} below", f"下方 {count_below} 条"))
     if parts:
         text = separated(parts)
         yield muted_text("head/more", 242, HEAD, text, size=LETTERS)
 
 
-def _row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Iterator[Shape]:
-    own = f"record/{piece.number}"
+def _draw_row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Iterator[Shape]:
+    row_id = f"record/{piece.number}"
     middle = y + ROW / 2
     is_torn = piece.status == "torn"
     is_old = piece.status == "overwritten"
     ink = "muted" if is_old else "ink"
-    yield from _draw_row_background(piece, own, y, is_chosen=is_chosen)
+    yield from _draw_row_background(piece, row_id, y, is_chosen=is_chosen)
     offset_ink = "ink" if is_chosen else "muted"
     yield body_right(
-        f"{own}/offset", OFFSET_RIGHT, middle, str(piece.offset), size=LETTERS, fill=offset_ink
+        f"{row_id}/offset", OFFSET_RIGHT, middle, str(piece.offset), size=LETTERS, fill=offset_ink
     )
-    yield from _draw_kind(piece, f"{own}/kind", y, ink)
+    yield from _draw_kind(piece, f"{row_id}/kind", y, ink)
     content = fit(says(piece), CONTENT_WIDTH, LETTERS)
     halo = "paper" if is_torn else None
-    yield body_text(f"{own}/says", CONTENT_LEFT, middle, content, size=LETTERS, fill=ink, halo=halo)
+    yield body_text(
+        f"{row_id}/says", CONTENT_LEFT, middle, content, size=LETTERS, fill=ink, halo=halo
+    )
     if is_old:
         right = CONTENT_LEFT + 2 + max(text_width(label, LETTERS) for label in content)
         ends = CONTENT_LEFT - 2, middle, right, middle
-        yield Line(f"{own}/struck", *ends, stroke="ink", width=1.2, layer=1)
+        yield Line(f"{row_id}/struck", *ends, stroke="ink", width=1.2, layer=1)
     size = f"{len(piece.raw)}/{piece.promised_bytes}" if is_torn else str(len(piece.raw))
-    yield body_right(f"{own}/size", SIZE_RIGHT, middle, size, size=LETTERS, fill=ink)
-    yield from _link(piece, own, middle, is_first=is_first)
+    yield body_right(f"{row_id}/size", SIZE_RIGHT, middle, size, size=LETTERS, fill=ink)
+    yield from _draw_chain_link(piece, row_id, middle, is_first=is_first)
 
 
 def _draw_row_background(piece: Piece, name: str, y: float, *, is_chosen: bool) -> Iterator[Shape]:
@@ -325,13 +327,15 @@ def _draw_kind(piece: Piece, name: str, y: float, ink: str) -> Iterator[Shape]:
     yield Label(f"{name}/text", x, y + ROW / 2, kind_words(piece), size=LETTERS, fill=ink)
 
 
-def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[Shape]:
+def _draw_chain_link(
+    piece: Piece, row_id: str, middle: float, *, is_first: bool
+) -> Iterator[Shape]:
     """Draw the cumulative checksum, and the link to the record above."""
     is_torn = piece.status == "torn"
     if not is_first:
         role = "bad" if is_torn else "ink"
         yield Line(
-            f"{own}/chain",
+            f"{row_id}/chain",
             CHAIN_X,
             middle - ROW + CHAIN_RADIUS,
             CHAIN_X,
@@ -342,12 +346,12 @@ def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[
         )
     if is_torn:
         text = Words("torn off", "将被移除")
-        yield body_right(f"{own}/crc", CRC_RIGHT, middle, text, size=LETTERS, halo="paper")
-        yield Icon(f"{own}/broken", CHAIN_X, middle, "cross", size=12, fill="bad")
+        yield body_right(f"{row_id}/crc", CRC_RIGHT, middle, text, size=LETTERS, halo="paper")
+        yield Icon(f"{row_id}/broken", CHAIN_X, middle, "cross", size=12, fill="bad")
         return
-    yield body_right(f"{own}/crc", CRC_RIGHT, middle, f"{piece.crc:08x}", size=LETTERS)
+    yield body_right(f"{row_id}/crc", CRC_RIGHT, middle, f"{piece.crc:08x}", size=LETTERS)
     yield Circle(
-        f"{own}/ring",
+        f"{row_id}/ring",
         CHAIN_X,
         middle,
         CHAIN_RADIUS,
@@ -360,15 +364,15 @@ def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[
 # -- the card --------------------------------------------------------------------------------------
 
 
-def _checksum(chosen: Piece) -> Iterator[Shape]:
+def _draw_checksum_card(chosen: Piece) -> Iterator[Shape]:
     """Draw the parts of the selected record's checksum."""
     is_torn = chosen.status == "torn"
     if is_torn:
-        warning = Words("incomplete data", "数据不完整")
+        data_note = Words("incomplete data", "数据不完整")
     elif chosen.kind == "crc":
-        warning = Words("no data: no change", "无数据，只负责传递")
+        data_note = Words("no data: no change", "无数据，只负责传递")
     else:
-        warning = Words(
+        data_note = Words(
             f"+ {plural(len(chosen.data), 'byte')} of data", f"+ {len(chosen.data)} 字节数据"
         )
     verdict = Words("as written", "与写入一致")
@@ -387,7 +391,7 @@ def _checksum(chosen: Piece) -> Iterator[Shape]:
     before = Words("all previous records", "之前所有记录")
     yield muted_text("sum/before/what", 158, 55, before, size=LETTERS)
     yield Line("sum/way", 83, 71, 83, 107, stroke="ink", arrow=True)
-    yield body_text("sum/data", 98, 89, warning, size=LETTERS)
+    yield body_text("sum/data", 98, 89, data_note, size=LETTERS)
     after = Rect("sum/after", 18, 108, 130, 30, r=6, fill="paper", stroke=role, width=2)
     text = TextRow("text", "?" if is_torn else f"{chosen.crc:08x}", weight=600)
     yield from named_box(replace(after, dashed=is_torn), text)

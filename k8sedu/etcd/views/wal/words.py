@@ -28,11 +28,11 @@ def says(piece: Piece) -> Words:
     """Describe the contents of a record in one line."""
     if piece.status == "torn":
         kind = KINDS[piece.kind] if piece.kind else Words("record", "记录")
-        there = len(piece.raw)
-        all_ = piece.promised_bytes
+        written = len(piece.raw)
+        total = piece.promised_bytes
         return Words(
-            f"{kind.en}, half-written: {there} of {all_} bytes",
-            f"{kind.zh}只写了一半：{there}/{all_} 字节",
+            f"{kind.en}, half-written: {written} of {total} bytes",
+            f"{kind.zh}只写了一半：{written}/{total} 字节",
         )
     if piece.kind == "crc":
         if not piece.crc:
