@@ -148,11 +148,13 @@ def narrate_reply(exchange: Exchange) -> Caption:
     return Caption(say("{c}’s {r} succeeds", "{c} 的{r}成功", **names), sentence)
 
 
-def _explain_rows(rows: Sequence[tuple[str, str, int, int]], failed: Comparison | None) -> Words:
+def _explain_rows(
+    rows: Sequence[tuple[str, str, int, int]], failed_comparison: Comparison | None
+) -> Words:
     if len(rows) > 1:
         return say("It reads {n} keys.", "它读到 {n} 个键。", n=len(rows))
     key, value, *_ = rows[0]
-    if failed and failed["key"] == key:
+    if failed_comparison and failed_comparison["key"] == key:
         return say("It reads {v}.", "它读到 {v}。", v=cut_value(value))
     return say("It reads {k} = {v}.", "它读到 {k} = {v}。", k=printable(key), v=cut_value(value))
 

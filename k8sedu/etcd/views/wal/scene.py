@@ -143,10 +143,10 @@ def role_of(piece: Piece) -> str:
 
 
 def _draw_segments(
-    segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], chosen: Piece
+    segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], current: Piece
 ) -> Iterator[Shape]:
     """Draw each segment as a bar to scale, with its records."""
-    position = [name for name, _ in segments].index(chosen.segment)
+    position = [name for name, _ in segments].index(current.segment)
     # Show the newest segments if they include the selected one, or else those up to it.
     is_recent = position >= len(segments) - SEGMENTS
     end = len(segments) if is_recent else position + 1
@@ -155,7 +155,7 @@ def _draw_segments(
     width = (WIDTH - SEGMENT_GAP * (len(visible) - 1)) / len(visible)
     for number, (name, data) in enumerate(visible):
         x = number * (width + SEGMENT_GAP)
-        weight = 600 if name == chosen.segment else 400
+        weight = 600 if name == current.segment else 400
         segment_pieces = [piece for piece in pieces if piece.segment == name]
         # A torn record is drawn at its full length, which reaches past the end of the file.
         size = max(1, len(data), *(piece.offset + piece.promised_bytes for piece in segment_pieces))
@@ -169,7 +169,7 @@ def _draw_segments(
             fill="ink" if weight == 600 else "muted",
         )
         yield Rect(f"segment/{name}", x, SEGMENTS_TOP, width, BAR, r=3, fill="card", stroke="line")
-        yield from _draw_blocks(segment_pieces, chosen, x, width / size)
+        yield from _draw_blocks(segment_pieces, current, x, width / size)
     if first:
         text = Words(f"{first} older", f"更早 {first} 个")
         yield muted_right("segment/older", WIDTH, SEGMENTS_TOP + BAR + 12, text, size=LETTERS)
@@ -191,11 +191,11 @@ def _label_segment(name: str, number: int, width: float) -> Words:
     return fit(label, width, LETTERS)
 
 
-def _draw_blocks(pieces: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator[Shape]:
+def _draw_blocks(pieces: list[Piece], current: Piece, x: float, scale: float) -> Iterator[Shape]:
     for piece in pieces:
         left = x + piece.offset * scale
         width = max(piece.promised_bytes * scale - 1, 0.75)
-        is_chosen = piece.number == chosen.number
+        is_chosen = piece.number == current.number
         is_torn = piece.status == "torn"
         fill = None
         if not is_torn:
@@ -248,14 +248,14 @@ def hatch(width: float, height: float, gap: float) -> str:
 # -- records ---------------------------------------------------------------------------------------
 
 
-def _draw_rows(pieces: tuple[Piece, ...], chosen: Piece) -> Iterator[Shape]:
+def _draw_rows(pieces: tuple[Piece, ...], current: Piece) -> Iterator[Shape]:
     """Draw the records around the selected one."""
-    first = min(max(chosen.number - ROWS // 2, 0), max(len(pieces) - ROWS, 0))
+    first = min(max(current.number - ROWS // 2, 0), max(len(pieces) - ROWS, 0))
     visible = pieces[first : first + ROWS]
     yield from _draw_headings(first, len(pieces) - first - len(visible))
     for row, piece in enumerate(visible):
         yield from _draw_row(
-            piece, ROWS_TOP + ROW * row, is_chosen=piece.number == chosen.number, is_first=row == 0
+            piece, ROWS_TOP + ROW * row, is_chosen=piece.number == current.number, is_first=row == 0
         )
 
 
@@ -364,16 +364,16 @@ def _draw_chain_link(
 # -- the card --------------------------------------------------------------------------------------
 
 
-def _draw_checksum_card(chosen: Piece) -> Iterator[Shape]:
+def _draw_checksum_card(piece: Piece) -> Iterator[Shape]:
     """Draw the parts of the selected record's checksum."""
-    is_torn = chosen.status == "torn"
+    is_torn = piece.status == "torn"
     if is_torn:
         data_note = Words("incomplete data", "数据不完整")
-    elif chosen.kind == "crc":
+    elif piece.kind == "crc":
         data_note = Words("no data: no change", "无数据，只负责传递")
     else:
         data_note = Words(
-            f"+ {plural(len(chosen.data), 'byte')} of data", f"+ {len(chosen.data)} 字节数据"
+            f"+ {plural(len(piece.data), 'byte')} of data", f"+ {len(piece.data)} 字节数据"
         )
     verdict = Words("as written", "与写入一致")
     icon = "check"
@@ -386,14 +386,14 @@ def _draw_checksum_card(chosen: Piece) -> Iterator[Shape]:
     yield bold_text("sum/head", 18, 24, head)
     yield from named_box(
         Rect("sum/before", 18, 40, 130, 30, r=6, fill="paper", stroke="grey"),
-        TextRow("text", f"{chosen.crc_before:08x}"),
+        TextRow("text", f"{piece.crc_before:08x}"),
     )
     before = Words("all previous records", "之前所有记录")
     yield muted_text("sum/before/what", 158, 55, before, size=LETTERS)
     yield Line("sum/way", 83, 71, 83, 107, stroke="ink", arrow=True)
     yield body_text("sum/data", 98, 89, data_note, size=LETTERS)
     after = Rect("sum/after", 18, 108, 130, 30, r=6, fill="paper", stroke=role, width=2)
-    text = TextRow("text", "?" if is_torn else f"{chosen.crc:08x}", weight=600)
+    text = TextRow("text", "?" if is_torn else f"{piece.crc:08x}", weight=600)
     yield from named_box(replace(after, dashed=is_torn), text)
     yield Icon("sum/verdict", 166, 123, icon, size=16, fill=role)
     yield muted_text("sum/verdict/text", 180, 123, verdict, size=LETTERS)
