@@ -140,8 +140,8 @@ def lease_chart(
     granted_ids = {
         str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"
     }
-    chosen = () if only is None else choose_lanes(list(granted_ids), only)
-    leases = _Leases(reading, tuple(map(int, chosen)))
+    chosen_ids = () if only is None else choose_lanes(list(granted_ids), only)
+    leases = _Leases(reading, tuple(map(int, chosen_ids)))
     return _draw_leases(leases, period, ax=ax, language=language, theme=theme)
 
 
@@ -150,12 +150,12 @@ def _draw_leases(leases: _Leases, period: tuple[int, int], **options: Any) -> Ax
     moments = leases.reading.between(*period)
     title, _ = explain_end(list(_keep_leases(moments, leases.only)) if leases.only else moments)
     all_lives = lives(moments)
-    described = [lease for lease in leases.only if lease in all_lives]
+    lane_leases = [lease for lease in leases.only if lease in all_lives]
     if not leases.only:
-        described = choose_leases(all_lives, MOST_LISTED, title.lease)
-    hidden = [lease for lease in all_lives if lease not in described]
+        lane_leases = choose_leases(all_lives, MOST_LISTED, title.lease)
+    hidden = [lease for lease in all_lives if lease not in lane_leases]
     describer = Describer(all_lives, leases.reading.leaders, period)
-    rows = describer.describe(moments[-1], described, hidden)
+    rows = describer.describe(moments[-1], lane_leases, hidden)
     subject = leases._replace(subject=title.lease)
     return time_chart(subject, period, title=title.text, description=rows, **options)
 

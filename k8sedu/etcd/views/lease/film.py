@@ -106,7 +106,7 @@ class Reading(NamedTuple):
             for position, moment in enumerate(all_moments)
             if moment.kind in ANSWERS
         }
-        released = {
+        leave_commands = {
             f"leave {moment.lease}" for moment in all_moments if moment.kind == "renewal_ends"
         }
         for result in find_results(trace, all_moments[0].key_labels):
@@ -115,7 +115,7 @@ class Reading(NamedTuple):
             ]:
                 first = positions[0]
                 all_moments[first] = all_moments[first]._replace(result=result)
-            elif result.command not in released:
+            elif result.command not in leave_commands:
                 last = self.moments[bisect_right(self.moments, result.time_us, key=_TIME) - 1]
                 all_moments.append(_moment_of_line(result, last))
         all_moments.sort(key=lambda moment: (moment.time_us, moment.kind in ("end", "violation")))
@@ -124,8 +124,8 @@ class Reading(NamedTuple):
     def between(self, start_us: int, end_us: int) -> list[Moment]:
         """Return the moments of a period. The first one is the state just before it."""
         first = max(bisect_left(self.moments, start_us, key=_TIME), 1)
-        inside = self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
-        period_moments = [_make_idle_moment(self.moments[first - 1], start_us, "start"), *inside]
+        in_period = self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
+        period_moments = [_make_idle_moment(self.moments[first - 1], start_us, "start"), *in_period]
         end_us = min(end_us, self.leaders.end_us)
         if period_moments[-1].kind not in ("end", "violation"):
             period_moments.append(_make_idle_moment(period_moments[-1], end_us, "end"))
@@ -291,9 +291,9 @@ class _Film:
         """Add the steps of the newest window. The previous one has those up to `after_us`."""
         number = len(self.periods) - 1
         window_moments, _ = self.periods[number]
-        chosen = self._draw_window(number, PAGE).chosen
+        lane_leases = self._draw_window(number, PAGE).chosen
         for moment, title in zip(window_moments, list_titles(window_moments), strict=True):
-            is_hidden = moment.kind in ROUTINE and moment.lease not in chosen
+            is_hidden = moment.kind in ROUTINE and moment.lease not in lane_leases
             # Every window has an "end" moment, but only the last one is a step.
             is_step = is_last if moment.kind == "end" else moment.time_us > after_us
             if is_step and not is_hidden:

@@ -202,16 +202,16 @@ class Lane:
             yield Line(f"{self._id_prefix}/old/{number}", *start, *end, stroke="muted", dashed=True)
 
     def _draw_bars(self) -> Iterator[Shape]:
-        named = self.named_keys()
+        named_keys = self.named_keys()
         keys = self.life.keys
-        rows = [keys[key] for key in named]
-        if len(named) < len(keys):
-            unnamed = list(keys)[len(named) :]
-            rows.append(_merge_periods([period for key in unnamed for period in keys[key]]))
+        rows = [keys[key] for key in named_keys]
+        if len(named_keys) < len(keys):
+            unnamed_keys = list(keys)[len(named_keys) :]
+            rows.append(_merge_periods([period for key in unnamed_keys for period in keys[key]]))
         height = min(self.slot.pitch - BAR_GAP, MAX_BAR_HEIGHT)
         for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
-            label = named[row] if row < len(named) else None
+            label = named_keys[row] if row < len(named_keys) else None
             for number, period in enumerate(periods):
                 name = f"{self._id_prefix}/key/{row}/{number}"
                 left = self.axis.x(period.start_us)
@@ -223,13 +223,16 @@ class Lane:
 
     def _draw_free_keys(self) -> Iterator[Shape]:
         """Draw a gray bar while a key exists without a lease. Labels may overlap it."""
-        named = self.named_keys()
+        named_keys = self.named_keys()
         free = self.life.free
         unnamed_periods = [
-            period for key in self.life.keys if key not in named for period in free.get(key, ())
+            period
+            for key in self.life.keys
+            if key not in named_keys
+            for period in free.get(key, ())
         ]
         height = self.slot.pitch - BAR_GAP
-        rows = [free.get(key, []) for key in named]
+        rows = [free.get(key, []) for key in named_keys]
         rows.append(_merge_periods(unnamed_periods))
         for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
@@ -343,18 +346,18 @@ class Lane:
     def _draw_labels(self) -> None:
         for moment in self.life.ends:
             self._draw_end_label(moment)
-        marked = [
+        marked_moments = [
             moment for moment in self.life.moments if (moment.step, moment.kind) in self.places
         ]
-        marked = [
+        marked_moments = [
             moment
-            for moment in marked
+            for moment in marked_moments
             if moment.lease == self.life.lease or moment.kind not in NAMES
         ]
-        for moment in marked:
+        for moment in marked_moments:
             if moment.kind == "lease_expired":
                 self._draw_deadline_label(moment, weight=600)
-        for moment in marked:
+        for moment in marked_moments:
             if moment.kind == "lessor_promoted":
                 self._draw_reset_label(moment)
             elif moment.kind in KINDS:
@@ -365,17 +368,19 @@ class Lane:
                     self.named_faults.add(moment.step)
             elif moment.kind in REQUESTS:
                 self._draw_request_label(moment)
-        self._draw_routine_labels(marked)
+        self._draw_routine_labels(marked_moments)
         self._draw_detached_labels()
         if self.slot.is_last:
             self._draw_gap_labels()
             self._draw_interval_label()
 
-    def _draw_routine_labels(self, marked: Sequence[Moment]) -> None:
+    def _draw_routine_labels(self, marked_moments: Sequence[Moment]) -> None:
         """Name each kind of routine mark once, where there is room, and every old deadline."""
         for kind, (full_name, role) in NAMES.items():
             wordings = [full_name, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [full_name]
-            candidates = [moment for moment in marked if moment.kind == kind][:MAX_LABEL_CANDIDATES]
+            candidates = [moment for moment in marked_moments if moment.kind == kind][
+                :MAX_LABEL_CANDIDATES
+            ]
             for text, moment in product(wordings, candidates):
                 if kind == "old_deadline":
                     self._draw_deadline_label(moment, weight=400)
@@ -544,9 +549,9 @@ class Lane:
         """
         for lines in wordings:
             for spot in spots:
-                placed = list(_draw_label_lines(lines, spot, weight))
-                if all(self._notes.is_free(box) for _, box in placed):
-                    self._add_labels(moment, topic, placed, role)
+                placements = list(_draw_label_lines(lines, spot, weight))
+                if all(self._notes.is_free(box) for _, box in placements):
+                    self._add_labels(moment, topic, placements, role)
                     if topic == "lease_expired" and spot.y < self.slot.zero - STEM_RISE:
                         self._draw_stem(moment, spot.y)
                     return True
@@ -564,9 +569,9 @@ class Lane:
         )
 
     def _add_labels(
-        self, moment: Moment, topic: str, placed: Sequence[tuple[Label, Box]], role: str
+        self, moment: Moment, topic: str, placements: Sequence[tuple[Label, Box]], role: str
     ) -> None:
-        for number, (label, box) in enumerate(placed):
+        for number, (label, box) in enumerate(placements):
             self._notes.keep_clear(box)
             is_on_gap = any(gap.x < box.x + box.w and box.x < gap.x + gap.w for gap in self._gaps)
             name = f"{self._id_prefix}/{topic}/{moment.time_us}/{moment.step}/text/{number}"

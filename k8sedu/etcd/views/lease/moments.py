@@ -439,12 +439,12 @@ def _keys_of(leases: Mapping[int, Held], lease: int) -> tuple[str, ...]:
 def _find_renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
     """Return the client that wants to keep each lease alive; of several, one that can."""
     renewers: dict[int, tuple[str, Renewal]] = {}
-    blocked = {tuple(link) for link in frame["blocked"]}
+    blocked_links = {tuple(link) for link in frame["blocked"]}
     for name, client in frame["clients"].items():
         renewal: Renewal = "renewed"
         if client["status"] in ("stopped", "paused"):
             renewal = "stopped" if client["status"] == "stopped" else "paused"
-        elif blocked and all((name, member) in blocked for member in frame["nodes"]):
+        elif blocked_links and all((name, member) in blocked_links for member in frame["nodes"]):
             renewal = "cut"
         for lease, _ in client["leases"]:
             if lease not in renewers or renewers[lease][1] != "renewed":
@@ -452,18 +452,18 @@ def _find_renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
     return renewers
 
 
-def _is_lost(trace: Trace, sent: Step) -> bool:
+def _is_lost(trace: Trace, send_step: Step) -> bool:
     """Return whether a KeepAlive reaches no leader before the next one is sent. One that is still
     on its way at the end of the run is not lost.
     """
-    for index in range(sent.index + 1, len(trace)):
+    for index in range(send_step.index + 1, len(trace)):
         step = trace[index]
-        if step.time_us > sent.time_us + ANSWER_US:
+        if step.time_us > send_step.time_us + ANSWER_US:
             return True
         is_same = (
-            step.kind.startswith("keep_alive") and step.detail["lease"] == sent.detail["lease"]
+            step.kind.startswith("keep_alive") and step.detail["lease"] == send_step.detail["lease"]
         )
-        if is_same and step.detail.get("client", step.actor) == sent.actor:
+        if is_same and step.detail.get("client", step.actor) == send_step.actor:
             return step.kind == "keep_alive_sent"
     return False
 

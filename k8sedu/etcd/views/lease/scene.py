@@ -180,8 +180,8 @@ class Window:
             if m.lease == lane.life.lease and (center := lane.places.get((m.step, m.kind))):
                 shapes.append(_draw_ring(m, center))
         # A lease that has ended keeps its lane, so one without a lane stays in the count.
-        ended = {lease for lease, step in self._first_ends.items() if step <= m.step}
-        hidden = sorted(ended.union(m.leases).difference(leases))
+        ended_leases = {lease for lease, step in self._first_ends.items() if step <= m.step}
+        hidden = sorted(ended_leases.union(m.leases).difference(leases))
         shapes += self._draw_hidden_count(len(hidden))
         if self._has_client_row:
             shapes.append(self._draw_client_row_name(self.axis.left))
@@ -231,11 +231,11 @@ class Window:
 
     def _make_room_for_faults(self) -> None:
         """Name faults in a strip. That shrinks the lanes, which may push out more labels."""
-        unnamed: set[Incident] = set()
-        while self._incidents and (newly_unnamed := self._find_unnamed_faults() - unnamed):
-            unnamed |= newly_unnamed
+        unnamed_faults: set[Incident] = set()
+        while self._incidents and (newly_unnamed := self._find_unnamed_faults() - unnamed_faults):
+            unnamed_faults |= newly_unnamed
             top = self.measures.top - STRIP_RISE[self.form.name]
-            self._strip = draw_fault_notes(sorted(unnamed), self.axis, self.form, top)
+            self._strip = draw_fault_notes(sorted(unnamed_faults), self.axis, self.form, top)
             self._slots = list(self._divide_height())
             self._lanes.clear()
             self._bands.clear()
@@ -245,8 +245,8 @@ class Window:
         # Any lease may borrow the last lane.
         permanent_lanes = lanes[:-1] if len(self.lives) > len(lanes) else lanes
         steps = {step for lane in permanent_lanes for step in lane.named_faults}
-        named = find_named(self._incidents, self._draw_band(lanes))
-        return {fault for fault in self._incidents if fault.step not in steps} - named
+        named_faults = find_named(self._incidents, self._draw_band(lanes))
+        return {fault for fault in self._incidents if fault.step not in steps} - named_faults
 
     def _divide_height(self) -> Iterator[Slot]:
         """Divide the height among the lanes. Their plots are equally high."""
@@ -302,13 +302,15 @@ class Window:
         # Any lease may borrow the last lane.
         permanent_leases = self.chosen[:-1] if len(self.lives) > len(self.chosen) else self.chosen
         permanent_lives = [self.lives[lease] for lease in permanent_leases]
-        marked = {
+        marked_steps = {
             moment.step
             for life in permanent_lives
             for moment in life.moments
             if life.is_hit_by(moment)
         }
-        return any(is_of_client(fault) and fault.step not in marked for fault in self._incidents)
+        return any(
+            is_of_client(fault) and fault.step not in marked_steps for fault in self._incidents
+        )
 
     def _draw_client_row_name(self, edge: float) -> Label:
         return muted_right(
@@ -317,17 +319,17 @@ class Window:
 
     def _draw_band(self, lanes: Sequence[Lane]) -> tuple[Shape, ...]:
         """Draw the band, and the faults that no lane shows."""
-        marked = frozenset(step for lane in lanes for step in lane.faults)
-        if marked not in self._bands:
-            unmarked = [fault for fault in self._incidents if fault.step not in marked]
-            member_faults = [fault for fault in unmarked if not is_of_client(fault)]
-            client_faults = list(filter(is_of_client, unmarked))
+        marked_steps = frozenset(step for lane in lanes for step in lane.faults)
+        if marked_steps not in self._bands:
+            unmarked_faults = [fault for fault in self._incidents if fault.step not in marked_steps]
+            member_faults = [fault for fault in unmarked_faults if not is_of_client(fault)]
+            client_faults = list(filter(is_of_client, unmarked_faults))
             band = leader_band(
                 self._leaders, self.axis, height=BAND, incidents=member_faults, has_terms=False
             )
             client_row = draw_client_faults(client_faults, self.axis, self.axis.bottom - ROW)
-            self._bands[marked] = (*band, *self._strip.shapes, *client_row)
-        return self._bands[marked]
+            self._bands[marked_steps] = (*band, *self._strip.shapes, *client_row)
+        return self._bands[marked_steps]
 
     def _draw_names(self) -> Iterator[Shape]:
         axis = self.axis
@@ -580,11 +582,12 @@ def _share_rows(demands: Sequence[int], total: int) -> list[int]:
     return [recipients.count(lane) for lane in range(len(demands))]
 
 
-def _count_attached(life: Life, now_us: int, skipped: int) -> int:
+def _count_attached(life: Life, now_us: int, skip_count: int) -> int:
     """Return how many keys have been attached up to a time, apart from the first ones."""
     periods_by_key = list(life.keys.values())
     return max(
-        bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skipped, 0
+        bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skip_count,
+        0,
     )
 
 

@@ -18,20 +18,22 @@ def sentence(steps: Sequence[Step]) -> Words | None:
     """Return the caption of the last of these steps that has one; several applied entries share one
     caption.
     """
-    captioned = [step for step in steps if step.kind in SENTENCES]
-    if not captioned:
+    captioned_steps = [step for step in steps if step.kind in SENTENCES]
+    if not captioned_steps:
         return None
-    applied = [step for step in captioned if "index" in step.detail and "changed" in step.detail]
-    if len(applied) > 1:
-        first = applied[0].detail["index"]
-        last = applied[-1].detail["index"]
-        revision = applied[-1].detail["revision"]
-        actor = applied[0].actor
+    entry_steps = [
+        step for step in captioned_steps if "index" in step.detail and "changed" in step.detail
+    ]
+    if len(entry_steps) > 1:
+        first = entry_steps[0].detail["index"]
+        last = entry_steps[-1].detail["index"]
+        revision = entry_steps[-1].detail["revision"]
+        actor = entry_steps[0].actor
         return Words(
             f"**{actor} applies entries {first} to {last}**: revision {revision}.",
             f"**{actor} 应用第 {first} 到 {last} 条日志**：修订版本 {revision}。",
         )
-    step = captioned[-1]
+    step = captioned_steps[-1]
     return SENTENCES[step.kind](step.actor, step.detail)
 
 

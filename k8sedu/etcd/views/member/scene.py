@@ -240,10 +240,10 @@ def _make_text_rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
 def _list_text_lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
     """Return the text in a part: at most two short lines."""
     if part == "store":
-        applied = node["consistent_index"]
+        applied_index = node["consistent_index"]
         return (
             say("revision {n}", "修订版本 {n}", n=node["revision"]),
-            Words(f"applied entry {applied}", f"已应用条目 {applied}"),
+            Words(f"applied entry {applied_index}", f"已应用条目 {applied_index}"),
         )
     if part == "hub":
         return (str(len(node["watchers"])),)
@@ -318,14 +318,14 @@ def _draw_log(node: MemberFrame) -> Iterator[Shape]:
         return
     box = BOXES["raft"]
     y = BOXES["raft"].y + 34
-    committed = node["commit_index"]
+    commit_index = node["commit_index"]
     # Raft counts an entry as applied when it hands it over, one step before the store has it.
-    applied = min(node["last_applied"], node["consistent_index"])
+    applied_index = min(node["last_applied"], node["consistent_index"])
     entries = [Entry(*row) for row in node["log"][-CELLS:]]  # a loaded trace has plain tuples
     for column, entry in enumerate(entries):
         x = box.x + 12 + column * (CELL + 2)
         role = term_role(entry.term)
-        is_committed = entry.index <= committed
+        is_committed = entry.index <= commit_index
         fill = f"tint:{role}" if is_committed else "paper"
         cell = (x, y, CELL, 24)
         yield from named_box(
@@ -335,10 +335,11 @@ def _draw_log(node: MemberFrame) -> Iterator[Shape]:
             TextRow("index", str(entry.index)),
             size=LETTERS,
         )
-        if entry.index == applied:
+        if entry.index == applied_index:
             yield Path("applied", f"M{CELL / 2 - 5:.0f} 7l5-7 5 7Z", x=x, y=y + 26, fill="ink")
     summary = Words(
-        f"committed {committed}, applied {applied}", f"已提交 {committed}，已应用 {applied}"
+        f"committed {commit_index}, applied {applied_index}",
+        f"已提交 {commit_index}，已应用 {applied_index}",
     )
     yield muted_text("entry/told", box.x + 12, y + 50, summary, size=LETTERS)
     if not entries:

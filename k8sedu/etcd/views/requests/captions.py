@@ -326,11 +326,11 @@ def _narrate_unrequested_change(commit: Commit) -> Caption:
 
 
 def _explain_commit(commit: Commit) -> Words:
-    replaced = {span.key: span for span in commit.ended if isinstance(span, Value)}
+    old_values = {span.key: span for span in commit.ended if isinstance(span, Value)}
     changes = [
-        _explain_put(new, replaced.get(new.key)) for new in commit.begun if isinstance(new, Value)
+        _explain_put(new, old_values.get(new.key)) for new in commit.begun if isinstance(new, Value)
     ]
-    for key, value in replaced.items():
+    for key, value in old_values.items():
         if value.is_deleted:
             changes.append(say("deletes {k}", "删除 {k}", k=printable(key)))
     if changes:
@@ -350,18 +350,18 @@ def _explain_commit(commit: Commit) -> Words:
     return Words("No key changes.", "没有键发生变化。")
 
 
-def _explain_put(value: Value, replaced: Value | None) -> Words:
+def _explain_put(value: Value, old_value: Value | None) -> Words:
     change = say(
         "sets {k} to {v}", "把 {k} 设为 {v}", k=printable(value.key), v=cut_value(value.text)
     )
-    if replaced is None or replaced.writer in (value.writer, SCRIPT, ""):
+    if old_value is None or old_value.writer in (value.writer, SCRIPT, ""):
         return change
     return say(
         "{c}, overwriting {w}’s {v}",
         "{c}，覆盖了 {w} 写入的 {v}",
         c=change,
-        w=replaced.writer,
-        v=cut_value(replaced.text),
+        w=old_value.writer,
+        v=cut_value(old_value.text),
     )
 
 

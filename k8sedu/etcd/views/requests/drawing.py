@@ -115,12 +115,12 @@ class Drawing:
 
     def _find_shared_subjects(self, beat: Beat) -> Iterator[tuple[Row, Value | Lease]]:
         """Yield each shared row that has something which a step writes, reads or compares."""
-        changed = [*beat.commit.begun, *beat.commit.ended] if beat.commit else []
+        changed_spans = [*beat.commit.begun, *beat.commit.ended] if beat.commit else []
         keys = beat.exchange.keys if beat.exchange else ()
         for row in self.sheet.rows:
             if len(row.subjects) == 1:
                 continue
-            spans = [span for span in changed if span in row.spans]
+            spans = [span for span in changed_spans if span in row.spans]
             values = [span for span in row.spans if isinstance(span, Value) and span.key in keys]
             spans += [value for value in reversed(values) if value.start_us <= beat.time_us]
             if spans:

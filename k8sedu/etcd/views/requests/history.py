@@ -301,8 +301,8 @@ class History:
         if detail["command"].startswith("watch "):
             line, _, watch = detail["command"].rpartition(" as ")
             identity = detail["client"], int(watch)
-            if replaced := self._watches.get(identity):
-                replaced.end_us = step.time_us
+            if old_watch := self._watches.get(identity):
+                old_watch.end_us = step.time_us
             self._watches[identity] = self._add_exchange(
                 step, client=detail["client"], member=step.actor, command=_restore_prefix(line)
             )
@@ -491,8 +491,8 @@ def _finish_exchange(exchange: Exchange, step: Step, answer: Mapping[str, Any]) 
 def _list_cut_links(partition: Mapping[str, Any], members: Iterable[str]) -> frozenset[Link]:
     if "groups" not in partition:
         return frozenset({(partition["sender"], partition["receiver"])})
-    named = (name for group in partition["groups"] for name in group)
-    return frozenset(links_between(partition["groups"], nodes=(*members, *named)))
+    group_members = (name for group in partition["groups"] for name in group)
+    return frozenset(links_between(partition["groups"], nodes=(*members, *group_members)))
 
 
 def _rebuild_record(value: Value) -> KeyValue:

@@ -251,10 +251,10 @@ def place_requests(sheet: Sheet, lane: Lane, current: Exchange | None = None) ->
         for request in requests
     ]
     current_index = requests.index(current) if current else None
-    placed = pack_blocks(
+    placements = pack_blocks(
         points, choices, left=axis.left - SPREAD, right=axis.right, current=current_index
     )
-    return dict(zip(requests, placed, strict=True))
+    return dict(zip(requests, placements, strict=True))
 
 
 def label_requests(sheet: Sheet, lane: Lane, placements: Placements) -> Iterator[Shape]:
@@ -359,8 +359,8 @@ def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator
     wordings = {reply: wording.word_reply(reply, sheet.keys, value_labels) for reply in replies}
     covered = {
         reply
-        for reply, later in pairwise(replies)
-        if axis.x(later.end_us) - axis.x(reply.end_us) < ICON
+        for reply, next_reply in pairwise(replies)
+        if axis.x(next_reply.end_us) - axis.x(reply.end_us) < ICON
     }
     # What went wrong gets room first, and an empty "ok" last. The room after several close arrows
     # belongs to the last of them.

@@ -204,8 +204,8 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
         return
     for commit in exchange.commits:
         time_us = commit.step.time_us
-        changed = [*commit.begun, *commit.ended]
-        row = sheet.find_row(changed[0]) if changed else None
+        changed_spans = [*commit.begun, *commit.ended]
+        row = sheet.find_row(changed_spans[0]) if changed_spans else None
         visible_from_us = max(time_us, exchange.end_us)
         if row and axis.holds(time_us) and axis.holds(visible_from_us):
             target_x = axis.x(time_us)

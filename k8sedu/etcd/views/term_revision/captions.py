@@ -136,8 +136,8 @@ def _summarize_run(beat: Beat) -> Said:
     elif beat.moment.members and beat.moment.has_quorum is False:
         en = f"Without a quorum, the revision stays at {revision}"
         zh = f"凑不齐法定人数，修订版本停在 {revision}"
-    elif lost := [write for write in beat.scripted if _is_missing(write)]:
-        command = _spell_write(lost[-1], beat.labels, LOST_WRITE_ROOM)
+    elif lost_writes := [write for write in beat.scripted if _is_missing(write)]:
+        command = _spell_write(lost_writes[-1], beat.labels, LOST_WRITE_ROOM)
         en = f"Revision {revision} does not include “{command}”"
         zh = f"修订版本 {revision} 不包含“{command}”"
     elif first_term < last_term:
@@ -326,11 +326,11 @@ def _describe_failed_write(beat: Beat) -> Said:
 
 def _describe_catch_up(beat: Beat) -> Said:
     member = beat.moment.member(beat.actor)
-    missed = beat.moment.missed
+    old_progress = beat.moment.missed
     assert member is not None
-    assert missed is not None
+    assert old_progress is not None
     name = member.name
-    old_revision, old_index = missed
+    old_revision, old_index = old_progress
     first = old_index + 1
     last = member.applied
     en = f"entries {first} to {last}"

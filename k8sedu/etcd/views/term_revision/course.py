@@ -161,9 +161,11 @@ class Course(NamedTuple):
             ]
             network_faults = [fault for fault in faults if fault.kind in NETWORK]
             pairs = zip(self.at(time_us - 1).members, self.at(time_us).members, strict=True)
-            changed = [now for before, now in pairs if now.is_cut != before.is_cut]
-            yield from (fault for fault in faults if fault.kind not in NETWORK or not changed)
-            for member in sorted(changed, key=attrgetter("is_cut")):
+            changed_members = [now for before, now in pairs if now.is_cut != before.is_cut]
+            yield from (
+                fault for fault in faults if fault.kind not in NETWORK or not changed_members
+            )
+            for member in sorted(changed_members, key=attrgetter("is_cut")):
                 kind = "partition" if member.is_cut else "heal"
                 yield _restate_for_members(network_faults[-1], kind, [member.name])
 
@@ -256,9 +258,9 @@ class Course(NamedTuple):
             result = next((by_step[step] for step in write_steps if step in by_step), None)
             steps.append(beat._replace(labels=self.labels, result=result))
         results = [result for result in self.results if start_us <= result.time_us <= end_us]
-        ended = set(_find_ended_writes(self.moments)) if results else set()
+        ended_writes = set(_find_ended_writes(self.moments)) if results else set()
         for result in results:
-            if ended.isdisjoint(result.steps):
+            if ended_writes.isdisjoint(result.steps):
                 state = self.opening("line", result.time_us + 1)
                 steps.append(state._replace(time_us=result.time_us, result=result))
         return sorted(steps, key=_TIME)
@@ -267,10 +269,10 @@ class Course(NamedTuple):
         """Move an entry's step to when the followers have it, which is a few milliseconds later."""
         if beat.kind != "entry":
             return beat
-        for later in self.between(beat.time_us, min(beat.time_us + SETTLE_US, limit_us)):
-            if later.step > beat.step and later.members != beat.moment.members:
-                moment = beat.moment._replace(members=later.members)
-                beat = beat._replace(time_us=later.time_us, moment=moment)
+        for later_moment in self.between(beat.time_us, min(beat.time_us + SETTLE_US, limit_us)):
+            if later_moment.step > beat.step and later_moment.members != beat.moment.members:
+                moment = beat.moment._replace(members=later_moment.members)
+                beat = beat._replace(time_us=later_moment.time_us, moment=moment)
         return beat
 
     def _make_beat(self, time_us: int, step: int, kind: str, actor: str) -> Beat:

@@ -153,20 +153,20 @@ class Drawing:
             wash_bottom=min(sheet.rows.log + WASH_BELOW_LOG, self.axis.bottom),
         )
         # Which labels of the clients have room does not depend on the height of their row.
-        labeled = (*band, *draw_client_faults(client_faults, self.axis, 0))
-        named = find_named([*on_band, *client_faults], labeled)
+        shapes = (*band, *draw_client_faults(client_faults, self.axis, 0))
+        named_faults = find_named([*on_band, *client_faults], shapes)
         for name, lane in self.lanes.items():
             lane_faults = [
                 fault for fault in member_faults if self._has_lane(fault) and fault.actor == name
             ]
             lane.draw(lane_faults)
             # In a lane, a repair is the end of a named absence.
-            named.update(
+            named_faults.update(
                 fault for fault in lane_faults if fault.is_repair or lane.names_fault(fault)
             )
         faults = sheet.course.list_faults(self.axis.start_us, sheet.end_us)
-        unnamed = [fault for fault in faults if fault not in named]
-        strip = draw_fault_notes(unnamed, self.axis, self.form, sheet.notes.area.y + 1)
+        unnamed_faults = [fault for fault in faults if fault not in named_faults]
+        strip = draw_fault_notes(unnamed_faults, self.axis, self.form, sheet.notes.area.y + 1)
         sheet.reserve_strip(strip.height)
         return (*band, *strip.shapes)
 

@@ -310,20 +310,22 @@ def _draw_slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) 
     end_us = course.leaders.end_us
     preferred = [fault.actor for fault in course.incidents(start_us, end_us)]
     preferred += [reign.leader for reign, _ in course.leaders.spans(start_us, end_us)]
-    ranked = [name for name in dict.fromkeys((*preferred, *course.names)) if name in course.names]
+    ranked_names = [
+        name for name in dict.fromkeys((*preferred, *course.names)) if name in course.names
+    ]
 
     @cache
-    def draw_lanes(chosen: frozenset[str]) -> Drawing:
-        lanes = [name for name in course.names if name in chosen]
+    def draw_lanes(lane_names: frozenset[str]) -> Drawing:
+        lanes = [name for name in course.names if name in lane_names]
         return Drawing(course, SLIDE, (start_us, end_us), lanes=lanes)
 
     frames = []
     for point in story:
         beat = beats[point.place]
-        chosen = ranked[:SLIDE_LANES]
-        if beat.kind != "entry" and beat.actor in ranked[SLIDE_LANES:]:
-            chosen[-1] = beat.actor
-        drawing = draw_lanes(frozenset(chosen))
+        lane_names = ranked_names[:SLIDE_LANES]
+        if beat.kind != "entry" and beat.actor in ranked_names[SLIDE_LANES:]:
+            lane_names[-1] = beat.actor
+        drawing = draw_lanes(frozenset(lane_names))
         frames.append(
             _make_frame(beat, drawing.scene(beat, caption=point.full_caption), is_key=True)
         )

@@ -150,9 +150,9 @@ class Lane:
             return cell.role if is_narrow and cell.state == "up" else cell
 
         for _, group in groupby(zip(cells, ends, strict=True), key=merge_key):
-            shared = list(group)
-            first, _ = shared[0]
-            last, end_us = shared[-1]
+            neighbors = list(group)
+            first, _ = neighbors[0]
+            last, end_us = neighbors[-1]
             if axis.x(end_us) - axis.x(first.start_us) >= MIN_CELL_WIDTH:
                 yield first._replace(last=last.revision), end_us
 

@@ -148,8 +148,8 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
         read = READERS.get(step.kind)
         if read is None:
             continue
-        advanced = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
-        moments = list(read(advanced._replace(write=None, missed=None, late=None), step))
+        at_step = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
+        moments = list(read(at_step._replace(write=None, missed=None, late=None), step))
         now = moments[-1] if moments else now
         yield from moments
 
@@ -270,12 +270,12 @@ def _read_network_change(now: Moment, step: Step) -> Iterator[Moment]:
 
 def _find_cut_off_members(frame: ClusterFrame) -> list[str]:
     """Return the members that cannot exchange messages with a majority."""
-    blocked = {(sender, receiver) for sender, receiver in frame["blocked"]}
-    blocked |= {(receiver, sender) for sender, receiver in blocked}
+    blocked_links = {(sender, receiver) for sender, receiver in frame["blocked"]}
+    blocked_links |= {(receiver, sender) for sender, receiver in blocked_links}
     cut_off = []
     for name, node in frame["nodes"].items():
         voters = node["voters"]
-        reachable = sum((name, voter) not in blocked for voter in voters)
+        reachable = sum((name, voter) not in blocked_links for voter in voters)
         if voters and reachable < majority(len(voters)):
             cut_off.append(name)
     return cut_off
@@ -356,22 +356,22 @@ def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
             yield from _fail_writes(now, [write])
         return
     requests = tuple(dict.fromkeys((*write.requests, detail.get("request", ""))))
-    accepted = write._replace(member=step.actor, via="", requests=requests)
+    accepted_write = write._replace(member=step.actor, via="", requests=requests)
     sender = now.member(step.actor)
     is_cut = sender is not None and sender.is_cut
     if detail.get("waits"):
         yield _replace_write(
-            now, write, _add_obstacle(now, accepted, "cut" if is_cut else "held", step.actor)
+            now, write, _add_obstacle(now, accepted_write, "cut" if is_cut else "held", step.actor)
         )
         return
-    accepted = accepted._replace(term=0 if write.client else detail["term"])
+    accepted_write = accepted_write._replace(term=0 if write.client else detail["term"])
     if "to" in detail and is_cut:
-        yield _replace_write(now, write, _add_obstacle(now, accepted, "cut", step.actor))
+        yield _replace_write(now, write, _add_obstacle(now, accepted_write, "cut", step.actor))
     else:
         if "to" in detail:
-            accepted = accepted._replace(member=detail["to"], via=step.actor)
+            accepted_write = accepted_write._replace(member=detail["to"], via=step.actor)
         yield _replace_write(
-            now, write, _detect_obstacle(now, accepted, is_forwarded="to" in detail)
+            now, write, _detect_obstacle(now, accepted_write, is_forwarded="to" in detail)
         )
 
 
@@ -418,7 +418,7 @@ def _remember_ended_write(now: Moment, write: Write) -> Moment:
     """Remember an ended write if one of its attempts may still be committed."""
     if write.is_applied and not write.retries_us:
         return now
-    others = (ended for ended in now.ended if ended.step != write.step)
+    others = (ended_write for ended_write in now.ended if ended_write.step != write.step)
     return now._replace(ended=(*others, write)[-REMEMBERED:])
 
 

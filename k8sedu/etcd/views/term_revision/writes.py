@@ -83,9 +83,9 @@ def draw_writes(sheet: Sheet) -> None:
     """Draw the end of each write: a dot if it was applied, and a cross if it was given up."""
     y = sheet.rows.writes
     free_x = 0.0
-    ended = [(write, end) for write, end in _list_waits(sheet) if end is not None]
-    xs = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended), math.inf]
-    for (write, end), previous_x, x, next_x in zip(ended, xs, xs[1:], xs[2:], strict=False):
+    ended_writes = [(write, end) for write, end in _list_waits(sheet) if end is not None]
+    xs = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended_writes), math.inf]
+    for (write, end), previous_x, x, next_x in zip(ended_writes, xs, xs[1:], xs[2:], strict=False):
         is_long = words.has_waited(write, end.time_us)
         if x >= free_x or is_long:
             sheet.over.append(_draw_end(write, end, (x, y)))

@@ -132,16 +132,16 @@ class Backend:
         """Draw the backend. `start` is the point at which the thread leaves the strip."""
         self._draw_leaves()
         self._draw_slots()
-        filled = [column for column in self.columns if column.slot.record]
+        record_columns = [column for column in self.columns if column.slot.record]
         target = next(
-            (column for column in filled if column.slot.first == self.moment.anchor), None
+            (column for column in record_columns if column.slot.first == self.moment.anchor), None
         )
         is_walked = self.moment.reached >= RECORD and start is not None and target is not None
-        if filled:
-            self._draw_branches(target or filled[-1], is_walked=is_walked)
+        if record_columns:
+            self._draw_branches(target or record_columns[-1], is_walked=is_walked)
         if is_walked and start and target:
             self._draw_thread(start, target)
-        self._draw_notes(target if is_walked else None, len(filled))
+        self._draw_notes(target if is_walked else None, len(record_columns))
 
     # -- leaves ------------------------------------------------------------------------------------
 
@@ -174,17 +174,19 @@ class Backend:
         moment = self.moment
         row = self.areas.leaves
         labels = self.moment.labels
-        touched = {record.revision for record in moment.records}
+        request_revisions = {record.revision for record in moment.records}
         for column in self.columns:
             slot = column.slot
             box = Box(column.x, row.y + SLOT_INSET, column.w, row.h - 2 * SLOT_INSET)
             if column.is_fold:
                 self.shapes.append(_draw_fold(slot, self.records.count(slot.first, slot.last), box))
             elif slot.record is None:
-                is_new = slot.first in touched
+                is_new = slot.first in request_revisions
                 self.shapes.append(_draw_hole(slot, box, self.areas.size, is_new=is_new))
             else:
-                style = self._choose_record_style(slot.record, is_touched=slot.first in touched)
+                style = self._choose_record_style(
+                    slot.record, is_touched=slot.first in request_revisions
+                )
                 sizes = self.areas.size, value_size(self.areas)
                 names = self.records.name(slot.first), label_key(slot.record.key, labels)
                 self.shapes.append(
@@ -253,12 +255,12 @@ class Backend:
             max_width -= 2 * MORE  # links may be folded on both sides
         visible = around(center, [cell_width] * count, max_width)
         links = tuple((page["children"][index], first_revisions[index]) for index in visible)
-        folded = visible.start, count - visible.stop
-        width = cell_width * len(visible) + sum(map(_count_width, folded))
+        folded_counts = visible.start, count - visible.stop
+        width = cell_width * len(visible) + sum(map(_count_width, folded_counts))
         x -= _count_width(visible.start) + cell_width * (center - visible.start + 0.5)
         top, height = row
         box = Box(max(min(x, right - width), left), top, width, height)
-        return Branch(name, links, folded, cell_width, box)
+        return Branch(name, links, folded_counts, cell_width, box)
 
     def _name_revision(self, text: str) -> str:
         return self.records.name(revision_of(text))
@@ -363,7 +365,7 @@ class Backend:
             sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
         count = len(self.records.revisions)
         subtitles = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
-        folded = Words(
+        count_note = Words(
             f"{visible_count} of {count} records", f"{count} 条记录中的 {visible_count} 条"
         )
         above_leaves_y = areas.leaves.y - NAME_GAP
@@ -377,7 +379,7 @@ class Backend:
             line = [Spot(TEXT_INSET, top + COMPACT_ABOUT_Y), Spot(areas.gutter + 4, top + TITLE_Y)]
             sheet.write("backend/about/0", subtitles, line, fill="muted")
         if visible_count < count:
-            sheet.write("backend/folded", [folded], spots, fill="muted")
+            sheet.write("backend/folded", [count_note], spots, fill="muted")
         if areas.form.name == "page":
             self._draw_page_names()
 

@@ -82,8 +82,8 @@ def _describe_node(node: Node, depth: int) -> StateRow:
         # A low node does not show revisions, and a question may ask for them.
         generations = node.node["lives"][index] if node.box.h >= TALL else ()
         facts.append(_describe_key(keys[index], generations))
-    if folded := len(keys) - len(node.shown):
-        facts.append(Fact(Words(plural(folded, "more key"), f"另有 {folded} 个键")))
+    if folded_count := len(keys) - len(node.shown):
+        facts.append(Fact(Words(plural(folded_count, "more key"), f"另有 {folded_count} 个键")))
     if children:
         names = separated(children[node.shown.start : node.shown.stop + 1], AND)
         facts.append(state_fact("child nodes {n}", "子节点 {n}", n=names))
@@ -169,10 +169,10 @@ def describe_backend(backend: Backend) -> Iterator[StateRow]:
             subject, tuple(_describe_column(column, records) for column in columns), "backend"
         )
     if moment.records and (action := _name_action(moment)):
-        touched = _list_revisions(
+        revisions = _list_revisions(
             [records.name(record.revision) for record in sorted(moment.records)]
         )
-        yield StateRow(action, (Fact(touched),), "backend")
+        yield StateRow(action, (Fact(revisions),), "backend")
 
 
 def _name_action(moment: Moment) -> Words | None:
@@ -189,8 +189,8 @@ def _name_action(moment: Moment) -> Words | None:
 def _describe_branch(branch: Branch) -> StateRow:
     templates = "page {n} from revision {r}", "页 {n} 自修订版本 {r} 起"
     facts = [state_fact(*templates, n=page, r=first) for page, first in branch.links]
-    if folded := sum(branch.folded):
-        facts.append(Fact(Words(plural(folded, "more page"), f"另有 {folded} 页")))
+    if folded_count := sum(branch.folded):
+        facts.append(Fact(Words(plural(folded_count, "more page"), f"另有 {folded_count} 页")))
     return StateRow(say("Branch page {n}", "分支页 {n}", n=branch.name), tuple(facts), "backend")
 
 
@@ -226,8 +226,10 @@ def _spell_record(record: Record) -> Words:
 def describe_footer(moment: Moment, note: Words | None) -> Iterator[StateRow]:
     """Yield the state of the store, and the answer at the end of a request."""
     facts = [state_fact("at revision {r}", "修订版本 {r}", r=moment.frame["revision"])]
-    if (compacted := moment.frame["compact_revision"]) > 0:
-        facts.append(state_fact("compacted at revision {r}", "已压缩到修订版本 {r}", r=compacted))
+    if (compact_revision := moment.frame["compact_revision"]) > 0:
+        facts.append(
+            state_fact("compacted at revision {r}", "已压缩到修订版本 {r}", r=compact_revision)
+        )
     if note:
         facts.append(Fact(note))
     yield StateRow(Words("Store", "存储"), tuple(facts), "notes backend")

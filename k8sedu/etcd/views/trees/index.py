@@ -313,8 +313,10 @@ def _draw_node(
     keys = node.node["keys"]
     box = node.box
     labels = label_cells(moment.labels, sheet.areas)
-    folded = (node.shown.start, len(keys) - node.shown.stop)
-    sheet.shapes.append(_draw_frame(node.name, box, tuple(node.edges), folded, is_walked=is_walked))
+    folded_counts = (node.shown.start, len(keys) - node.shown.stop)
+    sheet.shapes.append(
+        _draw_frame(node.name, box, tuple(node.edges), folded_counts, is_walked=is_walked)
+    )
     sheet.notes.keep_clear(box)
     if not keys:
         empty = Words("no keys", "没有键")
@@ -338,7 +340,12 @@ def _draw_node(
 
 @lru_cache(maxsize=256)
 def _draw_frame(
-    name: str, box: Box, edges: tuple[float, ...], folded: tuple[int, int], *, is_walked: bool
+    name: str,
+    box: Box,
+    edges: tuple[float, ...],
+    folded_counts: tuple[int, int],
+    *,
+    is_walked: bool,
 ) -> Group:
     """Draw the outline of a node, the lines between its keys, and the counts of folded keys."""
     shape_id = f"node/{name}"
@@ -350,7 +357,9 @@ def _draw_frame(
     if inner:
         lines = "".join(f"M{x:.0f},1V{box.h - 1:.0f}" for x in inner)
         parts.append(Path(f"{shape_id}/lines", lines, stroke="tint:blue", width=1))
-    for side, count, x in zip(("left", "right"), folded, (MORE / 2, box.w - MORE / 2), strict=True):
+    for side, count, x in zip(
+        ("left", "right"), folded_counts, (MORE / 2, box.w - MORE / 2), strict=True
+    ):
         if count:
             parts.append(Label(f"{shape_id}/{side}", x, box.h / 2, f"+{count}", fill="muted"))
     return Group(shape_id, box.x, box.y, tuple(parts), layer=NODES)
@@ -374,12 +383,12 @@ def _draw_cell(
     """Draw a key with its revisions. Its id stays, so it glides to its new node in a split."""
     fill, stroke = CELLS[style]
     inset = 2 if style == "plain" else 0
-    inside = (inset, inset, box.w - 2 * inset, box.h - 2 * inset)
+    bounds = (inset, inset, box.w - 2 * inset, box.h - 2 * inset)
     is_tall = box.h >= TALL
     name_y = box.h / 2 - NAME_RISE if is_tall else box.h / 2
     full_name = printable(key)
     tooltip = None if short_name == key else full_name
-    background = Rect(f"key-box/{key}", *inside, r=6, fill=fill, stroke=stroke, width=2.5)
+    background = Rect(f"key-box/{key}", *bounds, r=6, fill=fill, stroke=stroke, width=2.5)
     name = Label(
         f"key-name/{key}", box.w / 2, name_y, short_name, size=size, weight=600, label=tooltip
     )
@@ -428,8 +437,8 @@ def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked_nodes: set
         else:
             sheet.link(f"link/{name}", start, (child.box.middle, child.box.y), "text:blue")
     if stubs:
-        folded = Path(f"node/{node.name}/folded", "".join(stubs), stroke="text:blue", width=1.3)
-        sheet.shapes.append(folded)
+        stub_path = Path(f"node/{node.name}/folded", "".join(stubs), stroke="text:blue", width=1.3)
+        sheet.shapes.append(stub_path)
 
 
 def _draw_skipped_levels(sheet: Sheet, layout: IndexLayout, *, is_walked: bool) -> None:
@@ -531,8 +540,10 @@ def _list_subtitles(layout: IndexLayout, moment: Moment) -> list[Words]:
     count = len(moment.frame["keys"])
     is_page = layout.areas.form.name == "page"
     if visible_count < count:
-        folded = Words(f"{visible_count} of {count} keys", f"{count} 个键中的 {visible_count} 个")
-        return [*lines, folded] if is_page else [folded]
+        count_note = Words(
+            f"{visible_count} of {count} keys", f"{count} 个键中的 {visible_count} 个"
+        )
+        return [*lines, count_note] if is_page else [count_note]
     return lines if is_page else lines[:1]
 
 
@@ -577,10 +588,10 @@ def _shorten_compared(first: str, second: str) -> list[tuple[str, str]]:
     >>> _shorten_compared("/services/redis/10.0.3.9:8080", "/services/web/10.0.3.1:8080")[1]
     ('…redis/10.0.3.9:8080', '…web/10.0.3.1:8080')
     """
-    shared = commonprefix([first, second])  # noqa: RUF071 (keys sort letter by letter)
+    prefix = commonprefix([first, second])  # noqa: RUF071 (keys sort letter by letter)
     pairs = [(first, second)]
-    after_shared_folder = shared.rfind("/") + 1
-    last_shared_letter = max(len(shared) - 1, 0)
+    after_shared_folder = prefix.rfind("/") + 1
+    last_shared_letter = max(len(prefix) - 1, 0)
     for start in (after_shared_folder, last_shared_letter):
         left, right = (f"…{key[start:]}" if start > 1 else key for key in (first, second))
         pairs += [(fit(left, width), fit(right, width)) for width in COMPARED_WIDTHS]

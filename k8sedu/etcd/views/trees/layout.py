@@ -185,18 +185,18 @@ def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
         return []
     focus = moment.anchor or Revision(moment.read_at, LAST_SUB)
     center = records.place(focus)
-    ranked = list(_rank_slots(moment, records, center))
+    ranking = list(_rank_slots(moment, records, center))
     labels = moment.labels
-    keys = {record.key for index in ranked if (record := slots[index].record)}
+    keys = {record.key for index in ranking if (record := slots[index].record)}
     key_width = max((text_width(label_key(key, labels)) for key in keys), default=0)
     nearby = slots[max(center - WIDTH_NEIGHBORS, 0) : center + WIDTH_NEIGHBORS + 1]
     width = _choose_slot_width(nearby, key_width, areas)
-    chosen = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
-    if not chosen or _measure_row(slots, chosen, width) > areas.leaves.w:
-        chosen = _choose_slots(slots, ranked, width, areas.leaves.w)
-    parts = list(_insert_folds(slots, chosen))
+    selection = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
+    if not selection or _measure_row(slots, selection, width) > areas.leaves.w:
+        selection = _choose_slots(slots, ranking, width, areas.leaves.w)
+    parts = list(_insert_folds(slots, selection))
     right = areas.leaves.x + areas.leaves.w
-    x = min(areas.gutter + GUTTER_GAP, right - _measure_row(slots, chosen, width)) + LEAF_PADDING
+    x = min(areas.gutter + GUTTER_GAP, right - _measure_row(slots, selection, width)) + LEAF_PADDING
     placed: list[Column] = []
     for slot, is_fold in parts:
         if placed:
@@ -210,13 +210,13 @@ def _choose_slot_width(nearby: Sequence[Slot], key_width: float, areas: Areas) -
     min_width, max_width = areas.slot_widths
     # Few records fill the width, which leaves room for the labels of their revisions.
     room = areas.leaves.w - (0 if areas.form.name == "phone" else areas.gutter)
-    needed = [min_width, room // len(nearby) - PAGE_GAP, key_width + TEXT_PADDING]
-    needed += (
+    widths = [min_width, room // len(nearby) - PAGE_GAP, key_width + TEXT_PADDING]
+    widths += (
         bold_width(slot.record.value, value_size(areas)) + TEXT_PADDING
         for slot in nearby
         if slot.record
     )
-    return min(max(needed), max_width)
+    return min(max(widths), max_width)
 
 
 def value_size(areas: Areas) -> float:
@@ -244,28 +244,28 @@ def _rank_slots(moment: Moment, records: Records, center: int) -> Iterator[int]:
 
 
 def _choose_slots(
-    slots: Sequence[Slot], ranked: Iterable[int], width: float, room: float
+    slots: Sequence[Slot], ranking: Iterable[int], width: float, room: float
 ) -> list[int]:
-    chosen: list[int] = []
+    selection: list[int] = []
     misses = 0
-    for index in dict.fromkeys(ranked):
-        position = bisect_left(chosen, index)
-        chosen.insert(position, index)
+    for index in dict.fromkeys(ranking):
+        position = bisect_left(selection, index)
+        selection.insert(position, index)
         # A slot adds at most itself, a fold and three gaps, so a short row needs no measuring.
         per_slot = width + FOLD + 2 * PAGE_GAP + 2 * SLOT_GAP
-        is_short = len(chosen) * per_slot + FOLD + 2 * LEAF_PADDING < room
-        if not is_short and _measure_row(slots, chosen, width) > room:
-            del chosen[position]
+        is_short = len(selection) * per_slot + FOLD + 2 * LEAF_PADDING < room
+        if not is_short and _measure_row(slots, selection, width) > room:
+            del selection[position]
             misses += 1
         if misses > MAX_MISSES:
             break
-    return chosen
+    return selection
 
 
-def _insert_folds(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
+def _insert_folds(slots: Sequence[Slot], selection: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
     """Yield the chosen slots and the folds between them, each with whether it is a fold."""
     start = 0
-    for index in (*chosen, len(slots)):
+    for index in (*selection, len(slots)):
         if index > start:
             first = slots[start]
             last = slots[index - 1]
@@ -277,10 +277,10 @@ def _insert_folds(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tupl
         start = index + 1
 
 
-def _measure_row(slots: Sequence[Slot], chosen: Sequence[int], width: float) -> float:
+def _measure_row(slots: Sequence[Slot], selection: Sequence[int], width: float) -> float:
     total = 2 * LEAF_PADDING
     previous = None
-    for slot, is_fold in _insert_folds(slots, chosen):
+    for slot, is_fold in _insert_folds(slots, selection):
         total += FOLD if is_fold else width
         total += _measure_gap(previous, slot) if previous else 0
         previous = slot
