@@ -16,7 +16,13 @@ from k8sedu.etcd.views.key_labels import (
     spell_out,
 )
 from k8sedu.etcd.views.leadership import read_incident
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment, lease_of
+from k8sedu.etcd.views.lease.headlines import (
+    explain_missing_renewal,
+    find_first_unrenewed,
+    make_end_headline,
+    make_reset_headline,
+)
+from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.trace import Step
@@ -79,11 +85,11 @@ def headline(moment: Moment, earlier: Words | None) -> Words | None:
     kind = moment.kind
     lease = moment.lease
     if kind == "lease_revoke":
-        return _make_end_headline(moment)
+        return make_end_headline(moment)
     if kind == "lease_expired":
         return Words(f"The TTL of lease {lease} has run out", f"租约 {lease} 的 TTL 已耗尽")
     if kind == "lessor_promoted" and moment.leases:
-        return _make_reset_headline(moment)
+        return make_reset_headline(moment)
     if kind == "lease_grant":
         ttl_s = moment.leases[moment.lease].ttl_s
         return Words(
@@ -110,9 +116,9 @@ def _make_state_title(moment: Moment) -> Title:
         return Title(count_leases(moment))
     if not moment.leader:
         return Title(Words("With no leader, no lease counts down", "没有领导者，租约就不倒计时"))
-    unrenewed = _find_first_unrenewed(moment)
+    unrenewed = find_first_unrenewed(moment)
     if unrenewed is not None:
-        return Title(_explain_missing_renewal(unrenewed), unrenewed.lease)
+        return Title(explain_missing_renewal(unrenewed), unrenewed.lease)
     renewed = [
         lease_state.lease for lease_state in leases.values() if lease_state.renewal == "renewed"
     ]
@@ -144,78 +150,6 @@ def _join_caption(bold: tuple[str, str], why: tuple[str, str]) -> Words:
     return Words(f"**{bold_en}:** {why_en}.", f"**{bold_zh}：**{why_zh}。")
 
 
-# -- headlines -------------------------------------------------------------------------------------
-
-
-def _make_end_headline(moment: Moment) -> Words:
-    lease = moment.lease
-    count = len(moment.changes)
-    en, zh = ("expired", "已到期") if moment.is_expiry else ("was revoked", "已被撤销")
-    before = moment.before[moment.lease]
-    if moment.is_expiry and before.was_reset and before.has_expired:
-        return Words(
-            f"Lease {lease} expired late: a new leader had reset its TTL",
-            f"租约 {lease} 推迟到期：新领导者重置过它的 TTL",
-        )
-    if not moment.detail["changed"]:
-        return Words(f"Lease {lease} {en} with no keys attached", f"租约 {lease} {zh}，上面没有键")
-    if not count:  # a run without frames does not record which keys they were
-        return Words(
-            f"Lease {lease} {en}, and its keys were deleted", f"租约 {lease} {zh}，它的键被删除"
-        )
-    if count == 1:
-        return Words(
-            f"Lease {lease} {en}, and its key was deleted", f"租约 {lease} {zh}，它的键被删除"
-        )
-    return Words(
-        f"Lease {lease} {en}: one revision deleted its {count} keys",
-        f"租约 {lease} {zh}：它的 {count} 个键在同一个修订版本中被删除",
-    )
-
-
-def _make_reset_headline(moment: Moment) -> Words:
-    if any(lease_state.checkpoint_s for lease_state in moment.leases.values()):
-        return Words(
-            f"The new leader {moment.actor} counts from the last checkpoint",
-            f"新领导者 {moment.actor} 从最近的检查点开始倒计时",
-        )
-    return Words(
-        f"The new leader {moment.actor} gave every lease its full TTL again",
-        f"新领导者 {moment.actor} 为每个租约重新给足了 TTL",
-    )
-
-
-def _find_first_unrenewed(moment: Moment) -> Held | None:
-    """Return the lease that expires first among those that no client renews."""
-    # A client cannot renew a lease before it has the answer to its grant.
-    requests = (client["request"] for client in moment.frame["clients"].values())
-    pending_grants = {lease_of(request) for request in requests if request.startswith("grant ")}
-    unrenewed = (
-        lease_state for lease_state in moment.leases.values() if lease_state.renewal != "renewed"
-    )
-    candidates = (
-        lease_state
-        for lease_state in unrenewed
-        if lease_state.lease not in pending_grants or lease_state.has_expired
-    )
-    return min(candidates, key=lambda lease_state: lease_state.expiry_us or 0, default=None)
-
-
-def _explain_missing_renewal(lease_state: Held) -> Words:
-    lease = lease_state.lease
-    client = lease_state.client
-    if lease_state.renewal == "unwanted":
-        return Words(f"No client is renewing lease {lease}", f"没有客户端为租约 {lease} 续约")
-    en, zh = {
-        "stopped": ("has crashed", "已崩溃"),
-        "paused": ("is paused", "已暂停"),
-        "cut": ("is cut off", "被隔离"),
-    }[lease_state.renewal]
-    return Words(
-        f"{client} {en}, so lease {lease} is not renewed", f"{client} {zh}，租约 {lease} 无人续约"
-    )
-
-
 # -- time that passes ------------------------------------------------------------------------------
 
 
@@ -230,7 +164,7 @@ def _describe_tick(moment: Moment) -> Words:
             ("There is no leader", "没有领导者"),
             ("no member counts down, so no lease can expire", "没有成员倒计时，租约不会到期"),
         )
-    lease_state = _find_first_unrenewed(moment)
+    lease_state = find_first_unrenewed(moment)
     if lease_state is None or lease_state.expiry_us is None:
         return _join_caption(
             (
@@ -469,7 +403,7 @@ def explain_end(shown: Sequence[Moment]) -> tuple[Title, Words]:
         return list_titles(shown, has_grants=False)[-1], caption(last)
     end = ends[-1]
     lease = end.lease
-    title = _make_end_headline(end)
+    title = make_end_headline(end)
     time = duration(end.time_us)
     why = "a client revoked it", "客户端撤销了它"
     if end.is_expiry:
@@ -575,7 +509,7 @@ def _describe_fault(moment: Moment) -> Words:
     )
     en, zh = fault.text
     if moment.kind == "partition" and (lease_state := moment.leases.get(moment.lease)):
-        en, zh = _explain_missing_renewal(lease_state)
+        en, zh = explain_missing_renewal(lease_state)
     elif not en.startswith(moment.actor or moment.detail.get("sender", " ")):
         # Capitalize the sentence, unless it begins with a name such as n1.
         en = en[:1].upper() + en[1:]

@@ -251,3 +251,14 @@ def _describe_answer(moment: Moment) -> Fact:
             "“{c}” returns {t} s", "“{c}”返回 {t} 秒", c=command, t=moment.detail["ttl_s"]
         )
     return state_fact("“{c}” gets no answer", "“{c}”没有回复", c=command)
+
+
+def format_ttl(ttl_s: int) -> str:
+    """Format a TTL with at most three digits.
+
+    >>> format_ttl(600), format_ttl(86_400), format_ttl(9_000_000_000)
+    ('600 s', '24 h', '285 y')
+    """
+    units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))
+    size, unit = next((size, unit) for size, unit in units if ttl_s < 1_000 * size)
+    return f"{round(ttl_s / size)} {unit}"

@@ -16,11 +16,28 @@ from typing import NamedTuple
 from k8sedu.etcd.store.lease import SPREAD_FROM
 from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.leadership import KINDS, REPAIRS
-from k8sedu.etcd.views.lease.lives import Life, Slope, Spell
+from k8sedu.etcd.views.lease.lives import Life, Slope, Spell, merge_periods
+from k8sedu.etcd.views.lease.mark_styles import (
+    BRIEF_NAMES,
+    DOTS,
+    GREEN,
+    NAMES,
+    OPPOSITES,
+    PURPLE,
+    RED,
+    VERBS,
+)
 from k8sedu.etcd.views.lease.moments import SECOND_US, Moment
-from k8sedu.etcd.views.lease.spots import ABOVE, AROUND, BEFORE_EXPIRY, STACKED_ABOVE, spans_any
+from k8sedu.etcd.views.lease.spots import (
+    ABOVE,
+    AROUND,
+    BEFORE_EXPIRY,
+    STACKED_ABOVE,
+    LaneNotes,
+    spans_any,
+)
 from k8sedu.language import Words, say
-from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
+from k8sedu.stage.layout.notes import BEFORE, Spot
 from k8sedu.stage.layout.signs import Point, thread
 from k8sedu.stage.scenes.axis import NOTES, TimeAxis, duration, since
 from k8sedu.stage.scenes.box import Box
@@ -60,9 +77,6 @@ STEM_RISE = 20
 NO_LEASE = Words("exists without a lease", "键仍存在，没有租约")
 REQUESTS = ("request_failed", "line")
 """The kinds of moments whose dots are labeled with a request and its answer."""
-RED = "text:vermillion"
-PURPLE = "text:purple"
-GREEN = "text:green"
 
 
 class Slot(NamedTuple):
@@ -83,35 +97,6 @@ class Slot(NamedTuple):
     def row_y(self, row: float) -> float:
         """Return the middle of a row of keys."""
         return self.zero + KEYS_GAP + (row + 0.5) * self.pitch
-
-
-class _Notes(Notes):
-    """Labels that no line crosses."""
-
-    def __init__(self, area: Box) -> None:
-        super().__init__(area)
-        self.lines: list[tuple[Point, Point]] = []
-
-    def is_free(self, box: Box) -> bool:
-        """Return whether a box touches no label and no line."""
-        return super().is_free(box) and not any(_crosses_box(*line, box) for line in self.lines)
-
-
-def _crosses_box(start: Point, end: Point, box: Box) -> bool:
-    """Return whether a line that runs to the right or straight up or down touches a box."""
-    start_x, start_y = start
-    end_x, end_y = end
-    margin_x = 2
-    margin_y = 1
-    left = max(start_x, box.x - margin_x)
-    right = min(end_x, box.x + box.w + margin_x)
-    if left > right:
-        return False
-    heights = [start_y, end_y]
-    if end_x > start_x:
-        slope = (end_y - start_y) / (end_x - start_x)
-        heights = [start_y + slope * (x - start_x) for x in (left, right)]
-    return min(heights) <= box.y + box.h + margin_y and max(heights) >= box.y - margin_y
 
 
 class Lane:
@@ -137,7 +122,7 @@ class Lane:
         self.named_faults: set[int] = set()
         self._id_prefix = f"lane/{life.lease}"
         self._gaps = gaps
-        self._notes = _Notes(
+        self._notes = LaneNotes(
             Box(axis.left + 2, slot.top, axis.right - axis.left - 2, slot.bottom - slot.top)
         )
         self._marks: list[Shape] = []
@@ -207,7 +192,7 @@ class Lane:
         rows = [keys[key] for key in named_keys]
         if len(named_keys) < len(keys):
             unnamed_keys = list(keys)[len(named_keys) :]
-            rows.append(_merge_periods([period for key in unnamed_keys for period in keys[key]]))
+            rows.append(merge_periods([period for key in unnamed_keys for period in keys[key]]))
         height = min(self.slot.pitch - BAR_GAP, MAX_BAR_HEIGHT)
         for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
@@ -233,7 +218,7 @@ class Lane:
         ]
         height = self.slot.pitch - BAR_GAP
         rows = [free.get(key, []) for key in named_keys]
-        rows.append(_merge_periods(unnamed_periods))
+        rows.append(merge_periods(unnamed_periods))
         for row, periods in enumerate(rows):
             y = self.slot.row_y(row)
             for number, period in enumerate(periods):
@@ -594,54 +579,3 @@ def _draw_label_lines(
 
 def _format_path(points: Sequence[Point]) -> str:
     return "M" + "L".join(f"{fixed(x)},{fixed(y)}" for x, y in points)
-
-
-def _merge_periods(periods: Sequence[Spell]) -> list[Spell]:
-    """Return the periods in which at least one of several keys is attached."""
-    merged: list[Spell] = []
-    for period in sorted(periods):
-        if not merged or period.start_us > merged[-1].end_us:
-            merged.append(period)
-        elif period.end_us > merged[-1].end_us:
-            merged[-1] = period._replace(start_us=merged[-1].start_us)
-    return merged
-
-
-DOTS = {
-    "lease_expired": ("vermillion", "vermillion"),
-    "lease_revoke": ("vermillion", "vermillion"),
-    "old_deadline": ("paper", "muted"),
-    "keep_alive_lost": ("paper", "vermillion"),
-    "renewal_ends": ("muted", "paper"),
-    "lease_checkpoint": ("blue", "paper"),
-    "lease_lost": ("ink", "paper"),
-    "lease_grant": ("blue", "paper"),
-    "rewrite": ("sky", "ink"),
-    "request_failed": ("paper", "vermillion"),
-    "line": ("paper", "ink"),
-}
-"""Kind of moment → the fill and the outline of its dot."""
-NAMES = {
-    "lease_expired": (Words("expires", "到期"), RED),
-    "lease_revoke": (Words("revoked", "被撤销"), RED),
-    "lease_grant": (Words("new grant", "重新发放"), "text:blue"),
-    "rewrite": (Words("put: no renewal", "put：不续约"), "text:blue"),
-    "old_deadline": (Words("old deadline", "原到期时间"), "muted"),
-    "renewal_ends": (Words("KeepAlives stop", "停止续约"), "muted"),
-    "lease_lost": (Words("client finds out", "客户端得知"), "ink"),
-    "keep_alive": (Words("KeepAlive", "KeepAlive 续约"), GREEN),
-    "keep_alive_lost": (Words("lost KeepAlive", "续约失败"), RED),
-    "lease_checkpoint": (Words("checkpoint", "检查点"), "text:blue"),
-}
-"""Kind of moment → the label of its dot and the color, the most important first."""
-BRIEF_NAMES = {"keep_alive": Words("renewed", "续约"), "keep_alive_lost": Words("lost", "失败")}
-OPPOSITES = {"keep_alive": "keep_alive_lost", "keep_alive_lost": "keep_alive"}
-"""Kind of moment → the kind of dots that its label must avoid, because it would mislabel them."""
-VERBS = {
-    "client_crash": ("crashes", "崩溃"),
-    "client_restart": ("restarts", "重启"),
-    "client_pause": ("pauses", "暂停"),
-    "client_resume": ("resumes", "恢复"),
-    "partition": ("is cut off", "被隔离"),
-    "heal": ("reconnects", "恢复连接"),
-}

@@ -5,6 +5,7 @@ Left out: geometry; see `lane`.
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
@@ -176,3 +177,23 @@ def _update_slopes(life: Life, moment: Moment, before: Held | None, end_us: int)
         life.ghosts[-1] = old_slope._replace(end_us=next(resets, now_us))
     if old_us is not None:
         life.ghosts.append(Slope(now_us, min(old_us, end_us), old_us))
+
+
+def merge_periods(periods: Sequence[Spell]) -> list[Spell]:
+    """Return the periods in which at least one of several keys is attached."""
+    merged: list[Spell] = []
+    for period in sorted(periods):
+        if not merged or period.start_us > merged[-1].end_us:
+            merged.append(period)
+        elif period.end_us > merged[-1].end_us:
+            merged[-1] = period._replace(start_us=merged[-1].start_us)
+    return merged
+
+
+def count_attached_keys(life: Life, now_us: int, skip_count: int) -> int:
+    """Return how many keys have been attached up to a time, apart from the first ones."""
+    periods_by_key = list(life.keys.values())
+    return max(
+        bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skip_count,
+        0,
+    )

@@ -9,7 +9,6 @@ Left out: Raft's messages; see the view `members`.
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import islice
@@ -24,10 +23,14 @@ from k8sedu.etcd.views.client_faults import (
 from k8sedu.etcd.views.fault_notes import draw_fault_notes, find_named
 from k8sedu.etcd.views.leader_band import leader_band
 from k8sedu.etcd.views.leadership import Incident, Leadership
+from k8sedu.etcd.views.lease.buttons import (
+    draw_button,
+    draw_member_buttons,
+)
 from k8sedu.etcd.views.lease.captions import key_count
-from k8sedu.etcd.views.lease.description import Describer
+from k8sedu.etcd.views.lease.description import Describer, format_ttl
 from k8sedu.etcd.views.lease.lane import KEYS_GAP, Lane, Slot
-from k8sedu.etcd.views.lease.lives import Life, choose_leases, lives
+from k8sedu.etcd.views.lease.lives import choose_leases, count_attached_keys, lives
 from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
 from k8sedu.language import Words, inflected
 from k8sedu.stage.layout.required_notes import NoteStrip
@@ -38,7 +41,7 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import LETTER, Form
 from k8sedu.stage.scenes.motion import Countdown, Text
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Circle, Detail, Group, Label, Line, Rect, Shape
+from k8sedu.stage.scenes.shapes import Circle, Detail, Group, Label, Line, Shape
 from k8sedu.stage.scenes.text_metrics import text_width, widest
 
 BAND = 24.0
@@ -50,11 +53,6 @@ MARGIN = 8
 """The room to the right of the time axis."""
 FLATTEST = 6
 """A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
-CHIPS = 5
-"""The number of members that a lab shows as buttons."""
-CHIP_HEIGHT = 18
-CHIP_PADDING = 8
-CHIP_GAP = 3
 CHIPS_Y = BAND + 12
 CHIPS_ROOM = 6
 """How far the lanes of a lab move down for the members' buttons."""
@@ -186,7 +184,7 @@ class Window:
         if self._has_client_row:
             shapes.append(self._draw_client_row_name(self.axis.left))
         if self.is_live:
-            shapes += self._draw_members(m)
+            shapes += draw_member_buttons(m, CHIPS_Y)
         rows = self._describer.describe(m, leases, hidden)
         return self.form.scene(
             shapes, title=title, caption=caption, axis=self.axis, description=rows
@@ -361,7 +359,7 @@ class Window:
         y = lane.y(ttl_s * SECOND_US)
         yield Line(f"{shape_id}/tick", left - TICK_LENGTH, y, left, y, stroke="grey", width=1)
         label_y = min(y, slot.zero - MIN_TTL_LABEL_RISE)
-        yield muted_right(f"{shape_id}/ttl", left - LABEL_GAP, label_y, _format_ttl(ttl_s))
+        yield muted_right(f"{shape_id}/ttl", left - LABEL_GAP, label_y, format_ttl(ttl_s))
         yield muted_right(f"{shape_id}/0", left - LABEL_GAP, slot.zero - ZERO_LABEL_RISE, "0 s")
 
     def _draw_key_names(self, lane: Lane) -> Iterator[Shape]:
@@ -407,7 +405,7 @@ class Window:
             client_status == "stopped",
             is_repeated,
             query_us,
-            _count_attached(life, moment.time_us, 0),
+            count_attached_keys(life, moment.time_us, 0),
         )
         if cache_key not in self._heads:
             name = self._draw_lease_name(lane, state, is_alive=end is None)
@@ -424,7 +422,7 @@ class Window:
     def _draw_lease_name(self, lane: Lane, state: Held, *, is_alive: bool) -> Group:
         is_phone = self.form.name == "phone"
         shape_id = f"lease/{state.lease}"
-        max_width = self.axis.left - 8 - text_width(_format_ttl(lane.life.ttl_s))
+        max_width = self.axis.left - 8 - text_width(format_ttl(lane.life.ttl_s))
         number = self._first_moment.label(state.lease)
         name = Words(f"Lease {number}", f"租约 {number}")
         has_room = is_phone or widest(name, LARGE_LETTER, weight=600) <= max_width
@@ -454,7 +452,7 @@ class Window:
             position = 0.0, lane.slot.peak + CLIENT_Y
         if self.is_live:
             menu = "stopped-client" if is_stopped else "client"
-            yield _draw_chip(
+            yield draw_button(
                 shape_id, position, text, label=label, menu=menu, is_stopped=is_stopped
             )
         else:
@@ -510,7 +508,7 @@ class Window:
         y = slot.row_y(slot.rows - 1)
         text = key_count(count)
         if self.form.is_brief:
-            count = _count_attached(lane.life, now_us, 0)
+            count = count_attached_keys(lane.life, now_us, 0)
             y = max(slot.row_y((slot.rows - 1) / 2), slot.zero + KEY_COUNT_DROP)
             text = key_count(count)
         elif slot.rows > 1:
@@ -528,25 +526,6 @@ class Window:
                 x = self.axis.right - widest(text, weight=600)
                 y = PHONE_HIDDEN_COUNT_Y
             yield bold_text("leases/more", x, y, text, halo=self._choose_halo(), layer=NOTES)
-
-    def _draw_members(self, moment: Moment) -> Iterator[Shape]:
-        """Draw the members as buttons. Of many, the leader and the stopped ones come first."""
-        nodes = moment.frame["nodes"]
-        by_priority = sorted(
-            nodes, key=lambda name: name != moment.leader and nodes[name]["status"] == "up"
-        )
-        visible = [name for name in nodes if name in by_priority[:CHIPS]]
-        x = 0.0
-        for name in visible:
-            is_stopped = nodes[name]["status"] == "stopped"
-            label = Words(f"member {name}", f"成员 {name}")
-            if is_stopped:
-                label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
-            menu = "stopped-member" if is_stopped else "member"
-            yield _draw_chip(
-                f"member/{name}", (x, CHIPS_Y), name, label=label, menu=menu, is_stopped=is_stopped
-            )
-            x += widest(name) + (CHIP_PADDING + CHIP_GAP)
 
 
 def _draw_lane_names(lane: Lane, moment: Moment, end_us: int) -> Iterator[Label]:
@@ -582,17 +561,8 @@ def _share_rows(demands: Sequence[int], total: int) -> list[int]:
     return [recipients.count(lane) for lane in range(len(demands))]
 
 
-def _count_attached(life: Life, now_us: int, skip_count: int) -> int:
-    """Return how many keys have been attached up to a time, apart from the first ones."""
-    periods_by_key = list(life.keys.values())
-    return max(
-        bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skip_count,
-        0,
-    )
-
-
 def _count_unnamed_keys(lane: Lane, now_us: int) -> int:
-    return _count_attached(lane.life, now_us, len(lane.named_keys()))
+    return count_attached_keys(lane.life, now_us, len(lane.named_keys()))
 
 
 def _draw_ring(moment: Moment, center: tuple[float, float]) -> Circle:
@@ -607,38 +577,8 @@ def _draw_ring(moment: Moment, center: tuple[float, float]) -> Circle:
     )
 
 
-def _draw_chip(
-    name: str,
-    position: tuple[float, float],
-    text: str | Words,
-    *,
-    label: Words,
-    menu: str,
-    is_stopped: bool,
-) -> Group:
-    width = widest(text) + CHIP_PADDING
-    role = "vermillion" if is_stopped else "grey"
-    box = (0.5, -CHIP_HEIGHT // 2, width, CHIP_HEIGHT)
-    parts = (
-        Rect(f"{name}/box", *box, r=5, fill="card", stroke=role, width=1, dashed=is_stopped),
-        Label(f"{name}/name", width / 2, 0, text, fill="text:vermillion" if is_stopped else "ink"),
-    )
-    return Group(name, *position, parts, layer=NOTES, label=label, menu=menu)
-
-
 def _list_details(state: Held) -> tuple[Detail, ...]:
     keys = ", ".join(state.keys[:MAX_DETAIL_KEYS])
     if len(state.keys) > MAX_DETAIL_KEYS:
         keys += ", …"
     return (("TTL", f"{state.ttl_s} s"), (key_count(len(state.keys)), keys or "–"))
-
-
-def _format_ttl(ttl_s: int) -> str:
-    """Format a TTL with at most three digits.
-
-    >>> _format_ttl(600), _format_ttl(86_400), _format_ttl(9_000_000_000)
-    ('600 s', '24 h', '285 y')
-    """
-    units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))
-    size, unit = next((size, unit) for size, unit in units if ttl_s < 1_000 * size)
-    return f"{round(ttl_s / size)} {unit}"

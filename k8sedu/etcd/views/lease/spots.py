@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from k8sedu.language import Words
-from k8sedu.stage.layout.notes import BEFORE, Spot
+from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
+from k8sedu.stage.layout.signs import Point
+from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.text_metrics import widest
 
 ABOVE = tuple(
@@ -51,3 +53,32 @@ def spans_any(text: str | Words, spot: Spot, xs: Sequence[float]) -> bool:
     width = widest(text)
     left = spot.x - width * BEFORE[spot.anchor]
     return any(left < x < left + width for x in xs)
+
+
+class LaneNotes(Notes):
+    """Labels that no line crosses."""
+
+    def __init__(self, area: Box) -> None:
+        super().__init__(area)
+        self.lines: list[tuple[Point, Point]] = []
+
+    def is_free(self, box: Box) -> bool:
+        """Return whether a box touches no label and no line."""
+        return super().is_free(box) and not any(_crosses_box(*line, box) for line in self.lines)
+
+
+def _crosses_box(start: Point, end: Point, box: Box) -> bool:
+    """Return whether a line that runs to the right or straight up or down touches a box."""
+    start_x, start_y = start
+    end_x, end_y = end
+    margin_x = 2
+    margin_y = 1
+    left = max(start_x, box.x - margin_x)
+    right = min(end_x, box.x + box.w + margin_x)
+    if left > right:
+        return False
+    heights = [start_y, end_y]
+    if end_x > start_x:
+        slope = (end_y - start_y) / (end_x - start_x)
+        heights = [start_y + slope * (x - start_x) for x in (left, right)]
+    return min(heights) <= box.y + box.h + margin_y and max(heights) >= box.y - margin_y

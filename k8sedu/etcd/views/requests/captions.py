@@ -76,6 +76,7 @@ def narrate_opening(clients: int) -> Caption:
 def narrate_fault(fault: Incident, remark: Words | None) -> Caption:
     """Return the caption of a line that is not a request."""
     headline = remark or fault.text
+    # Capitalize the headline, unless it may begin with a name such as n1.
     may_begin_with_name = remark or fault.actor or fault.kind == "partition"
     if not may_begin_with_name or headline.en.startswith("partition "):
         headline = headline._replace(en=headline.en[0].upper() + headline.en[1:])

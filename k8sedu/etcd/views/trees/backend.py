@@ -21,7 +21,7 @@ from k8sedu.etcd.views.key_labels import (
     printable,
     value_text,
 )
-from k8sedu.etcd.views.trees.captions import answer_texts, step_names
+from k8sedu.etcd.views.trees.captions import answer_texts
 from k8sedu.etcd.views.trees.file_sizes import SIZE_VERBS
 from k8sedu.etcd.views.trees.layout import (
     GUTTER_GAP,
@@ -37,6 +37,7 @@ from k8sedu.etcd.views.trees.moments import RECORD, Moment
 from k8sedu.etcd.views.trees.search import Record, Records, Slot, revision_of
 from k8sedu.etcd.views.trees.sheet import LINKS, MARKS, NODES, Sheet
 from k8sedu.etcd.views.trees.state_captions import state_texts
+from k8sedu.etcd.views.trees.step_labels import step_names
 from k8sedu.language import Words
 from k8sedu.stage.layout.notes import Spot
 from k8sedu.stage.layout.signs import Point, thread

@@ -18,11 +18,12 @@ from k8sedu.etcd.views.key_labels import (
     label_key,
     spell_out,
 )
-from k8sedu.etcd.views.trees.captions import describe_condition, step_names
+from k8sedu.etcd.views.trees.captions import describe_condition
 from k8sedu.etcd.views.trees.layout import Areas, Column
 from k8sedu.etcd.views.trees.moments import ENDS, REVISION, Moment
 from k8sedu.etcd.views.trees.search import KeyHistory, Records
 from k8sedu.etcd.views.trees.sheet import LINKS, MARKS, NODES, Sheet
+from k8sedu.etcd.views.trees.step_labels import step_names
 from k8sedu.language import Words
 from k8sedu.stage.layout.notes import Spot
 from k8sedu.stage.layout.signs import Point

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
-from os.path import commonprefix
 from typing import NamedTuple
 
 from k8sedu.etcd.frames import IndexNodeFrame
@@ -23,11 +22,17 @@ from k8sedu.etcd.views.key_labels import (
     spell_out,
     widen_labels,
 )
-from k8sedu.etcd.views.trees.captions import request_texts, step_names
+from k8sedu.etcd.views.trees.captions import request_texts
+from k8sedu.etcd.views.trees.index_labels import (
+    Lives,
+    format_revisions,
+    shorten_compared_keys,
+)
 from k8sedu.etcd.views.trees.layout import TEXT_INSET, Areas, around, edges_of, spread
 from k8sedu.etcd.views.trees.moments import KEY, REVISION, Moment
 from k8sedu.etcd.views.trees.search import key_path
 from k8sedu.etcd.views.trees.sheet import MARKS, NODES, Sheet
+from k8sedu.etcd.views.trees.step_labels import step_names
 from k8sedu.language import Words, say
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.layout.notes import Spot
@@ -67,10 +72,6 @@ STUB_LENGTH = 6
 # How many nodes of a row, and keys of a node, may be shown on each side of the path.
 NEAR_NODES = 4
 NEAR_KEYS = 10
-REVISIONS_LENGTH = 13
-"""How many characters a cell has for a complete list of revisions."""
-LAST_TWO_LENGTH = 10
-TOO_MANY_REVISIONS = 5
 DETAIL_REVISIONS = 6
 TITLE_Y = 18
 ABOUT_YS = (37, 54, 71)
@@ -78,10 +79,7 @@ PHONE_ABOUT_X = 112
 STEP_Y = {"page": 98, "slide": 66, "phone": 46}
 NOTE_GAP = 12
 NOTE_INSET = 7
-COMPARED_WIDTHS = (150, 90, 60)
 KEY_MENU = "key"
-Lives = tuple[tuple[str, ...], ...]
-"""The generations of a key, each with its revisions. A tombstone ends in "t"."""
 
 
 class Node(NamedTuple):
@@ -242,23 +240,9 @@ def _list_visible_children(node: Node) -> Sequence[str]:
     return children[node.shown.start : node.shown.stop + 1]
 
 
-def _format_revisions(generations: Lives) -> str:
-    """Return the newest revisions of a key, as many as a cell has room for."""
-    limit = TOO_MANY_REVISIONS
-    recent = generations[-(limit + 1) :]  # the last generation may be empty
-    texts = [text.removesuffix("t") for generation in recent for text in generation[-limit:]]
-    newest = texts[-limit:]
-    if len(newest) < limit and len(", ".join(newest)) <= REVISIONS_LENGTH:
-        return ", ".join(newest)
-    last_two = ", ".join(newest[-2:])
-    if len(newest) > 2 and len(last_two) <= LAST_TWO_LENGTH:
-        return f"… {last_two}"
-    return f"… {newest[-1]}"
-
-
 def _measure_cell(key: str, generations: Lives, height: float, size: float) -> float:
     name_width = bold_width(key, size)
-    revisions_width = text_width(_format_revisions(generations), 13) if height >= TALL else 0
+    revisions_width = text_width(format_revisions(generations), 13) if height >= TALL else 0
     return int(max(name_width, revisions_width, MIN_TEXT_WIDTH)) + CELL_PADDING
 
 
@@ -395,7 +379,7 @@ def _draw_cell(
     parts: list[Shape] = [background, name]
     if is_tall:
         ink = "muted" if style == "plain" else "ink"
-        revisions = _format_revisions(generations)
+        revisions = format_revisions(generations)
         y = box.h / 2 + REVISIONS_DROP
         parts.append(Label(f"key-revisions/{key}", box.w / 2, y, revisions, fill=ink))
     newest = [text for generation in generations for text in generation][-DETAIL_REVISIONS:]
@@ -577,22 +561,7 @@ def _draw_comparison(sheet: Sheet, layout: IndexLayout, key: str) -> None:
     templates = "{a} sorts after {b}", "{a} 排在 {b} 之后"
     if position < len(keys):
         templates = "{a} sorts before {b}", "{a} 排在 {b} 之前"
-    wordings = [say(*templates, a=first, b=second) for first, second in _shorten_compared(*names)]
+    wordings = [
+        say(*templates, a=first, b=second) for first, second in shorten_compared_keys(*names)
+    ]
     sheet.write("index/why", wordings, _list_spots_beside(root.box), fill="text:orange")
-
-
-@lru_cache(maxsize=256)
-def _shorten_compared(first: str, second: str) -> list[tuple[str, str]]:
-    """Return ever shorter forms of two keys that keep their first difference, which sorts them.
-
-    >>> _shorten_compared("/services/redis/10.0.3.9:8080", "/services/web/10.0.3.1:8080")[1]
-    ('…redis/10.0.3.9:8080', '…web/10.0.3.1:8080')
-    """
-    prefix = commonprefix([first, second])  # noqa: RUF071 (keys sort letter by letter)
-    pairs = [(first, second)]
-    after_shared_folder = prefix.rfind("/") + 1
-    last_shared_letter = max(len(prefix) - 1, 0)
-    for start in (after_shared_folder, last_shared_letter):
-        left, right = (f"…{key[start:]}" if start > 1 else key for key in (first, second))
-        pairs += [(fit(left, width), fit(right, width)) for width in COMPARED_WIDTHS]
-    return [(left, right) for left, right in dict.fromkeys(pairs) if left != right]

@@ -15,7 +15,7 @@ from typing import cast
 
 from k8sedu.etcd.run_frames import ReplayFrame
 from k8sedu.etcd.views.trees.backend import Backend, draw_footer
-from k8sedu.etcd.views.trees.captions import stage_names, told
+from k8sedu.etcd.views.trees.captions import told
 from k8sedu.etcd.views.trees.description import (
     describe_backend,
     describe_footer,
@@ -28,6 +28,7 @@ from k8sedu.etcd.views.trees.index import IndexLayout, draw_index, request_width
 from k8sedu.etcd.views.trees.layout import AREAS, TEXT_INSET, Column, columns
 from k8sedu.etcd.views.trees.moments import RECORD, REVISION, Moment, moment_of
 from k8sedu.etcd.views.trees.search import Records
+from k8sedu.etcd.views.trees.step_labels import stage_names
 from k8sedu.language import Words
 from k8sedu.stage.layout.script_note import wrap_script
 from k8sedu.stage.layout.signs import Point
