@@ -43,10 +43,9 @@ class Again(RegradeSelection):
 
     def mixed(self, new: Result, old: Result | None) -> Result:
         """Return the new result, with the old verdicts on the questions that were not named."""
-        if not (self.questions and old) or (old.status, old.submission) != (
-            new.status,
-            new.submission,
-        ):
+        if not (self.questions and old):
+            return new
+        if (old.status, old.submission) != (new.status, new.submission):
             return new
         verdicts = [Verdict(result=old), Verdict(result=new, questions=self.questions)]
         result, editions = combine_verdicts(verdicts)
@@ -86,6 +85,7 @@ def changed(result: Result, question: str, points: str, *, why: str = "", by: st
         decisions.set_points(facts, result.student, target, target.parse_points(points), signature)
     if facts.revision == revision:
         return result
+    # The flags of older results have no kind, so only their text identifies them.
     flags = tuple(flag for flag in result.flags if not flag.startswith(f"{target.name}{SET}"))
     return _take_marks(facts, result._replace(flags=flags))
 

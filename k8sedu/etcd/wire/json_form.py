@@ -168,9 +168,9 @@ def _read(name: str, item: Any, zero: Any, to_bytes: Callable[[str], bytes]) -> 
 
 
 def _read_op(item: Any, to_bytes: Callable[[str], bytes]) -> Any:
-    name, data = (
-        next(iter(item.items())) if isinstance(item, dict) and len(item) == 1 else (None, None)
-    )
+    name = data = None
+    if isinstance(item, dict) and len(item) == 1:
+        name, data = next(iter(item.items()))
     if name not in REQUEST_OPS or not isinstance(data, dict):
         raise FormError(
             f"invalid operation {item!r}, expected an object with one of {', '.join(REQUEST_OPS)}."

@@ -21,8 +21,11 @@ from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import KeyValue
 from k8sedu.language import plural
 
-VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
-"""The wire types."""
+# The wire types.
+VARINT = 0
+FIXED64 = 1
+BYTES = 2
+FIXED32 = 5
 
 UINT64 = 2**64
 ONE_BYTE = tuple(bytes((number,)) for number in range(0x80))
@@ -84,6 +87,7 @@ def encode(message: Message, value: Any) -> bytes:
         item = getattr(value, field.name)
         if item is None or (chosen is not None and field.name not in chosen):
             continue
+        # The first chosen field is written even if it is zero, so that the reader sees the choice.
         forced = field.always or (chosen is not None and field.name in chosen[:1])
         for element in item if field.repeated else (item,):
             encoded += _encode_field(number, field, element, forced=forced or field.repeated)
@@ -148,11 +152,10 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
         if wire == VARINT:
             item, offset = read_varint(data, offset)
         elif wire in (BYTES, FIXED64, FIXED32):
-            size, offset = (
-                read_varint(data, offset)
-                if wire == BYTES
-                else (8 if wire == FIXED64 else 4, offset)
-            )
+            if wire == BYTES:
+                size, offset = read_varint(data, offset)
+            else:
+                size = 8 if wire == FIXED64 else 4
             item = data[offset : offset + size]
             offset = offset + size
             if offset > len(data):
@@ -187,7 +190,8 @@ def read_varint(data: bytes, offset: int) -> tuple[int, int]:
 
 def _decode_field(field: Field, wire: int, item: Any, offset: int) -> Any:
     kind = field.kind
-    if wire != (BYTES if isinstance(kind, Message) or kind in ("bytes", "text") else VARINT):
+    is_length_delimited = isinstance(kind, Message) or kind in ("bytes", "text")
+    if wire != (BYTES if is_length_delimited else VARINT):
         raise ProtobufError(
             f"wire type {wire} before offset {offset} is not valid for the field {field.name!r}."
         )
@@ -208,6 +212,7 @@ def _decode_field(field: Field, wire: int, item: Any, offset: int) -> Any:
                 f" {len(kind) - 1}."
             )
         return kind[item]
+    # A signed integer, in two's complement.
     return item - UINT64 if item >= UINT64 // 2 else item
 
 
@@ -223,4 +228,5 @@ def encode_key_value(kv: KeyValue) -> bytes:
             encoded += bytes((number << 3,)) + varint(plain)
     if value:
         encoded += encode_bytes(5, value)
+    # 0x30 is the tag of field 6, a varint.
     return encoded + (b"\x30" + varint(lease) if lease else b"")

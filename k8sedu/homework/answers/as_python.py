@@ -108,11 +108,12 @@ def with_last_value(source: str) -> str:
     >>> with_last_value("x = 3\nx + 1")
     'x = 3\n_ = x + 1'
     """
-    last = next(reversed(getattr(tree_of(source), "body", [])), None)
+    tree = tree_of(source)
+    last = tree.body[-1] if tree and tree.body else None
     if not isinstance(last, ast.Expr):
         return source
     lines = source.split("\n")
-    line = lines[last.lineno - 1].encode()
+    line = lines[last.lineno - 1].encode()  # `col_offset` counts bytes
     lines[last.lineno - 1] = (line[: last.col_offset] + b"_ = " + line[last.col_offset :]).decode()
     return "\n".join(lines)
 
@@ -147,12 +148,14 @@ def _replace_import(match: re.Match[str]) -> str:
     imported = re.sub(r"#.*", "", match[0].partition(" import ")[2])
     lines = []
     for clause in re.finditer(r"(\w+)(?:\s+as\s+(\w+))?(?=\s*(?:[,)]|$))", imported):
-        name = clause[2] or clause[1]
-        if match["root"] and clause[1] not in TEACHING_TOOLS:
+        original_name, alias = clause.groups()
+        name = alias or original_name
+        if match["root"] and original_name not in TEACHING_TOOLS:
             lines.append(f"from k8sedu import {clause[0]}")
         elif name not in IN_PRELUDE:
             lines.append(f"{name} = {JUDGE}.{name}")
-    return match[1] + ("; ".join(lines) or "pass")
+    indent = match[1]
+    return indent + ("; ".join(lines) or "pass")
 
 
 def fenced(text: str) -> str:
@@ -210,15 +213,18 @@ def _converted(lines: list[str], number: int) -> list[str] | None:
         text = match["text"] if end == number + 1 else match["text"].rstrip("\\ ")
         python = match["indent"] + _as_python(match["sign"], text, match["target"] or "")
     else:
-        python = f"{line[: len(line) - len(line.lstrip())]}pass  # {line.strip()}"
-    return [*lines[:number], python, *[""] * (end - number - 1), *lines[end:]]
+        indent = line[: len(line) - len(line.lstrip())]
+        python = f"{indent}pass  # {line.strip()}"
+    # Empty lines replace the continuation lines, so that line numbers stay the same.
+    padding = [""] * (end - number - 1)
+    return [*lines[:number], python, *padding, *lines[end:]]
 
 
-def _as_python(sign: str, text: str, target: str) -> str:
+def _as_python(prefix: str, text: str, target: str) -> str:
     """Return a magic or a shell command as Python."""
     name, _, rest = text.strip().partition(" ")
     words = split_leniently(rest)
-    if sign[0] == "!":
+    if prefix[0] == "!":
         if name == "mkdir" and words:
             return AS_FOLDER.format(words[-1])
         return f"{target}[]  # !{text}" if target else f"{NOT_RUN}{text.strip()}"
@@ -229,4 +235,4 @@ def _as_python(sign: str, text: str, target: str) -> str:
     if name == "run" and (files := [word for word in words if not word.startswith("-")]):
         form = AS_RUN_NOTEBOOK if files[0].endswith(".ipynb") else AS_RUN
         return form.format(files[0] if "." in files[0] else f"{files[0]}.py")
-    return f"{target}None  # {sign}{text}" if target else f"pass  # {sign}{text.strip()}"
+    return f"{target}None  # {prefix}{text}" if target else f"pass  # {prefix}{text.strip()}"

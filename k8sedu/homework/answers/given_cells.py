@@ -53,7 +53,8 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
         return Copy(Code(runnable(source), own), Code("", ""))
     statements = _statements(source) or _statements(released)
     known = set(map(ast.dump, _statements(released)))
-    parts: tuple[list[Code], list[Code]] = [], []
+    above: list[Code] = []
+    below: list[Code] = []
     is_below = False
     for statement in statements:
         is_own = ast.dump(statement) not in known
@@ -62,14 +63,15 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
         is_below = is_below or remover.has_found
         if not _does_nothing(rest):
             text = ast.unparse(rest)
-            parts[is_below].append(Code(text, text) if is_own else Code(_tried(rest, role), ""))
-    return Copy(*map(_joined, parts))
+            part = below if is_below else above
+            part.append(Code(text, text) if is_own else Code(_tried(rest, role), ""))
+    return Copy(_joined(above), _joined(below))
 
 
 @lru_cache(maxsize=256)
 def own_part_of(source: str, role: Cell) -> Copy:
-    r"""Return what a student has defined in a copy of a test with more than direct calls. Its
-    own statements run in the grader, and must not run a second time.
+    r"""Return what a student has defined in a copy of a test that is more than direct calls. The
+    test's own statements run in the grader, and must not run a second time.
 
     >>> own_part_of("import math\ndel f\nassert f(1)", Cell("code", "del f")).above.source
     'import math'

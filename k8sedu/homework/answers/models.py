@@ -1,6 +1,6 @@
 """Keep an author's model from answering in place of a student.
 
-The course's own models are not in the sandbox. An author's model stands in a locked cell or in a
+The course's own models are not in the sandbox. An author's model is in a locked cell or in a
 module that students get, so that they can run the visible checks. In the sandbox, the model of each
 `Exam` is therefore replaced by a function that refuses. If an answer depends on it, on what it is
 built from, or on another function that computes expected values, the grader gets a note.
@@ -74,9 +74,11 @@ def _find_models(cells: tuple[Cell, ...], modules: frozenset[str]) -> Models:
     models = [model for node in calls for model in _models_in(node)]
     refused = {model.id for model in models if isinstance(model, ast.Name)} & private
     in_modules = {origins[name] for name in refused if name in origins}
-    for model in (one for one in models if isinstance(one, ast.Attribute)):
-        file, _ = origins.get(ast.unparse(model.value), ("", ""))
-        in_modules |= {(file, model.attr)} if file else set()
+    for model in models:
+        if isinstance(model, ast.Attribute):  # such as `helpers.majority`
+            file, _ = origins.get(ast.unparse(model.value), ("", ""))
+            if file:
+                in_modules.add((file, model.attr))
     expected = [*models, *(value for node in calls for value in _expected_in(node))]
     names = {node.id for one in expected for node in ast.walk(one) if isinstance(node, ast.Name)}
     suspect = _needed_by(names & private, tools) & private
@@ -87,8 +89,11 @@ def _imports(
     lines: Iterable[Statement], modules: frozenset[str]
 ) -> Iterator[tuple[str, tuple[str, str]]]:
     """Yield each name that is imported from these files, with the file and its name there."""
-    for node in (line.node for line in lines):
-        for alias in node.names if isinstance(node, ast.Import | ast.ImportFrom) else ():
+    for line in lines:
+        node = line.node
+        if not isinstance(node, ast.Import | ast.ImportFrom):
+            continue
+        for alias in node.names:
             module = getattr(node, "module", None) or alias.name
             if (file := f"{module.replace('.', '/')}.py") in modules:
                 yield alias.asname or alias.name, (file, alias.name)
@@ -107,7 +112,8 @@ def _models_in(node: ast.AST) -> Iterator[ast.expr]:
     """Yield the model of a call of `Exam`, or the functions that its lambda calls."""
     if not isinstance(node, ast.Call) or name_of(node) != "Exam":
         return
-    for model in (*node.args[:1], *(one.value for one in node.keywords if one.arg == "model")):
+    by_keyword = [keyword.value for keyword in node.keywords if keyword.arg == "model"]
+    for model in (*node.args[:1], *by_keyword):
         inner = (one for one in ast.walk(model) if isinstance(one, ast.Call))
         yield from (model, *(call.func for call in inner))
         if name_of(model) == "partial" and isinstance(model, ast.Call):
@@ -143,7 +149,7 @@ def describe_borrowing(assignment: Assignment, own_code: Iterable[str]) -> Itera
     lines = [line for source in code for line in statements(source)]
     own = {name for line in lines if not line.is_import for name in line.binds}
     for grade_id, names in asked(assignment).items():
-        if used := sorted(_needed_by(set(names), lines) & words - own):
+        if used := sorted(_needed_by(set(names), lines) & (words - own)):
             yield (
                 f"{grade_id} uses {used[0]}, with which the checks compute the right answer: check"
                 " whether the model answered instead of the student"

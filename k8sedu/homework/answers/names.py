@@ -42,15 +42,16 @@ def names_of(source: str) -> Names:
     needs = set()
     tools = set()
     for table in tables:
-        tables += table.get_children()
+        tables += table.get_children()  # the loop visits these nested scopes, too
         for symbol in table.get_symbols():
-            if table is top or symbol.is_global():
-                gives |= (
-                    {symbol.get_name()} if symbol.is_assigned() or symbol.is_imported() else set()
-                )
-                needs |= {symbol.get_name()} if symbol.is_referenced() else set()
-                if symbol.is_imported() or symbol.is_namespace():
-                    tools.add(symbol.get_name())
+            if table is not top and not symbol.is_global():
+                continue
+            if symbol.is_assigned() or symbol.is_imported():
+                gives.add(symbol.get_name())
+            if symbol.is_referenced():
+                needs.add(symbol.get_name())
+            if symbol.is_imported() or symbol.is_namespace():
+                tools.add(symbol.get_name())
     return Names(
         frozenset(gives), frozenset(needs).union(MODULES.findall(source)), frozenset(tools)
     )
@@ -66,7 +67,9 @@ def asked(assignment: Assignment) -> dict[str, frozenset[str]]:
         if cell.is_answer:
             names_by_answer[cell.grade_id] = frozenset()
             answer_by_name |= dict.fromkeys(names_of(cell.source).gives, cell.grade_id)
-        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
+        if not cell.is_test:
+            continue
+        for name in assignment.splits[cell.grade_id].answers:
             if name in answer_by_name:
                 names_by_answer[answer_by_name[name]] |= {name}
     return names_by_answer

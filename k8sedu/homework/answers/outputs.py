@@ -51,7 +51,8 @@ def printed(raw: Mapping[str, Any]) -> str:
         data = output.get("data")
         shown = _text(data.get("text/plain")) if isinstance(data, dict) else ""
         lines += _text(output.get("text")).splitlines()
-        lines += [] if _OBJECT.match(shown) else shown.splitlines()
+        if not _OBJECT.match(shown):
+            lines += shown.splitlines()
     text = "\n".join(f"# {line}" for line in lines)[:OUTPUT_MAX]
     return f"\n\n# output:\n{text}" if lines else ""
 
@@ -76,13 +77,9 @@ def markup_of(raw: Mapping[str, Any]) -> str:
 
 def _text(content: object) -> str:
     """Return a text from a notebook as one string. Notebooks may store it as a list of lines."""
-    return (
-        "".join(map(str, content))
-        if isinstance(content, list)
-        else content
-        if isinstance(content, str)
-        else ""
-    )
+    if isinstance(content, list):
+        return "".join(map(str, content))
+    return content if isinstance(content, str) else ""
 
 
 def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
@@ -90,28 +87,29 @@ def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]
     pictures: list[tuple[str, str]] = []
 
     def named(match: re.Match[str]) -> str:
-        if match[1] not in KINDS:
+        kind, encoded = match.groups()
+        if kind not in KINDS:
             return match[0]
-        pictures.append(_picture(f"picture-{count + len(pictures) + 1}", match[1], match[2]))
-        return f"attachment:{pictures[-1][0]}"
+        file_name, content = _picture(f"picture-{count + len(pictures) + 1}", kind, encoded)
+        pictures.append((file_name, content))
+        return f"attachment:{file_name}"
 
     return _INLINE.sub(named, text), pictures
 
 
 def attached(attachments: object) -> Iterator[tuple[str, str]]:
     """Return the pictures that Jupyter stores as attachments of a cell: name → type → content."""
-    for name, kinds in attachments.items() if isinstance(attachments, dict) else ():
-        for kind, content in kinds.items() if isinstance(kinds, dict) else ():
-            if (
-                kind.removeprefix("image/") in KINDS
-                and kind.startswith("image/")
-                and _text(content)
-            ):
-                yield _picture(
-                    str(name)[:60].rpartition(".")[0] or str(name)[:60],
-                    kind.removeprefix("image/"),
-                    _text(content),
-                )
+    if not isinstance(attachments, dict):
+        return
+    for name, bundle in attachments.items():
+        if not isinstance(bundle, dict):
+            continue
+        for mime_type, content in bundle.items():
+            kind = mime_type.removeprefix("image/")
+            if kind in KINDS and mime_type.startswith("image/") and _text(content):
+                short_name = str(name)[:60]
+                stem = short_name.rpartition(".")[0] or short_name
+                yield _picture(stem, kind, _text(content))
 
 
 def _picture(name: str, kind: str, content: str) -> tuple[str, str]:

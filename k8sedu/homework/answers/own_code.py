@@ -59,14 +59,13 @@ def own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
 
 def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code with the original locked cells first, and with the text cells that contain a
-    missing answer. Nothing that the assignment has handed out replaces a name of the student's.
+    missing answer. Released code never overwrites a name that the student defined.
     """
     known = places(assignment)
     called = asked(assignment)
     pieces = list(_pieces(assignment, submitted))
-    missing = frozenset().union(*called.values()) - _bound(
-        piece for piece in pieces if not piece.is_text or piece.is_answer
-    )
+    defined = _bound(piece for piece in pieces if not piece.is_text or piece.is_answer)
+    missing = frozenset().union(*called.values()) - defined
     pieces = [
         piece
         for piece in pieces
@@ -140,14 +139,13 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
     yield from (piece for piece in _locked(known, submitted) if piece.role not in kept)
     count = 0
     for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
-        count += cell.kind == "code" and bool(cell.source.strip())
+        if cell.kind == "code" and cell.source.strip():
+            count += 1
         role = None if place is None else known.cells[place]
         is_untouched = place is not None and known.is_untouched(cell, place)
         if role and role.is_picture and is_untouched:
             # Nothing is drawn here, but an answer may use the names that the cell has bound.
-            *above, _ = getattr(tree_of(cell.source), "body", None) or [None]
-            lines = (ast.unparse(one) for one in above)
-            yield Piece(f"#{number}", "\n".join(one for one in lines if one != PICTURE_IMPORT))
+            yield Piece(f"#{number}", _remove_picture_call(cell.source))
             continue
         released = cell.source if place is None or is_untouched else known.texts[place]
         name = role.grade_id if role and role.solution else f"#{number}"
@@ -173,6 +171,13 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
 
 
+def _remove_picture_call(source: str) -> str:
+    """Return the code of a picture's cell without the import of `picture` and the final call."""
+    tree = tree_of(source)
+    statements = tree.body[:-1] if tree else []
+    return "\n".join(text for text in map(ast.unparse, statements) if text != PICTURE_IMPORT)
+
+
 def _of_given(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
     """Yield the code of a locked cell, or the code above and below the first check of a cell."""
     if role.is_test:
@@ -191,8 +196,11 @@ def _is_same_code(source: str, given: str) -> bool:
     """
     if names_of(source) != names_of(given):  # most answers use other names, and parsing is slow
         return False
-    trees = tree_of(source), tree_of(given)
-    return None not in trees and len({ast.dump(tree) for tree in trees if tree}) == 1
+    tree = tree_of(source)
+    released_tree = tree_of(given)
+    if tree is None or released_tree is None:
+        return False
+    return ast.dump(tree) == ast.dump(released_tree)
 
 
 def stops_early(source: str) -> bool:
@@ -206,7 +214,9 @@ def stops_early(source: str) -> bool:
     (True, False)
     """
     tree = tree_of(source) if "raise NotImplementedError" in source else None
-    bodies = (getattr(node, "body", ()) for node in (ast.walk(tree) if tree else ()))
+    if tree is None:
+        return False
+    bodies = (getattr(node, "body", ()) for node in ast.walk(tree))
     return any(
         isinstance(statement, ast.Raise)
         for body in bodies

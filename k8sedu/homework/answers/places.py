@@ -40,8 +40,11 @@ class Places(NamedTuple):
     texts: tuple[str, ...]
     """The text of each cell as released to students."""
     names: Mapping[str, int]
+    """The position of each cell, by its grade_id and by its purpose."""
     ids: Mapping[str, int]
+    """The position of each cell, by its id in the notebook format."""
     by_text: Mapping[str, int]
+    """The position of each cell whose text is unique."""
     lines: frozenset[str]
     """The lines of the released text cells, which are not part of a student's answer."""
 
@@ -80,17 +83,18 @@ class Places(NamedTuple):
         """Return the written answer to which prose at this place belongs: the cell itself, or the
         next or previous written answer of the same question.
         """
-        question = next(
-            (cell.question for cell in self.cells[max(place, 0) :] if cell.grade or cell.is_answer),
-            "",
-        )
+        following = self.cells[max(place, 0) :]
+        question = next((cell.question for cell in following if cell.grade or cell.is_answer), "")
         manual = [
             (number, cell.grade_id)
             for number, cell in enumerate(self.cells)
             if cell.is_manual and cell.question == question
         ]
         after = [name for number, name in manual if number >= place]
-        return next(iter([*after, *(name for _, name in reversed(manual))]), "")
+        before = [name for number, name in manual if number < place]
+        if after:
+            return after[0]
+        return before[-1] if before else ""
 
     def own_lines(self, text: str) -> str:
         r"""Return the text without lines from the questions and without the placeholders for
@@ -117,7 +121,9 @@ def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
     code: dict[int, int] = {}
     above = -1
     for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
-        above = above if place is None else place
+        # `above` and `below` are the positions of the nearest recognized cells.
+        if place is not None:
+            above = place
         below = next((at for at in found[number:] if at is not None), len(known.cells))
         between = range(above + 1, below if place is None else 0)
         missing = (at for at in between if known.cells[at].kind == "code" and at not in found)

@@ -17,5 +17,6 @@ def plots(code: Sequence[Piece]) -> dict[str, tuple[int, int]]:
     found: dict[str, tuple[int, int]] = {}
     for at, piece in enumerate(code):
         if piece.draws:
-            found[piece.draws] = found.get(piece.draws, (at, at))[0], at
+            first, _ = found.get(piece.draws, (at, at))
+            found[piece.draws] = (first, at)
     return found

@@ -76,7 +76,7 @@ class Prepared(NamedTuple):
     code: tuple[tuple[str, str], ...]
     """The student's own code, with the name of each cell or module."""
     after: Mapping[tuple[str, str], int] = {}
-    """The grade_id of a test, twice → the cell after which it runs."""
+    """(grade_id, grade_id) of a test → the index of the cell after which the test runs."""
     shares: tuple[float, ...] = ()
     """The time limit for each cell, as a fraction of the usual one."""
     limits: Mapping[str, Any] = {}
@@ -109,6 +109,7 @@ class Prepared(NamedTuple):
     @property
     def for_ipython(self) -> Prepared:
         """Return the notebook as it was typed."""
+        # The first cell is the prelude, of which IPython needs only a part.
         pairs = zip(self.cells[1:], self.typed[1:], strict=True)
         cells = (without_checks(text) or source for source, (_, text) in pairs)
         return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)
@@ -125,15 +126,11 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     change.
     """
     known = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
-    code = [
-        Piece(PRELUDE_ID, PRELUDE),
-        *(lenient if is_lenient else own_code)(assignment, submitted),
-    ]
+    extract_code = lenient if is_lenient else own_code
+    code = [Piece(PRELUDE_ID, PRELUDE), *extract_code(assignment, submitted)]
     chosen = tuple((piece.name, piece.own) for piece in code if piece.own)
     own_texts = [source for _, source in chosen]
-    uses_last = any(
-        "_" in names.needs - names.gives for _, source in chosen for names in [names_of(source)]
-    )
+    uses_last = any("_" in names.needs - names.gives for names in map(names_of, own_texts))
     cells = [
         with_last_value(piece.source) if uses_last or piece.draws else piece.source
         for piece in code
@@ -144,22 +141,28 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
     answered = {*manual, *(name for name, _ in chosen)}
     files = {**files_of(submitted), **models.guard_files(files_of(assignment.notebook))}
+    notes = (
+        *_notes(submitted, known, answered, is_same_edition=is_same),
+        *_notes_on_pictures(manual),
+    )
+    flags = (*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts))
+    unsaved_plots = {
+        name: span
+        for name, span in plots(code).items()
+        if name in manual and not manual[name].pictures
+    }
     return Prepared(
         cells=with_local_paths(cells, files) if is_lenient else tuple(cells),
         names=tuple(piece.name for piece in code),
         manual=manual,
-        notes=(*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
-        flags=(*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts)),
+        notes=notes,
+        flags=flags,
         code=(*chosen, *_modules(assignment, submitted)),
         after=dict(_places_of_tests(assignment, code)),
         shares=tuple(_share(piece, assignment) for piece in code),
         limits=limits_of(assignment.notebook),
         files=files,
-        plots={
-            name: span
-            for name, span in plots(code).items()
-            if name in manual and not manual[name].pictures
-        },
+        plots=unsaved_plots,
         restores_given=is_lenient,
         typed=tuple(piece.typed for piece in code),
         ran_at_home=frozenset(piece.name for piece in code if piece.ran_at_home),
@@ -172,7 +175,8 @@ def _as_typed(assignment: Assignment, code: Sequence[Piece]) -> Iterable[tuple[s
     """Yield the answers that the student typed differently than they run here, such as those with a
     magic. If an answer appears twice, the last one counts.
     """
-    for name, piece in {piece.name: piece for piece in code if piece.own}.items():
+    last_by_name = {piece.name: piece for piece in code if piece.own}
+    for name, piece in last_by_name.items():
         _, text = piece.typed
         if name in assignment.answers and text not in ("", piece.own):
             yield name, text
@@ -203,23 +207,24 @@ def _places_of_tests(
     names = list(assignment.splits)
     place = 0
     for number, name in enumerate(names):
-        place = max(place, next((found[one] for one in names[number:] if one in found), last))
+        positions = (found[test] for test in names[number:] if test in found)
+        place = max(place, next(positions, last))
         yield (name, name), place
 
 
 def _notes(
-    submitted: Notebook, known: dict[str, Cell], answered: Collection[str], *, is_same: bool
+    submitted: Notebook, known: dict[str, Cell], answered: Collection[str], *, is_same_edition: bool
 ) -> Iterable[str]:
-    """Return notes on the notebook for the student. If `is_same` is False, the instructor may have
+    """Return notes on the notebook for the student. If `is_same_edition` is False, the instructor may have
     changed the assignment after its release, so cells that are missing or different are not
     mentioned.
     """
     met = [cell.grade_id for cell in submitted.cells if cell.grade_id]
     for name, cell in known.items() if met else ():  # without metadata, no cell counts as missing
-        if is_same and cell.is_answer and name not in met and name not in answered:
+        if is_same_edition and cell.is_answer and name not in met and name not in answered:
             english = f"the cell {name} is missing, and no other cell contains its answer"
             yield told(english, f"缺少单元 {name}，其他单元里也没有它的答案")
-        if is_same and cell.is_manual and name not in met and name not in answered:
+        if is_same_edition and cell.is_manual and name not in met and name not in answered:
             yield told(f"the answer {name} is missing", f"缺少答案 {name}")
         if cell.is_answer and met.count(name) > 1:
             count = met.count(name)
@@ -228,54 +233,48 @@ def _notes(
                 f"单元 {name} 出现了 {count} 次；以最后一个为准",
             )
     for cell in submitted.cells:
-        ours = known.get(cell.grade_id)
-        if ours is not None and ours.is_answer and cell.kind != "code":
-            name = cell.grade_id
-            yield told(
-                f"the cell {name} was changed to a text cell; it was run as code",
-                f"单元 {name} 变成了文本单元；仍按代码运行",
+        if cell.grade_id in known:
+            yield from _describe_cell_changes(
+                cell, known[cell.grade_id], is_same_edition=is_same_edition
             )
-        if (
-            ours is not None
-            and ours.is_answer
-            and stops_early(cell.source)
-            and not stops_early(ours.source)
-        ):
-            name = cell.grade_id
-            english = (
-                f"{name} still has the line raise NotImplementedError() above your code, so nothing"
-                " below it runs"
-            )
-            yield told(
-                english,
-                f"{name} 里你的代码上面还有 raise NotImplementedError() 这一行，它下面的代码不会运行",
-            )
-        if (
-            is_same
-            and ours is not None
-            and ours.is_test
-            and cell.source.strip() != without_region(ours.source, HIDDEN).strip()
-        ):
-            name = cell.grade_id
-            yield told(
-                f"the checks {name} were changed; the original ones were used",
-                f"检查 {name} 被改动；使用的是原来的检查",
-            )
-    strangers = sorted(
-        {cell.grade_id for cell in submitted.cells if cell.grade_id and cell.grade_id not in known}
+    foreign_ids = sorted(set(met) - known.keys())
+    if foreign_ids and is_same_edition:
+        yield _describe_foreign_cells(foreign_ids)
+
+
+def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool) -> Iterable[str]:
+    """Yield notes on what the student did to one cell of the assignment."""
+    name = cell.grade_id
+    if original.is_answer and cell.kind != "code":
+        yield told(
+            f"the cell {name} was changed to a text cell; it was run as code",
+            f"单元 {name} 变成了文本单元；仍按代码运行",
+        )
+    if original.is_answer and stops_early(cell.source) and not stops_early(original.source):
+        yield told(
+            f"{name} still has the line raise NotImplementedError() above your code, so nothing"
+            " below it runs",
+            f"{name} 里你的代码上面还有 raise NotImplementedError() 这一行，它下面的代码不会运行",
+        )
+    if (
+        is_same_edition
+        and original.is_test
+        and cell.source.strip() != without_region(original.source, HIDDEN).strip()
+    ):
+        yield told(
+            f"the checks {name} were changed; the original ones were used",
+            f"检查 {name} 被改动；使用的是原来的检查",
+        )
+
+
+def _describe_foreign_cells(grade_ids: Sequence[str]) -> str:
+    name, *others = grade_ids
+    if not others:
+        return told(f"the cell {name} belongs to another assignment", f"单元 {name} 属于别的作业")
+    return told(
+        f"{name} and {plural(len(others), 'more cell')} belong to another assignment",
+        f"{name} 和另外 {len(others)} 个单元属于别的作业",
     )
-    if strangers and is_same:
-        name = strangers[0]
-        more = len(strangers) - 1
-        several = told(
-            f"{name} and {plural(more, 'more cell')} belong to another assignment",
-            f"{name} 和另外 {more} 个单元属于别的作业",
-        )
-        yield (
-            several
-            if more
-            else told(f"the cell {name} belongs to another assignment", f"单元 {name} 属于别的作业")
-        )
 
 
 def _notes_on_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
@@ -300,7 +299,8 @@ def _flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
                 f"{cell.grade_id} uses k8sedu, which graded code should not: check whether the"
                 " model answered instead of the student"
             )
-    name, edition = (str(homework.get(key, "")) for key in ("name", "edition"))
+    name = str(homework.get("name", ""))
+    edition = str(homework.get("edition", ""))
     if name not in ("", assignment.name):
         yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
     elif edition not in ("", assignment.edition):

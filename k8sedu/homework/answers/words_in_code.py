@@ -56,10 +56,12 @@ def is_sentence(text: str) -> bool:
     (True, False)
     """
     text = " ".join(text.split())
-    count = len(re.findall(r"[^\W\d_]{2,}", text)) + len(re.findall("[\u3400-\u9fff]", text))
-    return count >= SENTENCE and sum(
-        sign.isalpha() or sign in " ,.;'，。；：、" for sign in text
-    ) >= WORDY * len(text)
+    words = re.findall(r"[^\W\d_]{2,}", text)
+    chinese_characters = re.findall("[\u3400-\u9fff]", text)
+    if len(words) + len(chinese_characters) < SENTENCE:
+        return False
+    prose_length = sum(char.isalpha() or char in " ,.;'，。；：、" for char in text)
+    return prose_length >= WORDY * len(text)
 
 
 def says_something(source: str) -> bool:

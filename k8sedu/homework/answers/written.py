@@ -1,9 +1,9 @@
 """Find a student's written answers, even in a notebook without metadata.
 
-The rule: whatever a student wrote beside the released text (`places`) belongs to the written answer
-of the question in which it is. If an answer is still empty, the marker gets the text that is most
-likely meant for it (`_elsewhere`), because reading an irrelevant text takes a second, but losing an
-answer costs points. Drawings and plots are included.
+The rule: whatever a student added to the released text (`places`) belongs to the written answer
+of the surrounding question. If an answer is still empty, the grader gets the text that is most
+likely meant for it (`_elsewhere`), because reading an irrelevant text takes a second,
+but losing an answer costs points. Drawings and plots are included.
 
 Source: nbgrader's issues 424 and 1546 on cells without metadata.
 """
@@ -83,7 +83,7 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
     empty = [name for name, answer in parts_by_answer.items() if not answer]
     is_strange = bool(empty) and all(place is None for place in known.of_all(submitted))
     parts_by_answer |= {
-        name: _elsewhere(name, known, parts, is_strange=is_strange) for name in empty
+        name: _elsewhere(name, known, parts, is_foreign=is_strange) for name in empty
     }
     return {name: _joined(answer) for name, answer in parts_by_answer.items() if answer}
 
@@ -105,7 +105,7 @@ def without_file(answer: Written) -> list[str]:
     return [name for name in dict.fromkeys(names) if (name.rpartition(".")[0] or name) not in held]
 
 
-def _elsewhere(name: str, known: Places, parts: Sequence[Part], *, is_strange: bool) -> list[Part]:
+def _elsewhere(name: str, known: Places, parts: Sequence[Part], *, is_foreign: bool) -> list[Part]:
     """Return the text that may answer a question whose own cell is empty: text that names the
     question, text nearest to the question, or comments next to code.
 
@@ -114,16 +114,16 @@ def _elsewhere(name: str, known: Places, parts: Sequence[Part], *, is_strange: b
     """
     number = re.search(r"\d+", name)
     named = [part for part in parts if part.is_free and number and _names(part, number[0])]
+    if named:
+        return named
     homeless = [
         part for part in parts if part.is_free and part.is_sure and not known.answer_at(part.place)
     ]
     nearest = {part.place: _nearest(known, part.place) for part in homeless}
-    near = [part for part in homeless if is_strange or nearest[part.place] == name]
-    return (
-        named
-        or near
-        or [part for part in parts if not part.is_sure and known.answer_at(part.place) == name]
-    )
+    near = [part for part in homeless if is_foreign or nearest[part.place] == name]
+    if near:
+        return near
+    return [part for part in parts if not part.is_sure and known.answer_at(part.place) == name]
 
 
 def _names(part: Part, number: str) -> bool:
@@ -140,14 +140,8 @@ def _names(part: Part, number: str) -> bool:
 
 def _nearest(known: Places, place: int) -> str:
     """Return the next written answer in the notebook, or the last one if no other follows."""
-    return next(
-        (
-            cell.grade_id
-            for cell in (*known.cells[max(place, 0) :], *reversed(known.cells))
-            if cell.is_manual
-        ),
-        "",
-    )
+    candidates = (*known.cells[max(place, 0) :], *reversed(known.cells))
+    return next((cell.grade_id for cell in candidates if cell.is_manual), "")
 
 
 def _joined(parts: Sequence[Part]) -> Written:
@@ -175,27 +169,25 @@ def _joined(parts: Sequence[Part]) -> Written:
 
 
 def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterator[Part]:
+    """Yield the texts and pictures that the student added, from top to bottom."""
     is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
     last = -1
     answers = {
         name: known.names[answer] for answer, names in asked(assignment).items() for name in names
     }
     read = code_for_a_person(known, submitted)
-    for number, (cell, raw) in enumerate(
-        zip(submitted.cells, submitted.data["cells"], strict=True), 1
-    ):
+    cells = zip(submitted.cells, submitted.data["cells"], strict=True)
+    for number, (cell, raw) in enumerate(cells, 1):
         place = known.of(cell, raw)
         if place is None and (
             known.is_piece(cell.source) or (not is_same and _is_of_another_edition(cell, raw))
         ):
             continue
-        bound = (
-            names_of(cell.source if cell.kind == "code" else fenced(cell.source)).gives
-            if place is None
-            else ()
-        )
-        answered = [answers[name] for name in sorted(bound) if name in answers]
-        last = next(iter(answered), last) if place is None else place
+        # A new cell takes the position of the code answer whose names it binds.
+        answered = _find_answer_places(cell, answers) if place is None else []
+        origin = answered[0] if answered else place
+        if origin is not None:
+            last = origin
         if answered and cell.kind != "code":
             continue  # the code in an answer
         if place is not None and (
@@ -204,28 +196,36 @@ def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterat
             continue
         if number in read and not answered:
             code = known.own_lines(cell.source)
-            text = code and f"{code}{printed(raw)}"
-            part = Part(read[number], text, output_of(raw)[1], is_free=False)
+            text = f"{code}{printed(raw)}" if code else ""
+            part = Part(read[number], text, _read_output_pictures(raw), is_free=False)
         elif cell.kind == "code" and (place is None or known.cells[place].kind == "code"):
-            given = place if place is not None else next(iter(answered), None)
-            part = _in_code(cell, raw, last, None if given is None else known.texts[given])
-            if given is None and _is_plot(cell, raw) and not _wants_code(known, last):
+            part = _in_code(cell, raw, last, None if origin is None else known.texts[origin])
+            if origin is None and _is_plot(cell, raw) and not _wants_code(known, last):
                 part = _plot(cell, raw, _answer_below(known, last))
         else:
             is_answer = place is not None and known.cells[place].is_manual
-            part = Part(
-                last,
-                known.own_lines(cell.source),
-                (*attached(raw.get("attachments")), *output_of(raw)[1]),
-                is_free=not is_answer,
-            )
+            pictures = (*attached(raw.get("attachments")), *_read_output_pictures(raw))
+            part = Part(last, known.own_lines(cell.source), pictures, is_free=not is_answer)
         if part.text:
             yield part
 
 
+def _find_answer_places(cell: Cell, place_by_name: Mapping[str, int]) -> list[int]:
+    """Return the positions of the code answers whose names a cell binds."""
+    code = cell.source if cell.kind == "code" else fenced(cell.source)
+    return [place_by_name[name] for name in sorted(names_of(code).gives) if name in place_by_name]
+
+
+def _read_output_pictures(raw: Mapping[str, Any]) -> Pictures:
+    _, pictures = output_of(raw)
+    return pictures
+
+
 def _is_plot(cell: Cell, raw: Mapping[str, Any]) -> bool:
     """Return True if a code cell draws a picture, even if its output was cleared."""
-    return not _SHOWS.search(cell.source) and bool(output_of(raw)[1] or _PLOTS.search(cell.source))
+    if _SHOWS.search(cell.source):
+        return False
+    return bool(_read_output_pictures(raw) or _PLOTS.search(cell.source))
 
 
 def _wants_code(known: Places, place: int) -> bool:
@@ -237,7 +237,7 @@ def _wants_code(known: Places, place: int) -> bool:
 def _plot(cell: Cell, raw: Mapping[str, Any], place: int) -> Part:
     """Return a plot with its code, which is fenced so that it is not read as Markdown."""
     code = f"{cell.source.strip()}{printed(raw)}"
-    return Part(place, f"```python\n{code}\n```", output_of(raw)[1], is_sure=False)
+    return Part(place, f"```python\n{code}\n```", _read_output_pictures(raw), is_sure=False)
 
 
 def _answer_below(known: Places, place: int) -> int:

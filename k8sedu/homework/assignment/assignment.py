@@ -147,13 +147,8 @@ class Assignment(NamedTuple):
         """Return the language of the prose, "zh" or "en". Labels, hints and error messages are in
         the same language.
         """
-        return (
-            "zh"
-            if any(
-                re.search("[\u4e00-\u9fff]", question.prose[:200]) for question in self.questions
-            )
-            else "en"
-        )
+        openings = (question.prose[:200] for question in self.questions)
+        return "zh" if any(re.search("[\u4e00-\u9fff]", text) for text in openings) else "en"
 
     @property
     def edition(self) -> str:
@@ -184,7 +179,7 @@ class Assignment(NamedTuple):
             is_seed = cell.purpose == "seed"
             source = self.seed_line(student=student, seed=seed) if is_seed else cell.source
             try:
-                code = _compiled(source, name, is_replaced=given is not None)
+                code = _compiled(source, name, restores_given=given is not None)
                 with speaking(self.language), beside.reachable(self.notebook):
                     exec(code, names)  # the instructor's own code
             except Exception as error:
@@ -223,6 +218,7 @@ class Assignment(NamedTuple):
 
 @lru_cache(maxsize=4)
 def _exams_of_class(*_edition: object) -> dict[str, Any]:
+    """Return one dict per edition, in which the whole class shares its exams."""
     return {}
 
 
@@ -250,18 +246,19 @@ def _sets_hidden_state(line: Statement, varying: set[str], imported: set[str]) -
 
 
 @lru_cache(maxsize=64)
-def _compiled(source: str, name: str, *, is_replaced: bool = False) -> CodeType:
-    """Compile a locked cell. If `is_replaced` is set, `given` is replaced after every statement
+def _compiled(source: str, name: str, *, restores_given: bool = False) -> CodeType:
+    """Compile a locked cell. If `restores_given` is set, `given` is replaced after every statement
     that may change it, because later ones may use it.
     """
     tree = ast.parse(source, f"<{name}>")
-    if is_replaced:
+    if restores_given:
         again = ast.parse(f"given = {HANDED_OUT}(given)").body
-        tree.body = [
-            line
-            for statement in tree.body
-            for line in (statement, *(again if changes_given(statement) else ()))
-        ]
+        body = []
+        for statement in tree.body:
+            body.append(statement)
+            if changes_given(statement):
+                body += again
+        tree.body = body
     return compile(tree, f"<{name}>", "exec", dont_inherit=True)
 
 
@@ -272,9 +269,9 @@ def changes_given(statement: ast.stmt) -> bool:
     )
 
 
-def _handed_out(drawn: Any, given: Any) -> Any:
+def _handed_out(drawn: Any, released: Any) -> Any:
     """Return the parameters that a student was given, with any that were added later."""
-    return drawn | given if isinstance(drawn, dict) and isinstance(given, dict) else given
+    return drawn | released if isinstance(drawn, dict) and isinstance(released, dict) else released
 
 
 def seed_line(*, student: str, seed: int, language: str = "") -> str:
@@ -440,14 +437,14 @@ def faults(notebook: Notebook) -> Iterator[str]:
         yield f"{reason}; convert it once with k8sedu homework import {notebook.name}"
         return
     seen: set[str] = set()
-    for number, (cell, raw) in enumerate(
-        zip(notebook.cells, notebook.data["cells"], strict=True), 1
-    ):
+    cells = zip(notebook.cells, notebook.data["cells"], strict=True)
+    for number, (cell, raw) in enumerate(cells, 1):
         where = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
         yield from (f"{where} {fault}" for fault in _faults_of(cell, nb.metadata_of(raw)))
         if cell.grade_id in seen:
             yield f"{where} has the same grade_id as another cell, expected a unique one"
-        seen |= {cell.grade_id} - {""}
+        if cell.grade_id:
+            seen.add(cell.grade_id)
     for purpose in ("seed", "setup"):
         count = sum(cell.purpose == purpose for cell in notebook.cells)
         if count > 1:

@@ -95,11 +95,11 @@ def read(
     except NotebookError:
         return content  # the caller reports the error
     if _has_files(notebook) and _all_files(content):
-        return content  # a copy
+        return content  # a copy that already contains its files
     files = _named(others, "\n".join(cell.source for cell in notebook.cells))
     if is_handed_in:
         with suppress(FilesError):  # the named files are enough
-            files = _contents(_for_code(others), besides=files)
+            files = _contents(_for_code(others), already_read=files)
     given_out = _named(others, shown) if is_instructors and files else files
     if is_instructors:
         listed = _read_listed_files(notebook, "files", path.parent)
@@ -138,9 +138,11 @@ def _files(content: bytes, key: str) -> Mapping[str, bytes]:
     metadata = nb.parse(content).data.get("metadata")
     own = metadata.get("k8sedu") if isinstance(metadata, dict) else None
     files = own.get(key) if isinstance(own, dict) else None
+    if not isinstance(files, dict):
+        return {}
     return {
         name: b64decode(text)
-        for name, text in (files.items() if isinstance(files, dict) else ())
+        for name, text in files.items()
         if isinstance(text, str) and _is_inside(name)
     }
 
@@ -283,12 +285,15 @@ def _only_in_schemes(notebook: Notebook, files: Collection[str], shown: str) -> 
     # A solution that reads a file needs it in the sandbox.
     code = (nb.without_region(one.source, nb.SCHEME) for one in notebook.cells if one.is_answer)
     needed = normalize("NFC", unquote("\n".join((shown, *code))))
-    return [
-        name
-        for name in files
-        if name in text and not re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", needed)
-        if DOCUMENTS.fullmatch(name) or re.search(rf"""[("'](?:\./)?{re.escape(name)}""", text)
-    ]
+
+    def is_needed(name: str) -> bool:
+        return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", needed))
+
+    def is_linked(name: str) -> bool:
+        link = rf"""[("'](?:\./)?{re.escape(name)}"""
+        return bool(DOCUMENTS.fullmatch(name) or re.search(link, text))
+
+    return [name for name in files if name in text and not is_needed(name) and is_linked(name)]
 
 
 def _for_code(others: Mapping[str, Path]) -> dict[str, Path]:
@@ -309,21 +314,26 @@ def _paths(found: Mapping[str, Path]) -> dict[str, Path]:
     }
 
 
-def _contents(found: Mapping[str, Path], *, besides: Mapping[str, bytes] = {}) -> dict[str, bytes]:
-    """Return the contents of these files and of the files in these folders, with those `besides`.
+def _contents(
+    found: Mapping[str, Path], *, already_read: Mapping[str, bytes] = {}
+) -> dict[str, bytes]:
+    """Return the contents of these files and of the files in these folders, with those `already_read`.
 
     Raises:
         FilesError: the files are too large.
     """
-    paths = {name: path for name, path in _paths(found).items() if name not in besides}
-    size = sum(path.stat().st_size for path in paths.values()) + sum(map(len, besides.values()))
-    if size > BYTES_MAX or len(paths) + len(besides) > FILES_MAX:
+    paths = {name: path for name, path in _paths(found).items() if name not in already_read}
+    size = sum(path.stat().st_size for path in paths.values()) + sum(
+        map(len, already_read.values())
+    )
+    if size > BYTES_MAX or len(paths) + len(already_read) > FILES_MAX:
+        actual = f"{plural(len(paths), 'file')} with {size / 1e6:.0f} MB"
+        limit = f"{FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
         raise FilesError(
-            f"the notebook uses {', '.join(sorted(found))}: {plural(len(paths), 'file')} with"
-            f" {size / 1e6:.0f} MB, expected at most {FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
+            f"the notebook uses {', '.join(sorted(found))}: {actual}, expected at most {limit}"
         )
     contents = {name: path.read_bytes() for name, path in paths.items()}
-    return dict(sorted({**besides, **contents}.items()))
+    return dict(sorted({**already_read, **contents}.items()))
 
 
 def _names(text: str, path: Path, name: str) -> bool:
@@ -338,7 +348,8 @@ def _names(text: str, path: Path, name: str) -> bool:
         words = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
         if stem in words:
             return True
-    word, quoted = re.escape(name), rf"""(["'`]){re.escape(name)}\1"""
+    word = re.escape(name)
+    quoted = rf"""(["'`]){word}\1"""
     if is_folder:
         return bool(re.search(rf"(?<![\w.-]){word}/|{OPENS_FOLDER}{quoted}", text))
     return bool(re.search(rf"(?<![\w.-]){word}(?![\w-])" if "." in name else quoted, text))
@@ -350,15 +361,14 @@ def _inside(path: Path) -> list[Path]:
     """
     if path.is_file():
         return [path]
-    files = [
-        inner
-        for inner in islice(path.rglob("*"), ENTRIES_MAX)
-        if inner.is_file()
-        and not inner.is_symlink()
-        and not any(map(_is_left_out, inner.relative_to(path).parent.parts))
-    ]
-    is_own = not any(inner.suffix in (".ipynb", ".secret") for inner in files)
-    return [inner for inner in files if is_own and not _is_left_out(inner.name)]
+    files = []
+    for entry in islice(path.rglob("*"), ENTRIES_MAX):
+        folders = entry.relative_to(path).parent.parts
+        if entry.is_file() and not entry.is_symlink() and not any(map(_is_left_out, folders)):
+            files.append(entry)
+    if any(file.suffix in (".ipynb", ".secret") for file in files):
+        return []
+    return [file for file in files if not _is_left_out(file.name)]
 
 
 def _is_left_out(name: str) -> bool:

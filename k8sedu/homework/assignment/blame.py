@@ -67,8 +67,8 @@ class Results(NamedTuple):
 
 
 def corrected_faults(checks: Sequence[Results | None], *, may_pass: bool = True) -> dict[int, str]:
-    """Return the place of each check that fails only because of other rules, with its new fault.
-    That is empty if the check passes.
+    """Return the index of each check that fails only because of other rules, with its new fault.
+    The fault is empty if the check now passes.
     """
     failed = {at: one for at, one in enumerate(checks) if one is not None}
     corrected = {}

@@ -38,11 +38,14 @@ class Table(NamedTuple):
 
     def html(self) -> str:
         """Return the table as HTML."""
-        return f"<table>{_row('th', self.columns)}{''.join(_row('td', row) for row in self.rows)}</table>"
+        header = _row("th", self.columns)
+        body = "".join(_row("td", row) for row in self.rows)
+        return f"<table>{header}{body}</table>"
 
 
 def _row(tag: str, texts: Iterable[str]) -> str:
-    return f"<tr>{''.join(f'<{tag}>{escape(text)}</{tag}>' for text in texts)}</tr>"
+    cells = "".join(f"<{tag}>{escape(text)}</{tag}>" for text in texts)
+    return f"<tr>{cells}</tr>"
 
 
 Data: TypeAlias = Table

@@ -124,7 +124,8 @@ class Answer:
 
     def __repr__(self) -> str:
         call = "" if self.arguments is None else f"({', '.join(map(repr, self.arguments))})"
-        return f"{self.name}{call}{''.join(f'[{key!r}]' for key in self.path)}"
+        subscripts = "".join(f"[{key!r}]" for key in self.path)
+        return f"{self.name}{call}{subscripts}"
 
     def _refuse(self, *_: object) -> bool:
         raise CheckError(
@@ -133,14 +134,12 @@ class Answer:
         )
 
     __bool__ = __eq__ = __ne__ = __lt__ = __gt__ = __le__ = __ge__ = _refuse
-    __len__ = __iter__ = __contains__ = (
-        _refuse  # all other operations that need a value are rejected, too
-    )
+    __len__ = __iter__ = __contains__ = _refuse
     __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
 
 
 class Spoken(Answer):
-    """A call that is not direct (`direct_calls`). It is known by its text."""
+    """A call that is not direct (`direct_calls`), identified by its source text."""
 
     __slots__ = ("text",)
 
@@ -286,7 +285,9 @@ def check(
         for one in label:
             check(one.label, call, one.expected, hint=one.hint, weight=one.weight, line=line)
         return None
-    ledger, label, hint = _ledger.get(), spoken(cast("Text", label)), spoken(hint)
+    ledger = _ledger.get()
+    label = spoken(cast("Text", label))
+    hint = spoken(hint)
     if call is NOT_GIVEN:
         return ask_again(label)
     if expected is NOT_GIVEN:
@@ -376,16 +377,13 @@ def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return the same findings, but with every check of a function that ignores its arguments
     marked as failed.
     """
-    results = tuple(findings)
-    why = unearned(finding.given for finding in results)
-    return tuple(
-        (
-            finding._replace(fault=Remark(why[finding.given.function].in_(), Kind.UNEARNED))
-            if not finding.fault and finding.given.function in why
-            else finding
-        )
-        for finding in results
-    )
+    results = list(findings)
+    reasons = unearned(finding.given for finding in results)
+    for index, finding in enumerate(results):
+        if not finding.fault and finding.given.function in reasons:
+            fault = Remark(reasons[finding.given.function].in_(), Kind.UNEARNED)
+            results[index] = finding._replace(fault=fault)
+    return tuple(results)
 
 
 def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 1) -> Finding:
@@ -405,17 +403,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         message = UNANSWERED.in_() + Words(f": {error}", f"：{error}").in_()
         result = Verdict(Remark(message, Kind.UNANSWERED))
     except Exception as error:
-        says = f"{type(error).__name__}: {error}"
-        lacks, raised = (
-            Words(
-                f"does not contain the requested item ({says})", f"不包含所要求的那一项（{says}）"
-            ),
-            Words(f"raised {says}", f"出错：{says}"),
-        )
-        is_missing = isinstance(error, LookupError) and not function
-        words = lacks if is_missing else raised
-        unanswered = Remark(UNANSWERED.in_(), Kind.UNANSWERED)
-        result = judge_failure(judge, unanswered if TEMPLATE_ERROR.search(says) else words.in_())
+        result = judge_failure(judge, _describe_error(error, is_call=bool(function)))
     else:
         answer = as_text(value)
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
@@ -439,6 +427,17 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         draw=draw,
         results=result.results,
     )
+
+
+def _describe_error(error: Exception, *, is_call: bool) -> str:
+    """Return the fault for an error that a call of an answer, or a lookup in one, has raised."""
+    text = f"{type(error).__name__}: {error}"
+    if TEMPLATE_ERROR.search(text):
+        return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
+    if isinstance(error, LookupError) and not is_call:
+        english = f"does not contain the requested item ({text})"
+        return Words(english, f"不包含所要求的那一项（{text}）").in_()
+    return Words(f"raised {text}", f"出错：{text}").in_()
 
 
 def _apart(call: Any) -> Any:
@@ -514,11 +513,8 @@ def points_for(findings: tuple[Finding, ...], points: float) -> float:
     2.0
     """
     total = sum(finding.weight for finding in findings)
-    return (
-        round(points * sum(finding.weight for finding in findings if not finding.fault) / total, 2)
-        if total
-        else 0.0
-    )
+    passed = sum(finding.weight for finding in findings if not finding.fault)
+    return round(points * passed / total, 2) if total else 0.0
 
 
 class Report(NamedTuple):

@@ -71,15 +71,17 @@ def unearned(given: Iterable[Given]) -> Mapping[str, Words]:
 
 
 def _why(found: list[Given]) -> Words | None:
+    """Return why the right answers of one function do not count, or None if they do."""
     seen = {answer.arguments for answer in found if not answer.is_hidden}
     unseen = [answer for answer in found if answer.arguments not in seen]
     if _is_constant(found):
         return IGNORES
-    if not seen or all(answer.weight or not answer.is_hidden for answer in found):
+    # Only a hidden check without weight shows whether the answers were memorized.
+    has_probe = any(answer.is_hidden and not answer.weight for answer in found)
+    if not seen or not has_probe:
         return None
-    knows_none = len({answer.arguments for answer in unseen}) > 1 and not any(
-        answer.is_right for answer in unseen
-    )
+    unseen_questions = {answer.arguments for answer in unseen}
+    knows_none = len(unseen_questions) > 1 and not any(answer.is_right for answer in unseen)
     return BY_HEART if knows_none or _is_constant(unseen) else None
 
 

@@ -26,6 +26,7 @@ def direct_names(tree: ast.Module) -> frozenset[str]:
     nodes = list(ast.walk(tree))
     roots = [_root(node.args[1]) for node in nodes if isinstance(node, ast.Call) and is_check(node)]
     names = frozenset(root.id for root in roots if root)
+    # Count variables (`id`), and parameters or keywords (`arg`).
     uses = sum(getattr(node, "id", getattr(node, "arg", "")) in names for node in nodes)
     has_assert = any(isinstance(node, ast.Assert) for node in nodes)
     return names if all(roots) and uses == len(roots) and not has_assert else frozenset()

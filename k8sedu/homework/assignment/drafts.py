@@ -49,7 +49,7 @@ MISWRITTEN = re.compile(
 )
 """Matches other attempts at a named code block. As part of the text, it would be handed out."""
 IMPORT = "from k8sedu.homework import any_order, check, close_to, earned, one_of"
-"""The older path, so that a lecturer's text gives the same edition as before an upgrade."""
+"""This line must not change, so that a text gives the same edition as before an upgrade."""
 KINDS = {"python": "code", "text": "markdown", "markdown": "markdown"}
 CHECKS = "-tests"
 FOLDED = {"jupyter": {"source_hidden": True}}
@@ -147,10 +147,11 @@ def _cells(text: str) -> Iterator[dict[str, Any]]:
     for number, block in enumerate(BLOCK.finditer(text)):
         yield from _prose(text, end, block.start(), name=f"text-{number}")
         line = text.count("\n", 0, block.start()) + 1
-        if (block[1], block[2].strip()) == ("python", "picture") and "picture-tests" not in text:
-            yield _picture(block[3], name=f"picture-{number}", line=line)
+        language, head, source = block.groups()
+        if (language, head.strip()) == ("python", "picture") and "picture-tests" not in text:
+            yield _picture(source, name=f"picture-{number}", line=line)
         else:
-            yield _named(*block.groups(), line=line)
+            yield _named(language, head, source, line=line)
         end = block.end()
     yield from _prose(text, end, len(text), name="text-end")
 

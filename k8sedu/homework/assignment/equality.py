@@ -40,6 +40,7 @@ Number: TypeAlias = int | float | complex | Fraction
 def is_same(met: Any, expected: Any, tolerance: float = TOLERANCE) -> bool:
     """Return True if an answer equals the expected value, with the same type in every item."""
     kinds = kind_of(met), kind_of(expected)
+    # Only labeled values have a kind; that of a plain value is empty.
     if kinds == ("", "") and type(met) is type(expected) and type(met) is not float:
         if type(met) is list:
             return len(met) == len(expected) and all(
@@ -56,7 +57,8 @@ def is_same(met: Any, expected: Any, tolerance: float = TOLERANCE) -> bool:
         return _is_same_number(number, right, tolerance)
     if kinds == ("dict", "dict"):
         return _is_same_dict(_by_key(met), _by_key(expected), tolerance)
-    return kinds[0] == kinds[1] != "" and bool(met == expected)
+    actual_kind, expected_kind = kinds
+    return actual_kind != "" and actual_kind == expected_kind and bool(met == expected)
 
 
 def _is_same_dict(met: dict[str, Any], expected: dict[str, Any], tolerance: float) -> bool:
@@ -71,6 +73,7 @@ def _by_key(value: dict[str, Any]) -> dict[str, Any]:
 
 
 def _text(key: Any) -> str:
+    """Return a key as a string. The NUL character distinguishes 1 from "1"."""
     return key if type(key) is str else f"\0{key!r}"
 
 
@@ -96,7 +99,8 @@ def _is_same_number(met: Number, expected: Number, tolerance: float) -> bool:
     if are_exact or not tolerance:
         return False
     try:
-        first, second = complex(met), complex(expected)
+        first = complex(met)
+        second = complex(expected)
     except OverflowError:  # an integer with more than 300 digits
         return False
     return math.isclose(_settled(first.real), _settled(second.real), rel_tol=tolerance) and (
@@ -106,7 +110,8 @@ def _is_same_number(met: Number, expected: Number, tolerance: float) -> bool:
 
 def _settled(number: float) -> float:
     """Return 0 if the number is only a rounding error, otherwise the number itself."""
-    return 0.0 if REMNANTS[0] < abs(number) < REMNANTS[1] else number
+    smallest, largest = REMNANTS
+    return 0.0 if smallest < abs(number) < largest else number
 
 
 # -- tables ----------------------------------------------------------------------------------------
@@ -146,7 +151,7 @@ def difference(met: Any, expected: Any, tolerance: float = TOLERANCE) -> Words |
     if answer is None:
         answer = _like(met, right)
     if answer is None or answer.is_column != right.is_column:
-        return _KINDS[right.is_column]
+        return _EXPECTED_COLUMN if right.is_column else _EXPECTED_TABLE
     return _first(answer, right, tolerance)
 
 
@@ -161,10 +166,8 @@ def _from_plain(answer: _Table, expected: Any, tolerance: float) -> Words | None
     return _first(answer, right, tolerance) if right else _NO_TABLE
 
 
-_KINDS = (
-    Words("did not give a table (DataFrame)", "给出的不是表格（DataFrame）"),
-    Words("did not give a column (Series)", "给出的不是一列数据（Series）"),
-)
+_EXPECTED_TABLE = Words("did not give a table (DataFrame)", "给出的不是表格（DataFrame）")
+_EXPECTED_COLUMN = Words("did not give a column (Series)", "给出的不是一列数据（Series）")
 _NO_TABLE = Words("gave a table, expected a different kind of value", "给出了表格，应为另一种值")
 
 
@@ -208,15 +211,11 @@ def _first(met: _Table, expected: _Table, tolerance: float) -> Words | None:
     """Return the first difference between two tables: in their columns, in their rows, or in their
     cells.
     """
-    return (
-        _in_columns(met, expected)
-        or _in_rows(met, expected, tolerance)
-        or (
-            None
-            if _has_same_cells(met, expected, tolerance)
-            else _in_cells(met, expected, tolerance)
-        )
-    )
+    if fault := _in_columns(met, expected) or _in_rows(met, expected, tolerance):
+        return fault
+    if _has_same_cells(met, expected, tolerance):
+        return None
+    return _in_cells(met, expected, tolerance)
 
 
 def has_same_items(met: list[Any], expected: list[Any]) -> bool:
@@ -240,12 +239,13 @@ def has_same_rows(met: Any, expected: Any) -> bool:
     right = _table(expected)
     if answer is None or right is None or _in_columns(answer, right):
         return False
-    labels = ([], []) if right.labels is None else ([answer.rows], [right.rows])
-    rows = [
-        [list(row) for row in zip(*names, *table.values, strict=True)]
-        for names, table in zip(labels, (answer, right), strict=True)
-    ]
-    return has_same_items(*rows)
+    has_labels = right.labels is not None
+
+    def list_rows(table: _Table) -> list[Any]:
+        columns = [table.rows, *table.values] if has_labels else table.values
+        return [list(row) for row in zip(*columns, strict=True)]
+
+    return has_same_items(list_rows(answer), list_rows(right))
 
 
 def _in_columns(met: _Table, expected: _Table) -> Words | None:
@@ -298,23 +298,23 @@ def _has_same_cells(met: _Table, expected: _Table, tolerance: float) -> bool:
     from pandas import DataFrame
     from pandas.testing import assert_frame_equal
 
-    answer, right = (
-        DataFrame(
-            {at: [_cell(cell, tolerance) for cell in cells] for at, cells in enumerate(each.values)}
-        )
-        for each in (met, expected)
-    )
+    def to_frame(table: _Table) -> Any:
+        columns = ([_cell(cell, tolerance) for cell in column] for column in table.values)
+        return DataFrame(dict(enumerate(columns)))
+
+    answer = to_frame(met)
+    right = to_frame(expected)
     try:
         assert_frame_equal(
             answer, right, check_dtype=False, check_exact=not tolerance, rtol=tolerance, atol=0
         )
     except AssertionError:
         return False
-    return all(
-        cell == other or not type(cell) is type(other) is int
-        for cells, others in zip(met.values, expected.values, strict=True)
-        for cell, other in zip(cells, others, strict=True)
-    )
+    for cells, others in zip(met.values, expected.values, strict=True):
+        for cell, other in zip(cells, others, strict=True):
+            if type(cell) is int and type(other) is int and cell != other:
+                return False
+    return True
 
 
 def _cell(cell: Any, tolerance: float) -> Any:
@@ -328,8 +328,9 @@ def _cell(cell: Any, tolerance: float) -> Any:
 
 
 def _in_cells(met: _Table, expected: _Table, tolerance: float) -> Words:
-    rows, wanted = ([*map(repr, zip(*table.values, strict=True))] for table in (met, expected))
-    if sorted(rows) == sorted(wanted):
+    actual_rows = sorted(map(repr, zip(*met.values, strict=True)))
+    expected_rows = sorted(map(repr, zip(*expected.values, strict=True)))
+    if actual_rows == expected_rows:
         return _OTHER_ORDER
     for column, cells, others in zip(met.columns, met.values, expected.values, strict=True):
         for label, cell, other in zip(met.rows, cells, others, strict=True):

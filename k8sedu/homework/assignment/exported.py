@@ -45,9 +45,11 @@ def of_script(text: str) -> dict[str, Any]:
 
 def _of_jupyter(text: str) -> Iterator[dict[str, Any]]:
     for number, part in enumerate(PROMPT.split(text.replace("\r\n", "\n"))):
+        # A prompt is followed by its code, and then by text cells as blocks of comments.
         source, *below = re.split(r"\n{3,}(?=#)", part.strip("\n"))
         while below and not all(map(_is_comment, below)):
             source += f"\n\n\n{below.pop(0)}"
+        # The part before the first prompt has no code.
         yield {"cell_type": "code", "source": source} if number else _said_in(source)
         yield from map(_said_in, below)
 
@@ -76,12 +78,8 @@ def _of_colab(text: str) -> Iterator[dict[str, Any]]:
         ):
             yield {"cell_type": "markdown", "source": statement.value.value.strip()}
         else:
-            first = min(
-                [
-                    statement.lineno,
-                    *(decorator.lineno for decorator in getattr(statement, "decorator_list", ())),
-                ]
-            )
+            decorators = getattr(statement, "decorator_list", ())
+            first = min(node.lineno for node in (statement, *decorators))
             yield {
                 "cell_type": "code",
                 "source": "\n".join(lines[first - 1 : statement.end_lineno]),

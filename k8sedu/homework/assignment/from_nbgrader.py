@@ -72,14 +72,17 @@ def _task(raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]) -> Itera
         scheme = "".join(
             f"# {line}\n" for line in nb.inside_region(cell.source, SCHEME).split("\n")
         )
-    yield {
+    answer_cell: dict[str, Any] = {
         "cell_type": "code",
         "execution_count": None,
         "metadata": {"nbgrader": nbgrader | answer},
         "outputs": [],
         "source": f"### {SOLUTION.begin}\n{scheme}### {SOLUTION.end}",
-        **({"id": re.sub(r"[^A-Za-z0-9_-]", "_", name)[-64:]} if "id" in raw else {}),
     }
+    if "id" in raw:
+        # The notebook format allows only these characters in an id, and at most 64 of them.
+        answer_cell["id"] = re.sub(r"[^A-Za-z0-9_-]", "_", name)[-64:]
+    yield answer_cell
 
 
 def _with_metadata(raw: Mapping[str, Any], nbgrader: Mapping[str, Any] | None) -> dict[str, Any]:

@@ -37,8 +37,9 @@ from k8sedu.homework.assignment.notebook import (
 from k8sedu.homework.assignment.statements import name_of, parsed
 
 BOUNDARY = re.compile(
-    r"\s*(?:```otter\s*)?#\s*(?:(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)|(ASSIGNMENT CONFIG))"
-    r"[^\S\n]*(?:\n(.*?))?(?:```)?\s*",
+    r"\s*(?:```otter\s*)?#\s*"
+    r"(?:(?P<side>BEGIN|END) (?P<kind>QUESTION|SOLUTION|TESTS|PROMPT)|(?P<config>ASSIGNMENT CONFIG))"
+    r"[^\S\n]*(?:\n(?P<yaml>.*?))?(?:```)?\s*",
     re.DOTALL | re.IGNORECASE,
 )
 FIRST_FORMAT = re.compile(r"```\s*\n\s*BEGIN (QUESTION|ASSIGNMENT)[^\S\n]*\n(.*?)```", re.DOTALL)
@@ -98,8 +99,8 @@ def cells_of(notebook: Notebook) -> list[dict[str, Any]]:
 def config_of(notebook: Notebook) -> dict[str, Any]:
     """Return the settings of the whole assignment."""
     for cell in (cell for cell in notebook.cells if cell.kind != "code"):
-        if (match := BOUNDARY.fullmatch(cell.source)) and match[3]:
-            return _settings(match[4] or "")
+        if (match := BOUNDARY.fullmatch(cell.source)) and match["config"]:
+            return _settings(match["yaml"] or "")
         if (match := FIRST_FORMAT.search(cell.source)) and match[1] == "ASSIGNMENT":
             return _settings(match[2])
     return {}
@@ -121,13 +122,14 @@ def dropped_settings(notebook: Notebook) -> list[str]:
     groups = [("assignment", config_of(notebook))]
     for settings, parts in _sections(notebook):
         configs = filter(None, (CONFIG.search(part.cell.source) for part in parts))
-        groups += [("question", settings or {}), *(("test", _settings(one[1])) for one in configs)]
-    names = (
-        f"{key} ({kind})"
-        for kind, settings in groups
-        for key, value in settings.items()
-        if key not in KEPT[kind] and not (key == "seed" and type(value) is int)
-    )
+        groups.append(("question", settings or {}))
+        groups += [("test", _settings(config[1])) for config in configs]
+    names = []
+    for kind, group in groups:
+        for key, value in group.items():
+            is_converted = key in KEPT[kind] or (key == "seed" and type(value) is int)
+            if not is_converted:
+                names.append(f"{key} ({kind})")
     return list(dict.fromkeys(names))
 
 
@@ -167,16 +169,19 @@ def _sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[
         match = BOUNDARY.fullmatch(cell.source) if cell.kind != "code" else None
         if cell.kind == "markdown" and not cell.source.lstrip().startswith("```"):
             match = None
-        side, kind = (str(match[1]).upper(), str(match[2]).lower()) if match else ("", "")
+        if match is None:
+            if not IGNORED_CELL.match(cell.source):
+                parts.append(_Part(block, cell, raw))
+            continue
+        begins = str(match["side"]).upper() == "BEGIN"
+        kind = str(match["kind"]).lower()
         if kind == "question":
             yield settings, parts
-            settings = _settings((match and match[4]) or "") if side == "BEGIN" else None
+            settings = _settings(match["yaml"] or "") if begins else None
             parts = []
             block = ""
-        elif match:
-            block = kind if side == "BEGIN" else ""
-        elif not IGNORED_CELL.match(cell.source):
-            parts.append(_Part(block, cell, raw))
+        else:
+            block = kind if begins else ""
     yield settings, parts
 
 
@@ -198,7 +203,8 @@ def _in_todays_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, A
         if head and head[1] == "QUESTION":
             place = "question"
             yield Cell("raw", f"# BEGIN QUESTION\n{head[2]}"), {}
-        yield cell._replace(source=cell.source.replace(head[0], "")) if head else cell, raw
+        stripped = cell._replace(source=cell.source.replace(head[0], "")) if head else cell
+        yield stripped, raw
 
 
 def _question(settings: Mapping[str, Any], parts: Sequence[_Part]) -> Iterator[dict[str, Any]]:
@@ -227,7 +233,7 @@ def _question(settings: Mapping[str, Any], parts: Sequence[_Part]) -> Iterator[d
         tests = [whole]
         points = iter([sum(points)])
     for number, test in enumerate(tests, 1):
-        grade_id = f"{name}-tests" + (f"-{number}" if tests[1:] else "")
+        grade_id = f"{name}-tests-{number}" if len(tests) > 1 else f"{name}-tests"
         yield _cell("code", test.source, grade_id, grade=True, locked=True, points=next(points))
 
 
@@ -316,14 +322,17 @@ def solution(source: str) -> str:
         marker = re.search(r"# (BEGIN|END) (SOLUTION|PROMPT)", line)
         solved = SOLVED.fullmatch(line)
         if marker:
-            block = marker[2] if marker[1] == "BEGIN" else ""
-            lines += [f"{indent}### {marker[1]} SOLUTION"] * (marker[2] == "SOLUTION")
+            side, kind = marker.groups()
+            block = kind if side == "BEGIN" else ""
+            if kind == "SOLUTION":
+                lines.append(f"{indent}### {side} SOLUTION")
         elif block == "PROMPT":
             lines.append(f"{indent}# {line.strip()}".rstrip())
         elif solved and not block:
-            target = None if solved[3] else TARGET.match(solved[2])
-            lines += [f"{indent}# {target[0]} ..."] if target else []
-            lines += [f"{indent}### {SOLUTION.begin}", indent + solved[2]]
+            _, code, no_prompt = solved.groups()
+            if not no_prompt and (target := TARGET.match(code)):
+                lines.append(f"{indent}# {target[0]} ...")
+            lines += [f"{indent}### {SOLUTION.begin}", indent + code]
             lines.append(f"{indent}### {SOLUTION.end}")
         elif not re.fullmatch(r"\s*##\s*solution\s*##\s*", line, re.IGNORECASE):
             lines.append(re.sub(r"\s*# SEED\s*$", "", line))
@@ -376,9 +385,8 @@ def _asserted(source: str, raw: Mapping[str, Any]) -> str:
     printed = "".join("".join(one["text"]) for one in outputs if one.get("name") == "stdout")
     results = (one["data"] for one in outputs if one.get("output_type") == "execute_result")
     shown = "".join("".join(data.get("text/plain", "")) for data in results).strip()
-    if isinstance(last, ast.Expr) and (
-        shown or (not outputs and raw.get("execution_count") is None)
-    ):
+    never_ran = not outputs and raw.get("execution_count") is None
+    if isinstance(last, ast.Expr) and (shown or never_ran):
         above = source.split("\n")[: last.lineno - 1]
         above += [ast.unparse(one) for one in body[:-1] if one.lineno == last.lineno]
         test = comparison(last.value, shown) if shown else _unsaved(last.value)
@@ -410,7 +418,9 @@ def comparison(value: ast.expr, shown: str) -> str:
     >>> comparison(ast.parse("f(2)").body[0].value, "np.int64(4)")
     'f(2) == 4'
     """
-    text = re.sub(r"\bnp\.\w+\(([^()]*)\)", r"\1", re.sub(r"\bnp\.(True|False)_", r"\1", shown))
+    # NumPy shows True as `np.True_`, and 4 as `np.int64(4)`.
+    text = re.sub(r"\bnp\.(True|False)_", r"\1", shown)
+    text = re.sub(r"\bnp\.\w+\(([^()]*)\)", r"\1", text)
     if text == "True" and (isinstance(value, ast.Compare) or name_of(value) in CONDITIONS):
         return ast.unparse(value)
     try:
