@@ -30,7 +30,7 @@ def configure(config: Any) -> None:
     from nbgrader.exchange import default
     from nbgrader.utils import get_username
 
-    def own_folder(step: Any, released: str) -> str:
+    def require_personal_folder(step: Any, released: str) -> str:
         folder = personal_folder(Path(released), get_username())
         if folder is None:
             step.fail(f"There is no notebook for {get_username()}; ask your instructor for one.")
@@ -41,7 +41,9 @@ def configure(config: Any) -> None:
             releases: list[str] = self.assignments
             is_outbound = not (self.inbound or self.cached)
             self.release_of = {
-                str(_listed_folder(Path(path), get_username())) if is_outbound else path: path
+                str(_choose_folder_to_list(Path(path), get_username()))
+                if is_outbound
+                else path: path
                 for path in releases
             }
             self.assignments: list[str] = list(self.release_of)
@@ -56,12 +58,12 @@ def configure(config: Any) -> None:
     class Fetch(default.ExchangeFetchAssignment):  # type: ignore[misc]  # it has no types
         def init_src(self) -> None:
             super().init_src()
-            self.src_path: str = own_folder(self, self.src_path)
+            self.src_path: str = require_personal_folder(self, self.src_path)
 
     class Submit(default.ExchangeSubmit):  # type: ignore[misc]  # it has no types
         def init_release(self) -> None:
             super().init_release()
-            self.release_path: str = own_folder(self, self.release_path)
+            self.release_path: str = require_personal_folder(self, self.release_path)
 
     class ReleaseFeedback(default.ExchangeReleaseFeedback):  # type: ignore[misc]  # it has no types
         def copy_files(self) -> None:
@@ -91,7 +93,7 @@ def personal_folder(released: Path, student: str) -> Path | None:
     return next((folder for folder in folders if folder.is_dir()), None)
 
 
-def _listed_folder(released: Path, user: str) -> Path:
+def _choose_folder_to_list(released: Path, user: str) -> Path:
     """Return the folder whose notebooks `list` names. An instructor has no personal folder, but the
     notebook has the same name in all of them.
     """
@@ -105,14 +107,14 @@ def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]
     """
     if not any((feedback / assignment).glob("*.html")):
         return []
-    waiting = []
+    without_feedback = []
     for stamp in sorted(submitted.glob(f"*/{assignment}/{RECEIPT[0]}")):
         submission = stamp.parent
         student = submission.parent.name
         page = feedback / assignment / f"{place_name(student)}.html"
         is_graded = page.is_file() and _is_page_for(page, submission)
         if not (is_graded and all((submission / name).is_file() for name in RECEIPT)):
-            waiting.append(student)
+            without_feedback.append(student)
             continue
         target = feedback / student / assignment
         target.mkdir(parents=True, exist_ok=True)
@@ -120,7 +122,7 @@ def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]
             shutil.copyfile(submission / name, target / name)
         for notebook in submission.glob("*.ipynb"):
             shutil.copyfile(page, target / f"{notebook.stem}.html")
-    return waiting
+    return without_feedback
 
 
 def _is_page_for(page: Path, submission: Path) -> bool:

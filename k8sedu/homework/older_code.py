@@ -87,7 +87,7 @@ def changed(result: Result, question: str, points: str, *, why: str = "", by: st
         return result
     # The flags of older results have no kind, so only their text identifies them.
     flags = tuple(flag for flag in result.flags if not flag.startswith(f"{target.name}{SET}"))
-    return _take_marks(facts, result._replace(flags=flags))
+    return _apply_manual_marks(facts, result._replace(flags=flags))
 
 
 def with_marks_for_everyone(result: Result, marks: Mapping[str, HandMark]) -> Result:
@@ -97,7 +97,7 @@ def with_marks_for_everyone(result: Result, marks: Mapping[str, HandMark]) -> Re
     for name, mark in marks.items():
         if name != BONUS or not result.bonus:
             facts.add(replace(describe_class_mark(name, mark, [result]), excluded=()))
-    return _take_marks(facts, result)
+    return _apply_manual_marks(facts, result)
 
 
 def with_hands(result: Result, *before: Result) -> Result:
@@ -110,10 +110,10 @@ def with_hands(result: Result, *before: Result) -> Result:
     older_results.record_checks(facts, latest)
     older_results.record_marks(facts, latest)
     older_results.record_checks(facts, result)
-    return _take_marks(facts, result)
+    return _apply_manual_marks(facts, result)
 
 
-def _take_marks(facts: Facts, result: Result) -> Result:
+def _apply_manual_marks(facts: Facts, result: Result) -> Result:
     grade = derive_grade(facts, result.student)
     return result._replace(
         questions=grade.result.questions,

@@ -15,7 +15,7 @@ POLYNOMIAL = 0x82F63B78
 ALL_ONES = 0xFFFFFFFF
 
 
-def _table() -> tuple[int, ...]:
+def _build_table() -> tuple[int, ...]:
     """Compute the remainder of every byte."""
     entries = []
     for byte in range(256):
@@ -26,7 +26,7 @@ def _table() -> tuple[int, ...]:
     return tuple(entries)
 
 
-TABLE = _table()
+TABLE = _build_table()
 
 
 def crc32c(data: bytes, before: int = 0) -> int:

@@ -42,10 +42,10 @@ RESPONSE_OPS = {
     DeleteRangeResponse: "response_delete_range",
     TxnResponse: "response_txn",
 }
-_NAMES: dict[type, str] = {**RESPONSE_OPS, **{kind: name for name, kind in REQUEST_OPS.items()}}
-_ONE_OF = ("success", "failure", "responses")
-_BYTES = ("key", "range_end", "value")
-_FIRST = {
+_OP_NAMES: dict[type, str] = {**RESPONSE_OPS, **{kind: name for name, kind in REQUEST_OPS.items()}}
+_OP_LIST_FIELDS = ("success", "failure", "responses")
+_BYTES_FIELDS = ("key", "range_end", "value")
+_ENUM_ZERO_VALUES = {
     "type": "PUT",
     "sort_order": "NONE",
     "sort_target": "KEY",
@@ -85,19 +85,19 @@ def to_json(
     if names is None:
         return [to_json(item, text=text, number=number) for item in value]
     return {
-        name: _field(name, item, text, number)
+        name: _field_to_json(name, item, text, number)
         for name, item in zip(names, value, strict=True)
         if not _is_zero(name, item)
     }
 
 
-def _field(
+def _field_to_json(
     name: str, value: Any, text: Callable[[bytes], str], number: Callable[[int], Any]
 ) -> Any:
-    if name in _ONE_OF:
-        return [{_NAMES[type(item)]: to_json(item, text=text, number=number)} for item in value]
+    if name in _OP_LIST_FIELDS:
+        return [{_OP_NAMES[type(item)]: to_json(item, text=text, number=number)} for item in value]
     return to_json(
-        value.encode() if name in _BYTES and isinstance(value, str) else value,
+        value.encode() if name in _BYTES_FIELDS and isinstance(value, str) else value,
         text=text,
         number=number,
     )
@@ -105,7 +105,9 @@ def _field(
 
 def _is_zero(name: str, value: Any) -> bool:
     """Return whether the value can be omitted; headers are always written, even empty ones."""
-    return name != "header" and (not value or (name in _FIRST and value == _FIRST[name]))
+    return name != "header" and (
+        not value or (name in _ENUM_ZERO_VALUES and value == _ENUM_ZERO_VALUES[name])
+    )
 
 
 def one_byte_each(text: str) -> bytes:
@@ -144,21 +146,22 @@ def from_json(
             raise FormError(
                 f"unknown field {name!r} in a {kind.__name__}, expected one of {', '.join(fields)}."
             )
-        values[name] = _read(name, item, fields[name], to_bytes)
+        values[name] = _read_field(name, item, fields[name], to_bytes)
     return kind(**values)
 
 
-def _read(name: str, item: Any, zero: Any, to_bytes: Callable[[str], bytes]) -> Any:
+def _read_field(name: str, item: Any, zero: Any, to_bytes: Callable[[str], bytes]) -> Any:
     if name == "compare":
         return tuple(
-            from_json(Compare, comparison, to_bytes=to_bytes) for comparison in _list(name, item)
+            from_json(Compare, comparison, to_bytes=to_bytes)
+            for comparison in _require_list(name, item)
         )
-    if name in _ONE_OF:
-        return tuple(_read_op(operation, to_bytes) for operation in _list(name, item))
-    if name in _BYTES and isinstance(item, str):
+    if name in _OP_LIST_FIELDS:
+        return tuple(_read_op(operation, to_bytes) for operation in _require_list(name, item))
+    if name in _BYTES_FIELDS and isinstance(item, str):
         return to_bytes(item)
     if isinstance(zero, tuple):
-        return tuple(_list(name, item))
+        return tuple(_require_list(name, item))
     if type(item) is not type(zero):
         raise FormError(
             f"got {item!r} as {name!r}, expected a"
@@ -178,7 +181,7 @@ def _read_op(item: Any, to_bytes: Callable[[str], bytes]) -> Any:
     return from_json(REQUEST_OPS[name], data, to_bytes=to_bytes)
 
 
-def _list(name: str, item: Any) -> Iterable[Any]:
+def _require_list(name: str, item: Any) -> Iterable[Any]:
     if not isinstance(item, list):
         raise FormError(f"got {item!r} as {name!r}, expected a list.")
     return item

@@ -81,14 +81,14 @@ def varint(number: int) -> bytes:
 
 def encode(message: Message, value: Any) -> bytes:
     """Encode a value; fields are in the order of their numbers, as in etcd."""
-    chosen = message.choose(value) if message.choose else None
+    chosen_fields = message.choose(value) if message.choose else None
     encoded = bytearray()
     for number, field in sorted(message.fields.items()):
         item = getattr(value, field.name)
-        if item is None or (chosen is not None and field.name not in chosen):
+        if item is None or (chosen_fields is not None and field.name not in chosen_fields):
             continue
         # The first chosen field is written even if it is zero, so that the reader sees the choice.
-        forced = field.always or (chosen is not None and field.name in chosen[:1])
+        forced = field.always or (chosen_fields is not None and field.name in chosen_fields[:1])
         for element in item if field.repeated else (item,):
             encoded += _encode_field(number, field, element, forced=forced or field.repeated)
     return bytes(encoded)
@@ -101,8 +101,8 @@ def _encode_field(number: int, field: Field, item: Any, *, forced: bool) -> byte
     if kind in ("bytes", "text"):
         raw = item.encode() if isinstance(item, str) else item
         return encode_bytes(number, raw) if raw or forced else b""
-    plain = kind.index(item) if isinstance(kind, tuple) else int(item)
-    return varint(number << 3 | VARINT) + varint(plain) if plain or forced else b""
+    integer = kind.index(item) if isinstance(kind, tuple) else int(item)
+    return varint(number << 3 | VARINT) + varint(integer) if integer or forced else b""
 
 
 def encode_bytes(number: int, raw: bytes) -> bytes:
@@ -120,11 +120,11 @@ def decode(message: Message, data: bytes) -> Any:
         ProtobufError: the bytes are truncated, or a field is not valid.
     """
     values: dict[str, Any] = {}
-    for number, wire, item, offset in fields(data):
+    for number, wire_type, item, offset in fields(data):
         field = message.fields.get(number)
         if field is None:
             continue
-        value = _decode_field(field, wire, item, offset)
+        value = _decode_field(field, wire_type, item, offset)
         values[field.name] = (*values.get(field.name, ()), value) if field.repeated else value
     try:
         return message.make(**values)
@@ -145,17 +145,17 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
     while offset < len(data):
         tag, offset = read_varint(data, offset)
         number = tag >> 3
-        wire = tag & 7
+        wire_type = tag & 7
         if not number:
             raise ProtobufError(f"got field number 0 at offset {offset}, expected 1 or more.")
         item: int | bytes
-        if wire == VARINT:
+        if wire_type == VARINT:
             item, offset = read_varint(data, offset)
-        elif wire in (BYTES, FIXED64, FIXED32):
-            if wire == BYTES:
+        elif wire_type in (BYTES, FIXED64, FIXED32):
+            if wire_type == BYTES:
                 size, offset = read_varint(data, offset)
             else:
-                size = 8 if wire == FIXED64 else 4
+                size = 8 if wire_type == FIXED64 else 4
             item = data[offset : offset + size]
             offset = offset + size
             if offset > len(data):
@@ -164,8 +164,10 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
                     f" {offset}."
                 )
         else:
-            raise ProtobufError(f"got wire type {wire} at offset {offset}, expected 0, 1, 2 or 5.")
-        yield number, wire, item, offset
+            raise ProtobufError(
+                f"got wire type {wire_type} at offset {offset}, expected 0, 1, 2 or 5."
+            )
+        yield number, wire_type, item, offset
 
 
 def read_varint(data: bytes, offset: int) -> tuple[int, int]:
@@ -177,23 +179,23 @@ def read_varint(data: bytes, offset: int) -> tuple[int, int]:
     if offset < len(data) and data[offset] < 0x80:
         return data[offset], offset + 1  # tags and most lengths have one byte
     number = 0
-    for place in range(10):
+    for byte_index in range(10):
         if offset >= len(data):
             raise ProtobufError(f"the data ends in the middle of a varint, at offset {offset}.")
         byte = data[offset]
         offset += 1
-        number |= (byte & 0x7F) << 7 * place
+        number |= (byte & 0x7F) << 7 * byte_index
         if byte < 0x80:
             return number % UINT64, offset
     raise ProtobufError(f"the varint before offset {offset} is longer than 10 bytes.")
 
 
-def _decode_field(field: Field, wire: int, item: Any, offset: int) -> Any:
+def _decode_field(field: Field, wire_type: int, item: Any, offset: int) -> Any:
     kind = field.kind
     is_length_delimited = isinstance(kind, Message) or kind in ("bytes", "text")
-    if wire != (BYTES if is_length_delimited else VARINT):
+    if wire_type != (BYTES if is_length_delimited else VARINT):
         raise ProtobufError(
-            f"wire type {wire} before offset {offset} is not valid for the field {field.name!r}."
+            f"wire type {wire_type} before offset {offset} is not valid for the field {field.name!r}."
         )
     if isinstance(kind, Message):
         return decode(kind, item)
@@ -223,9 +225,9 @@ def encode_key_value(kv: KeyValue) -> bytes:
     """Encode a record of the backend (mvccpb.KeyValue)."""
     key, create_revision, mod_revision, version, value, lease = kv
     encoded = encode_bytes(1, key) if key else b""
-    for number, plain in ((2, create_revision), (3, mod_revision), (4, version)):
-        if plain:
-            encoded += bytes((number << 3,)) + varint(plain)
+    for number, integer in ((2, create_revision), (3, mod_revision), (4, version)):
+        if integer:
+            encoded += bytes((number << 3,)) + varint(integer)
     if value:
         encoded += encode_bytes(5, value)
     # 0x30 is the tag of field 6, a varint.

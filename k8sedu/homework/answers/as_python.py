@@ -76,13 +76,13 @@ def runnable(source: str) -> str:
         name = match[1]
         options = match[2]
         body = source[match.end() :]
-        if name in ("writefile", "file") and (words := split_leniently(options)):
-            return AS_WRITTEN.format(words[-1], "a" if "-a" in words else "w", body)
+        if name in ("writefile", "file") and (arguments := split_leniently(options)):
+            return AS_WRITTEN.format(arguments[-1], "a" if "-a" in arguments else "w", body)
         if OTHER_LANGUAGES.fullmatch(name):
             return f"{NOT_RUN}%%{name}"
         return f"pass  # %%{name}\n{runnable(body)}"
     plain = textwrap.dedent(PROMPT.sub("", source) if PROMPT.match(source) else source)
-    return _without_magics(plain)
+    return _convert_magics(plain)
 
 
 @lru_cache(maxsize=512)
@@ -167,25 +167,25 @@ def fenced(text: str) -> str:
     return "\n".join(FENCED.findall(text)) or text
 
 
-def _without_magics(source: str) -> str:
+def _convert_magics(source: str) -> str:
     """Convert the lines that are not Python, one at a time, because a line inside a string may look
     like a magic.
     """
     lines = source.split("\n")
     for _ in lines:
-        number = _wrong_line("\n".join(lines))
-        if number is None:
+        index = _find_invalid_line("\n".join(lines))
+        if index is None:
             return "\n".join(lines)
-        converted = _converted(lines, number)
+        converted = _convert_line(lines, index)
         if converted is None:
             break
         lines = converted
-    for number in range(len(lines)):  # the error is elsewhere
-        lines = _converted(lines, number) or lines
+    for index in range(len(lines)):  # the error is elsewhere
+        lines = _convert_line(lines, index) or lines
     return "\n".join(lines)
 
 
-def _wrong_line(source: str) -> int | None:
+def _find_invalid_line(source: str) -> int | None:
     """Return the index of the first line that Python does not accept."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
@@ -198,41 +198,41 @@ def _wrong_line(source: str) -> int | None:
     return None
 
 
-def _converted(lines: list[str], number: int) -> list[str] | None:
+def _convert_line(lines: list[str], index: int) -> list[str] | None:
     """Convert the magic, shell command or request for help in one line of a cell to Python, and
     return all lines. Return None if the line contains no such command.
     """
-    line = lines[number] if 0 <= number < len(lines) else ""
+    line = lines[index] if 0 <= index < len(lines) else ""
     match = LINE_MAGIC.fullmatch(line)
     if not match and not HELP.fullmatch(line):
         return None
-    end = number + 1
+    end = index + 1
     while match and lines[end - 1].endswith("\\") and end < len(lines):
         end += 1  # a command may continue on the next line
     if match:
-        text = match["text"] if end == number + 1 else match["text"].rstrip("\\ ")
-        python = match["indent"] + _as_python(match["sign"], text, match["target"] or "")
+        text = match["text"] if end == index + 1 else match["text"].rstrip("\\ ")
+        python = match["indent"] + _convert_command(match["sign"], text, match["target"] or "")
     else:
         indent = line[: len(line) - len(line.lstrip())]
         python = f"{indent}pass  # {line.strip()}"
     # Empty lines replace the continuation lines, so that line numbers stay the same.
-    padding = [""] * (end - number - 1)
-    return [*lines[:number], python, *padding, *lines[end:]]
+    padding = [""] * (end - index - 1)
+    return [*lines[:index], python, *padding, *lines[end:]]
 
 
-def _as_python(prefix: str, text: str, target: str) -> str:
+def _convert_command(prefix: str, text: str, target: str) -> str:
     """Return a magic or a shell command as Python."""
-    name, _, rest = text.strip().partition(" ")
-    words = split_leniently(rest)
+    name, _, argument_text = text.strip().partition(" ")
+    arguments = split_leniently(argument_text)
     if prefix[0] == "!":
-        if name == "mkdir" and words:
-            return AS_FOLDER.format(words[-1])
+        if name == "mkdir" and arguments:
+            return AS_FOLDER.format(arguments[-1])
         return f"{target}[]  # !{text}" if target else f"{NOT_RUN}{text.strip()}"
-    if name == "time" and rest:
-        return f"{target}{rest.strip()}"
+    if name == "time" and argument_text:
+        return f"{target}{argument_text.strip()}"
     if name == "pylab":
         return AS_PYLAB
-    if name == "run" and (files := [word for word in words if not word.startswith("-")]):
-        form = AS_RUN_NOTEBOOK if files[0].endswith(".ipynb") else AS_RUN
-        return form.format(files[0] if "." in files[0] else f"{files[0]}.py")
+    if name == "run" and (files := [word for word in arguments if not word.startswith("-")]):
+        template = AS_RUN_NOTEBOOK if files[0].endswith(".ipynb") else AS_RUN
+        return template.format(files[0] if "." in files[0] else f"{files[0]}.py")
     return f"{target}None  # {prefix}{text}" if target else f"pass  # {prefix}{text.strip()}"

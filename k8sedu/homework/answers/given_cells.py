@@ -49,23 +49,29 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
     below=Code(source='x = 2', own='x = 2'))
     """
     if not role.is_test and role.purpose != "setup" and "given" not in names_of(released).gives:
-        own = "" if source == released else added(source, released)
-        return Copy(Code(runnable(source), own), Code("", ""))
-    statements = _statements(source) or _statements(released)
-    known = set(map(ast.dump, _statements(released)))
+        student_code = "" if source == released else added(source, released)
+        return Copy(Code(runnable(source), student_code), Code("", ""))
+    statements = _parse_statements(source) or _parse_statements(released)
+    released_dumps = set(map(ast.dump, _parse_statements(released)))
     above: list[Code] = []
     below: list[Code] = []
     is_below = False
     for statement in statements:
-        is_own = ast.dump(statement) not in known
-        remover = _WithoutChecks()
-        rest = remover.visit(statement) if role.is_test and not _defines(statement) else statement
+        is_by_student = ast.dump(statement) not in released_dumps
+        remover = _CheckRemover()
+        stripped = (
+            remover.visit(statement)
+            if role.is_test and not _is_function_definition(statement)
+            else statement
+        )
         is_below = is_below or remover.has_found
-        if not _does_nothing(rest):
-            text = ast.unparse(rest)
+        if not _does_nothing(stripped):
+            text = ast.unparse(stripped)
             part = below if is_below else above
-            part.append(Code(text, text) if is_own else Code(_tried(rest, role), ""))
-    return Copy(_joined(above), _joined(below))
+            part.append(
+                Code(text, text) if is_by_student else Code(_wrap_in_try(stripped, role), "")
+            )
+    return Copy(_join_code(above), _join_code(below))
 
 
 @lru_cache(maxsize=256)
@@ -76,9 +82,15 @@ def own_part_of(source: str, role: Cell) -> Copy:
     >>> own_part_of("import math\ndel f\nassert f(1)", Cell("code", "del f")).above.source
     'import math'
     """
-    known = set(map(ast.dump, _statements(role.source)))
-    own = (one for one in _statements(source) if ast.dump(one) not in known)
-    text = "\n".join(ast.unparse(one) for one in own if isinstance(one, BINDING))
+    released_dumps = set(map(ast.dump, _parse_statements(role.source)))
+    new_statements = (
+        statement
+        for statement in _parse_statements(source)
+        if ast.dump(statement) not in released_dumps
+    )
+    text = "\n".join(
+        ast.unparse(statement) for statement in new_statements if isinstance(statement, BINDING)
+    )
     return Copy(Code(text, text), Code("", ""))
 
 
@@ -88,31 +100,35 @@ def added(source: str, released: str) -> str:
     >>> added("import math\nx = 1", "x = 1")
     'import math'
     """
-    known = set(map(ast.dump, _statements(released)))
-    return "\n".join(ast.unparse(one) for one in _statements(source) if ast.dump(one) not in known)
+    released_dumps = set(map(ast.dump, _parse_statements(released)))
+    return "\n".join(
+        ast.unparse(statement)
+        for statement in _parse_statements(source)
+        if ast.dump(statement) not in released_dumps
+    )
 
 
-def _statements(source: str) -> list[ast.stmt]:
+def _parse_statements(source: str) -> list[ast.stmt]:
     tree = tree_of(runnable(source))
     return tree.body if tree else []
 
 
-def _joined(parts: list[Code]) -> Code:
+def _join_code(parts: list[Code]) -> Code:
     return Code(
         "\n".join(part.source for part in parts), "\n".join(part.own for part in parts if part.own)
     )
 
 
-def _tried(statement: ast.stmt, role: Cell) -> str:
+def _wrap_in_try(statement: ast.stmt, role: Cell) -> str:
     """Return a released statement as code that does not fail."""
-    if _defines(statement) or getattr(statement, "module", "") == "__future__":
+    if _is_function_definition(statement) or getattr(statement, "module", "") == "__future__":
         return ast.unparse(statement)
     handler = ast.ExceptHandler(ast.Name("Exception"), None, [ast.Pass()])
     text = ast.unparse(ast.Try([statement], [handler], [], []))
     return f"{text}\n{TRUE_GIVEN}" if not role.is_test and changes_given(statement) else text
 
 
-def _defines(statement: ast.stmt) -> bool:
+def _is_function_definition(statement: ast.stmt) -> bool:
     return isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef)
 
 
@@ -122,7 +138,7 @@ def _does_nothing(statement: ast.stmt) -> bool:
     )
 
 
-class _WithoutChecks(ast.NodeTransformer):
+class _CheckRemover(ast.NodeTransformer):
     """Removes assertions, and the calls of `check` and `earned`."""
 
     has_found = False

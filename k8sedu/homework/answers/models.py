@@ -63,15 +63,17 @@ def models_of(assignment: Assignment) -> Models:
 
 @lru_cache(maxsize=8)  # the whole class shares one assignment
 def _find_models(cells: tuple[Cell, ...], modules: frozenset[str]) -> Models:
-    given = [line for cell in cells if cell.is_trusted for line in statements(cell.source)]
+    locked = [line for cell in cells if cell.is_trusted for line in statements(cell.source)]
     tests = [line for cell in cells if cell.is_test for line in statements(cell.source)]
     solutions = [line for cell in cells if cell.is_answer for line in statements(cell.source)]
-    origins = dict(_imports(given, modules))
-    tools = [line for line in given if _is_tool(line, origins)]
-    allowed = _needed_by({name for line in solutions for name in line.reads | line.binds}, tools)
+    origins = dict(_find_imports(locked, modules))
+    tools = [line for line in locked if _is_tool(line, origins)]
+    allowed = _collect_dependencies(
+        {name for line in solutions for name in line.reads | line.binds}, tools
+    )
     private = {name for line in tools for name in line.binds} - allowed
-    calls = [node for line in (*given, *tests) for node in ast.walk(line.node)]
-    models = [model for node in calls for model in _models_in(node)]
+    nodes = [node for line in (*locked, *tests) for node in ast.walk(line.node)]
+    models = [model for node in nodes for model in _find_exam_models(node)]
     refused = {model.id for model in models if isinstance(model, ast.Name)} & private
     in_modules = {origins[name] for name in refused if name in origins}
     for model in models:
@@ -79,13 +81,15 @@ def _find_models(cells: tuple[Cell, ...], modules: frozenset[str]) -> Models:
             file, _ = origins.get(ast.unparse(model.value), ("", ""))
             if file:
                 in_modules.add((file, model.attr))
-    expected = [*models, *(value for node in calls for value in _expected_in(node))]
-    names = {node.id for one in expected for node in ast.walk(one) if isinstance(node, ast.Name)}
-    suspect = _needed_by(names & private, tools) & private
+    expected = [*models, *(value for node in nodes for value in _find_expected_values(node))]
+    names = {
+        node.id for value in expected for node in ast.walk(value) if isinstance(node, ast.Name)
+    }
+    suspect = _collect_dependencies(names & private, tools) & private
     return Models(frozenset(refused), frozenset(in_modules), frozenset(suspect))
 
 
-def _imports(
+def _find_imports(
     lines: Iterable[Statement], modules: frozenset[str]
 ) -> Iterator[tuple[str, tuple[str, str]]]:
     """Yield each name that is imported from these files, with the file and its name there."""
@@ -108,33 +112,33 @@ def _is_tool(line: Statement, origins: Mapping[str, object]) -> bool:
     return is_model or not line.binds.isdisjoint(origins)
 
 
-def _models_in(node: ast.AST) -> Iterator[ast.expr]:
+def _find_exam_models(node: ast.AST) -> Iterator[ast.expr]:
     """Yield the model of a call of `Exam`, or the functions that its lambda calls."""
     if not isinstance(node, ast.Call) or name_of(node) != "Exam":
         return
     by_keyword = [keyword.value for keyword in node.keywords if keyword.arg == "model"]
     for model in (*node.args[:1], *by_keyword):
-        inner = (one for one in ast.walk(model) if isinstance(one, ast.Call))
-        yield from (model, *(call.func for call in inner))
+        inner_calls = (child for child in ast.walk(model) if isinstance(child, ast.Call))
+        yield from (model, *(call.func for call in inner_calls))
         if name_of(model) == "partial" and isinstance(model, ast.Call):
             yield from model.args[:1]
 
 
-def _expected_in(node: ast.AST) -> Sequence[ast.expr]:
+def _find_expected_values(node: ast.AST) -> Sequence[ast.expr]:
     """Return the expected value of a check, or both sides of an assertion."""
     if isinstance(node, ast.Call) and name_of(node) == "check":
         return node.args[2:3]
     return [node.test] if isinstance(node, ast.Assert) else []
 
 
-def _needed_by(names: set[str], lines: Sequence[Statement]) -> set[str]:
+def _collect_dependencies(names: set[str], lines: Sequence[Statement]) -> set[str]:
     """Return these names, and all that the statements read in order to bind or change them."""
     while True:
-        used = (line for line in lines if not names.isdisjoint(line.binds | line.changes))
-        more = names.union(*(line.reads for line in used))
-        if more == names:
+        writers = (line for line in lines if not names.isdisjoint(line.binds | line.changes))
+        extended = names.union(*(line.reads for line in writers))
+        if extended == names:
             return names
-        names = more
+        names = extended
 
 
 def describe_borrowing(assignment: Assignment, own_code: Iterable[str]) -> Iterator[str]:
@@ -142,15 +146,17 @@ def describe_borrowing(assignment: Assignment, own_code: Iterable[str]) -> Itera
     with the model do not count.
     """
     models = models_of(assignment)
-    words = {*models.suspect, *(name for _, name in models.in_modules)}
+    model_names = {*models.suspect, *(name for _, name in models.in_modules)}
     code = list(own_code)
-    if not any(word in source for source in code for word in words):
+    if not any(name in source for source in code for name in model_names):
         return
     lines = [line for source in code for line in statements(source)]
-    own = {name for line in lines if not line.is_import for name in line.binds}
+    student_names = {name for line in lines if not line.is_import for name in line.binds}
     for grade_id, names in asked(assignment).items():
-        if used := sorted(_needed_by(set(names), lines) & (words - own)):
+        if borrowed := sorted(
+            _collect_dependencies(set(names), lines) & (model_names - student_names)
+        ):
             yield (
-                f"{grade_id} uses {used[0]}, with which the checks compute the right answer: check"
+                f"{grade_id} uses {borrowed[0]}, with which the checks compute the right answer: check"
                 " whether the model answered instead of the student"
             )

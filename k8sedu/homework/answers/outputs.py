@@ -17,8 +17,8 @@ PICTURES_MAX = 20_000_000
 photos.
 """
 OUTPUT_MAX = 5_000
-_INLINE = re.compile(r"data:image/([\w.+-]+)(?:;[\w=-]+)*;base64,([A-Za-z0-9+/=\s]+)")
-_OBJECT = re.compile(r"\W*<|Text\(")
+_DATA_URL = re.compile(r"data:image/([\w.+-]+)(?:;[\w=-]+)*;base64,([A-Za-z0-9+/=\s]+)")
+_OBJECT_REPR = re.compile(r"\W*<|Text\(")
 """Matches the beginning of an output that only names a matplotlib object, such as `<Axes: >`."""
 SAFE_SVG = '<!doctype html><title>Drawing</title><img alt="" src="data:image/svg+xml;base64,{}">'
 """An SVG drawing can contain a program; browsers do not run it if the drawing is an image on a
@@ -32,10 +32,10 @@ def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
     """Return the text and the pictures in a cell's output."""
     texts: list[str] = []
     pictures: list[tuple[str, str]] = []
-    for content in _outputs(raw):
-        kinds = content.get("data")
-        data = kinds if isinstance(kinds, dict) else {}
-        texts += [_text(content.get("text")), _text(data.get("text/markdown"))]
+    for output in _list_outputs(raw):
+        bundle = output.get("data")
+        data = bundle if isinstance(bundle, dict) else {}
+        texts += [_join_lines(output.get("text")), _join_lines(data.get("text/markdown"))]
         pictures += attached({"output": data})
     return "\n".join(filter(None, texts)).strip()[:OUTPUT_MAX], tuple(pictures)
 
@@ -45,14 +45,14 @@ def printed(raw: Mapping[str, Any]) -> str:
     of objects, such as `<Axes: >` above a plot, are left out.
     """
     lines: list[str] = []
-    for output in _outputs(raw):
+    for output in _list_outputs(raw):
         if output.get("name") == "stderr":
             continue
         data = output.get("data")
-        shown = _text(data.get("text/plain")) if isinstance(data, dict) else ""
-        lines += _text(output.get("text")).splitlines()
-        if not _OBJECT.match(shown):
-            lines += shown.splitlines()
+        plain_text = _join_lines(data.get("text/plain")) if isinstance(data, dict) else ""
+        lines += _join_lines(output.get("text")).splitlines()
+        if not _OBJECT_REPR.match(plain_text):
+            lines += plain_text.splitlines()
     text = "\n".join(f"# {line}" for line in lines)[:OUTPUT_MAX]
     return f"\n\n# output:\n{text}" if lines else ""
 
@@ -60,22 +60,26 @@ def printed(raw: Mapping[str, Any]) -> str:
 def ran_without_error(raw: Mapping[str, Any]) -> bool:
     """Return True if a cell has run, and its output shows no error."""
     return bool(raw.get("execution_count")) and not any(
-        output.get("output_type") == "error" for output in _outputs(raw)
+        output.get("output_type") == "error" for output in _list_outputs(raw)
     )
 
 
-def _outputs(raw: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _list_outputs(raw: Mapping[str, Any]) -> list[dict[str, Any]]:
     outputs = raw.get("outputs")
-    return [one for one in outputs if isinstance(one, dict)] if isinstance(outputs, list) else []
+    return (
+        [output for output in outputs if isinstance(output, dict)]
+        if isinstance(outputs, list)
+        else []
+    )
 
 
 def markup_of(raw: Mapping[str, Any]) -> str:
     """Return the HTML in a cell's output."""
-    kinds = (output.get("data") for output in _outputs(raw))
-    return "".join(_text(data.get("text/html")) for data in kinds if isinstance(data, dict))
+    bundles = (output.get("data") for output in _list_outputs(raw))
+    return "".join(_join_lines(data.get("text/html")) for data in bundles if isinstance(data, dict))
 
 
-def _text(content: object) -> str:
+def _join_lines(content: object) -> str:
     """Return a text from a notebook as one string. Notebooks may store it as a list of lines."""
     if isinstance(content, list):
         return "".join(map(str, content))
@@ -86,15 +90,15 @@ def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]
     """Return the text with its embedded pictures replaced by their names, and the pictures."""
     pictures: list[tuple[str, str]] = []
 
-    def named(match: re.Match[str]) -> str:
+    def replace_with_name(match: re.Match[str]) -> str:
         kind, encoded = match.groups()
         if kind not in KINDS:
             return match[0]
-        file_name, content = _picture(f"picture-{count + len(pictures) + 1}", kind, encoded)
+        file_name, content = _encode_picture(f"picture-{count + len(pictures) + 1}", kind, encoded)
         pictures.append((file_name, content))
         return f"attachment:{file_name}"
 
-    return _INLINE.sub(named, text), pictures
+    return _DATA_URL.sub(replace_with_name, text), pictures
 
 
 def attached(attachments: object) -> Iterator[tuple[str, str]]:
@@ -106,27 +110,27 @@ def attached(attachments: object) -> Iterator[tuple[str, str]]:
             continue
         for mime_type, content in bundle.items():
             kind = mime_type.removeprefix("image/")
-            if kind in KINDS and mime_type.startswith("image/") and _text(content):
+            if kind in KINDS and mime_type.startswith("image/") and _join_lines(content):
                 short_name = str(name)[:60]
                 stem = short_name.rpartition(".")[0] or short_name
-                yield _picture(stem, kind, _text(content))
+                yield _encode_picture(stem, kind, _join_lines(content))
 
 
-def _picture(name: str, kind: str, content: str) -> tuple[str, str]:
+def _encode_picture(name: str, kind: str, content: str) -> tuple[str, str]:
     """Return a picture as (file name, content in base64)."""
-    packed = re.sub(r"\s", "", content)
+    compact = re.sub(r"\s", "", content)
     if kind == "svg+xml":  # SVG is stored in a notebook as plain text, or in base64 like a photo
-        data = b64encode(content.encode()).decode() if "<" in content else packed
+        data = b64encode(content.encode()).decode() if "<" in content else compact
         return f"{name}.html", b64encode(SAFE_SVG.format(data).encode()).decode()
-    return f"{name}.{'jpg' if kind == 'jpeg' else kind}", packed
+    return f"{name}.{'jpg' if kind == 'jpeg' else kind}", compact
 
 
 def within_limit(pictures: Sequence[tuple[str, str]]) -> Pictures:
     """Return the pictures that fit within the size limit."""
-    kept = []
-    room = PICTURES_MAX
+    accepted = []
+    remaining_size = PICTURES_MAX
     for name, content in pictures:
-        if len(content) <= room:
-            kept.append((name, content))
-            room -= len(content)
-    return tuple(kept)
+        if len(content) <= remaining_size:
+            accepted.append((name, content))
+            remaining_size -= len(content)
+    return tuple(accepted)

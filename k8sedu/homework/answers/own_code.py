@@ -53,44 +53,44 @@ class Piece(NamedTuple):
 
 def own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code that Jupyter runs, from top to bottom."""
-    pieces = _pieces(assignment, submitted)
-    return _named(assignment, [piece for piece in pieces if not piece.is_text])
+    pieces = _split_into_pieces(assignment, submitted)
+    return _assign_to_answers(assignment, [piece for piece in pieces if not piece.is_text])
 
 
 def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code with the original locked cells first, and with the text cells that contain a
     missing answer. Released code never overwrites a name that the student defined.
     """
-    known = places(assignment)
-    called = asked(assignment)
-    pieces = list(_pieces(assignment, submitted))
-    defined = _bound(piece for piece in pieces if not piece.is_text or piece.is_answer)
-    missing = frozenset().union(*called.values()) - defined
+    released_cells = places(assignment)
+    required_names = asked(assignment)
+    pieces = list(_split_into_pieces(assignment, submitted))
+    defined = _find_student_names(piece for piece in pieces if not piece.is_text or piece.is_answer)
+    missing = frozenset().union(*required_names.values()) - defined
     pieces = [
         piece
         for piece in pieces
         if not piece.is_text or piece.is_answer or names_of(piece.source).gives & missing
     ]
-    bound = _bound(pieces)
-    code = list(_locked(known, submitted))
+    student_names = _find_student_names(pieces)
+    code = list(_restore_locked_cells(released_cells, submitted))
     for piece in pieces:
         source = piece.source
         if piece.role and is_trusted(piece.role):
             source = piece.own
         elif piece.role and not piece.role.solution:
-            source = _without(source, bound - names_of(piece.own).gives)
-        elif piece.is_answer and not piece.own and called[piece.name] & bound:
+            source = _remove_bindings(source, student_names - names_of(piece.own).gives)
+        elif piece.is_answer and not piece.own and required_names[piece.name] & student_names:
             source = ""
         code.append(piece._replace(source=source))
-    return _named(assignment, code)
+    return _assign_to_answers(assignment, code)
 
 
-def _bound(pieces: Iterable[Piece]) -> frozenset[str]:
+def _find_student_names(pieces: Iterable[Piece]) -> frozenset[str]:
     """Return the names that the student's own code binds."""
     return frozenset(name for piece in pieces for name in names_of(piece.own).gives)
 
 
-def _without(source: str, names: frozenset[str]) -> str:
+def _remove_bindings(source: str, names: frozenset[str]) -> str:
     """Return the code without the statements that bind one of these names."""
     if not names_of(source).gives & names:
         return source
@@ -98,7 +98,7 @@ def _without(source: str, names: frozenset[str]) -> str:
     return "\n".join(text for text in texts if not names_of(text).gives & names)
 
 
-def _named(assignment: Assignment, pieces: Sequence[Piece]) -> list[Piece]:
+def _assign_to_answers(assignment: Assignment, pieces: Sequence[Piece]) -> list[Piece]:
     """Return the pieces that are not empty. If an answer cell is missing or untouched, the pieces
     that bind its names get its grade_id, so that feedback shows them with the question.
     """
@@ -106,68 +106,80 @@ def _named(assignment: Assignment, pieces: Sequence[Piece]) -> list[Piece]:
     unanswered = {name: names for name, names in asked(assignment).items() if name not in answered}
 
     def name_of(piece: Piece) -> str:
-        gives = frozenset() if piece.is_answer else names_of(piece.own).gives
-        return next((name for name, names in unanswered.items() if names & gives), piece.name)
+        bound_names = frozenset() if piece.is_answer else names_of(piece.own).gives
+        return next((name for name, names in unanswered.items() if names & bound_names), piece.name)
 
     return [piece._replace(name=name_of(piece)) for piece in pieces if piece.source or piece.checks]
 
 
-def _locked(known: Places, submitted: Notebook) -> Iterator[Piece]:
+def _restore_locked_cells(released_cells: Places, submitted: Notebook) -> Iterator[Piece]:
     """Yield the assignment's locked cells as they were released, with the student's seed."""
     seeds = (
         cell.source
-        for cell, place in zip(submitted.cells, known.of_all(submitted), strict=True)
-        if place is not None and known.cells[place].purpose == "seed"
+        for cell, place in zip(submitted.cells, released_cells.of_all(submitted), strict=True)
+        if place is not None and released_cells.cells[place].purpose == "seed"
     )
-    for cell, text in zip(known.cells, known.texts, strict=True):
+    for cell, text in zip(released_cells.cells, released_cells.texts, strict=True):
         if is_trusted(cell):
             source = next(seeds, text) if cell.purpose == "seed" else text
-            yield from _of_given(cell, copy_of(source, source, cell))
+            yield from _split_given_cell(cell, copy_of(source, source, cell))
 
 
-def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
+def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
     """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
-    known = places(assignment)
-    direct = {name for name, test in assignment.splits.items() if test.live and test.live.direct}
-    found = known.of_all(submitted)
-    read = code_for_a_person(known, submitted)
-    kept = [
-        known.cells[place]
-        for cell, place in zip(submitted.cells, found, strict=True)
+    released_cells = places(assignment)
+    direct_tests = {
+        name for name, test in assignment.splits.items() if test.live and test.live.direct
+    }
+    positions = released_cells.of_all(submitted)
+    manual_answers = code_for_a_person(released_cells, submitted)
+    present_cells = [
+        released_cells.cells[place]
+        for cell, place in zip(submitted.cells, positions, strict=True)
         if place is not None and cell.kind == "code"
     ]
-    yield from (piece for piece in _locked(known, submitted) if piece.role not in kept)
-    count = 0
-    for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
+    yield from (
+        piece
+        for piece in _restore_locked_cells(released_cells, submitted)
+        if piece.role not in present_cells
+    )
+    execution_count = 0
+    for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):
         if cell.kind == "code" and cell.source.strip():
-            count += 1
-        role = None if place is None else known.cells[place]
-        is_untouched = place is not None and known.is_untouched(cell, place)
+            execution_count += 1
+        role = None if place is None else released_cells.cells[place]
+        is_untouched = place is not None and released_cells.is_untouched(cell, place)
         if role and role.is_picture and is_untouched:
             # Nothing is drawn here, but an answer may use the names that the cell has bound.
             yield Piece(f"#{number}", _remove_picture_call(cell.source))
             continue
-        released = cell.source if place is None or is_untouched else known.texts[place]
+        released = cell.source if place is None or is_untouched else released_cells.texts[place]
         name = role.grade_id if role and role.solution else f"#{number}"
         if cell.kind != "code":
             text = "" if is_untouched else fenced(cell.source)
             is_answer = role is not None and role.is_answer
             text = runnable(text) if is_answer else text
             yield Piece(name, text, text, role if is_answer else None, is_text=True)
-        elif role and role.is_test and role.grade_id not in direct:
-            yield from _of_given(role, own_part_of(cell.source, role), name)
+        elif role and role.is_test and role.grade_id not in direct_tests:
+            yield from _split_given_cell(role, own_part_of(cell.source, role), name)
         elif role and (is_trusted(role) or role.is_test):
-            yield from _of_given(role, copy_of(cell.source, released, role), name)
+            yield from _split_given_cell(role, copy_of(cell.source, released, role), name)
         else:
             source = runnable(cell.source)
             module = written_module(cell.source)
             is_stub = role is not None and (is_untouched or _is_same_code(source, released))
-            draws = known.cells[read[number]].grade_id if number in read else ""
+            draws = (
+                released_cells.cells[manual_answers[number]].grade_id
+                if number in manual_answers
+                else ""
+            )
             if not (is_stub and role and role.is_manual):
-                own = "" if is_stub else source
-                typed = (count, cell.source)
+                student_code = "" if is_stub else source
+                typed = (execution_count, cell.source)
                 ran = ran_without_error(submitted.data["cells"][number - 1])
-                yield Piece(name, source, own, role, draws=draws, typed=typed, ran_at_home=ran)
+                yield Piece(
+                    name, source, student_code, role, draws=draws, typed=typed, ran_at_home=ran
+                )
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
 
 
@@ -178,7 +190,7 @@ def _remove_picture_call(source: str) -> str:
     return "\n".join(text for text in map(ast.unparse, statements) if text != PICTURE_IMPORT)
 
 
-def _of_given(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
+def _split_given_cell(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
     """Yield the code of a locked cell, or the code above and below the first check of a cell."""
     if role.is_test:
         yield Piece(name, *copy.above, role, checks=role.grade_id)
@@ -188,16 +200,16 @@ def _of_given(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
 
 
 @lru_cache(maxsize=256)  # many students give the same answer
-def _is_same_code(source: str, given: str) -> bool:
+def _is_same_code(source: str, released: str) -> bool:
     r"""Return True if a cell differs from the released one only in its comments and spaces.
 
     >>> _is_same_code("x = 1", "# YOUR CODE HERE\nx = 1"), _is_same_code("x = (", "x = (")
     (True, False)
     """
-    if names_of(source) != names_of(given):  # most answers use other names, and parsing is slow
+    if names_of(source) != names_of(released):  # most answers use other names, and parsing is slow
         return False
     tree = tree_of(source)
-    released_tree = tree_of(given)
+    released_tree = tree_of(released)
     if tree is None or released_tree is None:
         return False
     return ast.dump(tree) == ast.dump(released_tree)

@@ -77,7 +77,7 @@ class Places(NamedTuple):
         """Return True if the text is part of a released cell. Splitting a cell creates such
         parts.
         """
-        return len(text) > PIECE and any(text.strip() in given for given in self.texts)
+        return len(text) > PIECE and any(text.strip() in released for released in self.texts)
 
     def answer_at(self, place: int) -> str:
         """Return the written answer to which prose at this place belongs: the cell itself, or the
@@ -100,11 +100,13 @@ class Places(NamedTuple):
         r"""Return the text without lines from the questions and without the placeholders for
         answers.
         """
-        given = text.splitlines()
-        kept = [line for line in given if line.strip() not in self.lines and not is_stub(line)]
-        if not has_letters("".join(kept)):
+        all_lines = text.splitlines()
+        student_lines = [
+            line for line in all_lines if line.strip() not in self.lines and not is_stub(line)
+        ]
+        if not has_letters("".join(student_lines)):
             return ""
-        return text if kept == given else "\n".join(kept).strip()
+        return text if student_lines == all_lines else "\n".join(student_lines).strip()
 
 
 def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
@@ -114,36 +116,42 @@ def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
     A student may continue in new cells below the answer cell. If a program has removed the cells'
     metadata, new code belongs to the answer that is missing at this position.
     """
-    read = {at for at, cell in enumerate(known.cells) if cell.is_manual and cell.kind == "code"}
-    if not read:
+    manual_places = {
+        index for index, cell in enumerate(known.cells) if cell.is_manual and cell.kind == "code"
+    }
+    if not manual_places:
         return {}
-    found = known.of_all(submitted)
-    code: dict[int, int] = {}
+    positions = known.of_all(submitted)
+    place_by_number: dict[int, int] = {}
     above = -1
-    for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
+    for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):
         # `above` and `below` are the positions of the nearest recognized cells.
         if place is not None:
             above = place
-        below = next((at for at in found[number:] if at is not None), len(known.cells))
+        below = next((index for index in positions[number:] if index is not None), len(known.cells))
         between = range(above + 1, below if place is None else 0)
-        missing = (at for at in between if known.cells[at].kind == "code" and at not in found)
-        answers = [at for at in (above, next(missing, -1)) if at in read]
+        missing = (
+            index
+            for index in between
+            if known.cells[index].kind == "code" and index not in positions
+        )
+        answers = [index for index in (above, next(missing, -1)) if index in manual_places]
         if answers and cell.kind == "code":
-            code[number] = answers[0]
-    return code
+            place_by_number[number] = answers[0]
+    return place_by_number
 
 
 def places(assignment: Assignment) -> Places:
     """Return the released cells of an assignment, ready to be matched to a student's cells."""
-    return _places(assignment.notebook.content)
+    return _index_released_cells(assignment.notebook.content)
 
 
 @lru_cache(maxsize=4)  # the whole class shares one assignment
-def _places(content: bytes) -> Places:
+def _index_released_cells(content: bytes) -> Places:
     notebook = nb.parse(content)
     cells = notebook.cells
     ids = [str(raw.get("id") or "") for raw in notebook.data["cells"]]
-    texts = tuple(_handed_out(cell) for cell in cells)
+    texts = tuple(_build_released_text(cell) for cell in cells)
     numbered = list(enumerate(cells))
     names = {
         name: number for number, cell in numbered for name in (cell.purpose, cell.grade_id) if name
@@ -174,7 +182,7 @@ def _places(content: bytes) -> Places:
     )
 
 
-def _handed_out(cell: Cell) -> str:
+def _build_released_text(cell: Cell) -> str:
     """Return the text of a cell as released to students."""
     source = cell.source
     if cell.solution:
@@ -203,5 +211,6 @@ def has_letters(text: str) -> bool:
     (False, True)
     """
     return any(
-        sign.isprintable() and not sign.isspace() for sign in re.sub(r"<br\s*/?>|&nbsp;", "", text)
+        character.isprintable() and not character.isspace()
+        for character in re.sub(r"<br\s*/?>|&nbsp;", "", text)
     )

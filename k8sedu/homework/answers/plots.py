@@ -14,9 +14,9 @@ def plots(code: Sequence[Piece]) -> dict[str, tuple[int, int]]:
     >>> plots([Piece("setup", "x = 1"), Piece("q1", "plot(x)", draws="q1")])
     {'q1': (1, 1)}
     """
-    found: dict[str, tuple[int, int]] = {}
-    for at, piece in enumerate(code):
+    spans: dict[str, tuple[int, int]] = {}
+    for index, piece in enumerate(code):
         if piece.draws:
-            first, _ = found.get(piece.draws, (at, at))
-            found[piece.draws] = (first, at)
-    return found
+            first, _ = spans.get(piece.draws, (index, index))
+            spans[piece.draws] = (first, index)
+    return spans

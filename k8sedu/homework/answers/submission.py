@@ -125,27 +125,32 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     of `own_code.lenient`, with paths to the files beside it, and with parameters that no cell can
     change.
     """
-    known = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
+    cells_by_id = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
     extract_code = lenient if is_lenient else own_code
     code = [Piece(PRELUDE_ID, PRELUDE), *extract_code(assignment, submitted)]
-    chosen = tuple((piece.name, piece.own) for piece in code if piece.own)
-    own_texts = [source for _, source in chosen]
-    uses_last = any("_" in names.needs - names.gives for names in map(names_of, own_texts))
+    student_code = tuple((piece.name, piece.own) for piece in code if piece.own)
+    student_sources = [source for _, source in student_code]
+    uses_last_value = any(
+        "_" in names.needs - names.gives for names in map(names_of, student_sources)
+    )
     cells = [
-        with_last_value(piece.source) if uses_last or piece.draws else piece.source
+        with_last_value(piece.source) if uses_last_value or piece.draws else piece.source
         for piece in code
     ]
     models = models_of(assignment)
     cells = [models.guard_cell(text, piece.role) for text, piece in zip(cells, code, strict=True)]
     manual = written(assignment, submitted)
-    is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
-    answered = {*manual, *(name for name, _ in chosen)}
+    is_same_edition = submitted.homework.get("edition") in (None, "", assignment.edition)
+    answered = {*manual, *(name for name, _ in student_code)}
     files = {**files_of(submitted), **models.guard_files(files_of(assignment.notebook))}
     notes = (
-        *_notes(submitted, known, answered, is_same_edition=is_same),
-        *_notes_on_pictures(manual),
+        *_write_student_notes(submitted, cells_by_id, answered, is_same_edition=is_same_edition),
+        *_report_missing_pictures(manual),
     )
-    flags = (*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts))
+    flags = (
+        *_write_grader_flags(assignment, submitted),
+        *describe_borrowing(assignment, student_sources),
+    )
     unsaved_plots = {
         name: span
         for name, span in plots(code).items()
@@ -157,21 +162,23 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         manual=manual,
         notes=notes,
         flags=flags,
-        code=(*chosen, *_modules(assignment, submitted)),
-        after=dict(_places_of_tests(assignment, code)),
-        shares=tuple(_share(piece, assignment) for piece in code),
+        code=(*student_code, *_read_student_modules(assignment, submitted)),
+        after=dict(_locate_tests(assignment, code)),
+        shares=tuple(_choose_time_share(piece, assignment) for piece in code),
         limits=limits_of(assignment.notebook),
         files=files,
         plots=unsaved_plots,
         restores_given=is_lenient,
         typed=tuple(piece.typed for piece in code),
         ran_at_home=frozenset(piece.name for piece in code if piece.ran_at_home),
-        as_typed=tuple(_as_typed(assignment, code)),
-        solutions={name: cell.source for name, cell in known.items() if cell.is_answer},
+        as_typed=tuple(_list_converted_answers(assignment, code)),
+        solutions={name: cell.source for name, cell in cells_by_id.items() if cell.is_answer},
     )
 
 
-def _as_typed(assignment: Assignment, code: Sequence[Piece]) -> Iterable[tuple[str, str]]:
+def _list_converted_answers(
+    assignment: Assignment, code: Sequence[Piece]
+) -> Iterable[tuple[str, str]]:
     """Yield the answers that the student typed differently than they run here, such as those with a
     magic. If an answer appears twice, the last one counts.
     """
@@ -182,62 +189,78 @@ def _as_typed(assignment: Assignment, code: Sequence[Piece]) -> Iterable[tuple[s
             yield name, text
 
 
-def _modules(assignment: Assignment, submitted: Notebook) -> Iterable[tuple[str, str]]:
+def _read_student_modules(assignment: Assignment, submitted: Notebook) -> Iterable[tuple[str, str]]:
     """Return the modules that the student handed in beside the notebook, with their names."""
-    given = files_of(assignment.notebook)
+    released_files = files_of(assignment.notebook)
     for name, content in files_of(submitted).items():
-        if name.endswith(".py") and name not in given:
+        if name.endswith(".py") and name not in released_files:
             yield name, content.decode(errors="replace")
 
 
-def _share(piece: Piece, assignment: Assignment) -> float:
+def _choose_time_share(piece: Piece, assignment: Assignment) -> float:
     """Return the fraction of the time limit that a piece of code has at first."""
-    is_given = piece.role is not None and (piece.role.is_test or is_trusted(piece.role))
-    return 1.0 if is_given or piece.draws or piece.name in assignment.answers else OTHER_SHARE
+    is_released = piece.role is not None and (piece.role.is_test or is_trusted(piece.role))
+    return 1.0 if is_released or piece.draws or piece.name in assignment.answers else OTHER_SHARE
 
 
-def _places_of_tests(
+def _locate_tests(
     assignment: Assignment, code: Sequence[Piece]
 ) -> Iterable[tuple[tuple[str, str], int]]:
     """Yield the piece after which each test runs. Tests share names, so they keep the
     instructor's order. A test that the notebook lacks runs just before the next one.
     """
-    found = {piece.checks: at for at, piece in enumerate(code)}
+    position_by_test = {piece.checks: index for index, piece in enumerate(code)}
     last = len(code) - 1
     names = list(assignment.splits)
     place = 0
     for number, name in enumerate(names):
-        positions = (found[test] for test in names[number:] if test in found)
+        positions = (position_by_test[test] for test in names[number:] if test in position_by_test)
         place = max(place, next(positions, last))
         yield (name, name), place
 
 
-def _notes(
-    submitted: Notebook, known: dict[str, Cell], answered: Collection[str], *, is_same_edition: bool
+def _write_student_notes(
+    submitted: Notebook,
+    cells_by_id: dict[str, Cell],
+    answered: Collection[str],
+    *,
+    is_same_edition: bool,
 ) -> Iterable[str]:
     """Return notes on the notebook for the student. If `is_same_edition` is False, the instructor may have
     changed the assignment after its release, so cells that are missing or different are not
     mentioned.
     """
-    met = [cell.grade_id for cell in submitted.cells if cell.grade_id]
-    for name, cell in known.items() if met else ():  # without metadata, no cell counts as missing
-        if is_same_edition and cell.is_answer and name not in met and name not in answered:
+    submitted_ids = [cell.grade_id for cell in submitted.cells if cell.grade_id]
+    for name, cell in (
+        cells_by_id.items() if submitted_ids else ()
+    ):  # without metadata, no cell counts as missing
+        if (
+            is_same_edition
+            and cell.is_answer
+            and name not in submitted_ids
+            and name not in answered
+        ):
             english = f"the cell {name} is missing, and no other cell contains its answer"
             yield told(english, f"缺少单元 {name}，其他单元里也没有它的答案")
-        if is_same_edition and cell.is_manual and name not in met and name not in answered:
+        if (
+            is_same_edition
+            and cell.is_manual
+            and name not in submitted_ids
+            and name not in answered
+        ):
             yield told(f"the answer {name} is missing", f"缺少答案 {name}")
-        if cell.is_answer and met.count(name) > 1:
-            count = met.count(name)
+        if cell.is_answer and submitted_ids.count(name) > 1:
+            count = submitted_ids.count(name)
             yield told(
                 f"the cell {name} appears {count} times; the last one counts",
                 f"单元 {name} 出现了 {count} 次；以最后一个为准",
             )
     for cell in submitted.cells:
-        if cell.grade_id in known:
+        if cell.grade_id in cells_by_id:
             yield from _describe_cell_changes(
-                cell, known[cell.grade_id], is_same_edition=is_same_edition
+                cell, cells_by_id[cell.grade_id], is_same_edition=is_same_edition
             )
-    foreign_ids = sorted(set(met) - known.keys())
+    foreign_ids = sorted(set(submitted_ids) - cells_by_id.keys())
     if foreign_ids and is_same_edition:
         yield _describe_foreign_cells(foreign_ids)
 
@@ -277,7 +300,7 @@ def _describe_foreign_cells(grade_ids: Sequence[str]) -> str:
     )
 
 
-def _notes_on_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
+def _report_missing_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
     for name, answer in manual.items():
         for picture in without_file(answer):
             english = (
@@ -289,7 +312,7 @@ def _notes_on_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
             )
 
 
-def _flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
+def _write_grader_flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
     """Return notes on the notebook for the grader."""
     homework = submitted.homework
     answers = assignment.answers
@@ -304,25 +327,27 @@ def _flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
     if name not in ("", assignment.name):
         yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
     elif edition not in ("", assignment.edition):
-        yield from _flags_on_edition(assignment, submitted, edition)
+        yield from _flag_other_edition(assignment, submitted, edition)
 
 
-def _flags_on_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:
+def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:
     """Return notes on a notebook that was released before the assignment changed. If only checks
     were corrected, there is no note.
     """
-    has = {cell.question for cell in submitted.cells if cell.grade_id}
+    submitted_questions = {cell.question for cell in submitted.cells if cell.grade_id}
     texts = {cell.source.strip() for cell in submitted.cells}
-    known = [question for question in assignment.questions if question.prose.strip() in texts]
-    added = [question.id for question in assignment.questions if question.id not in has]
-    if not known and not reads_alike(assignment, submitted):
+    unchanged = [question for question in assignment.questions if question.prose.strip() in texts]
+    new_questions = [
+        question.id for question in assignment.questions if question.id not in submitted_questions
+    ]
+    if not unchanged and not reads_alike(assignment, submitted):
         yield (
             f"the notebook is from edition {edition[:20]!r}, but was graded with"
             f" {assignment.edition!r}"
         )
-    elif has and added:
+    elif submitted_questions and new_questions:
         yield (
-            f"the notebook has no cells for {', '.join(added)}; if you added this after the release,"
+            f"the notebook has no cells for {', '.join(new_questions)}; if you added this after the release,"
             " its points are missing"
         )
 
@@ -334,30 +359,33 @@ def expect_some_of(assignment: Assignment, submitted: Notebook) -> None:
     Raises:
         NotebookError: the student handed in the wrong file.
     """
-    named = str(submitted.homework.get("name") or "")
-    if named == assignment.name:
+    assignment_name = str(submitted.homework.get("name") or "")
+    if assignment_name == assignment.name:
         return
-    fixed = [
+    fixed_cells = [
         cell
         for cell in assignment.notebook.cells
         if cell.is_test or (cell.kind != "code" and not cell.solution)
     ]
-    given = {without_region(cell.source, HIDDEN).strip() for cell in fixed}
-    wanted = (
-        set() if named else {name for split in assignment.splits.values() for name in split.answers}
+    released_texts = {without_region(cell.source, HIDDEN).strip() for cell in fixed_cells}
+    required_names = (
+        set()
+        if assignment_name
+        else {name for split in assignment.splits.values() for name in split.answers}
     )
     if any(
-        cell.source.strip() in given or names_of(runnable(cell.source)).gives & wanted
+        cell.source.strip() in released_texts
+        or names_of(runnable(cell.source)).gives & required_names
         for cell in submitted.cells
     ):
         return
-    met = (
-        f"belongs to the assignment {named[:60]!r}"
-        if named
+    problem = (
+        f"belongs to the assignment {assignment_name[:60]!r}"
+        if assignment_name
         else "contains nothing from the assignment"
     )
     raise NotebookError(
-        f"{submitted.name} {met}, expected the student's notebook for {assignment.name!r}"
+        f"{submitted.name} {problem}, expected the student's notebook for {assignment.name!r}"
     )
 
 
@@ -365,6 +393,10 @@ def reads_alike(assignment: Assignment, submitted: Notebook) -> bool:
     """Return True if both editions have the same visible checks and generate the same parameters,
     so that only hidden checks differ.
     """
-    given = {cell.source.strip() for cell in submitted.cells}
-    fixed = [cell for cell in assignment.notebook.cells if cell.is_test or cell.purpose == "setup"]
-    return all(without_region(cell.source, HIDDEN).strip() in given for cell in fixed)
+    submitted_texts = {cell.source.strip() for cell in submitted.cells}
+    fixed_cells = [
+        cell for cell in assignment.notebook.cells if cell.is_test or cell.purpose == "setup"
+    ]
+    return all(
+        without_region(cell.source, HIDDEN).strip() in submitted_texts for cell in fixed_cells
+    )

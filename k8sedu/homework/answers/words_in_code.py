@@ -28,7 +28,7 @@ WORDY = 0.85
 """Minimum share of letters, spaces and punctuation in a sentence. A program has more symbols of
 other kinds.
 """
-_BESIDE = re.compile(r"^\s*[%!]|[=()]", re.MULTILINE)
+_CODE_SYMBOLS = re.compile(r"^\s*[%!]|[=()]", re.MULTILINE)
 
 
 def is_said(source: str) -> bool:
@@ -43,7 +43,7 @@ def is_said(source: str) -> bool:
         return all(
             isinstance(value, ast.Constant) and isinstance(value.value, str) for value in values
         )
-    return tree is not None or not _BESIDE.search(source) or is_sentence(source)
+    return tree is not None or not _CODE_SYMBOLS.search(source) or is_sentence(source)
 
 
 def is_sentence(text: str) -> bool:
@@ -74,11 +74,11 @@ def says_something(source: str) -> bool:
         and isinstance(tree.body[0], ast.Expr)
         and isinstance(tree.body[0].value, ast.Name)
     )
-    texts = list(_texts(source))
+    texts = list(_find_comments_and_strings(source))
     return is_word or any(map(is_sentence, [*texts, " ".join(texts)]))
 
 
-def _texts(source: str) -> Iterator[str]:
+def _find_comments_and_strings(source: str) -> Iterator[str]:
     """Return the comments and strings in a piece of code."""
     try:
         for token in tokenize.generate_tokens(io.StringIO(source).readline):
@@ -101,4 +101,8 @@ def remarks(source: str, given: str) -> str:
     """
     if is_said(source):
         return "\n".join(line for line in source.splitlines() if line not in given)
-    return "\n".join(text for text in _texts(source) if text not in given and is_sentence(text))
+    return "\n".join(
+        text
+        for text in _find_comments_and_strings(source)
+        if text not in given and is_sentence(text)
+    )

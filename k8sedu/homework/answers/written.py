@@ -2,7 +2,7 @@
 
 The rule: whatever a student added to the released text (`places`) belongs to the written answer
 of the surrounding question. If an answer is still empty, the grader gets the text that is most
-likely meant for it (`_elsewhere`), because reading an irrelevant text takes a second,
+likely meant for it (`_find_misplaced_answer`), because reading an irrelevant text takes a second,
 but losing an answer costs points. Drawings and plots are included.
 
 Source: nbgrader's issues 424 and 1546 on cells without metadata.
@@ -38,10 +38,12 @@ TEXT_MAX = 30_000
 """Maximum length of an answer. A spreadsheet cell holds only slightly more, and silently cuts off
 the rest.
 """
-_CONTROLS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
-_NAMED = re.compile(r"""!\[[^\]]*\]\(<?([^)>\s]+)|<img\b[^>]*\bsrc=["']?([^"'>\s]+)""")
-_SHOWS = re.compile(r"\b(?:Image|imread|imshow)\b")
-_PLOTS = re.compile(r"^[^#\n]*(?:\b(?:plt|sns|px)\.\w+|\.(?:plot|hist)\b[.\w]*)\(", re.MULTILINE)
+_CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
+_IMAGE_LINK = re.compile(r"""!\[[^\]]*\]\(<?([^)>\s]+)|<img\b[^>]*\bsrc=["']?([^"'>\s]+)""")
+_SHOWS_IMAGE_FILE = re.compile(r"\b(?:Image|imread|imshow)\b")
+_PLOT_CALL = re.compile(
+    r"^[^#\n]*(?:\b(?:plt|sns|px)\.\w+|\.(?:plot|hist)\b[.\w]*)\(", re.MULTILINE
+)
 
 
 class Written(NamedTuple):
@@ -70,22 +72,23 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
     """Return grade_id → answer for all answers to grade by hand, except those that the student has
     not started.
     """
-    known = places(assignment)
-    if not any(cell.is_manual for cell in known.cells):
+    released_cells = places(assignment)
+    if not any(cell.is_manual for cell in released_cells.cells):
         return {}
-    parts = list(_parts(assignment, known, submitted))
+    parts = list(_collect_parts(assignment, released_cells, submitted))
     parts_by_answer: dict[str, list[Part]] = {
-        cell.grade_id: [] for cell in known.cells if cell.is_manual
+        cell.grade_id: [] for cell in released_cells.cells if cell.is_manual
     }
     for part in parts:
-        if part.is_sure or (part.place >= 0 and known.cells[part.place].is_manual):
-            parts_by_answer.get(known.answer_at(part.place), []).append(part)
+        if part.is_sure or (part.place >= 0 and released_cells.cells[part.place].is_manual):
+            parts_by_answer.get(released_cells.answer_at(part.place), []).append(part)
     empty = [name for name, answer in parts_by_answer.items() if not answer]
-    is_strange = bool(empty) and all(place is None for place in known.of_all(submitted))
+    is_foreign = bool(empty) and all(place is None for place in released_cells.of_all(submitted))
     parts_by_answer |= {
-        name: _elsewhere(name, known, parts, is_foreign=is_strange) for name in empty
+        name: _find_misplaced_answer(name, released_cells, parts, is_foreign=is_foreign)
+        for name in empty
     }
-    return {name: _joined(answer) for name, answer in parts_by_answer.items() if answer}
+    return {name: _join_parts(answer) for name, answer in parts_by_answer.items() if answer}
 
 
 def without_file(answer: Written) -> list[str]:
@@ -95,17 +98,23 @@ def without_file(answer: Written) -> list[str]:
     >>> without_file(Written("see ![](attachment:a.png) and <img src='b.jpg'>", (("a.png", ""),)))
     ['b.jpg']
     """
-    held = {name.rpartition(".")[0] for name, _ in answer.pictures}
-    named = (match[1] or match[2] for match in _NAMED.finditer(answer.text))
+    stored_stems = {name.rpartition(".")[0] for name, _ in answer.pictures}
+    links = (match[1] or match[2] for match in _IMAGE_LINK.finditer(answer.text))
     names = (
         name.removeprefix("attachment:")
-        for name in named
+        for name in links
         if "://" not in name and not name.startswith("data:")
     )
-    return [name for name in dict.fromkeys(names) if (name.rpartition(".")[0] or name) not in held]
+    return [
+        name
+        for name in dict.fromkeys(names)
+        if (name.rpartition(".")[0] or name) not in stored_stems
+    ]
 
 
-def _elsewhere(name: str, known: Places, parts: Sequence[Part], *, is_foreign: bool) -> list[Part]:
+def _find_misplaced_answer(
+    name: str, released_cells: Places, parts: Sequence[Part], *, is_foreign: bool
+) -> list[Part]:
     """Return the text that may answer a question whose own cell is empty: text that names the
     question, text nearest to the question, or comments next to code.
 
@@ -113,20 +122,26 @@ def _elsewhere(name: str, known: Places, parts: Sequence[Part], *, is_foreign: b
     assignment.
     """
     number = re.search(r"\d+", name)
-    named = [part for part in parts if part.is_free and number and _names(part, number[0])]
-    if named:
-        return named
-    homeless = [
-        part for part in parts if part.is_free and part.is_sure and not known.answer_at(part.place)
+    labeled = [
+        part for part in parts if part.is_free and number and _mentions_question(part, number[0])
     ]
-    nearest = {part.place: _nearest(known, part.place) for part in homeless}
-    near = [part for part in homeless if is_foreign or nearest[part.place] == name]
-    if near:
-        return near
-    return [part for part in parts if not part.is_sure and known.answer_at(part.place) == name]
+    if labeled:
+        return labeled
+    unassigned = [
+        part
+        for part in parts
+        if part.is_free and part.is_sure and not released_cells.answer_at(part.place)
+    ]
+    nearest = {part.place: _find_nearest_answer(released_cells, part.place) for part in unassigned}
+    nearby = [part for part in unassigned if is_foreign or nearest[part.place] == name]
+    if nearby:
+        return nearby
+    return [
+        part for part in parts if not part.is_sure and released_cells.answer_at(part.place) == name
+    ]
 
 
-def _names(part: Part, number: str) -> bool:
+def _mentions_question(part: Part, number: str) -> bool:
     """Return True if a line begins with the question's number or with "Answer to question 4". In
     code, only the number itself counts.
     """
@@ -138,74 +153,88 @@ def _names(part: Part, number: str) -> bool:
     return bool(re.search(pattern, part.text, re.MULTILINE))
 
 
-def _nearest(known: Places, place: int) -> str:
+def _find_nearest_answer(released_cells: Places, place: int) -> str:
     """Return the next written answer in the notebook, or the last one if no other follows."""
-    candidates = (*known.cells[max(place, 0) :], *reversed(known.cells))
+    candidates = (*released_cells.cells[max(place, 0) :], *reversed(released_cells.cells))
     return next((cell.grade_id for cell in candidates if cell.is_manual), "")
 
 
-def _joined(parts: Sequence[Part]) -> Written:
+def _join_parts(parts: Sequence[Part]) -> Written:
     """Join several parts into one answer without duplicates, and number the pictures."""
-    words: dict[str, None] = {}
+    unique_texts: dict[str, None] = {}
     pictures: list[tuple[str, str]] = []
     for part in parts:
         text, inline = without_pictures(part.text, len(pictures))
-        words[text] = None
+        unique_texts[text] = None
         pictures += [*inline, *part.pictures]
-    kept = within_limit(pictures)
-    left = [
+    accepted = within_limit(pictures)
+    size_notices = [
         f"[{name} is too large to be shown here: see the notebook]"
         for name, _ in pictures
-        if name not in dict(kept)
+        if name not in dict(accepted)
     ]
-    text = _CONTROLS.sub("", "\n\n".join([*words, *left]))
+    text = _CONTROL_CHARACTERS.sub("", "\n\n".join([*unique_texts, *size_notices]))
     return Written(
         text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}\n[the rest is in the notebook]",
-        kept,
+        accepted,
     )
 
 
 # -- what a student wrote --------------------------------------------------------------------------
 
 
-def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterator[Part]:
+def _collect_parts(
+    assignment: Assignment, released_cells: Places, submitted: Notebook
+) -> Iterator[Part]:
     """Yield the texts and pictures that the student added, from top to bottom."""
-    is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
-    last = -1
-    answers = {
-        name: known.names[answer] for answer, names in asked(assignment).items() for name in names
+    is_same_edition = submitted.homework.get("edition") in (None, "", assignment.edition)
+    last_place = -1
+    place_by_name = {
+        name: released_cells.names[answer]
+        for answer, names in asked(assignment).items()
+        for name in names
     }
-    read = code_for_a_person(known, submitted)
+    manual_answers = code_for_a_person(released_cells, submitted)
     cells = zip(submitted.cells, submitted.data["cells"], strict=True)
     for number, (cell, raw) in enumerate(cells, 1):
-        place = known.of(cell, raw)
+        place = released_cells.of(cell, raw)
         if place is None and (
-            known.is_piece(cell.source) or (not is_same and _is_of_another_edition(cell, raw))
+            released_cells.is_piece(cell.source)
+            or (not is_same_edition and _is_of_another_edition(cell, raw))
         ):
             continue
         # A new cell takes the position of the code answer whose names it binds.
-        answered = _find_answer_places(cell, answers) if place is None else []
-        origin = answered[0] if answered else place
+        answer_places = _find_answer_places(cell, place_by_name) if place is None else []
+        origin = answer_places[0] if answer_places else place
         if origin is not None:
-            last = origin
-        if answered and cell.kind != "code":
+            last_place = origin
+        if answer_places and cell.kind != "code":
             continue  # the code in an answer
         if place is not None and (
-            known.is_untouched(cell, place) or not (is_same or known.cells[place].is_manual)
+            released_cells.is_untouched(cell, place)
+            or not (is_same_edition or released_cells.cells[place].is_manual)
         ):
             continue
-        if number in read and not answered:
-            code = known.own_lines(cell.source)
+        if number in manual_answers and not answer_places:
+            code = released_cells.own_lines(cell.source)
             text = f"{code}{printed(raw)}" if code else ""
-            part = Part(read[number], text, _read_output_pictures(raw), is_free=False)
-        elif cell.kind == "code" and (place is None or known.cells[place].kind == "code"):
-            part = _in_code(cell, raw, last, None if origin is None else known.texts[origin])
-            if origin is None and _is_plot(cell, raw) and not _wants_code(known, last):
-                part = _plot(cell, raw, _answer_below(known, last))
+            part = Part(manual_answers[number], text, _read_output_pictures(raw), is_free=False)
+        elif cell.kind == "code" and (place is None or released_cells.cells[place].kind == "code"):
+            part = _read_code_cell(
+                cell, raw, last_place, None if origin is None else released_cells.texts[origin]
+            )
+            if (
+                origin is None
+                and _is_plot(cell, raw)
+                and not _expects_code_answer(released_cells, last_place)
+            ):
+                part = _read_plot_cell(cell, raw, _skip_to_answer(released_cells, last_place))
         else:
-            is_answer = place is not None and known.cells[place].is_manual
+            is_answer = place is not None and released_cells.cells[place].is_manual
             pictures = (*attached(raw.get("attachments")), *_read_output_pictures(raw))
-            part = Part(last, known.own_lines(cell.source), pictures, is_free=not is_answer)
+            part = Part(
+                last_place, released_cells.own_lines(cell.source), pictures, is_free=not is_answer
+            )
         if part.text:
             yield part
 
@@ -223,27 +252,38 @@ def _read_output_pictures(raw: Mapping[str, Any]) -> Pictures:
 
 def _is_plot(cell: Cell, raw: Mapping[str, Any]) -> bool:
     """Return True if a code cell draws a picture, even if its output was cleared."""
-    if _SHOWS.search(cell.source):
+    if _SHOWS_IMAGE_FILE.search(cell.source):
         return False
-    return bool(_read_output_pictures(raw) or _PLOTS.search(cell.source))
+    return bool(_read_output_pictures(raw) or _PLOT_CALL.search(cell.source))
 
 
-def _wants_code(known: Places, place: int) -> bool:
+def _expects_code_answer(released_cells: Places, place: int) -> bool:
     """Return True if the answer for this place is code, whose cells are found as code."""
-    name = known.answer_at(_answer_below(known, place))
-    return any(one.is_manual and one.kind == "code" for one in known.cells if one.grade_id == name)
+    name = released_cells.answer_at(_skip_to_answer(released_cells, place))
+    return any(
+        cell.is_manual and cell.kind == "code"
+        for cell in released_cells.cells
+        if cell.grade_id == name
+    )
 
 
-def _plot(cell: Cell, raw: Mapping[str, Any], place: int) -> Part:
+def _read_plot_cell(cell: Cell, raw: Mapping[str, Any], place: int) -> Part:
     """Return a plot with its code, which is fenced so that it is not read as Markdown."""
     code = f"{cell.source.strip()}{printed(raw)}"
     return Part(place, f"```python\n{code}\n```", _read_output_pictures(raw), is_sure=False)
 
 
-def _answer_below(known: Places, place: int) -> int:
+def _skip_to_answer(released_cells: Places, place: int) -> int:
     """Return the position of a written answer if `place` is its question, otherwise `place`."""
-    is_text = 0 <= place < len(known.cells) - 1 and known.cells[place].kind == "markdown"
-    is_question = is_text and not known.cells[place].is_manual and known.cells[place + 1].is_manual
+    is_text = (
+        0 <= place < len(released_cells.cells) - 1
+        and released_cells.cells[place].kind == "markdown"
+    )
+    is_question = (
+        is_text
+        and not released_cells.cells[place].is_manual
+        and released_cells.cells[place + 1].is_manual
+    )
     return place + 1 if is_question else place
 
 
@@ -255,16 +295,16 @@ def _is_of_another_edition(cell: Cell, raw: Mapping[str, Any]) -> bool:
     return bool(cell.grade_id) if cell.kind == "code" else is_named and not cell.grade_id
 
 
-def _in_code(cell: Cell, raw: Mapping[str, Any], last: int, given: str | None) -> Part:
+def _read_code_cell(cell: Cell, raw: Mapping[str, Any], place: int, released: str | None) -> Part:
     """Return the text of a code cell: the cell itself, its output, or the sentences next to the
     code of an answer.
     """
-    if given is not None:
-        return Part(last, remarks(cell.source, given), is_sure=False)
+    if released is not None:
+        return Part(place, remarks(cell.source, released), is_sure=False)
     if is_said(cell.source):
-        return Part(last, cell.source if has_letters(cell.source) else "")
-    texts, shown = output_of(raw)
-    pictures = shown if _SHOWS.search(cell.source) else ()
+        return Part(place, cell.source if has_letters(cell.source) else "")
+    output_text, output_pictures = output_of(raw)
+    pictures = output_pictures if _SHOWS_IMAGE_FILE.search(cell.source) else ()
     if says_something(cell.source) or pictures:
-        return Part(last, cell.source, pictures, is_sure=False)
-    return Part(last, texts if is_sentence(texts) else "", is_sure=False)
+        return Part(place, cell.source, pictures, is_sure=False)
+    return Part(place, output_text if is_sentence(output_text) else "", is_sure=False)

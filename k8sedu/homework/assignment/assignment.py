@@ -135,7 +135,7 @@ class Assignment(NamedTuple):
         """Return the assignment for a class that began with k8sedu 0.4.0 or earlier."""
         if not any(test.is_strict for test in self.splits.values()):
             return self
-        return self._replace(splits=_splits_of(self.notebook, older_asserts=True))
+        return self._replace(splits=_split_tests(self.notebook, older_asserts=True))
 
     @property
     def is_seeded(self) -> bool:
@@ -172,22 +172,22 @@ class Assignment(NamedTuple):
         """
         names: dict[str, Any] = {
             "__name__": "__main__",
-            HANDED_OUT: lambda drawn: _handed_out(drawn, given),
+            HANDED_OUT: lambda generated: _handed_out(generated, given),
         }
         for cell in prepared_cells(self.notebook.cells):
             name = cell.grade_id or cell.purpose
             is_seed = cell.purpose == "seed"
             source = self.seed_line(student=student, seed=seed) if is_seed else cell.source
             try:
-                code = _compiled(source, name, restores_given=given is not None)
+                code = _compile_locked_cell(source, name, restores_given=given is not None)
                 with speaking(self.language), beside.reachable(self.notebook):
                     exec(code, names)  # the instructor's own code
             except Exception as error:
-                met = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
-                raise AssignmentError(f"{met}, expected it to run with every seed") from error
+                problem = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
+                raise AssignmentError(f"{problem}, expected it to run with every seed") from error
         # An exam remembers what its model has computed, so the class shares the first one.
-        exams = _exams_of_class(self.notebook.digest, self.notebook.cells)
-        for name in _same_for_all(self.notebook.cells):
+        exams = _open_exam_cache(self.notebook.digest, self.notebook.cells)
+        for name in _find_shared_names(self.notebook.cells):
             if hasattr(type(names.get(name)), "hidden_checks"):
                 names[name] = exams.setdefault(name, names[name])
         return names
@@ -196,11 +196,11 @@ class Assignment(NamedTuple):
         """Return the text of the cell `seed` for a student. The line also sets the language if the
         instructor's cell does.
         """
-        names_language = any(
+        sets_language = any(
             "LANGUAGE" in cell.source for cell in self.notebook.cells if cell.purpose == "seed"
         )
         return seed_line(
-            student=student, seed=seed, language=self.language if names_language else ""
+            student=student, seed=seed, language=self.language if sets_language else ""
         )
 
     def rubric(self, cell: Cell) -> tuple[RubricItem, ...]:
@@ -213,17 +213,17 @@ class Assignment(NamedTuple):
             inside_region(cell.source, SOLUTION),
             re.MULTILINE,
         )
-        return tuple(RubricItem(float(points), says.strip()) for points, says in items)
+        return tuple(RubricItem(float(points), criterion.strip()) for points, criterion in items)
 
 
 @lru_cache(maxsize=4)
-def _exams_of_class(*_edition: object) -> dict[str, Any]:
+def _open_exam_cache(*_edition: object) -> dict[str, Any]:
     """Return one dict per edition, in which the whole class shares its exams."""
     return {}
 
 
 @lru_cache(maxsize=16)
-def _same_for_all(cells: tuple[Cell, ...]) -> frozenset[str]:
+def _find_shared_names(cells: tuple[Cell, ...]) -> frozenset[str]:
     """Return the variables of the locked cells that do not depend on a student's parameters."""
     lines = [line for cell in prepared_cells(cells) for line in statements(cell.source)]
     varying = {"STUDENT", "SEED", "given"}
@@ -246,18 +246,18 @@ def _sets_hidden_state(line: Statement, varying: set[str], imported: set[str]) -
 
 
 @lru_cache(maxsize=64)
-def _compiled(source: str, name: str, *, restores_given: bool = False) -> CodeType:
+def _compile_locked_cell(source: str, name: str, *, restores_given: bool = False) -> CodeType:
     """Compile a locked cell. If `restores_given` is set, `given` is replaced after every statement
     that may change it, because later ones may use it.
     """
     tree = ast.parse(source, f"<{name}>")
     if restores_given:
-        again = ast.parse(f"given = {HANDED_OUT}(given)").body
+        restoration = ast.parse(f"given = {HANDED_OUT}(given)").body
         body = []
         for statement in tree.body:
             body.append(statement)
             if changes_given(statement):
-                body += again
+                body += restoration
         tree.body = body
     return compile(tree, f"<{name}>", "exec", dont_inherit=True)
 
@@ -269,9 +269,13 @@ def changes_given(statement: ast.stmt) -> bool:
     )
 
 
-def _handed_out(drawn: Any, released: Any) -> Any:
+def _handed_out(generated: Any, released: Any) -> Any:
     """Return the parameters that a student was given, with any that were added later."""
-    return drawn | released if isinstance(drawn, dict) and isinstance(released, dict) else released
+    return (
+        generated | released
+        if isinstance(generated, dict) and isinstance(released, dict)
+        else released
+    )
 
 
 def seed_line(*, student: str, seed: int, language: str = "") -> str:
@@ -316,8 +320,8 @@ def given_of(names: Mapping[str, Any]) -> Any:
         AssignmentError: JSON cannot represent the parameters, or they contain tables or arrays,
             which would become dicts and lists.
     """
-    form = sent_given(names)
-    if isinstance(form, Packed) and form["needs"]:
+    encoded = sent_given(names)
+    if isinstance(encoded, Packed) and encoded["needs"]:
         raise AssignmentError("'given' has tables or arrays, expected plain values")
     try:
         return plain(names.get("given", {}))
@@ -344,69 +348,71 @@ def assemble(notebook: Notebook) -> Assignment:
     """
     name = str(notebook.homework.get("name") or notebook.name.removesuffix(".ipynb"))
     notebook = from_nbgrader.adapted(notebook)
-    if problems := [*faults(notebook), *_not_python(notebook).values()]:
-        more = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
-        raise AssignmentError(f"{notebook.name}: {problems[0]}{more}")
+    if problems := [*faults(notebook), *_find_invalid_tests(notebook).values()]:
+        suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
+        raise AssignmentError(f"{notebook.name}: {problems[0]}{suffix}")
     grouped = from_nbgrader.grouped(notebook)
     # Grouping changes the edition and the names of the questions, which stored results refer to.
     if grouped is not notebook and not has_only_direct_calls(notebook):
         notebook = grouped
-    return Assignment(name, notebook, tuple(_questions(notebook)), _splits_of(notebook))
+    return Assignment(
+        name, notebook, tuple(_group_into_questions(notebook)), _split_tests(notebook)
+    )
 
 
 def without_wrong_tests(notebook: Notebook) -> tuple[Notebook, dict[str, str]]:
     """Leave out the test cells that are not valid Python, so that the other tests can still run.
     Return the remaining notebook, and the grade_id and the problem of each cell that was left out.
     """
-    wrong = _not_python(notebook)
-    if not wrong:
+    problems = _find_invalid_tests(notebook)
+    if not problems:
         return notebook, {}
     pairs = zip(notebook.data["cells"], notebook.cells, strict=True)
-    cells = [raw for raw, cell in pairs if cell.grade_id not in wrong]
-    rest = nb.to_text({**notebook.data, "cells": cells})
-    return nb.parse(rest.encode(), name=notebook.name), wrong
+    cells = [raw for raw, cell in pairs if cell.grade_id not in problems]
+    text = nb.to_text({**notebook.data, "cells": cells})
+    return nb.parse(text.encode(), name=notebook.name), problems
 
 
-def _not_python(notebook: Notebook) -> dict[str, str]:
+def _find_invalid_tests(notebook: Notebook) -> dict[str, str]:
     """Return the test cells that are not valid Python, each with a sentence."""
-    wrong = {}
+    problems = {}
     for cell in notebook.cells:
         try:
             if cell.is_test:
                 flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
                 compile(parsed(cell.source), "test", "exec", flags, dont_inherit=True)
         except SyntaxError as error:
-            wrong[cell.grade_id] = (
+            problems[cell.grade_id] = (
                 f"{cell.grade_id}, line {error.lineno}: the test is not valid Python ({error.msg}),"
                 " expected code that Jupyter can run"
             )
-    return wrong
+    return problems
 
 
-def _splits_of(notebook: Notebook, *, older_asserts: bool = False) -> dict[str, Split]:
-    tests = _split_once(notebook.cells, older_asserts=older_asserts)
+def _split_tests(notebook: Notebook, *, older_asserts: bool = False) -> dict[str, Split]:
+    tests = _split_tests_cached(notebook.cells, older_asserts=older_asserts)
     return {test.name: test._replace(notebook=notebook) for test in tests}
 
 
 @lru_cache(maxsize=64)  # a command reads the same assignment several times
-def _split_once(cells: tuple[Cell, ...], *, older_asserts: bool) -> tuple[Split, ...]:
+def _split_tests_cached(cells: tuple[Cell, ...], *, older_asserts: bool) -> tuple[Split, ...]:
     lines = (line for cell in prepared_cells(cells) for line in statements(cell.source))
-    known = frozenset[str]().union(*(line.binds for line in lines))
-    return tuple(split_cells(cells, known, older_asserts=older_asserts))
+    locked_names = frozenset[str]().union(*(line.binds for line in lines))
+    return tuple(split_cells(cells, locked_names, older_asserts=older_asserts))
 
 
 def has_only_direct_calls(notebook: Notebook) -> bool:
     """Return True if every test compares direct calls with data from its own or locked cells. Up
     to 0.4.0, `assert` compared as `check` does in exactly these assignments.
     """
-    tests = _splits_of(notebook, older_asserts=True)
-    lives = [test.live for test in tests.values() if test.live]
+    tests = _split_tests(notebook, older_asserts=True)
+    live_tests = [test.live for test in tests.values() if test.live]
     if notebook.homework.get("imported") or not all(
-        live.has_older_asserts or direct_names(parsed(live.source)) for live in lives
+        live.has_older_asserts or direct_names(parsed(live.source)) for live in live_tests
     ):
         return False
     trusted = trusted_names(notebook) | BUILTIN
-    for live in lives:
+    for live in live_tests:
         called = {name for _, name in live.calls.values()}
         if called != used_names(live.source) - bound_names(live.source) - trusted:
             return False
@@ -436,15 +442,17 @@ def faults(notebook: Notebook) -> Iterator[str]:
     if reason := from_nbgrader.needs_import(notebook):
         yield f"{reason}; convert it once with k8sedu homework import {notebook.name}"
         return
-    seen: set[str] = set()
+    seen_ids: set[str] = set()
     cells = zip(notebook.cells, notebook.data["cells"], strict=True)
     for number, (cell, raw) in enumerate(cells, 1):
-        where = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
-        yield from (f"{where} {fault}" for fault in _faults_of(cell, nb.metadata_of(raw)))
-        if cell.grade_id in seen:
-            yield f"{where} has the same grade_id as another cell, expected a unique one"
+        cell_name = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
+        yield from (
+            f"{cell_name} {fault}" for fault in _find_cell_faults(cell, nb.metadata_of(raw))
+        )
+        if cell.grade_id in seen_ids:
+            yield f"{cell_name} has the same grade_id as another cell, expected a unique one"
         if cell.grade_id:
-            seen.add(cell.grade_id)
+            seen_ids.add(cell.grade_id)
     for purpose in ("seed", "setup"):
         count = sum(cell.purpose == purpose for cell in notebook.cells)
         if count > 1:
@@ -456,24 +464,24 @@ def faults(notebook: Notebook) -> Iterator[str]:
         )
 
 
-def _faults_of(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
+def _find_cell_faults(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
     try:
-        marked = [region for region in REGIONS if any(region_lines(cell.source, region))]
+        regions = [region for region in REGIONS if any(region_lines(cell.source, region))]
     except NotebookError as error:
         yield next(markers.in_text(cell), f"has misplaced markers: {error}")
         return
-    if SOLUTION in marked and not cell.solution:
+    if SOLUTION in regions and not cell.solution:
         yield (
             "contains BEGIN SOLUTION, expected it only in cells that nbgrader's metadata marks as a"
             " solution"
         )
-    if HIDDEN in marked and not cell.is_test:
+    if HIDDEN in regions and not cell.is_test:
         yield "contains BEGIN HIDDEN TESTS, expected it only in test cells"
     if nbgrader:
-        yield from _faults_of_metadata(cell, nbgrader)
+        yield from _find_metadata_faults(cell, nbgrader)
 
 
-def _faults_of_metadata(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
+def _find_metadata_faults(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
     if nbgrader.get("schema_version") != nb.SCHEMA_VERSION:
         yield (
             f"has schema_version {nbgrader.get('schema_version')!r}, expected at most"
@@ -490,7 +498,7 @@ def _faults_of_metadata(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str
         )
 
 
-def _questions(notebook: Notebook) -> Iterator[Question]:
+def _group_into_questions(notebook: Notebook) -> Iterator[Question]:
     """Return the questions in order. The prose before a question belongs to it."""
     cells_by_question: dict[str, list[Cell]] = {}
     prose: dict[str, list[str]] = {}
@@ -517,31 +525,31 @@ def rehearse(
     names = assignment.namespace(student=student, seed=seed)
     sent_given(names)
     # Only a release stops for these: a class that already has the notebook must still be graded.
-    wrong = list(markers.faults(assignment.notebook))
+    problems = list(markers.faults(assignment.notebook))
     for question in assignment.questions:
         for cell in question.tests:
             try:
-                asked = checks(assignment.splits[cell.grade_id], names)
+                recorded = checks(assignment.splits[cell.grade_id], names)
             except SplitError as error:
-                wrong.append(str(error))
+                problems.append(str(error))
                 continue
-            if cell.points and not sum(claim.weight for claim in asked.claims):
-                wrong.append(
+            if cell.points and not sum(claim.weight for claim in recorded.claims):
+                problems.append(
                     f"{cell.grade_id} checks nothing, so every answer would earn its"
                     f" {cell.points:g} {inflected(cell.points, 'point')}"
                 )
-            if not asked.is_strict and asked.earned != ((question.id, cell.points),):
-                end = f"earned({question.id!r}, {cell.points:g}) as its last line"
-                wrong.append(
-                    f"{cell.grade_id} earns {list(asked.earned)!r}, expected {end}; otherwise"
+            if not recorded.is_strict and recorded.earned != ((question.id, cell.points),):
+                expectation = f"earned({question.id!r}, {cell.points:g}) as its last line"
+                problems.append(
+                    f"{cell.grade_id} earns {list(recorded.earned)!r}, expected {expectation}; otherwise"
                     " nbgrader gives full points to any answer"
                 )
     for question in assignment.questions:
         for cell in question.manual:
             total = sum(item.points for item in assignment.rubric(cell))
             if total and total != cell.points:
-                wrong.append(
+                problems.append(
                     f"the rubric of {cell.grade_id} adds up to {total:g}"
                     f" {inflected(total, 'point')}, expected {cell.points:g}"
                 )
-    return wrong
+    return problems

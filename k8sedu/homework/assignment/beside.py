@@ -84,48 +84,48 @@ def read(
     content = nb.read_bytes(path)
     is_handed_in = others is not None
     others = in_folder(path.parent) if others is None else others
-    others = {name: other for name, other in others.items() if other != path}
+    others = {name: file for name, file in others.items() if file != path}
     if is_instructors:  # a hidden file may have passwords
-        others = {name: other for name, other in others.items() if not name.startswith(".")}
+        others = {name: file for name, file in others.items() if not name.startswith(".")}
     if not others:
         return content
     try:
         notebook = nb.parse(content, name=path.name)
-        shown = "\n".join(map(visible, notebook.cells)) if is_instructors else ""
+        visible_text = "\n".join(map(visible, notebook.cells)) if is_instructors else ""
     except NotebookError:
         return content  # the caller reports the error
-    if _has_files(notebook) and _all_files(content):
+    if _has_files(notebook) and _decode_all_files(content):
         return content  # a copy that already contains its files
-    files = _named(others, "\n".join(cell.source for cell in notebook.cells))
+    files = _read_mentioned_files(others, "\n".join(cell.source for cell in notebook.cells))
     if is_handed_in:
         with suppress(FilesError):  # the named files are enough
-            files = _contents(_for_code(others), already_read=files)
-    given_out = _named(others, shown) if is_instructors and files else files
+            files = _read_contents(_select_data_files(others), already_read=files)
+    released = _read_mentioned_files(others, visible_text) if is_instructors and files else files
     if is_instructors:
-        listed = _read_listed_files(notebook, "files", path.parent)
+        public = _read_listed_files(notebook, "files", path.parent)
         private = _read_listed_files(notebook, "hidden_files", path.parent)
-        secret = {*private, *_only_in_schemes(notebook, given_out, shown)}
-        given_out = {name: file for name, file in given_out.items() if name not in secret} | listed
-        files = files | listed | private
-    hidden = {name: file for name, file in files.items() if name not in given_out}
-    return _with_files(notebook, {KEY: given_out, HIDDEN_KEY: hidden}) if files else content
+        secret = {*private, *_find_scheme_only_files(notebook, released, visible_text)}
+        released = {name: file for name, file in released.items() if name not in secret} | public
+        files = files | public | private
+    hidden = {name: file for name, file in files.items() if name not in released}
+    return _embed_files(notebook, {KEY: released, HIDDEN_KEY: hidden}) if files else content
 
 
 def files_of(notebook: Notebook) -> Mapping[str, bytes]:
     """Return the files that belong to a notebook, by their paths relative to its folder. Files that
     students must not see are left out.
     """
-    return _files(notebook.content, KEY) if _has_files(notebook) else {}
+    return _decode_files(notebook.content, KEY) if _has_files(notebook) else {}
 
 
 def all_files_of(notebook: Notebook) -> Mapping[str, bytes]:
     """Return the files that belong to a notebook, with those that students must not see."""
-    return _all_files(notebook.content) if _has_files(notebook) else {}
+    return _decode_all_files(notebook.content) if _has_files(notebook) else {}
 
 
 def paths_of(notebook: Notebook, path: Path) -> list[Path]:
     """Return the path of a notebook, and the paths of all files that were read with it."""
-    names = _all_files(notebook.content) if _has_files(notebook) else {}
+    names = _decode_all_files(notebook.content) if _has_files(notebook) else {}
     return [path, *(path.parent / name for name in names)]
 
 
@@ -134,10 +134,10 @@ def _has_files(notebook: Notebook) -> bool:
 
 
 @lru_cache(maxsize=8)  # the whole class shares one assignment
-def _files(content: bytes, key: str) -> Mapping[str, bytes]:
+def _decode_files(content: bytes, key: str) -> Mapping[str, bytes]:
     metadata = nb.parse(content).data.get("metadata")
-    own = metadata.get("k8sedu") if isinstance(metadata, dict) else None
-    files = own.get(key) if isinstance(own, dict) else None
+    section = metadata.get("k8sedu") if isinstance(metadata, dict) else None
+    files = section.get(key) if isinstance(section, dict) else None
     if not isinstance(files, dict):
         return {}
     return {
@@ -147,8 +147,8 @@ def _files(content: bytes, key: str) -> Mapping[str, bytes]:
     }
 
 
-def _all_files(content: bytes) -> Mapping[str, bytes]:
-    return {**_files(content, HIDDEN_KEY), **_files(content, KEY)}
+def _decode_all_files(content: bytes) -> Mapping[str, bytes]:
+    return {**_decode_files(content, HIDDEN_KEY), **_decode_files(content, KEY)}
 
 
 def write(files: Mapping[str, bytes], folder: Path) -> None:
@@ -162,19 +162,19 @@ def write(files: Mapping[str, bytes], folder: Path) -> None:
 @contextmanager
 def reachable(notebook: Notebook | None) -> Iterator[None]:
     """Let the instructor's code open and import the files beside the notebook."""
-    if notebook is None or not (_has_files(notebook) and _all_files(notebook.content)):
+    if notebook is None or not (_has_files(notebook) and _decode_all_files(notebook.content)):
         yield
         return
     folder = _Folder(notebook.content).name
-    before = {*sys.modules}
-    path = [*sys.path]
+    loaded_modules = {*sys.modules}
+    search_path = [*sys.path]
     sys.path.insert(0, folder)
     try:
         with chdir(folder):
             yield
     finally:
-        sys.path[:] = path
-        for name in sorted({*sys.modules} - before):
+        sys.path[:] = search_path
+        for name in sorted({*sys.modules} - loaded_modules):
             file = getattr(sys.modules[name], "__file__", None)
             if file and file.startswith(folder):
                 del sys.modules[name]
@@ -189,7 +189,7 @@ class _Folder:
     def __init__(self, content: bytes) -> None:
         self.name = mkdtemp(prefix="k8sedu-")
         weakref.finalize(self, shutil.rmtree, self.name, ignore_errors=True)
-        write(_all_files(content), Path(self.name))
+        write(_decode_all_files(content), Path(self.name))
 
 
 def with_local_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[str, ...]:
@@ -204,23 +204,23 @@ def with_local_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[
     >>> with_local_paths(["read(join('data', 'rain.csv'))"], {"data/rain.csv": b""})
     ("read(join('data', 'rain.csv'))",)
     """
-    known = {PurePosixPath(name).name.casefold(): name for name in names}
+    path_by_file_name = {PurePosixPath(name).name.casefold(): name for name in names}
     code = "\n".join(cells) if names else ""
-    joined = {
+    in_named_folder = {
         name
         for name in names
         if "/" in name
         and re.search(rf"""["'/\\]{re.escape(PurePosixPath(name).parent.name)}[/\\]*["']""", code)
     }
 
-    def local(match: re.Match[str]) -> str:
-        name = known.get(match["file"].casefold())
+    def replace_path(match: re.Match[str]) -> str:
+        name = path_by_file_name.get(match["file"].casefold())
         is_kept = name is None or match["path"] in names
-        if is_kept or (name in joined and match["path"] == match["file"]):
+        if is_kept or (name in in_named_folder and match["path"] == match["file"]):
             return match[0]
         return f"{match['quote']}{name}{match['quote']}"
 
-    return tuple(PATHS.sub(local, cell) for cell in cells) if names else tuple(cells)
+    return tuple(PATHS.sub(replace_path, cell) for cell in cells) if names else tuple(cells)
 
 
 # -- which files belong to a notebook --------------------------------------------------------------
@@ -241,41 +241,43 @@ def added(folder: Path, given: Collection[str]) -> dict[str, Path]:
     """Return the files and folders that a student has added to the `given` files, also inside the
     folders of these files.
     """
-    tops = {name.partition("/")[0] for name in given}
-    found: dict[str, Path] = {}
+    top_level_names = {name.partition("/")[0] for name in given}
+    paths: dict[str, Path] = {}
     for name, path in in_folder(folder).items():
-        found |= _paths({name: path}) if name in tops else {name: path}
-    return {name: path for name, path in found.items() if name not in given}
+        paths |= _expand_folders({name: path}) if name in top_level_names else {name: path}
+    return {name: path for name, path in paths.items() if name not in given}
 
 
-def _named(others: Mapping[str, Path], text: str) -> dict[str, bytes]:
+def _read_mentioned_files(candidates: Mapping[str, Path], text: str) -> dict[str, bytes]:
     """Return the contents of the files that a text names. If one of them is a module or a package,
     include the files that it names.
     """
     text = normalize("NFC", text)
-    found: dict[str, Path] = {}
-    while more := {
+    mentioned: dict[str, Path] = {}
+    while newly_mentioned := {
         name: path
-        for name, path in others.items()
-        if name not in found and _names(text, path, name)
+        for name, path in candidates.items()
+        if name not in mentioned and _is_mentioned(text, path, name)
     }:
-        found |= more
+        mentioned |= newly_mentioned
         text += "".join(
             path.read_text(encoding="utf-8", errors="replace")
-            for path in _paths(more).values()
+            for path in _expand_folders(newly_mentioned).values()
             if path.suffix in (".py", ".ipynb")
         )
-    return _contents(found)
+    return _read_contents(mentioned)
 
 
 def _read_listed_files(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
     """Return the contents of the files and folders that a notebook's metadata lists."""
     names = notebook.homework.get(key)
-    inside = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
-    return _contents({name: folder / name for name in inside})
+    safe_names = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
+    return _read_contents({name: folder / name for name in safe_names})
 
 
-def _only_in_schemes(notebook: Notebook, files: Collection[str], shown: str) -> list[str]:
+def _find_scheme_only_files(
+    notebook: Notebook, files: Collection[str], visible_text: str
+) -> list[str]:
     """Return the files that mark schemes or written solutions link to, and no visible text."""
     texts = (
         cell.source if cell.kind == "markdown" else nb.inside_region(cell.source, nb.SCHEME)
@@ -283,11 +285,11 @@ def _only_in_schemes(notebook: Notebook, files: Collection[str], shown: str) -> 
     )
     text = normalize("NFC", unquote("\n".join(texts)))
     # A solution that reads a file needs it in the sandbox.
-    code = (nb.without_region(one.source, nb.SCHEME) for one in notebook.cells if one.is_answer)
-    needed = normalize("NFC", unquote("\n".join((shown, *code))))
+    code = (nb.without_region(cell.source, nb.SCHEME) for cell in notebook.cells if cell.is_answer)
+    public_text = normalize("NFC", unquote("\n".join((visible_text, *code))))
 
     def is_needed(name: str) -> bool:
-        return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", needed))
+        return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", public_text))
 
     def is_linked(name: str) -> bool:
         link = rf"""[("'](?:\./)?{re.escape(name)}"""
@@ -296,33 +298,35 @@ def _only_in_schemes(notebook: Notebook, files: Collection[str], shown: str) -> 
     return [name for name in files if name in text and not is_needed(name) and is_linked(name)]
 
 
-def _for_code(others: Mapping[str, Path]) -> dict[str, Path]:
+def _select_data_files(candidates: Mapping[str, Path]) -> dict[str, Path]:
     """Return the files and folders that code may read: all but documents and hidden ones."""
     return {
         name: path
-        for name, path in others.items()
+        for name, path in candidates.items()
         if not DOCUMENTS.fullmatch(name) and not OTHERS.fullmatch(name) and name[0] != "."
     }
 
 
-def _paths(found: Mapping[str, Path]) -> dict[str, Path]:
+def _expand_folders(entries: Mapping[str, Path]) -> dict[str, Path]:
     """Return these files, and the files in these folders, by their paths from the notebook."""
     return {
-        normalize("NFC", (name / inner.relative_to(path)).as_posix()): inner
-        for name, path in found.items()
-        for inner in _inside(path)
+        normalize("NFC", (name / file.relative_to(path)).as_posix()): file
+        for name, path in entries.items()
+        for file in _list_files(path)
     }
 
 
-def _contents(
-    found: Mapping[str, Path], *, already_read: Mapping[str, bytes] = {}
+def _read_contents(
+    entries: Mapping[str, Path], *, already_read: Mapping[str, bytes] = {}
 ) -> dict[str, bytes]:
     """Return the contents of these files and of the files in these folders, with those `already_read`.
 
     Raises:
         FilesError: the files are too large.
     """
-    paths = {name: path for name, path in _paths(found).items() if name not in already_read}
+    paths = {
+        name: path for name, path in _expand_folders(entries).items() if name not in already_read
+    }
     size = sum(path.stat().st_size for path in paths.values()) + sum(
         map(len, already_read.values())
     )
@@ -330,13 +334,13 @@ def _contents(
         actual = f"{plural(len(paths), 'file')} with {size / 1e6:.0f} MB"
         limit = f"{FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
         raise FilesError(
-            f"the notebook uses {', '.join(sorted(found))}: {actual}, expected at most {limit}"
+            f"the notebook uses {', '.join(sorted(entries))}: {actual}, expected at most {limit}"
         )
     contents = {name: path.read_bytes() for name, path in paths.items()}
     return dict(sorted({**already_read, **contents}.items()))
 
 
-def _names(text: str, path: Path, name: str) -> bool:
+def _is_mentioned(text: str, path: Path, name: str) -> bool:
     """Return True if a text names a file or a folder, or imports it."""
     stem = name.removesuffix(".py")
     is_folder = path.is_dir()
@@ -345,8 +349,8 @@ def _names(text: str, path: Path, name: str) -> bool:
     if name.endswith(".ipynb"):
         return bool(re.search(rf"""%run\s+(?:-\w+\s+)*["']?(?:\./)?{re.escape(name)}""", text))
     if is_folder or path.suffix == ".py":
-        words = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
-        if stem in words:
+        imported = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
+        if stem in imported:
             return True
     word = re.escape(name)
     quoted = rf"""(["'`]){word}\1"""
@@ -355,7 +359,7 @@ def _names(text: str, path: Path, name: str) -> bool:
     return bool(re.search(rf"(?<![\w.-]){word}(?![\w-])" if "." in name else quoted, text))
 
 
-def _inside(path: Path) -> list[Path]:
+def _list_files(path: Path) -> list[Path]:
     """Return the file, or all files in a folder. If the folder contains notebooks, return none of
     them, because it does not belong to this notebook.
     """
@@ -364,28 +368,28 @@ def _inside(path: Path) -> list[Path]:
     files = []
     for entry in islice(path.rglob("*"), ENTRIES_MAX):
         folders = entry.relative_to(path).parent.parts
-        if entry.is_file() and not entry.is_symlink() and not any(map(_is_left_out, folders)):
+        if entry.is_file() and not entry.is_symlink() and not any(map(_is_ignored, folders)):
             files.append(entry)
     if any(file.suffix in (".ipynb", ".secret") for file in files):
         return []
-    return [file for file in files if not _is_left_out(file.name)]
+    return [file for file in files if not _is_ignored(file.name)]
 
 
-def _is_left_out(name: str) -> bool:
+def _is_ignored(name: str) -> bool:
     return name.startswith(".") or bool(OTHERS.fullmatch(name))
 
 
-def _with_files(notebook: Notebook, groups: Mapping[str, Mapping[str, bytes]]) -> bytes:
+def _embed_files(notebook: Notebook, groups: Mapping[str, Mapping[str, bytes]]) -> bytes:
     """Return the notebook's bytes with these files in its metadata."""
     data: dict[str, Any] = dict(notebook.data)
     metadata = dict(data.get("metadata") or {})
-    own = metadata.get("k8sedu")
-    texts = {
+    section = metadata.get("k8sedu")
+    encoded = {
         key: {name: b64encode(content).decode() for name, content in files.items()}
         for key, files in groups.items()
         if files
     }
-    metadata["k8sedu"] = {**(own if isinstance(own, dict) else {}), **texts}
+    metadata["k8sedu"] = {**(section if isinstance(section, dict) else {}), **encoded}
     return nb.to_text({**data, "metadata": metadata}).encode()
 
 

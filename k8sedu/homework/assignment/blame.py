@@ -63,31 +63,33 @@ class Results(NamedTuple):
     def fails_without(self, rules: Set[str]) -> bool:
         """Return True if a result is wrong although its input needs no other of these rules."""
         others = rules - {self.rule}
-        return any(one.answer is None and others.isdisjoint(one.rules) for one in self.results)
+        return any(
+            result.answer is None and others.isdisjoint(result.rules) for result in self.results
+        )
 
 
 def corrected_faults(checks: Sequence[Results | None], *, may_pass: bool = True) -> dict[int, str]:
     """Return the index of each check that fails only because of other rules, with its new fault.
     The fault is empty if the check now passes.
     """
-    failed = {at: one for at, one in enumerate(checks) if one is not None}
+    failed = {index: check for index, check in enumerate(checks) if check is not None}
     corrected = {}
-    for at, check in failed.items():
-        peers = [one for one in failed.values() if one.exam == check.exam]
-        names = {one.rule for one in peers}
-        culprits = {one.rule: one.label for one in peers if one.fails_without(names)}
+    for index, check in failed.items():
+        peers = [peer for peer in failed.values() if peer.exam == check.exam]
+        failed_rules = {peer.rule for peer in peers}
+        culprits = {peer.rule: peer.label for peer in peers if peer.fails_without(failed_rules)}
         if check.rule in culprits or check.fails_without(culprits.keys()):
             continue
         answers = {
-            one.answer
-            for one in check.results
-            if check.rule in one.rules and one.rules.isdisjoint(culprits)
+            result.answer
+            for result in check.results
+            if check.rule in result.rules and result.rules.isdisjoint(culprits)
         }
-        wrong = next(one for one in check.results if one.answer is None)
-        label = next(label for rule, label in culprits.items() if rule in wrong.rules)
+        first_wrong = next(result for result in check.results if result.answer is None)
+        label = next(label for rule, label in culprits.items() if rule in first_wrong.rules)
         # A function that always returns the same value would get a single answer right.
         passes = may_pass and len(answers) > 1
-        corrected[at] = "" if passes else Remark(BLOCKED.in_().format(label), Kind.BLOCKED)
+        corrected[index] = "" if passes else Remark(BLOCKED.in_().format(label), Kind.BLOCKED)
     return corrected
 
 

@@ -38,12 +38,12 @@ class Table(NamedTuple):
 
     def html(self) -> str:
         """Return the table as HTML."""
-        header = _row("th", self.columns)
-        body = "".join(_row("td", row) for row in self.rows)
+        header = _render_row("th", self.columns)
+        body = "".join(_render_row("td", row) for row in self.rows)
         return f"<table>{header}{body}</table>"
 
 
-def _row(tag: str, texts: Iterable[str]) -> str:
+def _render_row(tag: str, texts: Iterable[str]) -> str:
     cells = "".join(f"<{tag}>{escape(text)}</{tag}>" for text in texts)
     return f"<tr>{cells}</tr>"
 
@@ -63,10 +63,10 @@ def stored(data: Iterable[Data]) -> list[dict[str, Any]]:
 
 def restored(content: Sequence[Mapping[str, Any]]) -> tuple[Data, ...]:
     """Convert JSON data to check data. Kinds from a newer release are left out."""
-    return tuple(_restored(content))
+    return tuple(_load_known_kinds(content))
 
 
-def _restored(content: Sequence[Mapping[str, Any]]) -> Iterator[Data]:
+def _load_known_kinds(content: Sequence[Mapping[str, Any]]) -> Iterator[Data]:
     for item in content:
         if item["kind"] in KINDS:
             yield KINDS[item["kind"]].restored(item)

@@ -127,14 +127,14 @@ class Answer:
         subscripts = "".join(f"[{key!r}]" for key in self.path)
         return f"{self.name}{call}{subscripts}"
 
-    def _refuse(self, *_: object) -> bool:
+    def _refuse_operation(self, *_: object) -> bool:
         raise CheckError(
             f"{self!r} is used in a computation, but its value is not known until the sandbox has"
             " run; use a judge to say what it must be"
         )
 
-    __bool__ = __eq__ = __ne__ = __lt__ = __gt__ = __le__ = __ge__ = _refuse
-    __len__ = __iter__ = __contains__ = _refuse
+    __bool__ = __eq__ = __ne__ = __lt__ = __gt__ = __le__ = __ge__ = _refuse_operation
+    __len__ = __iter__ = __contains__ = _refuse_operation
     __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
 
 
@@ -281,9 +281,20 @@ def check(
     Raises:
         CheckError: a check has no expected value, or the checks of the question have not run yet.
     """
-    if isinstance(label, list) and label and all(type(one) is Criterion for one in label):
-        for one in label:
-            check(one.label, call, one.expected, hint=one.hint, weight=one.weight, line=line)
+    if (
+        isinstance(label, list)
+        and label
+        and all(type(criterion) is Criterion for criterion in label)
+    ):
+        for criterion in label:
+            check(
+                criterion.label,
+                call,
+                criterion.expected,
+                hint=criterion.hint,
+                weight=criterion.weight,
+                line=line,
+            )
         return None
     ledger = _ledger.get()
     label = spoken(cast("Text", label))
@@ -356,7 +367,7 @@ def earned(question: str, points: float) -> Earned:
     findings = without_constants(with_blame(ledger.findings))
     ledger.findings = []
     if not ledger.records_only:
-        ledger.asked[question] = Asked(findings, _source_of_this_cell())
+        ledger.asked[question] = Asked(findings, _read_running_cell())
     return Earned.of(question, points, findings)
 
 
@@ -364,12 +375,12 @@ def with_blame(findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings, with each difference charged only to the rule that causes it."""
     blamed = list(findings)
     results = [finding.results for finding in findings]
-    for at, kind in classify_faults(results).items():
-        blamed[at] = findings[at]._replace(fault=Remark(findings[at].fault, kind))
-    for at, fault in corrected_faults(results).items():
-        old = findings[at]
-        given = old.given._replace(is_right=not fault)
-        blamed[at] = Finding(old.label, fault, weight=old.weight, given=given)
+    for index, kind in classify_faults(results).items():
+        blamed[index] = findings[index]._replace(fault=Remark(findings[index].fault, kind))
+    for index, fault in corrected_faults(results).items():
+        finding = findings[index]
+        observation = finding.given._replace(is_right=not fault)
+        blamed[index] = Finding(finding.label, fault, weight=finding.weight, given=observation)
     return blamed
 
 
@@ -388,15 +399,19 @@ def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
 
 def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 1) -> Finding:
     """Make the call in this process and judge its value."""
-    written = call.args[0] if judge.batch else call
-    function, arguments = question_in(written) if isinstance(written, FunctionType) else ("", "")
+    written_call = call.args[0] if judge.batch else call
+    function, arguments = (
+        question_in(written_call) if isinstance(written_call, FunctionType) else ("", "")
+    )
     if judge.batch:
         arguments = as_text(judge.batch)
     draw = None
     answer = ""
     result = Verdict()
     try:
-        value = plain(_apart(call)() if callable(call) else call, is_labelled=judge.reads_labels)
+        value = plain(
+            _isolate_arguments(call)() if callable(call) else call, is_labelled=judge.reads_labels
+        )
     except AnswerError as error:
         result = judge_failure(judge, Words(f"the value {error}", f"返回值 {error}").in_())
     except NameError as error:
@@ -409,7 +424,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
         if result.fault and (judge.batch or judge.draws_in_notebook):
             draw = partial(picture_of, judge, excerpt_of(judge, value))
-    is_hidden = isinstance(written, FunctionType) and _is_hidden(written)
+    is_hidden = isinstance(written_call, FunctionType) and _is_hidden(written_call)
     return Finding(
         label,
         result.fault,
@@ -440,24 +455,24 @@ def _describe_error(error: Exception, *, is_call: bool) -> str:
     return Words(f"raised {text}", f"出错：{text}").in_()
 
 
-def _apart(call: Any) -> Any:
+def _isolate_arguments(call: Any) -> Any:
     """Copy the lists, dicts, arrays and tables that a call uses, because an answer may modify its
     arguments, and the next check needs the original values.
     """
     if not isinstance(call, FunctionType):
         return call
     names = call.__globals__
-    own = {
+    copies = {
         name: deepcopy(names[name])
         for name in call.__code__.co_names
-        if _may_change(type(names.get(name)))
+        if _is_mutable(type(names.get(name)))
     }
     return FunctionType(
-        call.__code__, names | own, call.__name__, call.__defaults__, call.__closure__
+        call.__code__, names | copies, call.__name__, call.__defaults__, call.__closure__
     )
 
 
-def _may_change(kind: type) -> bool:
+def _is_mutable(kind: type) -> bool:
     return kind in (list, dict, set) or kind.__module__.partition(".")[0] in ("numpy", "pandas")
 
 
@@ -467,7 +482,7 @@ def _is_hidden(call: FunctionType) -> bool:
     """
     return any(
         call.__code__.co_firstlineno in lines
-        for lines in region_lines(_source_of_this_cell(), HIDDEN)
+        for lines in region_lines(_read_running_cell(), HIDDEN)
     )
 
 
@@ -480,28 +495,28 @@ def ask_again(question: str) -> Report:
     """
     ledger = _ledger.get()
     if question not in ledger.asked:
-        known = f"; so far, those of {', '.join(ledger.asked)} have" if ledger.asked else ""
+        suffix = f"; so far, those of {', '.join(ledger.asked)} have" if ledger.asked else ""
         raise CheckError(
             f"the checks of {question!r} have not run yet; run the cell below the question"
-            f" first{known}"
+            f" first{suffix}"
         )
     source = ledger.asked[question].source
-    shell = _shell()
+    shell = _find_shell()
     if source and shell is not None:
         exec(compile(source, f"<checks of {question}>", "exec"), shell.user_ns)
         ledger.asked[question] = ledger.asked[question]._replace(source=source)
     return Report(question, ledger.asked[question].findings)
 
 
-def _shell() -> Any:
+def _find_shell() -> Any:
     """Return the IPython shell, if this runs in a notebook."""
     module = sys.modules.get("IPython")
     return module.get_ipython() if module is not None else None
 
 
-def _source_of_this_cell() -> str:
+def _read_running_cell() -> str:
     """Return the text of the running cell, which IPython stores before it runs it."""
-    shell = _shell()
+    shell = _find_shell()
     history = getattr(getattr(shell, "history_manager", None), "input_hist_raw", [])
     return str(history[-1]) if history else ""
 
@@ -524,7 +539,7 @@ class Report(NamedTuple):
     findings: tuple[Finding, ...]
 
     def __repr__(self) -> str:
-        return "\n".join([f"{self.question}: {self.summary}", *map(_line, self.wrong)])
+        return "\n".join([f"{self.question}: {self.summary}", *map(_format_failure, self.wrong)])
 
     @property
     def wrong(self) -> tuple[Finding, ...]:
@@ -537,9 +552,9 @@ class Report(NamedTuple):
         return holding(len(self.findings) - len(self.wrong), len(self.findings))
 
     def _repr_html_(self) -> str:
-        rows = "".join(_row(finding) for finding in self.findings)
-        more = Words(". More checks run when it is graded.", "。批改时还会运行更多检查。").in_()
-        head = f"<p><b>{escape(self.question)}</b>: {self.summary}{more}</p>"
+        rows = "".join(_render_row(finding) for finding in self.findings)
+        reminder = Words(". More checks run when it is graded.", "。批改时还会运行更多检查。").in_()
+        head = f"<p><b>{escape(self.question)}</b>: {self.summary}{reminder}</p>"
         picture = next((finding.draw() for finding in self.wrong if finding.draw), "")
         return f"{head}<table>{rows}</table>{picture}"
 
@@ -587,12 +602,12 @@ def said(fault: str, hint: str) -> str:
     return fault + (Words(f". Hint: {hint}", f"。提示：{hint}").in_() if hint else "")
 
 
-def _line(finding: Finding) -> str:
+def _format_failure(finding: Finding) -> str:
     line = f"  ✗ {finding.label}: {said(finding.fault, finding.hint)}"
     return "\n".join([line, *(indent(item.text(), "    ") for item in finding.data)])
 
 
-def _row(finding: Finding) -> str:
+def _render_row(finding: Finding) -> str:
     sign = "✓" if not finding.fault else "✗"
     texts = (sign, finding.label, said(finding.fault, finding.hint))
     data = "".join(item.html() for item in finding.data)
@@ -601,4 +616,4 @@ def _row(finding: Finding) -> str:
     return f"<tr>{cells}</tr>"
 
 
-go_on(_shell())
+go_on(_find_shell())

@@ -66,29 +66,31 @@ def unearned(given: Iterable[Given]) -> Mapping[str, Words]:
     by_function: dict[str, list[Given]] = {}
     for answer in given:
         by_function.setdefault(answer.function, []).append(answer)
-    why = {name: _why(answers) for name, answers in by_function.items() if name}
-    return {name: words for name, words in why.items() if words}
+    reasons = {name: _explain_lost_credit(answers) for name, answers in by_function.items() if name}
+    return {name: reason for name, reason in reasons.items() if reason}
 
 
-def _why(found: list[Given]) -> Words | None:
+def _explain_lost_credit(observed: list[Given]) -> Words | None:
     """Return why the right answers of one function do not count, or None if they do."""
-    seen = {answer.arguments for answer in found if not answer.is_hidden}
-    unseen = [answer for answer in found if answer.arguments not in seen]
-    if _is_constant(found):
+    visible_questions = {answer.arguments for answer in observed if not answer.is_hidden}
+    unseen = [answer for answer in observed if answer.arguments not in visible_questions]
+    if _is_constant(observed):
         return IGNORES
     # Only a hidden check without weight shows whether the answers were memorized.
-    has_probe = any(answer.is_hidden and not answer.weight for answer in found)
-    if not seen or not has_probe:
+    has_probe = any(answer.is_hidden and not answer.weight for answer in observed)
+    if not visible_questions or not has_probe:
         return None
     unseen_questions = {answer.arguments for answer in unseen}
-    knows_none = len(unseen_questions) > 1 and not any(answer.is_right for answer in unseen)
-    return BY_HEART if knows_none or _is_constant(unseen) else None
+    fails_all_unseen = len(unseen_questions) > 1 and not any(answer.is_right for answer in unseen)
+    return BY_HEART if fails_all_unseen or _is_constant(unseen) else None
 
 
-def _is_constant(found: list[Given]) -> bool:
-    questions = {answer.arguments for answer in found}
-    answers = {answer.answer for answer in found}
-    return len(questions) > 1 and len(answers) == 1 and not all(answer.is_right for answer in found)
+def _is_constant(observed: list[Given]) -> bool:
+    questions = {answer.arguments for answer in observed}
+    answers = {answer.answer for answer in observed}
+    return (
+        len(questions) > 1 and len(answers) == 1 and not all(answer.is_right for answer in observed)
+    )
 
 
 def as_text(answer: Any) -> str:
@@ -116,6 +118,8 @@ def question_in(call: Callable[[], Any]) -> tuple[str, str]:
     names = call.__globals__
     if not code.co_names or not callable(names.get(code.co_names[0])):
         return "", ""
-    others = [names.get(name) for name in code.co_names[1:]]
-    inner = [cell.cell_contents for cell in call.__closure__ or ()]
-    return code.co_names[0], repr((code.co_code, code.co_consts, others, call.__defaults__, inner))
+    global_values = [names.get(name) for name in code.co_names[1:]]
+    closure_values = [cell.cell_contents for cell in call.__closure__ or ()]
+    return code.co_names[0], repr(
+        (code.co_code, code.co_consts, global_values, call.__defaults__, closure_values)
+    )

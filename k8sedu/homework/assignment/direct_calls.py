@@ -24,7 +24,11 @@ from k8sedu.homework.assignment.sent_values import is_data
 def direct_names(tree: ast.Module) -> frozenset[str]:
     """Return the names that a cell's checks ask for; none if it does anything else with them."""
     nodes = list(ast.walk(tree))
-    roots = [_root(node.args[1]) for node in nodes if isinstance(node, ast.Call) and is_check(node)]
+    roots = [
+        _find_root_name(node.args[1])
+        for node in nodes
+        if isinstance(node, ast.Call) and is_check(node)
+    ]
     names = frozenset(root.id for root in roots if root)
     # Count variables (`id`), and parameters or keywords (`arg`).
     uses = sum(getattr(node, "id", getattr(node, "arg", "")) in names for node in nodes)
@@ -32,14 +36,16 @@ def direct_names(tree: ast.Module) -> frozenset[str]:
     return names if all(roots) and uses == len(roots) and not has_assert else frozenset()
 
 
-def _root(node: ast.expr) -> ast.Name | None:
+def _find_root_name(node: ast.expr) -> ast.Name | None:
     """Return `f` for `f`, `f(1)` and `f(1)[0]`, and None for any other form."""
     if isinstance(node, ast.Lambda):
         node = node.body
     while isinstance(node, ast.Subscript | ast.Await):
         node = node.value
     if isinstance(node, ast.Call):
-        if node.keywords or any(isinstance(one, ast.Starred | ast.Lambda) for one in node.args):
+        if node.keywords or any(
+            isinstance(argument, ast.Starred | ast.Lambda) for argument in node.args
+        ):
             return None
         node = node.func
     return node if isinstance(node, ast.Name) else None
@@ -72,7 +78,7 @@ class AssertsAsChecks(ast.NodeTransformer):
         """Return the check for an assertion of this form. Its text becomes the label."""
         match node.test:
             case ast.Compare(left, [ast.Eq() | ast.Is()], [right]):
-                is_left = getattr(_root(left), "id", "") in self._answers
+                is_left = getattr(_find_root_name(left), "id", "") in self._answers
                 sides = [left, right] if is_left else [right, left]
                 label = ast.Constant(ast.unparse(node.test))
                 hint = [ast.keyword("hint", node.msg)] if node.msg else []

@@ -68,7 +68,7 @@ def notebook(text: str) -> dict[str, Any]:
     Raises:
         AssignmentError: the first line of a code block is not valid, or there are no questions.
     """
-    cells = list(_cells(text))
+    cells = list(_parse_cells(text))
     if not any(cell["metadata"].get("nbgrader", {}).get("grade") for cell in cells):
         raise AssignmentError(
             "no questions found: a code block needs a name and points, for example ```python"
@@ -77,14 +77,14 @@ def notebook(text: str) -> dict[str, Any]:
     names = [cell["id"] for cell in cells]
     has_checks = any(name.endswith(CHECKS) for name in names)
     if has_checks and not re.search(r"^from k8sedu\S* import .*\bcheck\b", text, re.MULTILINE):
-        first = next(at for at, cell in enumerate(cells) if cell["cell_type"] == "code")
-        cells.insert(first, _named("python", "checks locked", IMPORT, line=0))
+        first = next(index for index, cell in enumerate(cells) if cell["cell_type"] == "code")
+        cells.insert(first, _parse_named_block("python", "checks locked", IMPORT, line=0))
         names.insert(first, "checks")
     if "setup" in names:
         prose = BLOCK.sub("", text)  # code may have its labels in both languages
         language = "zh" if re.search("[\u4e00-\u9fff]", prose) else "en"
         line = seed_line(student=REFERENCE[0], seed=REFERENCE[1], language=language)
-        seed = _cell("code", "seed", line) | {"metadata": {"k8sedu": {"homework": "seed"}}}
+        seed = _build_cell("code", "seed", line) | {"metadata": {"k8sedu": {"homework": "seed"}}}
         cells.insert(names.index("setup"), seed)
     metadata = {
         "k8sedu": {"homework": {}},
@@ -96,35 +96,44 @@ def notebook(text: str) -> dict[str, Any]:
 
 def add_seal(data: dict[str, Any]) -> dict[str, Any]:
     """Add the hashes to a new notebook that later show whether it was edited."""
-    seal = {"text": digest(data["cells"]), "settings": _hash(json.dumps(_settings(data)))}
+    seal = {
+        "text": digest(data["cells"]),
+        "settings": _hash_text(json.dumps(_serialize_settings(data))),
+    }
     data["metadata"]["k8sedu"]["homework"] |= seal
     return data
 
 
 def with_older_seal(data: Mapping[str, Any]) -> dict[str, Any]:
     """Return a new notebook as releases up to 0.5.0 wrote it, with only the hash of its text."""
-    own = {"homework": {"text": digest(data["cells"])}}
-    return {**data, "metadata": {**data["metadata"], "k8sedu": own}}
+    section = {"homework": {"text": digest(data["cells"])}}
+    return {**data, "metadata": {**data["metadata"], "k8sedu": section}}
 
 
 def digest(cells: list[Any]) -> str:
     """Return a short hash of the cells' text, which shows whether a notebook was edited."""
-    return _hash("\0".join("".join(cell["source"]) for cell in cells))
+    return _hash_text("\0".join("".join(cell["source"]) for cell in cells))
 
 
-def _hash(text: str) -> str:
+def _hash_text(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
-def _settings(data: Mapping[str, Any]) -> list[str]:
+def _serialize_settings(data: Mapping[str, Any]) -> list[str]:
     """Return the metadata that a person may have set: the notebook's, and then each cell's."""
-    own = data["metadata"]["k8sedu"]
-    homework = {key: one for key, one in own["homework"].items() if key not in ("text", "settings")}
-    first = {**data["metadata"], "k8sedu": {**own, "homework": homework}}
+    section = data["metadata"]["k8sedu"]
+    homework = {
+        key: value for key, value in section["homework"].items() if key not in ("text", "settings")
+    }
+    notebook_metadata = {**data["metadata"], "k8sedu": {**section, "homework": homework}}
     texts = []
-    for metadata in (first, *(cell["metadata"] for cell in data["cells"])):
-        kept = {key: one for key, one in metadata.items() if DEFAULTS.get(key, ...) != one}
-        text = json.dumps({key: kept[key] for key in kept.keys() - AUTOMATIC}, sort_keys=True)
+    for metadata in (notebook_metadata, *(cell["metadata"] for cell in data["cells"])):
+        non_default = {
+            key: value for key, value in metadata.items() if DEFAULTS.get(key, ...) != value
+        }
+        text = json.dumps(
+            {key: non_default[key] for key in non_default.keys() - AUTOMATIC}, sort_keys=True
+        )
         texts.append(re.sub(r"(?<=\d)\.0\b", "", text))  # a browser saves 4.0 points as 4
     return texts
 
@@ -135,28 +144,30 @@ def is_edited(data: Mapping[str, Any]) -> bool:
     if homework.get("text") != digest(data["cells"]):
         return True
     if "settings" in homework:
-        return bool(homework["settings"] != _hash(json.dumps(_settings(data))))
+        return bool(homework["settings"] != _hash_text(json.dumps(_serialize_settings(data))))
     # Up to 0.5.0, only the text had a hash. These settings could only be made by hand.
-    by_hand = r'"(?:picture|limits|assert|question|tags|jupyter|hidden_files|files)": '
-    return "imported" not in homework and bool(re.search(by_hand, "".join(_settings(data))))
+    manual_settings = r'"(?:picture|limits|assert|question|tags|jupyter|hidden_files|files)": '
+    return "imported" not in homework and bool(
+        re.search(manual_settings, "".join(_serialize_settings(data)))
+    )
 
 
-def _cells(text: str) -> Iterator[dict[str, Any]]:
+def _parse_cells(text: str) -> Iterator[dict[str, Any]]:
     """Yield the named code blocks, and the text between them."""
     end = 0
     for number, block in enumerate(BLOCK.finditer(text)):
-        yield from _prose(text, end, block.start(), name=f"text-{number}")
+        yield from _parse_prose(text, end, block.start(), name=f"text-{number}")
         line = text.count("\n", 0, block.start()) + 1
         language, head, source = block.groups()
         if (language, head.strip()) == ("python", "picture") and "picture-tests" not in text:
-            yield _picture(source, name=f"picture-{number}", line=line)
+            yield _parse_picture_block(source, name=f"picture-{number}", line=line)
         else:
-            yield _named(language, head, source, line=line)
+            yield _parse_named_block(language, head, source, line=line)
         end = block.end()
-    yield from _prose(text, end, len(text), name="text-end")
+    yield from _parse_prose(text, end, len(text), name="text-end")
 
 
-def _prose(text: str, start: int, end: int, *, name: str) -> Iterator[dict[str, Any]]:
+def _parse_prose(text: str, start: int, end: int, *, name: str) -> Iterator[dict[str, Any]]:
     if block := OPEN.search(text, start, end):
         line = text.count("\n", 0, block.start()) + 1
         raise AssignmentError(f"{block[0]} on line {line} is not closed; end it with ```")
@@ -167,16 +178,16 @@ def _prose(text: str, start: int, end: int, *, name: str) -> Iterator[dict[str, 
             " language and a name, such as ```python q1"
         )
     if prose := text[start:end].strip():
-        yield _cell("markdown", name, prose)
+        yield _build_cell("markdown", name, prose)
 
 
-def _picture(source: str, *, name: str, line: int) -> dict[str, Any]:
+def _parse_picture_block(source: str, *, name: str, line: int) -> dict[str, Any]:
     """Return a picture cell. If a student runs it, it shows the same still image again."""
     try:
         last = next(reversed(ast.parse(source).body), None)
     except SyntaxError as error:
-        place = line + (error.lineno or 1)
-        raise AssignmentError(f"line {place} is not valid Python ({error.msg})") from None
+        error_line = line + (error.lineno or 1)
+        raise AssignmentError(f"line {error_line} is not valid Python ({error.msg})") from None
     if not isinstance(last, ast.Expr):
         raise AssignmentError(
             f"the picture on line {line} shows nothing; end it with an expression such as run.plot()"
@@ -185,11 +196,11 @@ def _picture(source: str, *, name: str, line: int) -> dict[str, Any]:
         expression = ast.get_source_segment(source, last) or ""
         start = len("".join(source.splitlines(keepends=True)[: last.lineno - 1]))
         source = source[:start] + source[start:].replace(expression, f"picture({expression})", 1)
-    cell = _cell("code", name, f"{PICTURE_IMPORT}\n\n{source.rstrip().rstrip(';')}")
+    cell = _build_cell("code", name, f"{PICTURE_IMPORT}\n\n{source.rstrip().rstrip(';')}")
     return cell | {"metadata": {"k8sedu": {"picture": True}, **FOLDED}}
 
 
-def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any]:
+def _parse_named_block(language: str, head: str, source: str, *, line: int) -> dict[str, Any]:
     """Return the cell of one code block."""
     limits = {key: int(number) for key, number in LIMIT.findall(head)}
     match = HEAD.fullmatch(
@@ -203,8 +214,8 @@ def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any
     name, points, locked = match.groups()
     is_test = name.endswith(CHECKS)
     is_fixed = bool(locked) or name == "setup"
-    if meant := _meant(name, source):
-        raise AssignmentError(f"line {line} names a block {name}, expected {meant}")
+    if suggestion := _suggest_block_name(name, source):
+        raise AssignmentError(f"line {line} names a block {name}, expected {suggestion}")
     if is_test and not points:
         raise AssignmentError(
             f"line {line}: {name} has no points; write, for example, ```python {name} 4 points"
@@ -223,14 +234,14 @@ def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any
         "task": False,
         **({"points": float(points)} if points else {}),
     }
-    cell = _cell(KINDS[language], name, source)
+    cell = _build_cell(KINDS[language], name, source)
     metadata: dict[str, Any] = {"nbgrader": nbgrader}
     if name == "setup":
         metadata["k8sedu"] = {"homework": "setup"} | ({"limits": limits} if limits else {})
     return cell | {"metadata": metadata | (FOLDED if locked == "folded" else {})}
 
 
-def _meant(name: str, source: str) -> str:
+def _suggest_block_name(name: str, source: str) -> str:
     """Return the special name of which a block's name is a misspelling, if any."""
     if name != "setup" and is_near(name, "setup") and re.search(r"^given\b", source, re.MULTILINE):
         return "setup"
@@ -241,7 +252,7 @@ def _meant(name: str, source: str) -> str:
     return ""
 
 
-def _cell(kind: str, name: str, source: str) -> dict[str, Any]:
-    code: dict[str, Any] = {"execution_count": None, "outputs": []} if kind == "code" else {}
+def _build_cell(kind: str, name: str, source: str) -> dict[str, Any]:
+    code_fields: dict[str, Any] = {"execution_count": None, "outputs": []} if kind == "code" else {}
     lines = source.splitlines(keepends=True)
-    return {"cell_type": kind, "id": name, "metadata": {}, "source": lines, **code}
+    return {"cell_type": kind, "id": name, "metadata": {}, "source": lines, **code_fields}

@@ -44,35 +44,36 @@ def is_same(met: Any, expected: Any, tolerance: float = TOLERANCE) -> bool:
     if kinds == ("", "") and type(met) is type(expected) and type(met) is not float:
         if type(met) is list:
             return len(met) == len(expected) and all(
-                is_same(item, other, tolerance) for item, other in zip(met, expected, strict=True)
+                is_same(item, expected_item, tolerance)
+                for item, expected_item in zip(met, expected, strict=True)
             )
         if type(met) is dict:
             return _is_same_dict(met, expected, tolerance)
         return bool(met == expected)
     if {"series", "table"} & {*kinds}:
         return difference(met, expected, tolerance) is None
-    number = _number(met)
-    right = _number(expected)
-    if number is not None and right is not None:
-        return _is_same_number(number, right, tolerance)
+    number = _decode_number(met)
+    expected_number = _decode_number(expected)
+    if number is not None and expected_number is not None:
+        return _is_same_number(number, expected_number, tolerance)
     if kinds == ("dict", "dict"):
-        return _is_same_dict(_by_key(met), _by_key(expected), tolerance)
+        return _is_same_dict(_to_plain_dict(met), _to_plain_dict(expected), tolerance)
     actual_kind, expected_kind = kinds
     return actual_kind != "" and actual_kind == expected_kind and bool(met == expected)
 
 
-def _is_same_dict(met: dict[str, Any], expected: dict[str, Any], tolerance: float) -> bool:
-    return met.keys() == expected.keys() and all(
-        is_same(met[key], expected[key], tolerance) for key in met
+def _is_same_dict(actual: dict[str, Any], expected: dict[str, Any], tolerance: float) -> bool:
+    return actual.keys() == expected.keys() and all(
+        is_same(actual[key], expected[key], tolerance) for key in actual
     )
 
 
-def _by_key(value: dict[str, Any]) -> dict[str, Any]:
+def _to_plain_dict(value: dict[str, Any]) -> dict[str, Any]:
     """Convert a labeled dict, whose keys may be of any type, to a plain dict with string keys."""
-    return {_text(key): item for key, item in value["$dict"]}
+    return {_encode_key(key): item for key, item in value["$dict"]}
 
 
-def _text(key: Any) -> str:
+def _encode_key(key: Any) -> str:
     """Return a key as a string. The NUL character distinguishes 1 from "1"."""
     return key if type(key) is str else f"\0{key!r}"
 
@@ -80,7 +81,7 @@ def _text(key: Any) -> str:
 # -- numbers ---------------------------------------------------------------------------------------
 
 
-def _number(value: Any) -> Number | None:
+def _decode_number(value: Any) -> Number | None:
     """Return the number that a plain or labeled value represents, or None for any other value."""
     if type(value) in (int, float):
         return value  # type: ignore[no-any-return]  # one of the two
@@ -92,23 +93,29 @@ def _number(value: Any) -> Number | None:
     return complex(*value["$complex"]) if kind == "complex" else None
 
 
-def _is_same_number(met: Number, expected: Number, tolerance: float) -> bool:
-    if met == expected or (cmath.isnan(met) and cmath.isnan(expected)):
+def _is_same_number(actual: Number, expected: Number, tolerance: float) -> bool:
+    if actual == expected or (cmath.isnan(actual) and cmath.isnan(expected)):
         return True
-    are_exact = not isinstance(met, float | complex) and not isinstance(expected, float | complex)
+    are_exact = not isinstance(actual, float | complex) and not isinstance(
+        expected, float | complex
+    )
     if are_exact or not tolerance:
         return False
     try:
-        first = complex(met)
+        first = complex(actual)
         second = complex(expected)
     except OverflowError:  # an integer with more than 300 digits
         return False
-    return math.isclose(_settled(first.real), _settled(second.real), rel_tol=tolerance) and (
-        math.isclose(_settled(first.imag), _settled(second.imag), rel_tol=tolerance)
+    return math.isclose(
+        _drop_rounding_error(first.real), _drop_rounding_error(second.real), rel_tol=tolerance
+    ) and (
+        math.isclose(
+            _drop_rounding_error(first.imag), _drop_rounding_error(second.imag), rel_tol=tolerance
+        )
     )
 
 
-def _settled(number: float) -> float:
+def _drop_rounding_error(number: float) -> float:
     """Return 0 if the number is only a rounding error, otherwise the number itself."""
     smallest, largest = REMNANTS
     return 0.0 if smallest < abs(number) < largest else number
@@ -143,35 +150,39 @@ def difference(met: Any, expected: Any, tolerance: float = TOLERANCE) -> Words |
     A list or an array has no labels, so it equals a Series whose labels only number the rows. A
     dict has labels, but no order.
     """
-    answer = _table(met)
-    right = _table(expected)
-    if right is None:
+    answer = _decode_table(met)
+    reference = _decode_table(expected)
+    if reference is None:
         assert answer, "one of the two is a table"
-        return _from_plain(answer, expected, tolerance)
+        return _compare_with_plain(answer, expected, tolerance)
     if answer is None:
-        answer = _like(met, right)
-    if answer is None or answer.is_column != right.is_column:
-        return _EXPECTED_COLUMN if right.is_column else _EXPECTED_TABLE
-    return _first(answer, right, tolerance)
+        answer = _coerce_to_table(met, reference)
+    if answer is None or answer.is_column != reference.is_column:
+        return _EXPECTED_COLUMN if reference.is_column else _EXPECTED_TABLE
+    return _compare_tables(answer, reference, tolerance)
 
 
-def _from_plain(answer: _Table, expected: Any, tolerance: float) -> Words | None:
+def _compare_with_plain(answer: _Table, expected: Any, tolerance: float) -> Words | None:
     """Compare a DataFrame or a Series with a list or a dict."""
     if type(expected) is list and answer.is_column:
         answer = answer._replace(labels=None)
-    right = _like(expected, answer)
-    if right is None and answer.labels and len(answer.columns) == 1:  # the only column may match
+    reference = _coerce_to_table(expected, answer)
+    if (
+        reference is None and answer.labels and len(answer.columns) == 1
+    ):  # the only column may match
         answer = answer._replace(columns=[None], is_column=True)
-        right = _like(expected, answer)
-    return _first(answer, right, tolerance) if right else _NO_TABLE
+        reference = _coerce_to_table(expected, answer)
+    return _compare_tables(answer, reference, tolerance) if reference else _UNEXPECTED_TABLE
 
 
 _EXPECTED_TABLE = Words("did not give a table (DataFrame)", "给出的不是表格（DataFrame）")
 _EXPECTED_COLUMN = Words("did not give a column (Series)", "给出的不是一列数据（Series）")
-_NO_TABLE = Words("gave a table, expected a different kind of value", "给出了表格，应为另一种值")
+_UNEXPECTED_TABLE = Words(
+    "gave a table, expected a different kind of value", "给出了表格，应为另一种值"
+)
 
 
-def _table(value: Any) -> _Table | None:
+def _decode_table(value: Any) -> _Table | None:
     kind = kind_of(value)
     if kind == "series":
         content = value["$series"]
@@ -179,55 +190,64 @@ def _table(value: Any) -> _Table | None:
     return _Table(**value["$table"]) if kind == "table" else None
 
 
-def _like(value: Any, table: _Table) -> _Table | None:
+def _coerce_to_table(value: Any, table: _Table) -> _Table | None:
     """Return a list or a dict as a table, with its items in the order of a table's labels. Return
     None if the value does not have the shape of such a table.
     """
     if type(value) is list:
-        return _Table([None], None, [_cells(value)], is_column=True) if table.is_column else None
+        return (
+            _Table([None], None, [_replace_nan(value)], is_column=True) if table.is_column else None
+        )
     if type(value) is not dict or kind_of(value) not in ("", "dict"):
         return None
     order = {
-        _text(label): at
-        for at, label in enumerate(table.rows if table.is_column else table.columns)
+        _encode_key(label): index
+        for index, label in enumerate(table.rows if table.is_column else table.columns)
     }
     pairs = value["$dict"] if kind_of(value) else [[key, item] for key, item in value.items()]
-    pairs = sorted(pairs, key=lambda pair: order.get(_text(pair[0]), len(order)))
+    pairs = sorted(pairs, key=lambda pair: order.get(_encode_key(pair[0]), len(order)))
     labels = [label for label, _ in pairs]
     items = [item for _, item in pairs]
     if table.is_column:
-        return _Table([None], labels, [_cells(items)], is_column=True)
+        return _Table([None], labels, [_replace_nan(items)], is_column=True)
     if all(type(item) is list and len(item) == len(items[0]) for item in items):
-        return _Table(labels, None, [_cells(item) for item in items])
+        return _Table(labels, None, [_replace_nan(item) for item in items])
     return None
 
 
-def _cells(items: list[Any]) -> list[Any]:
+def _replace_nan(items: list[Any]) -> list[Any]:
     """Return the items as the cells of a table, with None instead of NaN for missing values."""
     return [None if item == {"$float": "nan"} else item for item in items]
 
 
-def _first(met: _Table, expected: _Table, tolerance: float) -> Words | None:
+def _compare_tables(actual: _Table, expected: _Table, tolerance: float) -> Words | None:
     """Return the first difference between two tables: in their columns, in their rows, or in their
     cells.
     """
-    if fault := _in_columns(met, expected) or _in_rows(met, expected, tolerance):
+    if fault := _compare_columns(actual, expected) or _compare_rows(actual, expected, tolerance):
         return fault
-    if _has_same_cells(met, expected, tolerance):
+    if _has_same_cells(actual, expected, tolerance):
         return None
-    return _in_cells(met, expected, tolerance)
+    return _describe_wrong_cell(actual, expected, tolerance)
 
 
 def has_same_items(met: list[Any], expected: list[Any]) -> bool:
     """Return True if two lists have the same items, in any order."""
     if len(met) != len(expected):
         return False
-    left = sorted(expected, key=repr)
+    unmatched = sorted(expected, key=repr)
     for item in sorted(met, key=repr):
-        at = next((at for at, other in enumerate(left) if is_same(item, other)), None)
-        if at is None:
+        index = next(
+            (
+                index
+                for index, expected_item in enumerate(unmatched)
+                if is_same(item, expected_item)
+            ),
+            None,
+        )
+        if index is None:
             return False
-        del left[at]
+        del unmatched[index]
     return True
 
 
@@ -235,119 +255,129 @@ def has_same_rows(met: Any, expected: Any) -> bool:
     """Return True if two DataFrames have the same columns and the same rows, in any order. The
     labels of the rows are compared, too, unless they only number the rows.
     """
-    answer = _table(met)
-    right = _table(expected)
-    if answer is None or right is None or _in_columns(answer, right):
+    answer = _decode_table(met)
+    reference = _decode_table(expected)
+    if answer is None or reference is None or _compare_columns(answer, reference):
         return False
-    has_labels = right.labels is not None
+    has_labels = reference.labels is not None
 
     def list_rows(table: _Table) -> list[Any]:
         columns = [table.rows, *table.values] if has_labels else table.values
         return [list(row) for row in zip(*columns, strict=True)]
 
-    return has_same_items(list_rows(answer), list_rows(right))
+    return has_same_items(list_rows(answer), list_rows(reference))
 
 
-def _in_columns(met: _Table, expected: _Table) -> Words | None:
-    names = [*map(_text, met.columns)]
-    wanted = [*map(_text, expected.columns)]
-    if names == wanted:
+def _compare_columns(actual: _Table, expected: _Table) -> Words | None:
+    names = [*map(_encode_key, actual.columns)]
+    expected_names = [*map(_encode_key, expected.columns)]
+    if names == expected_names:
         return None
-    for column, name in zip(expected.columns, wanted, strict=True):
+    for column, name in zip(expected.columns, expected_names, strict=True):
         if name not in names:
-            return _words("gave a table without the column {}", "给出的表格缺少列 {}", column)
-    for column, name in zip(met.columns, names, strict=True):
-        if name not in wanted:
-            return _words(
+            return _format_message(
+                "gave a table without the column {}", "给出的表格缺少列 {}", column
+            )
+    for column, name in zip(actual.columns, names, strict=True):
+        if name not in expected_names:
+            return _format_message(
                 "gave a table with the additional column {}", "给出的表格多出了列 {}", column
             )
-    if sorted(names) == sorted(wanted):
+    if sorted(names) == sorted(expected_names):
         return Words("gave the columns in a different order", "给出的列顺序不对")
     return Words("gave a column more than once", "给出的表格里有重复的列")
 
 
-def _in_rows(met: _Table, expected: _Table, tolerance: float) -> Words | None:
-    if met.size != expected.size:
-        return _words(
+def _compare_rows(actual: _Table, expected: _Table, tolerance: float) -> Words | None:
+    if actual.size != expected.size:
+        return _format_message(
             "gave the wrong number of rows: {}, expected {}",
             "给出的行数不对：{} 行，应为 {} 行",
-            met.size,
+            actual.size,
             expected.size,
         )
-    if is_same(met.rows, expected.rows, tolerance):
+    if is_same(actual.rows, expected.rows, tolerance):
         return None
-    if sorted(map(_text, met.rows)) == sorted(map(_text, expected.rows)):
+    if sorted(map(_encode_key, actual.rows)) == sorted(map(_encode_key, expected.rows)):
         return _OTHER_ORDER
-    pairs = zip(met.rows, expected.rows, strict=True)
-    at, label = next(
-        (at, own) for at, (own, other) in enumerate(pairs) if not is_same(own, other, tolerance)
+    pairs = zip(actual.rows, expected.rows, strict=True)
+    index, label = next(
+        (index, actual_label)
+        for index, (actual_label, expected_label) in enumerate(pairs)
+        if not is_same(actual_label, expected_label, tolerance)
     )
-    return _words(
+    return _format_message(
         "gave wrong row labels (index): the first is {}, in row {}",
         "给出的行标签（index）不对：第一个不对的是 {}，在第 {} 行",
         label,
-        at,
+        index,
     )
 
 
 _OTHER_ORDER = Words("gave the rows in a different order", "给出的行顺序不对")
 
 
-def _has_same_cells(met: _Table, expected: _Table, tolerance: float) -> bool:
+def _has_same_cells(actual: _Table, expected: _Table, tolerance: float) -> bool:
     """Compare the cells as pandas does in its own tests, but integers exactly."""
     from pandas import DataFrame
     from pandas.testing import assert_frame_equal
 
     def to_frame(table: _Table) -> Any:
-        columns = ([_cell(cell, tolerance) for cell in column] for column in table.values)
+        columns = (
+            [_to_pandas_value(cell, tolerance) for cell in column] for column in table.values
+        )
         return DataFrame(dict(enumerate(columns)))
 
-    answer = to_frame(met)
-    right = to_frame(expected)
+    answer = to_frame(actual)
+    reference = to_frame(expected)
     try:
         assert_frame_equal(
-            answer, right, check_dtype=False, check_exact=not tolerance, rtol=tolerance, atol=0
+            answer, reference, check_dtype=False, check_exact=not tolerance, rtol=tolerance, atol=0
         )
     except AssertionError:
         return False
-    for cells, others in zip(met.values, expected.values, strict=True):
-        for cell, other in zip(cells, others, strict=True):
-            if type(cell) is int and type(other) is int and cell != other:
+    for cells, expected_cells in zip(actual.values, expected.values, strict=True):
+        for cell, expected_item in zip(cells, expected_cells, strict=True):
+            if type(cell) is int and type(expected_item) is int and cell != expected_item:
                 return False
     return True
 
 
-def _cell(cell: Any, tolerance: float) -> Any:
+def _to_pandas_value(cell: Any, tolerance: float) -> Any:
     """Return a cell in a form that pandas can compare."""
-    number = _number(cell)
+    number = _decode_number(cell)
     if number is None:
         return cell if type(cell) is not dict else repr(cell)  # a date, for example
     if isinstance(number, Fraction):
         return float(number)
-    return _settled(number) if type(number) is float and tolerance else number
+    return _drop_rounding_error(number) if type(number) is float and tolerance else number
 
 
-def _in_cells(met: _Table, expected: _Table, tolerance: float) -> Words:
-    actual_rows = sorted(map(repr, zip(*met.values, strict=True)))
+def _describe_wrong_cell(actual: _Table, expected: _Table, tolerance: float) -> Words:
+    actual_rows = sorted(map(repr, zip(*actual.values, strict=True)))
     expected_rows = sorted(map(repr, zip(*expected.values, strict=True)))
     if actual_rows == expected_rows:
         return _OTHER_ORDER
-    for column, cells, others in zip(met.columns, met.values, expected.values, strict=True):
-        for label, cell, other in zip(met.rows, cells, others, strict=True):
-            if not is_same(cell, other, tolerance):
-                if met.is_column:
+    for column, cells, expected_cells in zip(
+        actual.columns, actual.values, expected.values, strict=True
+    ):
+        for label, cell, expected_item in zip(actual.rows, cells, expected_cells, strict=True):
+            if not is_same(cell, expected_item, tolerance):
+                if actual.is_column:
                     english = "gave a wrong value in row {}: {}"
-                    return _words(english, "行 {} 的值不对：{}", label, cell)
+                    return _format_message(english, "行 {} 的值不对：{}", label, cell)
                 english = "gave a wrong value in column {}, row {}: {}"
-                return _words(english, "列 {}、行 {} 的值不对：{}", column, label, cell)
+                return _format_message(english, "列 {}、行 {} 的值不对：{}", column, label, cell)
     return Words("gave a table with different values", "给出的表格里的值不对")
 
 
-_EMPTY = Words("an empty cell", "空单元格")
+_EMPTY_CELL = Words("an empty cell", "空单元格")
 
 
-def _words(english: str, chinese: str, *values: Any) -> Words:
-    texts = [_EMPTY if value is None else Words(shown(value), shown(value)) for value in values]
+def _format_message(english: str, chinese: str, *values: Any) -> Words:
+    texts = [
+        _EMPTY_CELL if value is None else Words(shown(value), shown(value)) for value in values
+    ]
     return Words(
         english.format(*(text.en for text in texts)), chinese.format(*(text.zh for text in texts))
     )

@@ -39,26 +39,30 @@ def of_script(text: str) -> dict[str, Any]:
     Raises:
         SyntaxError: the text is from Colab but not valid Python, so its cells cannot be told apart.
     """
-    cells = _of_colab(COLAB.sub('"""', text, count=1)) if COLAB.search(text) else _of_jupyter(text)
+    cells = (
+        _parse_colab_export(COLAB.sub('"""', text, count=1))
+        if COLAB.search(text)
+        else _parse_jupyter_export(text)
+    )
     return {"nbformat": 4, "metadata": {}, "cells": list(cells)}
 
 
-def _of_jupyter(text: str) -> Iterator[dict[str, Any]]:
+def _parse_jupyter_export(text: str) -> Iterator[dict[str, Any]]:
     for number, part in enumerate(PROMPT.split(text.replace("\r\n", "\n"))):
         # A prompt is followed by its code, and then by text cells as blocks of comments.
         source, *below = re.split(r"\n{3,}(?=#)", part.strip("\n"))
         while below and not all(map(_is_comment, below)):
             source += f"\n\n\n{below.pop(0)}"
         # The part before the first prompt has no code.
-        yield {"cell_type": "code", "source": source} if number else _said_in(source)
-        yield from map(_said_in, below)
+        yield {"cell_type": "code", "source": source} if number else _to_markdown_cell(source)
+        yield from map(_to_markdown_cell, below)
 
 
 def _is_comment(text: str) -> bool:
     return all(line.startswith("#") or not line.strip() for line in text.split("\n"))
 
 
-def _said_in(comment: str) -> dict[str, Any]:
+def _to_markdown_cell(comment: str) -> dict[str, Any]:
     lines = (
         line.removeprefix("#").removeprefix(" ")
         for line in comment.split("\n")
@@ -67,7 +71,7 @@ def _said_in(comment: str) -> dict[str, Any]:
     return {"cell_type": "markdown", "source": "\n".join(lines).strip()}
 
 
-def _of_colab(text: str) -> Iterator[dict[str, Any]]:
+def _parse_colab_export(text: str) -> Iterator[dict[str, Any]]:
     """Convert each statement to a cell."""
     lines = text.splitlines()
     for statement in ast.parse(text).body:
@@ -79,8 +83,8 @@ def _of_colab(text: str) -> Iterator[dict[str, Any]]:
             yield {"cell_type": "markdown", "source": statement.value.value.strip()}
         else:
             decorators = getattr(statement, "decorator_list", ())
-            first = min(node.lineno for node in (statement, *decorators))
+            first_line = min(node.lineno for node in (statement, *decorators))
             yield {
                 "cell_type": "code",
-                "source": "\n".join(lines[first - 1 : statement.end_lineno]),
+                "source": "\n".join(lines[first_line - 1 : statement.end_lineno]),
             }

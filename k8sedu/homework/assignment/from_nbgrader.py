@@ -36,18 +36,18 @@ def needs_import(notebook: Notebook) -> str:
 def adapted(notebook: Notebook) -> Notebook:
     """Return the notebook with current metadata, and with an answer cell below each task."""
     pairs = zip(notebook.data["cells"], notebook.cells, strict=True)
-    cells = [new for raw, cell in pairs for new in _adapted(raw, cell)]
-    return notebook if cells == notebook.data["cells"] else grouped(_with(notebook, cells))
+    cells = [new for raw, cell in pairs for new in _upgrade_cell(raw, cell)]
+    return notebook if cells == notebook.data["cells"] else grouped(_replace_cells(notebook, cells))
 
 
-def _adapted(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]]:
+def _upgrade_cell(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]]:
     old = nb.metadata_of(raw)
     version = old.get("schema_version", 0)
     if not old or version not in range(SCHEMA_VERSION + 1):
         yield raw
         return
     if not any(old.get(flag) for flag in FLAGS) and not cell.grade_id:  # the toolbar leaves these
-        yield _with_metadata(raw, None)
+        yield _replace_metadata(raw, None)
         return
     new = {**old, "schema_version": SCHEMA_VERSION}
     if cell.is_test:
@@ -56,17 +56,25 @@ def _adapted(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]]:
         with suppress(ValueError):
             new["points"] = float(old["points"] or 0)
     if old.get("task") is True:
-        yield from _task(raw, cell, new)
+        yield from _convert_task(raw, cell, new)
     else:
-        yield raw if new == old else _with_metadata(raw, new)
+        yield raw if new == old else _replace_metadata(raw, new)
 
 
-def _task(raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]) -> Iterator[dict[str, Any]]:
+def _convert_task(
+    raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]
+) -> Iterator[dict[str, Any]]:
     """Yield a task as a fixed text, and an answer that a person grades."""
-    text = {key: value for key, value in nbgrader.items() if key != "points"}
-    yield _with_metadata(raw, text | {"task": False, "grade": False, "locked": True})
+    text_metadata = {key: value for key, value in nbgrader.items() if key != "points"}
+    yield _replace_metadata(raw, text_metadata | {"task": False, "grade": False, "locked": True})
     name = f"{cell.grade_id}-answer"
-    answer = {"grade_id": name, "grade": True, "solution": True, "locked": False, "task": False}
+    answer_metadata = {
+        "grade_id": name,
+        "grade": True,
+        "solution": True,
+        "locked": False,
+        "task": False,
+    }
     scheme = ""
     with suppress(nb.NotebookError):  # `faults` reports misplaced markers
         scheme = "".join(
@@ -75,7 +83,7 @@ def _task(raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]) -> Itera
     answer_cell: dict[str, Any] = {
         "cell_type": "code",
         "execution_count": None,
-        "metadata": {"nbgrader": nbgrader | answer},
+        "metadata": {"nbgrader": nbgrader | answer_metadata},
         "outputs": [],
         "source": f"### {SOLUTION.begin}\n{scheme}### {SOLUTION.end}",
     }
@@ -85,7 +93,7 @@ def _task(raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]) -> Itera
     yield answer_cell
 
 
-def _with_metadata(raw: Mapping[str, Any], nbgrader: Mapping[str, Any] | None) -> dict[str, Any]:
+def _replace_metadata(raw: Mapping[str, Any], nbgrader: Mapping[str, Any] | None) -> dict[str, Any]:
     others = {key: value for key, value in raw["metadata"].items() if key != "nbgrader"}
     return {**raw, "metadata": others | ({"nbgrader": nbgrader} if nbgrader else {})}
 
@@ -95,7 +103,7 @@ def grouped(notebook: Notebook) -> Notebook:
     question is then a run of answers with the tests below them, and is named after its first cell.
     """
     graded = [cell for cell in notebook.cells if cell.grade or cell.is_answer]
-    if any(cell.group for cell in graded) or _is_named(graded):
+    if any(cell.group for cell in graded) or _has_question_names(graded):
         return notebook
     cells = []
     question = ""
@@ -106,19 +114,19 @@ def grouped(notebook: Notebook) -> Notebook:
                 question = cell.grade_id
                 has_points = False
             has_points = has_points or cell.grade
-            own = {**raw["metadata"].get("k8sedu", {}), "question": question}
-            cells.append({**raw, "metadata": {**raw["metadata"], "k8sedu": own}})
+            section = {**raw["metadata"].get("k8sedu", {}), "question": question}
+            cells.append({**raw, "metadata": {**raw["metadata"], "k8sedu": section}})
         else:
             cells.append(raw)
-    return _with(notebook, cells)
+    return _replace_cells(notebook, cells)
 
 
-def _is_named(graded: Sequence[nb.Cell]) -> bool:
+def _has_question_names(graded: Sequence[nb.Cell]) -> bool:
     """Return True if the cells have names such as q1 and q1-tests."""
     answered = {cell.question for cell in graded if cell.solution}
     return "cell" not in answered and all(cell.question in answered for cell in graded)
 
 
-def _with(notebook: Notebook, cells: list[dict[str, Any]]) -> Notebook:
+def _replace_cells(notebook: Notebook, cells: list[dict[str, Any]]) -> Notebook:
     content = nb.to_text({**notebook.data, "cells": cells}).encode()
     return nb.parse(content, name=notebook.name)

@@ -83,11 +83,11 @@ def cells_of(notebook: Notebook) -> list[dict[str, Any]]:
         AssignmentError: a question is not complete, or its settings are not valid.
     """
     cells: list[dict[str, Any]] = []
-    for settings, parts in _sections(notebook):
+    for settings, parts in _split_into_sections(notebook):
         if settings is None:
-            cells += [new for part in parts for new in _given(part)]
+            cells += [new for part in parts for new in _convert_plain_cell(part)]
         else:
-            cells += _question(settings, [_seeded(part, notebook) for part in parts])
+            cells += _convert_question(settings, [_add_seed(part, notebook) for part in parts])
     if not any(cell["metadata"].get("nbgrader", {}).get("grade") for cell in cells):
         raise AssignmentError(
             f"{notebook.name} has no question with tests or with manual: true, expected raw cells"
@@ -100,9 +100,9 @@ def config_of(notebook: Notebook) -> dict[str, Any]:
     """Return the settings of the whole assignment."""
     for cell in (cell for cell in notebook.cells if cell.kind != "code"):
         if (match := BOUNDARY.fullmatch(cell.source)) and match["config"]:
-            return _settings(match["yaml"] or "")
+            return _parse_settings(match["yaml"] or "")
         if (match := FIRST_FORMAT.search(cell.source)) and match[1] == "ASSIGNMENT":
-            return _settings(match[2])
+            return _parse_settings(match[2])
     return {}
 
 
@@ -120,10 +120,10 @@ def listed_files(notebook: Notebook) -> dict[str, list[str]]:
 def dropped_settings(notebook: Notebook) -> list[str]:
     """Return the settings that have no effect after the import."""
     groups = [("assignment", config_of(notebook))]
-    for settings, parts in _sections(notebook):
+    for settings, parts in _split_into_sections(notebook):
         configs = filter(None, (CONFIG.search(part.cell.source) for part in parts))
         groups.append(("question", settings or {}))
-        groups += [("test", _settings(config[1])) for config in configs]
+        groups += [("test", _parse_settings(config[1])) for config in configs]
     names = []
     for kind, group in groups:
         for key, value in group.items():
@@ -133,13 +133,15 @@ def dropped_settings(notebook: Notebook) -> list[str]:
     return list(dict.fromkeys(names))
 
 
-def _seeded(part: _Part, notebook: Notebook) -> _Part:
+def _add_seed(part: _Part, notebook: Notebook) -> _Part:
     """Return an answer with the seed that Otter sets before each cell, if it draws numbers."""
     text = "\n".join(cell.source for cell in notebook.cells if "ASSIGNMENT" in cell.source)
     seed = re.search(r"^\s*seed: *(\d+)", text, re.MULTILINE)
     source = part.cell.source
-    draws = part.cell.kind == "code" and re.search(r"random|\.sample\(", source)
-    if not (seed and draws and part.block == "solution") or "seed(" in _without_ignored(source):
+    uses_randomness = part.cell.kind == "code" and re.search(r"random|\.sample\(", source)
+    if not (
+        seed and uses_randomness and part.block == "solution"
+    ) or "seed(" in _remove_ignored_lines(source):
         return part
     module = (
         "numpy.random"
@@ -150,22 +152,22 @@ def _seeded(part: _Part, notebook: Notebook) -> _Part:
     return part._replace(cell=part.cell._replace(source=f"{line}\n{source}"))
 
 
-def _settings(text: str) -> dict[str, Any]:
+def _parse_settings(text: str) -> dict[str, Any]:
     try:
-        found = yaml.safe_load(text) or {}
+        settings = yaml.safe_load(text) or {}
     except yaml.YAMLError:
-        found = None
-    if not isinstance(found, dict):
+        settings = None
+    if not isinstance(settings, dict):
         raise AssignmentError(f"{text.strip()[:60]!r} is not valid, expected settings in YAML")
-    return found
+    return settings
 
 
-def _sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[_Part]]]:
+def _split_into_sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[_Part]]]:
     """Yield each question with its settings, and the cells between questions without any."""
     settings: dict[str, Any] | None = None
     parts: list[_Part] = []
     block = ""
-    for cell, raw in _in_todays_format(notebook):
+    for cell, raw in _upgrade_format(notebook):
         match = BOUNDARY.fullmatch(cell.source) if cell.kind != "code" else None
         if cell.kind == "markdown" and not cell.source.lstrip().startswith("```"):
             match = None
@@ -177,7 +179,7 @@ def _sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[
         kind = str(match["kind"]).lower()
         if kind == "question":
             yield settings, parts
-            settings = _settings(match["yaml"] or "") if begins else None
+            settings = _parse_settings(match["yaml"] or "") if begins else None
             parts = []
             block = ""
         else:
@@ -185,56 +187,64 @@ def _sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[
     yield settings, parts
 
 
-def _in_todays_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, Any]]]:
+def _upgrade_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, Any]]]:
     """Yield the cells. In Otter's first format, a question is a text, an answer and its tests."""
-    place = ""
+    block = ""
     for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
         head = FIRST_FORMAT.search(cell.source) if cell.kind == "markdown" else None
         is_test = cell.kind == "code" and (
             FIRST_TEST.match(cell.source) or CONFIG.search(cell.source)
         )
-        is_solution = place == "question" or (place and WRITTEN.search(cell.source))
-        if place and not head and (is_test or is_solution):
-            place = "tests" if is_test else "solution"
-            yield Cell("raw", f"# BEGIN {place}"), {}
-        elif place:
-            place = ""
+        is_solution = block == "question" or (block and WRITTEN.search(cell.source))
+        if block and not head and (is_test or is_solution):
+            block = "tests" if is_test else "solution"
+            yield Cell("raw", f"# BEGIN {block}"), {}
+        elif block:
+            block = ""
             yield Cell("raw", "# END QUESTION"), {}
         if head and head[1] == "QUESTION":
-            place = "question"
+            block = "question"
             yield Cell("raw", f"# BEGIN QUESTION\n{head[2]}"), {}
         stripped = cell._replace(source=cell.source.replace(head[0], "")) if head else cell
         yield stripped, raw
 
 
-def _question(settings: Mapping[str, Any], parts: Sequence[_Part]) -> Iterator[dict[str, Any]]:
+def _convert_question(
+    settings: Mapping[str, Any], parts: Sequence[_Part]
+) -> Iterator[dict[str, Any]]:
     name = re.sub(r"[^\w]", "_", str(settings.get("name", "")))
     if not name:
         raise AssignmentError("a question has no name, expected a line such as name: q1")
-    tests = [_test(part) for part in parts if part.block == "tests" and part.cell.kind == "code"]
+    tests = [
+        _convert_test(part) for part in parts if part.block == "tests" and part.cell.kind == "code"
+    ]
     is_manual = bool(settings.get("manual"))
     answers = [part for part in parts if _is_answer(part)]
-    points = iter(_points(settings, tests, name))
-    worth = settings.get("points") if type(settings.get("points")) in (int, float) else 1
-    graded = worth if is_manual and not tests else None
+    points = iter(_distribute_points(settings, tests, name))
+    question_points = settings.get("points") if type(settings.get("points")) in (int, float) else 1
+    manual_points = question_points if is_manual and not tests else None
     for part in parts:
         if any(part is answer for answer in answers):
-            number = next(at for at, answer in enumerate(answers, 1) if answer is part)
+            number = next(position for position, answer in enumerate(answers, 1) if answer is part)
             is_last = number == len(answers)
-            yield _answer(
-                part, name if number == 1 else f"{name}-{number}", graded, is_last=is_last
+            yield _convert_answer(
+                part, name if number == 1 else f"{name}-{number}", manual_points, is_last=is_last
             )
         elif part.block != "tests" and not (part.block == "prompt" and not answers):
-            yield from _given(part)
+            yield from _convert_plain_cell(part)
     if is_manual and not answers:
-        yield _answer(_Part("", Cell("markdown", ""), {}), name, graded or 0, is_last=True)
+        yield _convert_answer(
+            _Part("", Cell("markdown", ""), {}), name, manual_points or 0, is_last=True
+        )
     if settings.get("all_or_nothing") and tests:
-        whole = _Test("\n".join(test.source for test in tests), None)
-        tests = [whole]
+        combined = _Test("\n".join(test.source for test in tests), None)
+        tests = [combined]
         points = iter([sum(points)])
     for number, test in enumerate(tests, 1):
         grade_id = f"{name}-tests-{number}" if len(tests) > 1 else f"{name}-tests"
-        yield _cell("code", test.source, grade_id, grade=True, locked=True, points=next(points))
+        yield _build_cell(
+            "code", test.source, grade_id, grade=True, locked=True, points=next(points)
+        )
 
 
 def _is_answer(part: _Part) -> bool:
@@ -242,7 +252,9 @@ def _is_answer(part: _Part) -> bool:
     return part.cell.kind != "raw" and (part.block == "solution" or bool(is_marked))
 
 
-def _points(settings: Mapping[str, Any], tests: Sequence[_Test], name: str) -> list[float]:
+def _distribute_points(
+    settings: Mapping[str, Any], tests: Sequence[_Test], name: str
+) -> list[float]:
     """Return the points of each test. Those without their own share what is left."""
     total = settings.get("points")
     if isinstance(total, dict):
@@ -256,52 +268,54 @@ def _points(settings: Mapping[str, Any], tests: Sequence[_Test], name: str) -> l
         raise AssignmentError(
             f"the question {name} has the points {total!r}, expected at least those of its tests"
         )
-    each = (total - fixed) / max(sum(test.points is None for test in tests), 1)
-    exact = [each if test.points is None else test.points for test in tests]
+    share = (total - fixed) / max(sum(test.points is None for test in tests), 1)
+    exact = [share if test.points is None else test.points for test in tests]
     # Each result is rounded to hundredths, and three thirds must still make a whole.
-    sums = [round(sum(exact[:at]), 2) for at in range(len(exact) + 1)]
-    return [round(after - before, 2) for before, after in pairwise(sums)]
+    running_totals = [round(sum(exact[:count]), 2) for count in range(len(exact) + 1)]
+    return [round(after - before, 2) for before, after in pairwise(running_totals)]
 
 
-def _cell(kind: str, source: str, grade_id: str = "", **roles: Any) -> dict[str, Any]:
+def _build_cell(kind: str, source: str, grade_id: str = "", **roles: Any) -> dict[str, Any]:
     flags = dict.fromkeys(("grade", "solution", "locked", "task"), False)
     nbgrader = flags | {"grade_id": grade_id, "schema_version": SCHEMA_VERSION, **roles}
-    code: dict[str, Any] = {"execution_count": None, "outputs": []} if kind == "code" else {}
+    code_fields: dict[str, Any] = {"execution_count": None, "outputs": []} if kind == "code" else {}
     metadata = {"nbgrader": nbgrader} if grade_id else {}
     return {
         "cell_type": kind,
         "metadata": metadata,
         "source": source.splitlines(keepends=True),
-        **code,
+        **code_fields,
     }
 
 
-def _kept(raw: Mapping[str, Any]) -> dict[str, Any]:
+def _copy_id_and_attachments(raw: Mapping[str, Any]) -> dict[str, Any]:
     return {key: raw[key] for key in ("id", "attachments") if key in raw}
 
 
-def _without_ignored(source: str) -> str:
+def _remove_ignored_lines(source: str) -> str:
     lines = IGNORED.sub("", source).split("\n")
     return "\n".join(line for line in lines if not re.search(r"# ?IGNORE\s*$", line))
 
 
-def _given(part: _Part) -> Iterator[dict[str, Any]]:
+def _convert_plain_cell(part: _Part) -> Iterator[dict[str, Any]]:
     """Yield a cell that is neither an answer nor a test, without any solution in it."""
-    source = _without_ignored(part.cell.source)
+    source = _remove_ignored_lines(part.cell.source)
     kind = part.cell.kind
     if _is_answer(part):
         name = f"example_{digest_of(source.encode())[:6]}"
-        yield _answer(part, name, None, is_last=True)
+        yield _convert_answer(part, name, None, is_last=True)
     elif kind == "code":
-        yield _cell(kind, OWN_CALLS.sub("", source)) | _kept(part.raw)
+        yield _build_cell(kind, OWN_CALLS.sub("", source)) | _copy_id_and_attachments(part.raw)
     elif source.strip() and not WRITTEN.search(source):
-        yield _cell(kind, source) | _kept(part.raw)
+        yield _build_cell(kind, source) | _copy_id_and_attachments(part.raw)
 
 
-def _answer(part: _Part, name: str, points: float | None, *, is_last: bool) -> dict[str, Any]:
+def _convert_answer(
+    part: _Part, name: str, points: float | None, *, is_last: bool
+) -> dict[str, Any]:
     """Return an answer. If a person grades the question, its last answer has the points."""
     kind = part.cell.kind
-    source = _without_ignored(part.cell.source)
+    source = _remove_ignored_lines(part.cell.source)
     roles: dict[str, Any] = {"solution": True}
     if kind != "code" or (points is not None and is_last):
         roles |= {"grade": True, "points": (points or 0) if is_last else 0}
@@ -310,7 +324,7 @@ def _answer(part: _Part, name: str, points: float | None, *, is_last: bool) -> d
     elif SOLUTION.begin not in (source := solution(source)):
         # Students get such a cell as it is. Without a marker, they would get an empty one.
         source = f"{source}\n### {SOLUTION.begin}\n### {SOLUTION.end}"
-    return _cell(kind, source, name, **roles) | _kept(part.raw)
+    return _build_cell(kind, source, name, **roles) | _copy_id_and_attachments(part.raw)
 
 
 def solution(source: str) -> str:
@@ -320,7 +334,7 @@ def solution(source: str) -> str:
     for line in source.split("\n"):
         indent = line[: len(line) - len(line.lstrip())]
         marker = re.search(r"# (BEGIN|END) (SOLUTION|PROMPT)", line)
-        solved = SOLVED.fullmatch(line)
+        solution_line = SOLVED.fullmatch(line)
         if marker:
             side, kind = marker.groups()
             block = kind if side == "BEGIN" else ""
@@ -328,30 +342,30 @@ def solution(source: str) -> str:
                 lines.append(f"{indent}### {side} SOLUTION")
         elif block == "PROMPT":
             lines.append(f"{indent}# {line.strip()}".rstrip())
-        elif solved and not block:
-            _, code, no_prompt = solved.groups()
+        elif solution_line and not block:
+            _, code, no_prompt = solution_line.groups()
             if not no_prompt and (target := TARGET.match(code)):
                 lines.append(f"{indent}# {target[0]} ...")
             lines += [f"{indent}### {SOLUTION.begin}", indent + code]
             lines.append(f"{indent}### {SOLUTION.end}")
         elif not re.fullmatch(r"\s*##\s*solution\s*##\s*", line, re.IGNORECASE):
             lines.append(re.sub(r"\s*# SEED\s*$", "", line))
-    twice = rf"^( *)### {SOLUTION.end}\n\1### {SOLUTION.begin}\n"
-    return re.sub(twice, "", "\n".join(lines), flags=re.MULTILINE)
+    adjacent_markers = rf"^( *)### {SOLUTION.end}\n\1### {SOLUTION.begin}\n"
+    return re.sub(adjacent_markers, "", "\n".join(lines), flags=re.MULTILINE)
 
 
-def _test(part: _Part) -> _Test:
+def _convert_test(part: _Part) -> _Test:
     source = part.cell.source
-    first = FIRST_TEST.match(source)
-    is_hidden = bool(IS_HIDDEN.match(source) or (first and first[1]))
-    source = IS_HIDDEN.sub("", source[first.end() :] if first else source)
+    old_header = FIRST_TEST.match(source)
+    is_hidden = bool(IS_HIDDEN.match(source) or (old_header and old_header[1]))
+    source = IS_HIDDEN.sub("", source[old_header.end() :] if old_header else source)
     config = CONFIG.search(source)
-    settings = _settings(config[1]) if config else {}
-    source = _without_ignored(CONFIG.sub("", source)).strip("\n")
+    settings = _parse_settings(config[1]) if config else {}
+    source = _remove_ignored_lines(CONFIG.sub("", source)).strip("\n")
     with suppress(SyntaxError):  # the release reports it
-        source = _asserted(source, part.raw)
+        source = _add_assertion(source, part.raw)
         if message := settings.get("failure_message"):
-            source = _with_message(source, str(message))
+            source = _add_failure_message(source, str(message))
     if message := settings.get("success_message"):
         source += f"\nprint({str(message)!r})"
     if settings.get("hidden", is_hidden):
@@ -360,7 +374,7 @@ def _test(part: _Part) -> _Test:
     return _Test(source, points if type(points) in (int, float) else None)
 
 
-def _with_message(source: str, message: str) -> str:
+def _add_failure_message(source: str, message: str) -> str:
     """Return a test that shows a message if one of its assertions fails."""
     tree = parsed(source)
     asserts = [node for node in ast.walk(tree) if isinstance(node, ast.Assert)]
@@ -374,37 +388,47 @@ def _with_message(source: str, message: str) -> str:
     )
 
 
-def _asserted(source: str, raw: Mapping[str, Any]) -> str:
+def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
     """Return a test with an assertion for its saved output, or with a call of its function."""
     body = parsed(source).body
     last = body[-1] if body else None
     if isinstance(last, ast.FunctionDef):
-        names = ("globals()" if one.arg == "env" else one.arg for one in last.args.args)
+        names = (
+            "globals()" if parameter.arg == "env" else parameter.arg for parameter in last.args.args
+        )
         return f"{source}\n\n{last.name}({', '.join(names)})"
     outputs = raw.get("outputs", [])
-    printed = "".join("".join(one["text"]) for one in outputs if one.get("name") == "stdout")
-    results = (one["data"] for one in outputs if one.get("output_type") == "execute_result")
-    shown = "".join("".join(data.get("text/plain", "")) for data in results).strip()
+    stdout = "".join(
+        "".join(output["text"]) for output in outputs if output.get("name") == "stdout"
+    )
+    results = (
+        output["data"] for output in outputs if output.get("output_type") == "execute_result"
+    )
+    result_text = "".join("".join(data.get("text/plain", "")) for data in results).strip()
     never_ran = not outputs and raw.get("execution_count") is None
-    if isinstance(last, ast.Expr) and (shown or never_ran):
+    if isinstance(last, ast.Expr) and (result_text or never_ran):
         above = source.split("\n")[: last.lineno - 1]
-        above += [ast.unparse(one) for one in body[:-1] if one.lineno == last.lineno]
-        test = comparison(last.value, shown) if shown else _unsaved(last.value)
+        above += [
+            ast.unparse(statement) for statement in body[:-1] if statement.lineno == last.lineno
+        ]
+        test = comparison(last.value, result_text) if result_text else _guess_condition(last.value)
         source = "\n".join((*above, f"assert {test}")) if test else source
-    if printed.strip():
+    if stdout.strip():
         inner = "\n".join(f"    {line}" for line in ast.unparse(parsed(source)).split("\n"))
         return (
             "import contextlib, io\nwith contextlib.redirect_stdout(io.StringIO()) as printed:\n"
-            f"{inner}\nassert printed.getvalue().split() == {printed.split()!r}"
+            f"{inner}\nassert printed.getvalue().split() == {stdout.split()!r}"
         )
-    return source if body and any(not _is_constant(one) for one in body) else "assert True"
+    return (
+        source if body and any(not _is_constant(statement) for statement in body) else "assert True"
+    )
 
 
 def _is_constant(node: ast.stmt) -> bool:
     return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
 
 
-def _unsaved(value: ast.expr) -> str:
+def _guess_condition(value: ast.expr) -> str:
     """Return the test for an expression whose output was not saved, if it is a condition."""
     is_condition = isinstance(value, ast.Compare | ast.BoolOp) or re.search(
         r"close|isinstance|\ball\(|\bany\(|equal", ast.unparse(value)
