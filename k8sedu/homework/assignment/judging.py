@@ -140,13 +140,12 @@ class Equals(Judge):
             return ()
         met = _items(value)
         expected = _items(self.expected)
-        rows = [
-            (str(key), *(shown(side[key]) if key in side else "–" for side in (met, expected)))
-            for key in met | expected
-            if key not in met
-            or key not in expected
-            or not is_same(met[key], expected[key], self.tolerance)
-        ]
+        rows = []
+        for key in met | expected:
+            is_in_both = key in met and key in expected
+            if not (is_in_both and is_same(met[key], expected[key], self.tolerance)):
+                texts = [shown(side[key]) if key in side else "–" for side in (met, expected)]
+                rows.append((str(key), *texts))
         columns = Words("item", "项"), Words("yours", "你的"), Words("expected", "应为")
         return (Table(tuple(word.in_() for word in columns), tuple(rows[:ITEMS_MAX])),)
 
@@ -171,12 +170,10 @@ class AnyOrder(Judge):
             if type(items) is not list:
                 return gave(value, Words("a list", "一个列表"))
             is_right = has_same_items(items, self.expected)
+        if is_right:
+            return ""
         expected = shown(self.expected)
-        return (
-            ""
-            if is_right
-            else gave(value, Words(f"{expected} in any order", f"{expected}（顺序不限）"))
-        )
+        return gave(value, Words(f"{expected} in any order", f"{expected}（顺序不限）"))
 
 
 class CloseTo(Judge):
@@ -190,11 +187,9 @@ class CloseTo(Judge):
         """Compare the two numbers with a tolerance."""
         if type(value) not in (int, float) or not math.isfinite(value):
             return gave(value, Words("a number", "一个数"))
-        return (
-            ""
-            if abs(value - self.expected) <= self.within
-            else gave(value, f"{self.expected:g} ± {self.within:g}")
-        )
+        if abs(value - self.expected) <= self.within:
+            return ""
+        return gave(value, f"{self.expected:g} ± {self.within:g}")
 
 
 class OneOf(Judge):
@@ -224,7 +219,10 @@ class AllOf(Judge):
 
     def fault(self, value: Any) -> str:
         """Run the judges in order."""
-        return next(filter(None, (judge.fault(_for(judge, value)) for judge in self.judges)), "")
+        for judge in self.judges:
+            if fault := judge.fault(_for(judge, value)):
+                return fault
+        return ""
 
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the data of the judge that found the fault."""

@@ -50,6 +50,7 @@ def faults_of_limits(notebook: Notebook) -> Iterator[str]:
 
 
 def _set_in(notebook: Notebook) -> Mapping[str, Any]:
+    """Return the limits in the metadata. Anything but a dict becomes one invalid entry."""
     for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
         if cell.purpose == "setup":
             limits = raw["metadata"]["k8sedu"].get("limits", {})

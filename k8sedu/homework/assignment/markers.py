@@ -81,7 +81,7 @@ LABELS = {
     ),
 }
 FRAME = re.compile(r"\s*(?:#.*|@.*|earned\(.*|(?:async def|def|class|import|from) .*|[)\]].*:|)")
-"""Matches lines that may stand between a label and its marker without giving anything away."""
+"""Matches lines that may come between a label and its marker without giving anything away."""
 STUB = re.compile(r"\s*(?:pass|raise NotImplemented.*|(?:\w+ = )?(?:\.\.\.|None))\s*(?:#.*)?")
 DOCSTRING = re.compile(r"(?ms)^[ \t]*r?(\"{3}|'{3}).*?\1")
 HIDING_TAGS = {
@@ -173,8 +173,9 @@ def meant(line: str, *, is_code: bool) -> str:
     if is_loud or (VERBS.get(words[0]) == "BEGIN" and "OF" in words):
         words = [word for word in words if word not in FILLERS]
     # A loud marker may be followed by a remark, such as the question's name.
-    for count in range(min(len(words), 4), 0, -1) if is_loud else (len(words),):
-        if words[count:] and words[count - 1] in ("HIDDEN", "SOL"):  # "start hidden services"
+    word_counts = range(min(len(words), 4), 0, -1) if is_loud else (len(words),)
+    for count in word_counts:
+        if count < len(words) and words[count - 1] in ("HIDDEN", "SOL"):  # "start hidden services"
             continue
         if marker := _marker("".join(words[:count]), is_loud=is_loud):
             return marker
@@ -186,6 +187,7 @@ def _remark(line: str, *, is_code: bool) -> tuple[str, bool]:
     comment begins with ###.
     """
     line = unicodedata.normalize("NFKC", line)
+    # Category Cf has the invisible characters, such as the zero-width space.
     line = "".join(letter for letter in line if unicodedata.category(letter) != "Cf")
     is_banner = is_code and "###" in line
     if is_code and "#" in line:
@@ -203,13 +205,15 @@ def _marker(letters: str, *, is_loud: bool) -> str:
     for cut in range(3, len(letters) - 2):
         front = letters[:cut]
         back = letters[cut:]
-        for verb, noun in ((front, back), (back, front)) if is_loud else ((front, back),):
+        orders = [(front, back), (back, front)] if is_loud else [(front, back)]
+        for verb, noun in orders:
             if (side := _side(verb, is_loud=is_loud)) and (region := _region(noun)):
                 return f"{side} {region.name}"
     return ""
 
 
 def _side(word: str, *, is_loud: bool) -> str:
+    """Return BEGIN or END for a word that means one of them, otherwise an empty string."""
     # One letter turns END into ordinary words, such as "send" and "and".
     if word in VERBS or word in ("EDN", "NED"):
         return VERBS.get(word, "END")
@@ -229,19 +233,22 @@ def is_near(word: str, right: str) -> bool:
     >>> is_near("Setpu", "setup"), is_near("hiden tset", "hidden test"), is_near("sets", "setup")
     (True, True, False)
     """
-    allowed = (len(right) >= 5) + (len(right) >= 10)
+    allowed = min(len(right) // 5, 2)  # one typo from five letters on, and two from ten
     return _within(word.casefold(), right.casefold(), allowed)
 
 
 def _within(word: str, right: str, typos: int) -> bool:
+    """Return whether at most this many typos turn one word into the other."""
     if word == right or not typos or abs(len(word) - len(right)) > typos:
         return word == right
     at = next((at for at, (a, b) in enumerate(zip(word, right, strict=False)) if a != b), None)
     if at is None:
         return True
-    word, right = word[at:], right[at:]
+    word = word[at:]
+    right = right[at:]
+    # The first letter that differs is extra, missing or wrong.
     repairs = [(word[1:], right), (word, right[1:]), (word[1:], right[1:])]
-    if word[1::-1] == right[:2]:  # two letters are swapped
+    if word[:2][::-1] == right[:2]:  # two letters are swapped
         repairs.append((word[2:], right[2:]))
     return any(_within(*repaired, typos - 1) for repaired in repairs)
 
@@ -265,7 +272,9 @@ def _regions_cross(source: str) -> bool:
 
 def _in_tags(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
     tags = metadata.get("tags")
-    for tag in map(str, tags) if isinstance(tags, list) and not cell.solution else ():
+    if not isinstance(tags, list) or cell.solution:
+        return
+    for tag in map(str, tags):
         letters = re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", tag))
         regions = [region for name, region in HIDING_TAGS.items() if is_near(letters, name)]
         if regions and not any(region and region.begin in cell.source for region in regions):

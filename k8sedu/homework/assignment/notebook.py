@@ -76,7 +76,9 @@ class Region(NamedTuple):
         return f"END {self.name}"
 
 
-SOLUTION, HIDDEN, SCHEME = Region("SOLUTION"), Region("HIDDEN TESTS"), Region("MARK SCHEME")
+SOLUTION = Region("SOLUTION")
+HIDDEN = Region("HIDDEN TESTS")
+SCHEME = Region("MARK SCHEME")
 REGIONS = (SOLUTION, HIDDEN, SCHEME)
 """The regions that a student's version must not contain."""
 
@@ -151,10 +153,9 @@ class Notebook(NamedTuple):
     @property
     def homework(self) -> Mapping[str, Any]:
         """Return the homework's entry in the notebook's metadata: name, student, edition."""
-        metadata = _mapping(_mapping(_mapping(self.data).get("metadata")).get("k8sedu")).get(
-            "homework"
-        )
-        return _mapping(metadata)
+        metadata = _mapping(_mapping(self.data).get("metadata"))
+        section = _mapping(metadata.get("k8sedu"))
+        return _mapping(section.get("homework"))
 
 
 def read(path: Path, *, bytes_max: int = BYTES_MAX) -> Notebook:
@@ -226,11 +227,8 @@ def _data(content: bytes, name: str) -> Any:
             data = rescued(content, name)
         except UnreadableError as error:
             raise NotebookError(str(error)) from None
-    return (
-        as_format_4(data)
-        if isinstance(data, dict) and data.get("nbformat") == 3 and data.get("worksheets")
-        else data
-    )
+    is_format_3 = isinstance(data, dict) and data.get("nbformat") == 3 and data.get("worksheets")
+    return as_format_4(data) if is_format_3 else data
 
 
 def digest_of(content: bytes) -> str:
@@ -356,7 +354,8 @@ def without_region(source: str, region: Region, *, stub: str = "") -> str:
     lines = source.split("\n")
     for span in reversed(list(region_lines(source, region))):
         indent = re.match(r"\s*", lines[span.start - 1])
-        put = [f"{indent[0] if indent else ''}{line}" for line in stub.split("\n")] if stub else []
+        prefix = indent[0] if indent else ""
+        put = [prefix + line for line in stub.split("\n")] if stub else []
         lines[span.start - 1 : span.stop - 1] = put
     return "\n".join(lines)
 
@@ -372,6 +371,7 @@ def visible(cell: Cell) -> str:
 def inside_region(source: str, region: Region) -> str:
     """Return the text inside a region, without its marker lines."""
     lines = source.split("\n")
+    # A span counts lines from 1, and includes both marker lines.
     return "\n".join(
         line for span in region_lines(source, region) for line in lines[span.start : span.stop - 2]
     )
@@ -387,7 +387,8 @@ def checksum(cell: Cell) -> str:
         str(cell.locked),
         cell.grade_id,
     ]
-    parts += [str(float(cell.points))] if cell.grade else []
+    if cell.grade:
+        parts.append(str(float(cell.points)))
     return hashlib.md5("".join(parts).encode(), usedforsecurity=False).hexdigest()
 
 

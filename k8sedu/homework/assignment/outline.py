@@ -41,7 +41,7 @@ OPERATORS = "add sub mul truediv floordiv mod pow matmul and or"
 
 
 class Passes(Judge):
-    """Accepts a test that has reached its end. The value of any other is the reason."""
+    """Accepts True, the value of a test that ran to its end. Any other value is the fault."""
 
     def fault(self, value: Any) -> str:
         """Return the reason."""
@@ -49,7 +49,7 @@ class Passes(Judge):
 
 
 class Unknown:
-    """A student's value that is not there. Using it gives another one; deciding by it fails."""
+    """A placeholder for a student's value. Operations return it again; a condition on it fails."""
 
     def _another(self, *_: Any, **__: Any) -> Unknown:
         return self
@@ -85,22 +85,23 @@ def outline(
         Exception: the test fails, although it has only direct calls and needs no student's value.
     """
     if live.calls and not live.patched:
-        # In any other test, grading the instructor's solution reports real errors.
-        with suppress(*() if live.direct else (Exception,)), _elsewhere(live):
-            claims, earned = _listed(live, live.drafts[-1], namespace)
-            shown = _listed(live, live.drafts[-2], namespace)[0] if True in live.parts else claims
+        *_, visible_code, whole_code = live.drafts
+        has_hidden_part = True in live.parts
+        # If the test is not direct, grading the instructor's solution reports any real errors.
+        ignored_errors = () if live.direct else (Exception,)
+        with suppress(*ignored_errors), _elsewhere(live):
+            claims, earned = _listed(live, whole_code, namespace)
+            shown = claims
+            if has_hidden_part:
+                shown, _ = _listed(live, visible_code, namespace)
             for at, claim in enumerate(claims.values()):
                 claim.call.test = f"{name} {at}"
             hidden = tuple(key not in shown for key in claims)
             return tuple(claims.values()), hidden, earned, live.has_older_asserts
-    parts = (
-        Claim(
-            LABELS[is_hidden].in_().format(name),
-            Spoken(name, name, (), test=f"{name} {at}"),
-            Passes(),
-        )
-        for at, is_hidden in enumerate(live.parts)
-    )
+    parts = []
+    for at, is_hidden in enumerate(live.parts):
+        label = LABELS[is_hidden].in_().format(name)
+        parts.append(Claim(label, Spoken(name, name, (), test=f"{name} {at}"), Passes()))
     return tuple(parts), live.parts, (), True
 
 

@@ -43,11 +43,10 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     name = "-".join(filter(None, (assignment.name, *listed, suffix)))
     points = sum(question.points for question in questions)
     names = ", ".join(question.id for question in questions)
-    remark = Words(
-        f"**This part of the assignment has only {names}: {points:g}"
-        f" {inflected(points, 'point')}.**",
-        f"**本次只布置这份作业中的 {names}，共 {points:g} 分。**",
-    ).in_(assignment.language)
+    unit = inflected(points, "point")
+    english = f"**This part of the assignment has only {names}: {points:g} {unit}.**"
+    chinese = f"**本次只布置这份作业中的 {names}，共 {points:g} 分。**"
+    remark = Words(english, chinese).in_(assignment.language)
     data = dict(assignment.notebook.data)
     cells = list(_cells(assignment, {question.id for question in questions}, remark))
     own = data["metadata"].get("k8sedu", {})

@@ -39,7 +39,7 @@ def rescued(content: bytes, name: str) -> Any:
     Raises:
         UnreadableError: the file cannot be read, or can be read in two ways.
     """
-    if content.startswith(b"\x1f\x8b"):
+    if content.startswith(b"\x1f\x8b"):  # gzip's magic number
         content = _unpacked(content, name)
     if encoding_of(content) == "utf-8":
         content = content.rstrip(b"\0 \r\n")  # after a power failure, a file can end in zeros
@@ -54,18 +54,17 @@ def rescued(content: bytes, name: str) -> Any:
             raise UnreadableError(
                 f"line {error.lineno} of {name} is not valid Python; submit the .ipynb file instead"
             ) from None
-    sides = [
-        _data(CONFLICT.sub(side, text), name)
-        for side in ((r"\1", r"\2") if CONFLICT.search(text) else (r"\1",))
-    ]
-    if list(_said(sides[0])) != list(_said(sides[-1])):
-        met = f"{name} contains two versions of a cell, left over from a git merge"
-        raise UnreadableError(f"{met}; keep only one version")
-    return sides[0]
+    ours = _data(CONFLICT.sub(r"\1", text), name)
+    theirs = _data(CONFLICT.sub(r"\2", text), name) if CONFLICT.search(text) else ours
+    if list(_said(ours)) != list(_said(theirs)):
+        problem = f"{name} contains two versions of a cell, left over from a git merge"
+        raise UnreadableError(f"{problem}; keep only one version")
+    return ours
 
 
 def _unpacked(content: bytes, name: str) -> bytes:
     try:
+        # A window of 31 bits selects the gzip format.
         unpacked = zlib.decompressobj(31).decompress(content, UNPACKED_MAX + 1)
     except zlib.error:
         unpacked = b""
@@ -94,12 +93,12 @@ def _data(text: str, name: str) -> Any:
 
 def _said(data: Any) -> Iterator[tuple[object, str]]:
     """Yield the type and the text of each cell."""
-    for cell in data.get("cells", ()) if isinstance(data, dict) else ():
+    if not isinstance(data, dict):
+        return
+    for cell in data.get("cells", ()):
         source = cell.get("source", "") if isinstance(cell, dict) else ""
-        yield (
-            cell.get("cell_type"),
-            ("".join(map(str, source)) if isinstance(source, list) else str(source)),
-        )
+        text = "".join(map(str, source)) if isinstance(source, list) else str(source)
+        yield cell.get("cell_type"), text
 
 
 def as_format_4(data: Mapping[str, Any]) -> dict[str, Any]:

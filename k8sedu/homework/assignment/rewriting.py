@@ -11,13 +11,13 @@ from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
 from k8sedu.homework.assignment.statements import name_of, parsed, root_of
 
 RESULT = "__result__"
+"""The name that receives the value of a cell's last line."""
 COMPARED = "__compared__"
-"""The name of the value in a cell's last line, and of the function that remembers the two sides of
-an assertion.
-"""
+"""The name of the function that remembers the two sides of an assertion."""
 CHECK = "__check__"
+"""The name of `check` in a notebook that does not import it."""
 IDENTICAL = "__identical__"
-"""The names of `check` in a notebook that does not import it, and of the function for `is`."""
+"""The name of the function that replaces `is`."""
 
 
 def visible_tree(source: str) -> ast.Module:
@@ -98,17 +98,19 @@ class _Rewriter(ast.NodeTransformer):
 
     def visit_Delete(self, node: ast.Delete) -> list[ast.stmt]:
         """Delete the student's names in the sandbox."""
-        return [
-            _line("__forget__", node, target.id)
-            if isinstance(target, ast.Name) and target.id in self.shared
-            else ast.copy_location(ast.Delete([target]), node)
-            for target in node.targets
-        ]
+        deletions: list[ast.stmt] = []
+        for target in node.targets:
+            if isinstance(target, ast.Name) and target.id in self.shared:
+                deletions.append(_line("__forget__", node, target.id))
+            else:
+                deletions.append(ast.copy_location(ast.Delete([target]), node))
+        return deletions
 
     def visit_Expr(self, node: ast.Expr) -> list[ast.AST]:
         """Let `random.seed(1)` apply to the student's code, too."""
         is_seed = name_of(node.value) == "seed"
-        return [self.generic_visit(node), *[_line("__seeded__", node)] * is_seed]
+        statement = self.generic_visit(node)
+        return [statement, _line("__seeded__", node)] if is_seed else [statement]
 
     def visit_ClassDef(self, node: ast.ClassDef) -> ast.AST | list[ast.stmt]:
         """Define a subclass of a student's class in the sandbox, where its parent is."""

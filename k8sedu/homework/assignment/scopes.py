@@ -55,6 +55,10 @@ IMPORTS_CHECKS = re.compile(
 )
 """Matches an import of the teaching tools, which do not exist in the sandbox."""
 BUILTIN = frozenset(dir(builtins))
+_RANDOMNESS = ""
+"""A pseudo-name of the student's. Every function with a varying result counts as reading it, so
+that whatever is computed with such a function becomes the student's, too.
+"""
 
 
 class Step(NamedTuple):
@@ -75,7 +79,7 @@ class Live(NamedTuple):
     visible: CodeType
     whole: CodeType
     parts: tuple[bool, ...]
-    """False if the cell has visible tests, and True if it has hidden ones."""
+    """Whether each part is hidden: False for the visible tests, then True for the hidden ones."""
     steps: tuple[Step, ...]
     answers: tuple[str, ...]
     """The names in the test that an answer binds, or that no cell binds."""
@@ -103,7 +107,7 @@ class Live(NamedTuple):
     varying: frozenset[str]
     """The data and helpers that come from the sandbox, although no answer binds them."""
     drafts: tuple[CodeType, ...]
-    """What lists the cell's checks without a student: the code above, the visible part, and all."""
+    """Code for listing the checks: earlier helpers, then the visible part, then the whole cell."""
     direct: frozenset[str] = frozenset()
     """The student's names, if the cell uses them only in `direct_calls`."""
     has_older_asserts: bool = False
@@ -148,55 +152,67 @@ def _compiled(node: ast.stmt | ast.Module, name: str, *, optimize: int = 0) -> C
 class _Walk:
     """Walks through the instructor's notebook from top to bottom."""
 
-    def __init__(self, cells: Sequence[Cell], known: frozenset[str]) -> None:
+    def __init__(self, cells: Sequence[Cell], setup_names: frozenset[str]) -> None:
         self.cells = [(cell, statements(cell.source)) for cell in cells]
-        self._known = known
-        self._code = [line for cell, lines in self.cells if not cell.is_test for line in lines]
-        self._tests = [line for cell, lines in self.cells if cell.is_test for line in lines]
+        self._setup_names = setup_names
+        self._code_lines = [
+            line for cell, lines in self.cells if not cell.is_test for line in lines
+        ]
+        self._test_lines = [line for cell, lines in self.cells if cell.is_test for line in lines]
         self._text = "\n".join(cell.source for cell in cells)
-        self._modules = dict(_modules(line.node for line in (*self._code, *self._tests)))
+        self._modules = dict(_modules(line.node for line in (*self._code_lines, *self._test_lines)))
         written = (WRITTEN.match(cell.source) for cell in cells)
-        self._remote = PLOTTING | {match[1] for match in written if match}
-        self._answered = _union(
+        self._sandbox_modules = PLOTTING | {match[1] for match in written if match}
+        """The modules that must be imported in the sandbox."""
+        self._answer_names = _union(
             line.binds for cell, lines in self.cells if cell.solution for line in lines
         )
-        self._mutable = _union(line.changes for line in self._code if line.is_definition)
-        self._fixed = _fixed((*self._code, *self._tests)) | {*self._modules, *known, "given"}
+        self._mutable = _union(line.changes for line in self._code_lines if line.is_definition)
+        """The globals that the notebook's functions change."""
+        self._fixed = _fixed((*self._code_lines, *self._test_lines)) | {
+            *self._modules,
+            *setup_names,
+            "given",
+        }
         self._mutable -= self._fixed
-        self._needed = self._closure(_union(line.reads for line in self._tests))
-        self._owned: set[str] = set()
-        self._tested: set[str] = set()
+        self._needed_by_tests = self._closure(_union(line.reads for line in self._test_lines))
+        self._student_names: set[str] = set()
+        self._test_names: set[str] = set()
         self._varying: set[str] = set()
+        """The student's names that no answer binds, such as random data."""
         self._uses: dict[str, frozenset[str]] = {}
         """Name of a function of the grader's → the names that it reads."""
         self._steps: list[Step] = []
-        self._above: list[CodeType] = []
-        self._given_imports = set(known)
-        self._imported: dict[str, str] = {}
-        self._data: set[str] = set()
-        self._seeded = set(known & {"SEED"})
+        self._earlier_code: list[CodeType] = []
+        """The grader's own statements so far, which are needed to list a test's checks."""
+        self._given_imports = set(setup_names)
+        self._solution_imports: dict[str, str] = {}
+        self._grader_variables: set[str] = set()
+        self._seeded = set(setup_names & {"SEED"})
         self._system_users = _union(
             line.binds
-            for line in (*self._code, *self._tests)
+            for line in (*self._code_lines, *self._test_lines)
             if line.is_definition and _uses_system(ast.unparse(line.node))
         )
 
     def note_import(self, line: Statement, cell: Cell) -> None:
         """Note whether students get an import, or have to write it."""
         for name in sorted(line.binds):
-            self._imported.pop(name, None)
+            self._solution_imports.pop(name, None)
         if not line.is_import:
             return
         source = ast.unparse(line.node)
         text = cell.source.split("\n")[line.node.lineno - 1]
         if not cell.solution or text in visible(cell).split("\n"):
             self._given_imports |= line.binds
-        self._imported |= dict.fromkeys(sorted(line.binds - self._given_imports), source)
+        self._solution_imports |= dict.fromkeys(sorted(line.binds - self._given_imports), source)
 
     def _closure(self, names: frozenset[str]) -> frozenset[str]:
         """Return these names, and those that their statements need."""
         while True:
-            lines = (line for line in self._code if (line.binds | self._changes(line)) & names)
+            lines = (
+                line for line in self._code_lines if (line.binds | self._changes(line)) & names
+            )
             more = names | _union(line.reads for line in lines)
             if more == names:
                 return names
@@ -208,9 +224,11 @@ class _Walk:
     def _reads(self, line: Statement) -> frozenset[str]:
         """Return the names that a statement reads, with those of the functions that it calls."""
         names = line.reads
-        while (more := names | _union(self._uses.get(name, ()) for name in sorted(names))) != names:
+        while True:
+            more = names | _union(self._uses.get(name, ()) for name in sorted(names))
+            if more == names:
+                return names
             names = more
-        return names
 
     def visit(self, line: Statement, *, is_answer: bool) -> None:
         """Give the names of a statement outside the tests to the grader or to the student."""
@@ -219,35 +237,46 @@ class _Walk:
         is_seeded = bool(line.reads & self._seeded)  # both sides draw the same numbers
         varies = not (line.is_definition or is_seeded) and VARYING.search(source) is not None
         if line.is_import:
-            is_own = self._remote.isdisjoint(re.findall(r"^\w+ (\w+)", source))
+            is_own = self._sandbox_modules.isdisjoint(re.findall(r"^\w+ (\w+)", source))
         elif isinstance(line.node, ast.ClassDef):
             is_own = not is_answer and re.search(r"TestCase|\bJudge\)", source) is not None
         elif line.is_definition:
             is_own = not is_answer and not line.changes & self._mutable
         else:
-            reads = self._reads(line) - ({""} if is_seeded else set())
-            is_free = reads.isdisjoint(self._owned | self._tested)
+            reads = self._reads(line)
+            if is_seeded:
+                reads -= {_RANDOMNESS}
+            is_free = reads.isdisjoint(self._student_names | self._test_names)
             is_own = is_free and not (is_answer or varies or names & self._mutable)
         is_helper = isinstance(line.node, ast.FunctionDef) or bool(line.reads & self._varying)
-        self._tested -= names
+        self._test_names -= names
         self._varying -= names
-        self._data -= names
+        self._grader_variables -= names
         if not is_own:
-            self._owned |= names
-            self._varying |= names if (varies or is_helper) and not is_answer else set()
+            self._student_names |= names
+            if (varies or is_helper) and not is_answer:
+                self._varying |= names
             self._steps.append(Step(None, names))
             return
-        self._owned -= line.binds
-        self._seeded |= line.binds if is_seeded and "(SEED" in source else set()
-        self._data |= set() if line.is_import or line.is_definition else names
+        self._assign_to_grader(line, names, source, is_seeded=is_seeded)
+
+    def _assign_to_grader(
+        self, line: Statement, names: frozenset[str], source: str, *, is_seeded: bool
+    ) -> None:
+        """Record a statement that the grader runs itself, if a test needs its names."""
+        self._student_names -= line.binds
+        if is_seeded and "(SEED" in source:
+            self._seeded |= line.binds
+        if not (line.is_import or line.is_definition):
+            self._grader_variables |= names
         self._uses |= dict.fromkeys(sorted(line.binds), line.inner)
         if line.is_definition and VARYING.search(source):
-            self._uses[min(line.binds)] |= {""}
-            self._owned.add("")  # so that what it returns counts as the student's
-        if names & self._needed or source.endswith("import *"):
+            self._uses[min(line.binds)] |= {_RANDOMNESS}
+            self._student_names.add(_RANDOMNESS)
+        if names & self._needed_by_tests or source.endswith("import *"):
             code = _compiled(line.node, "helpers")
             self._steps.append(Step(code, names, source, line.is_import))
-            self._above.append(code)
+            self._earlier_code.append(code)
 
     def test(self, cell: Cell, lines: Sequence[Statement], *, older_asserts: bool) -> Live:
         """Return a test cell, with the steps since the last one."""
@@ -256,34 +285,45 @@ class _Walk:
         shown = [statement(node) for node in visible_tree(source).body]
         binds = _union(line.binds | (line.changes & line.inner) for line in lines)
         reads = _union(self._reads(line) for line in lines)
-        owned = frozenset(self._owned) - {""}
+        free_names = reads - binds
+        owned = frozenset(self._student_names) - {_RANDOMNESS}
         shared = self._shared(binds)
         answers = self._answers(reads, binds)
-        trees = [visible_tree(source), parsed(source)]
         older = _as_checks(source, answers - binds) if older_asserts else []
-        trees = older or trees
-        has_checks = (
-            bool(older) or "check" in self._known or bool(IMPORTS_CHECKS.search(self._text))
+        visible_part, whole = older or [visible_tree(source), parsed(source)]
+        has_checks = bool(
+            older or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
         )
-        calls = dict(_calls(trees[1], owned | answers)) if has_checks else {}
+        calls = dict(_calls(whole, owned | answers)) if has_checks else {}
         patched = tuple(dict.fromkeys(_patched(lines, self._modules)))
-        students = (reads - binds) & (owned | answers | self._tested)
-        is_direct = calls and not patched and direct_names(trees[1]) == students
-        direct = students if is_direct and not students & self._tested else frozenset()
-        trees = [
+        students = free_names & (owned | answers | self._test_names)
+        is_direct = calls and not patched and direct_names(whole) == students
+        direct = students if is_direct and not students & self._test_names else frozenset()
+
+        visible_part, whole = (
             rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
-            for tree in trees
-        ]
-        is_hidden = len(shown) < len(lines) or ast.dump(trees[0]) != ast.dump(trees[1])
+            for tree in (visible_part, whole)
+        )
+        is_hidden = len(shown) < len(lines) or ast.dump(visible_part) != ast.dump(whole)
+        parts = [False] if any(map(_may_test, shown)) else []
+        if is_hidden:
+            parts.append(True)
+        # Optimizing removes the assertions, which would fail without a student's values.
+        drafts = (_compiled(tree, name, optimize=1) for tree in (visible_part, whole))
+
         hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
-        needed = _union(line.reads for line in self._code)
+        needed = _union(line.reads for line in self._code_lines)
         data = _union(line.binds for line in shown if not (line.is_definition or line.is_import))
-        files = frozenset(_files(lines)) if USES_FILES.search(source) or "to_" in source else ()
+        uses_files = USES_FILES.search(source) or "to_" in source  # as in `to_csv`
+        files = frozenset(_files(lines) if uses_files else ())
+        imported = {
+            alias: text for alias, text in self._solution_imports.items() if alias in free_names
+        }
         live = Live(
             source=source,
-            visible=_compiled(trees[0], name),
-            whole=_compiled(trees[1], name),
-            parts=(False,) * any(map(_may_test, shown)) + (True,) * is_hidden,
+            visible=_compiled(visible_part, name),
+            whole=_compiled(whole, name),
+            parts=tuple(parts),
             steps=tuple(self._steps),
             answers=tuple(sorted(direct or answers)),
             owned=owned,
@@ -292,18 +332,18 @@ class _Walk:
             lent=data - shared - (hidden_words - needed),
             definitions=tuple(_definitions(shown, owned)),
             patched=patched,
-            modules=self._remote,
-            files=frozenset(files),
-            inputs=frozenset(files) & frozenset(_files(self._code)),
+            modules=self._sandbox_modules,
+            files=files,
+            inputs=files & frozenset(_files(self._code_lines)),
             calls=calls,
             uses_numpy="numpy" in self._text and "random" in self._text,
             loads_code=LOADS_CODE.search(source) is not None,
-            varying=reads & self._varying - binds,
-            drafts=(*self._above, *(_compiled(tree, name, optimize=1) for tree in trees)),
+            varying=free_names & self._varying,
+            drafts=(*self._earlier_code, *drafts),
             direct=direct,
             has_older_asserts=bool(older),
-            imported={one: text for one, text in self._imported.items() if one in reads - binds},
-            data=(reads - binds) & self._data,
+            imported=imported,
+            data=free_names & self._grader_variables,
             uses_system=_uses_system(source) or bool(reads & self._system_users),
         )
         self._leave_test(cell, lines, binds - shared, is_hidden=is_hidden)
@@ -312,20 +352,20 @@ class _Walk:
     def _leave_test(
         self, cell: Cell, lines: Sequence[Statement], own: frozenset[str], *, is_hidden: bool
     ) -> None:
-        """Note what a test leaves for later ones. Its `own` names stay in the grader."""
+        """Record what a test leaves for later ones. `own` stay in the grader."""
         name = cell.grade_id
         for line in lines:
             self.note_import(line, cell)
-            self._data -= line.binds
+            self._grader_variables -= line.binds
         # The next test may need an import from a hidden part, also in the run without these parts.
         self._steps = [
             Step(_compiled(line.node, name), frozenset(), is_import=True)
-            for line in lines[: len(lines) * is_hidden]
-            if line.is_import and line.binds <= own
+            for line in lines
+            if is_hidden and line.is_import and line.binds <= own
         ]
-        self._tested |= own - self._modules.keys()
-        self._owned -= own
-        self._above += [
+        self._test_names |= own - self._modules.keys()
+        self._student_names -= own
+        self._earlier_code += [
             _compiled(line.node, name) for line in lines if line.is_definition or line.is_import
         ]
 
@@ -333,28 +373,33 @@ class _Walk:
         """Return the names with which a test patches the notebook: globals that the functions of
         the notebook use, these functions themselves, and builtins.
         """
-        used = _union(line.inner for line in self._code)
-        defined = _union(line.binds for line in self._code if line.is_definition)
-        imported = _union(line.binds for line in self._tests if line.is_import)
-        return binds & (used | defined | BUILTIN) - (imported & BUILTIN)
+        used = _union(line.inner for line in self._code_lines)
+        defined = _union(line.binds for line in self._code_lines if line.is_definition)
+        imported = _union(line.binds for line in self._test_lines if line.is_import)
+        patchable = (used | defined | BUILTIN) - (imported & BUILTIN)
+        return binds & patchable
 
     def _answers(self, reads: frozenset[str], binds: frozenset[str]) -> frozenset[str]:
-        bound = _union(line.binds | line.changes for line in (*self._code, *self._tests))
+        """Return the names in a test that an answer binds, or that no cell binds."""
+        bound = _union(line.binds | line.changes for line in (*self._code_lines, *self._test_lines))
         is_open = "import *" in self._text or "%pylab" in self._text or "%run" in self._text
-        unbound = frozenset() if is_open else reads - bound - BUILTIN - self._known
-        answered = (reads & self._answered) - self._tested - self._modules.keys()
-        return (answered - (binds - self._owned)) | unbound - {"", "display", "get_ipython"}
+        unbound = frozenset() if is_open else reads - bound - BUILTIN - self._setup_names
+        answered = (reads & self._answer_names) - self._test_names - self._modules.keys()
+        test_variables = binds - self._student_names
+        return (answered - test_variables) | (unbound - {_RANDOMNESS, "display", "get_ipython"})
 
 
 def _as_checks(source: str, answers: frozenset[str]) -> list[ast.Module]:
     """Return the visible part and the whole of a test with checks for its assertions, if all of
     them are direct calls.
     """
-    trees = [visible_tree(source), parsed(source)]
-    if any(map(is_check, ast.walk(trees[1]))):
+    visible_part = visible_tree(source)
+    whole = parsed(source)
+    if any(map(is_check, ast.walk(whole))):
         return []
-    trees = [AssertsAsChecks(answers).visit(tree) for tree in trees]
-    return trees if answers and direct_names(trees[1]) >= answers else []
+    visible_part = AssertsAsChecks(answers).visit(visible_part)
+    whole = AssertsAsChecks(answers).visit(whole)
+    return [visible_part, whole] if answers and direct_names(whole) >= answers else []
 
 
 def _uses_system(source: str) -> bool:
@@ -401,7 +446,9 @@ def _nodes(lines: Iterable[Statement]) -> Iterator[ast.AST]:
 def _modules(nodes: Iterable[ast.stmt]) -> Iterator[tuple[str, str]]:
     """Yield each name that `import` binds, with its module."""
     for node in (inner for outer in nodes for inner in ast.walk(outer)):
-        for alias in node.names if isinstance(node, ast.Import) else ():
+        if not isinstance(node, ast.Import):
+            continue
+        for alias in node.names:
             top = alias.name.partition(".")[0]
             yield (alias.asname, alias.name) if alias.asname else (top, top)
 
@@ -414,8 +461,9 @@ def _files(lines: Iterable[Statement]) -> Iterator[str]:
 
 def _definitions(lines: Iterable[Statement], owned: frozenset[str]) -> Iterator[tuple[str, str]]:
     for line in lines:
-        for name in sorted(line.binds - owned) if line.is_definition or line.is_import else ():
-            yield name, ast.unparse(line.node)
+        if line.is_definition or line.is_import:
+            for name in sorted(line.binds - owned):
+                yield name, ast.unparse(line.node)
 
 
 def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator[tuple[str, str]]:
@@ -439,9 +487,11 @@ def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator
 
 
 def _calls(tree: ast.Module, owned: frozenset[str]) -> Iterator[tuple[int, tuple[str, str]]]:
+    """Yield the items of `Live.calls`."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and is_check(node):
-            call = first = getattr(node.args[1], "body", node.args[1])
+            call = getattr(node.args[1], "body", node.args[1])  # the body, if it is a lambda
+            first = call
             while isinstance(first, ast.Call | ast.Attribute | ast.Subscript | ast.Await):
                 first = first.func if isinstance(first, ast.Call) else first.value
             name = root_of(first)

@@ -43,7 +43,8 @@ def seed(secret: bytes, assignment: str, student: str) -> int:
     store numbers of this size exactly.
     """
     message = json.dumps([assignment, student], ensure_ascii=True).encode()
-    return int.from_bytes(hmac.new(secret, message, hashlib.sha256).digest()[:8], "big") >> 11
+    digest = hmac.new(secret, message, hashlib.sha256).digest()
+    return int.from_bytes(digest[:8], "big") >> (64 - 53)
 
 
 def read_secret(path: Path) -> bytes:

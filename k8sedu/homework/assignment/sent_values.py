@@ -70,7 +70,8 @@ def sent(value: Any) -> Any:
     if _is_json(value):
         return value
     try:
-        packed = Packed(value, data := pickle.dumps(value))
+        data = pickle.dumps(value)
+        packed = Packed(value, data)
     except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
         return plain(value)  # a class that only the assignment defines, or a function
     if any(name in data for name in OWN):

@@ -47,7 +47,9 @@ def in_full(value: Any) -> str:
             return str(readable)
         text = json.dumps(readable, ensure_ascii=False, sort_keys=True)
         text = _STRING_OR_CONSTANT.sub(lambda found: _CONSTANTS.get(found[0], found[0]), text)
-        return _OTHER_KEY.sub(lambda key: json.loads(key[0])[1:], text) if _MARK in text else text
+        if _MARK in text:  # remove the prefix and the quotation marks from these keys
+            text = _OTHER_KEY.sub(lambda key: json.loads(key[0]).removeprefix(_MARK), text)
+        return text
     except Exception:
         return f"a {type(value).__name__}"
 
@@ -61,12 +63,9 @@ def _readable(value: Any) -> Any:
         return [_readable(item) for item in value]
     if type(value) is not dict:
         return value
-    kind = kind_of(value)
-    return (
-        _READABLE[kind](value[f"${kind}"])
-        if kind
-        else {key: _readable(item) for key, item in value.items()}
-    )
+    if kind := kind_of(value):
+        return _READABLE[kind](value[f"${kind}"])
+    return {key: _readable(item) for key, item in value.items()}
 
 
 def _series(content: dict[str, Any]) -> Any:

@@ -64,10 +64,16 @@ def parsed(source: str) -> ast.Module:
                 return ast.parse("\n".join(lines))
             except SyntaxError as error:
                 at = min(error.lineno or 1, len(lines)) - 1
-                line = MAGIC.sub(lambda magic: magic[1] + "pass" * bool(magic[2]), lines[at])
+                line = MAGIC.sub(_replace_magic, lines[at])
                 if line == lines[at]:
                     raise
                 lines[at] = line
+
+
+def _replace_magic(match: re.Match[str]) -> str:
+    """Replace a whole command with `pass`, or remove only the `%time` before a statement."""
+    indent, command = match.groups()
+    return f"{indent}pass" if command else indent
 
 
 def statements(source: str) -> list[Statement]:
@@ -94,7 +100,11 @@ def statement(node: ast.stmt) -> Statement:
     changes |= {one.get_name() for one in below if one.is_assigned()}
     has_functions = any(isinstance(one, (*DEFINITIONS, ast.Lambda)) for one in ast.walk(node))
     return Statement(
-        node, *map(frozenset, (binds, reads | inner, inner if has_functions else (), changes))
+        node,
+        binds=frozenset(binds),
+        reads=frozenset(reads | inner),
+        inner=frozenset(inner if has_functions else ()),
+        changes=frozenset(changes),
     )
 
 
@@ -114,8 +124,12 @@ def _changed(statement: ast.stmt) -> Iterator[str]:
             yield root_of(node)
         elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in CHANGING:
             yield root_of(node.func)
-        elif isinstance(node, ast.Expr) and isinstance(call := node.value, ast.Call):
-            yield from () if name_of(call) in SHOWING else _changed_by(call)
+        elif (
+            isinstance(node, ast.Expr)
+            and isinstance(node.value, ast.Call)
+            and name_of(node.value) not in SHOWING
+        ):
+            yield from _changed_by(node.value)
 
 
 def _changed_by(call: ast.Call) -> Iterator[str]:

@@ -20,15 +20,15 @@ class Among(Judge):
     """Judges one item of a list or a dict, and rejects it if all items are the same."""
 
     def __init__(self, key: int | str, expected: Any) -> None:
-        self.key, self.expected = key, judge_of(expected)
+        self.key = key
+        self.expected = judge_of(expected)
 
     def fault(self, value: Any) -> str:
         """Judge the item, unless all items are the same."""
         try:
-            item, (first, *others) = (
-                value[self.key],
-                map(_head, value.values() if type(value) is dict else value),
-            )
+            item = value[self.key]
+            items = value.values() if type(value) is dict else value
+            first, *others = map(_head, items)
         except (LookupError, TypeError, ValueError):
             return gave(value, told(f"an answer for {self.key!r}", f"在 {self.key!r} 处有一个答案"))
         if others and all(other == first for other in others):

@@ -19,20 +19,25 @@ from k8sedu.workload.views.decision.scene import draw_machines
 WIDTH = 390
 """Two of these pictures fit side by side on a page."""
 CARD_GAP = 6
+HEADING_HEIGHT = 22
+ROW_HEIGHT = 52
+BARS_RIGHT = WIDTH - 60
+SCORES_LEFT = WIDTH - 46
+CARD_MARGIN = 1
 
 
 def draw_rows(rows: Sequence[Row], resources: tuple[str, ...], caption: str | Words = "") -> Scene:
     """Draw machines with their verdicts and scores."""
     board = Board(PLACING, resources, tuple(rows))
-    bottom = 22 + 52 * len(rows)
+    bottom = HEADING_HEIGHT + ROW_HEIGHT * len(rows)
     area = Area(
         left=0,
         right=WIDTH,
-        top=22,
+        top=HEADING_HEIGHT,
         bottom=bottom,
-        bars=WIDTH - 60,
-        narrow=WIDTH - 60,
-        scores=WIDTH - 46,
+        bars=BARS_RIGHT,
+        narrow=BARS_RIGHT,
+        scores=SCORES_LEFT,
         most=len(rows),
     )
     shapes = tuple(draw_machines(board, rows, Hidden(), layout_in(area, board, rows, len(rows))))
@@ -47,9 +52,9 @@ def draw_cards(rows: Sequence[Row], resources: tuple[str, ...], caption: str | W
     """Draw nodes with their verdicts and scores."""
     board = Board(BINDING, resources, tuple(rows))
     # The scene grows with its cards, so any height will do.
-    slots = plan_node(rows, WIDTH - 2, 2 * WIDTH, board.labels)
+    slots = plan_node(rows, WIDTH - 2 * CARD_MARGIN, 2 * WIDTH, board.labels)
     pitch = slots.h + CARD_GAP
-    shapes = tuple(draw_nodes(board, slots, 1, 0, pitch))
+    shapes = tuple(draw_nodes(board, slots, CARD_MARGIN, 0, pitch))
     return Scene(
         shapes=shapes,
         caption=caption,

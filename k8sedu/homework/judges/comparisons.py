@@ -84,6 +84,11 @@ def _draw_rows(rows: Sequence[_Row]) -> Scene:
     from k8sedu.stage.scenes.shapes import Label, Rect
     from k8sedu.stage.scenes.text_metrics import widest
 
+    def describe_row(row: _Row) -> StateRow:
+        yours = Fact(f"{YOURS.in_()}: {row.yours}")
+        correct = Fact(f"{CORRECT.in_()}: {row.correct}")
+        return StateRow(row.label, (yours, correct))
+
     x = max((widest(row.label, FONT_SIZE) for row in rows), default=0) + 3 * PADDING
     heading_y = ROW_HEIGHT / 2
     row_ys = [heading_y + ROW_HEIGHT * number for number in range(1, len(rows) + 1)]
@@ -105,12 +110,6 @@ def _draw_rows(rows: Sequence[_Row]) -> Scene:
             shapes.append(Rect(name, x, top, width, BOX_HEIGHT, fill=f"tint:{color}", stroke=color))
             shapes.append(Label(f"{name}/text", x + width / 2, y, text, size=FONT_SIZE))
         x += width + GAP
-    description = tuple(
-        StateRow(
-            row.label,
-            (Fact(f"{YOURS.in_()}: {row.yours}"), Fact(f"{CORRECT.in_()}: {row.correct}")),
-        )
-        for row in rows
-    )
+    description = tuple(map(describe_row, rows))
     height = ROW_HEIGHT * (len(rows) + 1)
     return Scene(shapes=tuple(shapes), width=x, height=height, description=description)

@@ -31,13 +31,13 @@ def pod_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
             ("a new shop gets its Pods", "新商店得到自己的 Pod"),
             pods(own, "new", names=names),
             ("the numbers in the names start at 0", "名称里的编号从 0 开始"),
-            2,
+            weight=2,
         ),
         Criterion(
             ("a shop can change its size", "商店可以改变大小"),
             pods(own, "resized unseen", names=names),
             ("create missing Pods, and delete extra ones", "缺少的要创建，多余的要删除"),
-            3,
+            weight=3,
         ),
         Criterion(
             ("two shops leave each other alone", "两个商店互不干扰"),
@@ -46,7 +46,7 @@ def pod_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
                 "both api.create and api.list take an owner",
                 "api.create 和 api.list 都有 owner 参数",
             ),
-            3,
+            weight=3,
         ),
     ]
 
@@ -60,19 +60,19 @@ def data_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
             ("a new shop gets its bucket", "新商店得到自己的存储桶"),
             data(own, "new", names=names),
             ("check the Bucket's name, and give it no owner", "检查存储桶的名称，不要给它属主"),
-            2,
+            weight=2,
         ),
         Criterion(
             ("a deleted shop goes away with its bucket", "删除商店时，存储桶一起消失"),
             data(own, "deleted", finalizer=given["finalizer"], names=names),
             ("keep your finalizer until the Bucket is deleted", "保留你的终结器，直到存储桶被删除"),
-            2,
+            weight=2,
         ),
         Criterion(
             ("a shop can have other finalizers", "商店可以有别的终结器"),
             data(shared, "deleted", names=names),
             ("add and remove only your own finalizer", "只添加和移除你自己的终结器"),
-            2,
+            weight=2,
         ),
         Criterion(
             ("a shop can be deleted at any moment", "随时可以删除商店"),
@@ -81,7 +81,7 @@ def data_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
                 "the finalizer comes first, and a new Bucket may not be in the cache yet",
                 "先写终结器；新的存储桶可能还不在缓存里",
             ),
-            2,
+            weight=2,
         ),
     ]
 
@@ -112,7 +112,7 @@ def _desired_state(case: Case) -> Frame:
                 manifest["spec"] = {"containers": [{"name": "shop", "image": "shop:1"}]}
             if api.get(case.kind, name) is None:
                 api.create(manifest, owner=shop if case.kind == "Pod" else None)
-        return 1  # a new Bucket does not lead to a call
+        return 1  # ask for another call in a second, because a new Bucket triggers none
 
     run = controllers.simulate_story(create_objects, case, ["at 1s apply shop.yaml"])
     return views.film(run, since_s=run.duration_us / 1e6).frames[-1]

@@ -35,10 +35,13 @@ from k8sedu.language import Words
 from k8sedu.trace import Trace
 
 Document = dict[str, Any]
+_Scripts = list[tuple[str, ...]]
 SIZES = (2, 3)
 """The possible sizes of a shop."""
-GAP_S, FILM_S = 4, 6
-"""Seconds between two commands, and after the last one in a film."""
+GAP_S = 4
+"""Seconds between two commands."""
+FILM_S = 6
+"""Seconds for which a film continues after the last command."""
 WRITES = 4
 """In the story `deleted early`, a person deletes a new shop immediately before one of the
 controller's writes: before the first one, the second one, and so on up to this number.
@@ -124,9 +127,8 @@ def _promise(kind: str, names: str) -> Callable[[Document, Any], bool]:
 
 def shops(first: str, second: str, *, size: int) -> list[Document]:
     """Return both shops in every possible size, beginning with `size`."""
-    return [
-        _shop(name, each) for each in sorted(SIZES, key=size.__ne__) for name in (first, second)
-    ]
+    sizes = sorted(SIZES, key=lambda shop_size: shop_size != size)
+    return [_shop(name, shop_size) for shop_size in sizes for name in (first, second)]
 
 
 def _shop(name: str, size: int) -> Document:
@@ -201,8 +203,9 @@ def _case(kind: str, given: Sequence[Document], names: str, finalizer: str = "")
 
 
 def _lines(*commands: str, fault: str = "") -> tuple[str, ...]:
-    planned = (f"at {1 + GAP_S * place}s {command}" for place, command in enumerate(commands))
-    return (*((f"at 0s {fault}",) if fault else ()), *planned)
+    """Return a script with evenly spaced commands, and optionally a fault at its start."""
+    planned = tuple(f"at {1 + GAP_S * index}s {command}" for index, command in enumerate(commands))
+    return (f"at 0s {fault}", *planned) if fault else planned
 
 
 def _resized(name: str, given: Sequence[Document]) -> list[str]:
@@ -217,36 +220,54 @@ def _resize_command(name: str, size: int) -> str:
 
 FIRST_POD = "<first>"
 """Stands for the name of a shop's first Pod, which variants of the assignment change."""
+
+
+def _plan_creation(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
+    return [_lines(f"apply {name}.yaml")]
+
+
+def _plan_resizing(name: str, _other: str, manifests: Sequence[Document]) -> _Scripts:
+    resizes = _resized(name, manifests)
+    return [_lines(f"apply {name}.yaml", *resizes[:count]) for count in (1, 2)]
+
+
+def _plan_unseen_resizing(name: str, other: str, manifests: Sequence[Document]) -> _Scripts:
+    # The controller comes back to the right number of Pods, but to the wrong ones.
+    unseen = _lines(
+        f"apply {name}.yaml",
+        _resize_command(name, max(SIZES)),
+        f"stop {NAME} until {2 + 4 * GAP_S}s",
+        f"delete pod {FIRST_POD}",
+        _resize_command(name, min(SIZES)),
+    )
+    return [*_plan_resizing(name, other, manifests), unseen]
+
+
+def _plan_two_shops(name: str, other: str, _shops: Sequence[Document]) -> _Scripts:
+    create_both = (f"apply {name}.yaml", f"apply {other}.yaml")
+    return [_lines(*create_both), _lines(*create_both, f"delete shop {name}")]
+
+
+def _plan_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
+    create = f"apply {name}.yaml"
+    return [_lines(create), _lines(create, f"delete shop {name}")]
+
+
+def _plan_early_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
+    create = f"apply {name}.yaml"
+    scripts = [_lines(create)]
+    for count in range(1, WRITES + 1):
+        scripts.append(_lines(create, fault=f"before write {count} of {NAME}: delete shop {name}"))
+    return scripts
+
+
 STORIES: Mapping[str, Any] = {
-    "new": lambda one, _two, _given: [_lines(f"apply {one}.yaml")],
-    "resized": lambda one, _two, given: [
-        _lines(f"apply {one}.yaml", *_resized(one, given)[:number]) for number in (1, 2)
-    ],
-    "resized unseen": lambda one, two, given: [
-        *STORIES["resized"](one, two, given),
-        # The controller comes back to the right number of Pods, but to the wrong ones.
-        _lines(
-            f"apply {one}.yaml",
-            _resize_command(one, max(SIZES)),
-            f"stop {NAME} until {2 + 4 * GAP_S}s",
-            f"delete pod {FIRST_POD}",
-            _resize_command(one, min(SIZES)),
-        ),
-    ],
-    "two shops": lambda one, two, _given: [
-        _lines(f"apply {one}.yaml", f"apply {two}.yaml", *more)
-        for more in ((), (f"delete shop {one}",))
-    ],
-    "deleted": lambda one, _two, _given: [
-        _lines(f"apply {one}.yaml", *more) for more in ((), (f"delete shop {one}",))
-    ],
-    "deleted early": lambda one, _two, _given: [
-        _lines(f"apply {one}.yaml"),
-        *(
-            _lines(f"apply {one}.yaml", fault=f"before write {count} of {NAME}: delete shop {one}")
-            for count in range(1, WRITES + 1)
-        ),
-    ],
+    "new": _plan_creation,
+    "resized": _plan_resizing,
+    "resized unseen": _plan_unseen_resizing,
+    "two shops": _plan_two_shops,
+    "deleted": _plan_deletion,
+    "deleted early": _plan_early_deletion,
 }
 """Name of a story → function that returns its runs, given the names of two shops and their
 manifests.
@@ -272,7 +293,10 @@ class Story(Judge):
     def fault(self, value: Any) -> str:
         """Name the first run that ends with the wrong objects."""
         table = table_in(value)
-        return _no_table(value) if table is None else _first_mistake(table, self.case, self.runs)[0]
+        if table is None:
+            return _no_table(value)
+        fault, _ = _first_mistake(table, self.case, self.runs)
+        return fault
 
     def picture(self, value: Any) -> str:
         """Return the run that `fault` describes as a film."""
@@ -280,7 +304,7 @@ class Story(Judge):
         if table is None:
             return ""
         fault, number = _first_mistake(table, self.case, self.runs)
-        return fault and _filmed(table, self.case, self.runs[number], fault)
+        return _filmed(table, self.case, self.runs[number], fault) if fault else ""
 
 
 def table_in(value: Any) -> str | None:
@@ -318,7 +342,8 @@ def _mistake_in(outcome: Outcome, case: Case) -> str:
             return told(english, f"{when.zh}，移除了另一个控制器的终结器 {finalizer}")
     own = [shop for shop in own if not _waits_for_others(shop["metadata"], case)]
     for shop in own:
-        name, metadata = shop["metadata"]["name"], shop["metadata"]
+        metadata = shop["metadata"]
+        name = metadata["name"]
         if metadata.get("deletionTimestamp"):
             english = f"never lets the shop {name} go away {when.en}: its finalizer remains"
             return told(english, f"{when.zh}，商店 {name} 一直不消失：它的终结器还在")
@@ -329,7 +354,8 @@ def _mistake_in(outcome: Outcome, case: Case) -> str:
     names = sorted(found.name for found in outcome.objects if case.kind == found.KIND)
     if names == expected:
         return ""
-    has, wanted = (_listed(case.kind, group) for group in (names, expected))
+    has = _listed(case.kind, names)
+    wanted = _listed(case.kind, expected)
     return told(
         f"ends with {has.en} {when.en}, expected {wanted.en}",
         f"{when.zh}，最后{has.zh}，应为{wanted.zh}",
@@ -350,7 +376,7 @@ def _listed(kind: str, names: Sequence[str]) -> Words:
     """
     if not names:
         return Words(f"no {kind}s", f"没有 {kind}")
-    plural = "s" * (len(names) > 1)
+    plural = "s" if len(names) > 1 else ""
     return Words(f"the {kind}{plural} {', '.join(names)}", f"有 {kind} {'、'.join(names)}")
 
 
@@ -409,12 +435,18 @@ class Search(Judge):
     def fault(self, value: Any) -> str:
         """Name the mistake in the shortest run that shows it."""
         table = table_in(value)
-        return _no_table(value) if table is None else _shortest_failure(table, self.case)[0]
+        if table is None:
+            return _no_table(value)
+        fault, _ = _shortest_failure(table, self.case)
+        return fault
 
     def picture(self, value: Any) -> str:
         """Return the run that `fault` describes as a film."""
         table = table_in(value)
-        return "" if table is None else _shortest_failure(table, self.case)[1]
+        if table is None:
+            return ""
+        _, html = _shortest_failure(table, self.case)
+        return html
 
 
 @remembered(tuple)

@@ -139,7 +139,9 @@ class Commands(Judge):
         before: Iterable[str] = (),
         after: Iterable[str] = (),
     ) -> None:
-        self.question, self.before, self.after = question, tuple(before), tuple(after)
+        self.question = question
+        self.before = tuple(before)
+        self.after = tuple(after)
 
     def fault(self, value: Any) -> str:
         """Run the commands, then check the property."""
@@ -223,13 +225,13 @@ def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
         stored = story.value(key)
         if stored is None:
             return told(f"ends without the key {key}", f"最后没有键 {key}，应当有")
-        for name in (name for name, wanted in fields.items() if getattr(stored, name) != wanted):
+        for name, wanted in fields.items():
             met = getattr(stored, name)
-            wanted = fields[name]
-            return told(
-                f"leaves {key} with {name} {met}, expected {wanted}",
-                f"{key} 的 {name} 最后是 {met}，应为 {wanted}",
-            )
+            if met != wanted:
+                return told(
+                    f"leaves {key} with {name} {met}, expected {wanted}",
+                    f"{key} 的 {name} 最后是 {met}，应为 {wanted}",
+                )
         return ""
 
     return Commands(question, before=before)
@@ -243,18 +245,15 @@ def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
 
     def question(story: Story) -> str:
         own = story.steps[skipped:]
-        if len(own) != 1 or not isinstance(own[0].request, KINDS[kind]):
-            english = (
-                f"contains {len(own)} commands, the first {own[0].line!r}, expected a single {kind}"
-            )
+        first = own[0]
+        if len(own) != 1 or not isinstance(first.request, KINDS[kind]):
             return told(
-                english, f"是 {len(own)} 条命令，第一条 {own[0].line!r}，应为单独一条 {kind}"
+                f"contains {len(own)} commands, the first {first.line!r}, expected a single {kind}",
+                f"是 {len(own)} 条命令，第一条 {first.line!r}，应为单独一条 {kind}",
             )
-        return (
-            told(f"is rejected: {own[0].refusal}", f"被拒绝：{own[0].refusal}")
-            if own[0].refusal
-            else ""
-        )
+        if first.refusal:
+            return told(f"is rejected: {first.refusal}", f"被拒绝：{first.refusal}")
+        return ""
 
     return Commands(question, before=tuple(before))
 
@@ -368,7 +367,9 @@ def compaction_commands(changes: Sequence[Sequence[Any]], compacted: int) -> lis
     ['put a x', 'put b 3', 'delete a', 'compact 3']
     """
     own = {at: "delete a" if value is None else f"put a {value}" for at, value in changes}
-    writes = (own.get(at, f"put b {at}") for at in range(2, max([compacted, *own]) + 1))
+    last_revision = max([compacted, *own])
+    # Writes to `b` fill the revisions between them. Revision 1 is the empty store.
+    writes = (own.get(at, f"put b {at}") for at in range(2, last_revision + 1))
     return [*writes, f"compact {compacted}"]
 
 

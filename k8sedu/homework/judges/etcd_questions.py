@@ -79,7 +79,7 @@ NUMBERS = PublishedExam(
                 "revisions belong to the whole store, versions to one key",
                 "修订版本属于整个存储，version 属于单个键",
             ),
-            2,
+            weight=2,
         ),
         "same value": Rule(
             ("a put of the same value", "写入相同的值"),
@@ -93,15 +93,15 @@ NUMBERS = PublishedExam(
                 "a deletion is a change, and the key's numbers end with it",
                 "删除也是修改，键原来的数字到此为止",
             ),
-            2,
-            lambda lines: set(_effects(lines)) == {"put", "delete"},
+            weight=2,
+            applies=lambda lines: set(_effects(lines)) == {"put", "delete"},
         ),
         "no key": Rule(
             ("deleting a key that does not exist", "删除不存在的键"),
             partial(_writes, deletes=0.4),
             ("no change, no revision", "没有修改，就没有新修订版本"),
-            2,
-            lambda lines: "no key" in _effects(lines),
+            weight=2,
+            applies=lambda lines: "no key" in _effects(lines),
         ),
     },
     etcd_pictures.draw_numbers,
@@ -176,8 +176,10 @@ def claim_checks(given: Mapping[str, Any]) -> list[Criterion]:
     lock = given["q2"]["lock"]
     me = given["q2"]["me"]
     puts = [f"put {lock} {name}" for name in (given["q2"]["other"], "zoe", me)]
-    starts = ((), ("put x 1",), (puts[0],))
-    histories = dict.fromkeys((*starts[:2], (puts[0], f"delete {lock}")), True)
+    put_by_other = puts[0]
+    lock_is_free = [(), ("put x 1",), (put_by_other, f"delete {lock}")]
+    histories = dict.fromkeys(lock_is_free, True)
+    starts = ((), ("put x 1",), (put_by_other,))
     histories |= {(*start, put): False for start, put in product(starts, puts)}
     return [
         Criterion(label, Transaction(lock, me, histories, level), weight=TXN_WEIGHTS[level])
@@ -190,8 +192,9 @@ def _update(level: int, key: str, seen: int, value: str) -> Judge:
     delete = f"delete {key}"
     # Each start leaves the key at revision `seen`, with a different version and create revision.
     starts = [(*[filler] * (seen - 2), put) for filler in ("put x 1", put)]
-    ends = [(), ("put x 2",), (f"put {key} new",), (put,), (delete,), (delete, put)]
-    histories = {start + end: end in ends[:2] for start, end in product(starts, ends)}
+    harmless = [(), ("put x 2",)]
+    ends = [*harmless, (f"put {key} new",), (put,), (delete,), (delete, put)]
+    histories = {start + end: end in harmless for start, end in product(starts, ends)}
     return Transaction(key, value, histories, level)
 
 
@@ -234,7 +237,8 @@ def _lease_history(random: Random, *extras: str) -> Arguments:
         lease = random.choice((7, 7, 17))
         lines.append(form.format(ms=ms, key=key, new=f"k{len(lines)}", lease=lease))
     place = random.randint(2, 4)
-    lines[place:place] = f"grant 17 {ttl_s[17]}", "put ab 1 lease 17"
+    lines.insert(place, f"grant 17 {ttl_s[17]}")
+    lines.insert(place + 1, "put ab 1 lease 17")
     lease = random.choice((7, 17))
     left_ms = 0
     for verb, number, *_ in map(str.split, lines):
@@ -253,7 +257,8 @@ def _alive(lines: Sequence[str]) -> Judge:
         if verb == "grant":
             granted.add(lease)
         # The question promises that etcd accepts every command, except for a late keep_alive.
-        if lease not in granted if verb == "keep_alive" else step.refusal:
+        is_invalid = (lease not in granted) if verb == "keep_alive" else bool(step.refusal)
+        if is_invalid:
             raise JudgeError(f"etcd rejects {step.line!r}, expected commands that it accepts")
     return any_order([kv.key.decode() for kv in story.kvs()])
 
@@ -264,7 +269,9 @@ def _overwrites(lines: Sequence[str]) -> bool:
 
 
 def _follows_a_put(verb: str, lines: Sequence[str]) -> bool:
-    return verb in " ".join(lines).partition(" lease ")[2]
+    """Return whether a command occurs after the first put that attaches a key to a lease."""
+    _, _, later_commands = " ".join(lines).partition(" lease ")
+    return verb in later_commands
 
 
 ALIVE = PublishedExam(
@@ -274,8 +281,8 @@ ALIVE = PublishedExam(
             ("a lease expires with its keys", "租约到期，它的键随之删除"),
             lambda random: _lease_history(random, "wait {ms}", "put {new} 1 lease {lease}"),
             ("the TTL is in seconds, and counts from the grant", "TTL 以秒计，从授予时算起"),
-            2,
-            partial(_follows_a_put, "wait"),
+            weight=2,
+            applies=partial(_follows_a_put, "wait"),
         ),
         "keep_alive": Rule(
             ("keep_alive restarts the countdown", "keep_alive 重新开始倒计时"),
@@ -284,15 +291,15 @@ ALIVE = PublishedExam(
                 "the new deadline is one TTL from now, unless the lease has ended",
                 "只要租约还没结束，新的到期时间就是现在加一个 TTL",
             ),
-            2,
-            partial(_follows_a_put, "keep_alive"),
+            weight=2,
+            applies=partial(_follows_a_put, "keep_alive"),
         ),
         "put": Rule(
             ("a put moves or detaches a key", "put 会转移或解除键的绑定"),
             lambda random: _lease_history(random, "put {key} 2", "put {key} 2 lease {lease}"),
             ("only the last put of a key counts", "只有键的最后一次 put 算数"),
-            2,
-            _overwrites,
+            weight=2,
+            applies=_overwrites,
         ),
         "revoke": Rule(
             ("revoke ends a lease at once", "revoke 立即结束租约"),
@@ -300,8 +307,8 @@ ALIVE = PublishedExam(
                 random, "revoke {lease}", "keep_alive {lease}", "put {key} 2"
             ),
             ("it deletes the keys that are attached at that moment", "它删除此刻绑定在租约上的键"),
-            1,
-            partial(_follows_a_put, "revoke"),
+            weight=1,
+            applies=partial(_follows_a_put, "revoke"),
         ),
     },
     etcd_pictures.draw_leases,
@@ -371,8 +378,8 @@ LEFT = PublishedExam(
                 "which record answers a read at the compacted revision?",
                 "在压缩点上读取，要用到哪条记录？",
             ),
-            2,
-            lambda changes, _: bool(changes),
+            weight=2,
+            applies=lambda changes, _: bool(changes),
         ),
         "deletions": Rule(
             ("a key with tombstones", "带墓碑的键"),
@@ -381,8 +388,8 @@ LEFT = PublishedExam(
                 "does a read that is still possible need this record?",
                 "仍然允许的读取还需要这条记录吗？",
             ),
-            2,
-            _has_valid_deletions,
+            weight=2,
+            applies=_has_valid_deletions,
         ),
     },
     etcd_pictures.draw_compaction,
@@ -412,4 +419,4 @@ def _answer_inclusive(current: int, compacted: int, wanted: int) -> str:
 
 NUMBERS_WITHOUT_REPEATS = replace(NUMBERS, model=_numbers_without_repeats, draw=None)
 ANSWER_INCLUSIVE = replace(ANSWER, model=_answer_inclusive, draw=None)
-LEFT_NEWEST_FIRST = replace(LEFT, present=lambda changes, at: (changes[::-1], at))
+LEFT_NEWEST_FIRST = replace(LEFT, present=lambda changes, compacted: (changes[::-1], compacted))

@@ -57,8 +57,11 @@ def without_one_item(*arguments: Any) -> Iterator[Arguments]:
     [([2], 7), ([1], 7)]
     """
     for place, items in enumerate(arguments):
-        for index in range(len(items) if isinstance(items, list) else 0):
-            yield (*arguments[:place], items[:index] + items[index + 1 :], *arguments[place + 1 :])
+        if not isinstance(items, list):
+            continue
+        for index in range(len(items)):
+            shorter = items[:index] + items[index + 1 :]
+            yield (*arguments[:place], shorter, *arguments[place + 1 :])
 
 
 class Rule(NamedTuple):
@@ -275,14 +278,11 @@ class Examiner(Judge):
         """Return the result for each input. An error has ended the list early."""
         if not self.rule:
             return None
-        results = [
-            Result(
-                self.exam.exercised_by(case.arguments),
-                None if self._fault_at(index, own) else as_text(own),
-                self._is_malformed(index, own),
-            )
-            for index, (case, own) in enumerate(zip(self.cases, value, strict=False))
-        ]
+        results = []
+        for index, (case, actual) in enumerate(zip(self.cases, value, strict=False)):
+            rules = self.exam.exercised_by(case.arguments)
+            answer = None if self._fault_at(index, actual) else as_text(actual)
+            results.append(Result(rules, answer, self._is_malformed(index, actual)))
         wrong_indexes = [index for index, result in enumerate(results) if result.answer is None]
         if not wrong_indexes:
             return None
@@ -360,6 +360,7 @@ class Examiner(Judge):
             return False
 
     def _named_arguments(self, index: int) -> tuple[tuple[str, str], ...]:
+        """Pair the arguments with the names of the model's parameters, which students thus see."""
         arguments = self.exam.present(*self.cases[index].arguments)
         call = inspect.signature(self.exam.model).bind(*arguments)
         return tuple((name, repr(value)) for name, value in call.arguments.items())

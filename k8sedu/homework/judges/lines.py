@@ -11,8 +11,5 @@ from typing import Any
 
 def text_of(value: Any) -> Any:
     """Join a list of lines into one string. Return any other value unchanged."""
-    return (
-        "\n".join(value)
-        if type(value) is list and value and all(type(line) is str for line in value)
-        else value
-    )
+    is_list_of_lines = type(value) is list and value and all(type(line) is str for line in value)
+    return "\n".join(value) if is_list_of_lines else value

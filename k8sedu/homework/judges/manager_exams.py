@@ -36,6 +36,7 @@ from k8sedu.mesos.drf import Vector, consumed, dominant_shares
 
 USERS = ("ann", "bob", "eve")
 KNOWN_SEED = 54
+_WHOLE_CELL_MACHINES = 12
 
 
 def _small_cell(random: Random, topic: str) -> Arguments:
@@ -58,14 +59,14 @@ def _cell_about(topic: str, *, cores: int) -> Arguments:
 
 
 def _fill_judge(cell: Cell) -> Judge:
-    is_small = len(cell["machines"]) < 12
+    is_small = len(cell["machines"]) < _WHOLE_CELL_MACHINES
     return fills(cell, at_least=len(cell["tasks"]) if is_small else enough(cell))
 
 
 def _is_cell_about(topics: Sequence[str], cell: Cell) -> bool:
     """Return True for the small cell of one of these topics. A whole cell needs every rule."""
     cores = cell["machines"][0]["capacity"][0]
-    is_whole = len(cell["machines"]) >= 12
+    is_whole = len(cell["machines"]) >= _WHOLE_CELL_MACHINES
     return is_whole or any(_cell_about(topic, cores=cores) == (cell,) for topic in topics)
 
 
@@ -76,13 +77,13 @@ PLACE = PublishedExam(
             ("large tasks find empty machines", "大任务能找到空机器"),
             partial(_small_cell, topic="large"),
             ("fill the machines that already run tasks", "先填已经有任务的机器"),
-            3,
+            weight=3,
         ),
         "shapes": Rule(
             ("no resources are stranded", "没有资源搁浅"),
             partial(_small_cell, topic="shapes"),
             ("no task can use memory without cores", "没有核的内存对谁都没用"),
-            3,
+            weight=3,
         ),
         "units": Rule(
             ("shares, not units", "比较份额，而不是单位"),
@@ -92,7 +93,7 @@ PLACE = PublishedExam(
                 " already had",
                 "比较占容量的份额；不要因为一台机器原本就不均衡而避开它",
             ),
-            3,
+            weight=3,
         ),
         "whole": Rule(
             ("the cell that you know is filled well", "已知的单元装得好"),
@@ -101,7 +102,7 @@ PLACE = PublishedExam(
                 "pack tightly, but keep free cores and memory in proportion",
                 "装得紧一些，同时让空闲的核与内存成比例",
             ),
-            3,
+            weight=3,
         ),
     },
     lambda yours, cell: _fill_judge(cell).picture(yours),
@@ -182,7 +183,14 @@ def _queue(users: Sequence[str], priorities: Sequence[int], random: Random) -> A
         strict=True,
     )
     # Eleven tasks show whether an answer sorts their names as text.
-    return ([[*job, random.choices((1, 2, 3, 11), (6, 6, 4, 1))[0]] for job in jobs],)
+    return ([[*job, random.choices((1, 2, 3, 11), weights=(6, 6, 4, 1))[0]] for job in jobs],)
+
+
+def _has_shared_priority(jobs: Sequence[Sequence[Any]]) -> bool:
+    """Return whether two users have jobs of the same priority."""
+    priorities = {priority for _, _, priority, _ in jobs}
+    user_queues = {(user, priority) for _, user, priority, _ in jobs}
+    return len(priorities) < len(user_queues)
 
 
 SCAN = PublishedExam(
@@ -197,22 +205,20 @@ SCAN = PublishedExam(
             ("users take turns", "用户轮流"),
             partial(_queue, USERS, (200,) * 3),
             ("one task of each user in every round; who begins?", "每轮每人一个任务；谁先开始？"),
-            2,
+            weight=2,
         ),
         "jobs": Rule(
             ("a user has several jobs", "一个用户有多个作业"),
             partial(_queue, USERS[:2] * 3, (100, 100, 200, 200, 200)),
             ("each user has one line at each priority", "每个用户在每个优先级上排一条队"),
-            2,
+            weight=2,
         ),
     },
     draw_beside(scan, pictures.draw_scan),
     exercises={
         "priority": lambda jobs: len({priority for _, _, priority, _ in jobs}) > 1,
-        "turns": lambda jobs: (
-            len({job[2] for job in jobs}) < len({tuple(job[1:3]) for job in jobs})
-        ),
-        "jobs": lambda jobs: len({job[1] for job in jobs}) < len(jobs),
+        "turns": _has_shared_priority,
+        "jobs": lambda jobs: len({user for _, user, _, _ in jobs}) < len(jobs),
     },
 )
 
@@ -254,7 +260,9 @@ ADMITTED = PublishedExam(
     draw_beside(admitted, pictures.draw_quota),
     exercises={
         "own": lambda jobs, _: len({(user, priority) for user, priority, _ in jobs}) > 1,
-        "none": lambda jobs, grants: any(str(job[1]) not in grants.get(job[0], {}) for job in jobs),
+        "none": lambda jobs, grants: any(
+            str(priority) not in grants.get(user, {}) for user, priority, _ in jobs
+        ),
     },
 )
 
@@ -280,7 +288,7 @@ STARTED = PublishedExam(
             ("the host has several addresses", "宿主机有好几个地址"),
             partial(_containers, ["", "0.0.0.0:", "127.0.0.1:", f"{HOST}:"]),
             ("which addresses does each running container hold?", "正在运行的容器各占用哪些地址？"),
-            2,
+            weight=2,
         ),
     },
     pictures.draw_start,
@@ -311,13 +319,13 @@ WHO_ANSWERS = PublishedExam(
             ("requests from another machine", "来自别的机器的请求"),
             partial(_request, [HOST, HOST, "172.17.0.2", "127.0.0.1"], is_outside=True),
             ("it reaches only the published ports of the host", "它只能访问宿主机上发布的端口"),
-            2,
+            weight=2,
         ),
         "bridge": Rule(
             ("requests from a container", "来自容器的请求"),
             partial(_request, [HOST, "172.17.0.2", "172.17.0.3", "172.17.0.4"]),
             ("a published port belongs to the host's address only", "发布的端口只属于宿主机的地址"),
-            2,
+            weight=2,
         ),
         "itself": Rule(
             ("127.0.0.1 in a container", "容器里的 127.0.0.1"),
@@ -328,6 +336,7 @@ WHO_ANSWERS = PublishedExam(
     pictures.draw_request,
     shrink=lambda *_: iter(()),  # two containers are already the smallest host
     count=32,
+    # A request is [sender, address, port].
     exercises={
         "outside": lambda _, request: request[0] == "outside",
         "bridge": lambda _, request: request[0] != "outside",
@@ -348,9 +357,11 @@ def looks_judge(scene: Mapping[str, Any], *, has_turns: bool) -> Judge:
     """Return the judge of the number of tasks before the second job."""
     jobs = scene["jobs"]
     name, user, *_ = jobs[1]
-    right = first_looks(jobs, user)[has_turns]
+    ahead_without_turns, ahead_with_turns = first_looks(jobs, user)
+    right = ahead_with_turns if has_turns else ahead_without_turns
     # If all jobs belong to one user, there are no turns.
-    order = scan(jobs if has_turns else [[job[0], user, *job[2:]] for job in jobs])
+    single_user_jobs = [[job, user, priority, tasks] for job, _, priority, tasks in jobs]
+    order = scan(jobs if has_turns else single_user_jobs)
     title = say("How many tasks are ahead of {job}/0?", "{job}/0 前面有几个任务？", job=name)
     return Illustrated(right, lambda yours: pictures.draw_queue(yours, right, order, jobs, title))
 

@@ -25,6 +25,10 @@ from k8sedu.workload.views.palette import ROLES
 
 RESOURCES = ("cpu", "memory")
 NONE = Words("none", "无")
+_QUEUE_WIDTH = 240
+_QUEUE_BOTTOM = 600
+_QUEUE_HEADING_HEIGHT = 70
+_TASK_HEIGHT = 26
 
 
 # -- Borg ------------------------------------------------------------------------------------------
@@ -57,6 +61,7 @@ def cell(content: Mapping[str, Any], placement: Sequence[int | None] | None = No
 
 
 def _amounts(pair: Sequence[int]) -> tuple[int, int]:
+    """Convert [cores, GB] to millicores and bytes."""
     return 1000 * pair[0], GIB * pair[1]
 
 
@@ -78,7 +83,8 @@ def pending_jobs(scene: Mapping[str, Any]) -> Picture:
 
 
 def _tasks_of(jobs: Sequence[Sequence[Any]]) -> Iterator[Task]:
-    roles = dict(zip(dict.fromkeys(job[1] for job in jobs), ROLES, strict=False))
+    users = dict.fromkeys(user for _, user, _, _ in jobs)
+    roles = dict(zip(users, ROLES, strict=False))
     for name, user, priority, count in jobs:
         for number in range(count):
             yield Task(f"{name}/{number}", role=roles[user], tag=f"{user} {priority}")
@@ -89,9 +95,10 @@ def draw_scan(answer: Sequence[str], jobs: Sequence[Sequence[Any]]) -> Scene:
     known = {task.name: task for task in _tasks_of(jobs)}
     tasks = tuple(known.get(name, Task(name, role="grey")) for name in answer)
     queue = Section(Words("scan order", "扫描顺序"), "blue", tasks)
-    shapes = column(Board(PLACING, (), (), queue=(queue,)), 600).shapes
+    shapes = column(Board(PLACING, (), (), queue=(queue,)), _QUEUE_BOTTOM).shapes
+    height = _QUEUE_HEADING_HEIGHT + _TASK_HEIGHT * len(tasks)
     return Scene(
-        shapes=shapes, width=240, height=70 + 26 * len(tasks), description=describe_queue((queue,))
+        shapes=shapes, width=_QUEUE_WIDTH, height=height, description=describe_queue((queue,))
     )
 
 
@@ -109,9 +116,8 @@ def draw_quota(
     """Draw each job in its quota, behind the jobs that were admitted to this quota before it."""
     rows = []
     admitted: dict[tuple[str, int], list[Task]] = {}
-    for number, (is_admitted, (user, priority, cores)) in enumerate(
-        zip(answer, jobs, strict=True), 1
-    ):
+    decisions = zip(answer, jobs, strict=True)
+    for number, (is_admitted, (user, priority, cores)) in enumerate(decisions, 1):
         earlier = admitted.setdefault((user, priority), [])
         job = Task(f"j{number}", (cores,), state="acting" if is_admitted else "lifted")
         grant = grants.get(user, {}).get(str(priority), 0)
@@ -154,6 +160,7 @@ def draw_turn(
     """Draw the ledger of the running tasks, followed by one more task of this user."""
     from k8sedu.mesos.views import ledger_scene
 
+    # DRF started the tasks in the order of their user's dominant share at that moment.
     order = sorted(
         (count * dominant(capacity, demands[user])[1], user)
         for user in tasks
@@ -185,12 +192,14 @@ def draw_offer(
     yours: Sequence[Any], right: Sequence[str | None], scene: Mapping[str, Any], number: int
 ) -> str:
     """Return the agents at one of the four offers as HTML, with the shares and the refusals."""
+    # The framework that gets the second offer launches a task on a1.
     launcher = right[1] if number >= 2 else None
     total = [sum(sizes) for sizes in zip(scene["agent"], *scene["running"].values(), strict=True)]
     shares = []
     for name, size in scene["running"].items():
         more = scene["launched"] if name == launcher else (0, 0)
-        shares.append(f"{name} {max((size[at] + more[at]) / total[at] for at in (0, 1)):.0%}")
+        dominant_share = max((size[axis] + more[axis]) / total[axis] for axis in (0, 1))
+        shares.append(f"{name} {dominant_share:.0%}")
     refusers = right[:number] if number < 3 else ()  # the last offer is six seconds later
     caption = say(
         "Dominant shares: {shares}. Refused a1 in the last 5 s: {names}.",

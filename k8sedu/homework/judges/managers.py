@@ -104,6 +104,7 @@ def played(cell: Cell, value: Any) -> Outcome | str:
 
 
 def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
+    """Return what is free on each machine after a placement, or the placement's first error."""
     machines = cell["machines"]
     tasks = cell["tasks"]
     if type(value) is not list or len(value) != len(tasks):
@@ -257,10 +258,10 @@ def large_after_small(*, cores: int, machines: int, halves: int = 0) -> Cell:
     capacity = [cores, 4 * cores]
     half = [cores // 2, 2 * cores]
     small = [[cores // 4, cores]] * max(machines, 2 * halves)
-    free = machines - max(0, -(-(len(small) - 2 * halves) // 4))
-    return _cell(
-        [(capacity, capacity)] * machines + [(capacity, half)] * halves, small + [capacity] * free
-    )
+    # A half-full machine has room for two small tasks, and an empty one for four.
+    overflow = len(small) - 2 * halves
+    large = [capacity] * (machines - (overflow + 3) // 4)
+    return _cell([(capacity, capacity)] * machines + [(capacity, half)] * halves, small + large)
 
 
 def two_shapes(*, cores: int) -> Cell:
@@ -324,17 +325,17 @@ def enough(cell: Cell) -> int:
 
 def _drawn(random: Random, machines: int) -> Cell:
     capacity = [16, 64]
-    spare = ([2, 7, 30, 60], [9, 16, 6, 24])
-    bounds = [random.choice(spare) if random.random() < 0.8 else None for _ in range(machines)]
+    # The ranges of free cores and free GB: a used machine is short of one or the other.
+    shapes = (((2, 7), (30, 60)), ((9, 16), (6, 24)))
+    ranges = [random.choice(shapes) if random.random() < 0.8 else None for _ in range(machines)]
     free = [
-        capacity if bound is None else [random.randrange(*bound[:2]), random.randrange(*bound[2:])]
-        for bound in bounds
+        capacity if shape is None else [random.randrange(*bounds) for bounds in shape]
+        for shape in ranges
     ]
     small = ((4, 4), (1, 12), (3, 2), (2, 8))
     large = ((8, 32), (4, 16))
-    tasks = [random.choice(small) for _ in range(5 * machines // 2)] + [
-        random.choice(large) for _ in range(2 * machines)
-    ]
+    tasks = [random.choice(small) for _ in range(5 * machines // 2)]
+    tasks += [random.choice(large) for _ in range(2 * machines)]
     return _cell([(capacity, amount) for amount in free], tasks)
 
 
@@ -470,17 +471,10 @@ class Counts(Judge):
             and len(value) == self.count
             and all(type(item) is int and item >= 0 for item in value)
         )
-        return (
-            ""
-            if right
-            else gave(
-                value,
-                Words(
-                    f"a list of {plural(self.count, 'whole number')}, 0 or more",
-                    f"{self.count} 个不小于 0 的整数的列表",
-                ),
-            )
-        )
+        if right:
+            return ""
+        english = f"a list of {plural(self.count, 'whole number')}, 0 or more"
+        return gave(value, Words(english, f"{self.count} 个不小于 0 的整数的列表"))
 
 
 def counts(count: int) -> Judge:

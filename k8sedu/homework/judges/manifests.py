@@ -195,4 +195,6 @@ def difference(one: Any, other: Any, path: str = "") -> str:
         return next(
             filter(None, (difference(*pair, f"{path}[{number}]") for number, pair in parts)), ""
         )
-    return "" if type(one) is type(other) and one == other else path or "everything"
+    if type(one) is type(other) and one == other:
+        return ""
+    return path or "everything"

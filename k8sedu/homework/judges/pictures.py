@@ -27,6 +27,11 @@ LEFT = 104.0
 WIDTH = 400.0
 """The width of a small scene. Two of them fit side by side on a feedback page."""
 BOXES_MAX = 8
+_FONT_SIZE = 14
+_BOX_HEIGHT = 28
+_BOX_PADDING = 10
+_BOX_GAP = 6
+_ROW_PITCH = 38
 
 
 class Picture:
@@ -126,15 +131,11 @@ def with_answers(scene: Scene, yours: Any, right: Any, model: str) -> Scene:
     """
     own = _item_texts(yours)
     expected = _item_texts(right)
-    rows = {
-        YOURS: [
-            (text, "grey") if text in expected else (f"✗ {text}", "vermillion") for text in own
-        ],
-        Words(model, model): [
-            (text, "grey") if text in own else (f"✓ {text}", "green") for text in expected
-        ],
-    }
-    return box_rows(rows, below=scene)
+    student_row = [
+        (text, "grey") if text in expected else (f"✗ {text}", "vermillion") for text in own
+    ]
+    model_row = [(text, "grey") if text in own else (f"✓ {text}", "green") for text in expected]
+    return box_rows({YOURS: student_row, Words(model, model): model_row}, below=scene)
 
 
 def box_rows(
@@ -151,9 +152,9 @@ def box_rows(
     shapes = list(scene.shapes)
     description = list(scene.description)
     width = scene.width
-    y = scene.height + 24
+    y = scene.height + 24  # the middle of the first row
     for label, boxes in rows.items():
-        shapes.append(bold_right(f"row/{label.en}", LEFT - 12, y, label, size=14))
+        shapes.append(bold_right(f"row/{label.en}", LEFT - 12, y, label, size=_FONT_SIZE))
         if not boxes:
             shapes.append(muted_text(f"row/{label.en}/none", LEFT, y, NONE))
         facts = tuple(Fact(text) for text, _ in boxes)
@@ -161,12 +162,14 @@ def box_rows(
         x = LEFT
         for number, (text, color) in enumerate(boxes):
             name = f"row/{label.en}/{number}"
-            wide = widest(text, 14) + 20
-            shapes.append(Rect(name, x, y - 14, wide, 28, r=6, fill=f"tint:{color}", stroke=color))
-            shapes.append(Label(f"{name}/text", x + wide / 2, y, text, size=14))
-            x += wide + 6
+            wide = widest(text, _FONT_SIZE) + 2 * _BOX_PADDING
+            top = y - _BOX_HEIGHT // 2
+            fill = f"tint:{color}"
+            shapes.append(Rect(name, x, top, wide, _BOX_HEIGHT, r=6, fill=fill, stroke=color))
+            shapes.append(Label(f"{name}/text", x + wide / 2, y, text, size=_FONT_SIZE))
+            x += wide + _BOX_GAP
         width = max(width, x)
-        y += 38
+        y += _ROW_PITCH
     return replace(
         scene, shapes=tuple(shapes), width=width, height=y - 16, description=tuple(description)
     )

@@ -21,8 +21,10 @@ from k8sedu.docker.host import Host
 from k8sedu.docker.ports import PortError
 from k8sedu.docker.walk import Packet, walk
 
-HOST, ELSEWHERE = "192.168.0.10", "192.168.0.20"
-"""The addresses of the host and of another machine."""
+HOST = "192.168.0.10"
+"""The address of the host."""
+ELSEWHERE = "192.168.0.20"
+"""The address of another machine."""
 NAMES = ("blog", "cart", "feed", "mail", "news", "shop", "wiki")
 
 

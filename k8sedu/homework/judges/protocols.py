@@ -101,6 +101,6 @@ def _texts(part: Any) -> list[str]:
     return [text for text in part if isinstance(text, str)] if isinstance(part, list) else []
 
 
-def _said(english: str, chinese: str, what: Words) -> str:
+def _said(english: str, chinese: str, detail: Words) -> str:
     """Return a fault without its period, because a hint may follow."""
-    return say(english, chinese, what=what).in_().rstrip(".。")
+    return say(english, chinese, what=detail).in_().rstrip(".。")
