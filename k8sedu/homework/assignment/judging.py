@@ -125,8 +125,8 @@ class Equals(Judge):
         expected value.
         """
         if {kind_of(value), kind_of(self.expected)} & {"series", "table"}:
-            words = difference(value, self.expected, self.tolerance)
-            return words.in_() if words else ""
+            message = difference(value, self.expected, self.tolerance)
+            return message.in_() if message else ""
         is_right = is_same(value, self.expected, self.tolerance)
         return "" if is_right else gave(value, shown(self.expected))
 
@@ -138,26 +138,26 @@ class Equals(Judge):
             return ()
         if max(len(in_full(value)), len(in_full(self.expected))) <= SHOWN_MAX:
             return ()
-        met = _items(value)
-        expected = _items(self.expected)
+        actual = _index_items(value)
+        expected = _index_items(self.expected)
         rows = []
-        for key in met | expected:
-            is_in_both = key in met and key in expected
-            if not (is_in_both and is_same(met[key], expected[key], self.tolerance)):
-                texts = [shown(side[key]) if key in side else "–" for side in (met, expected)]
+        for key in actual | expected:
+            is_in_both = key in actual and key in expected
+            if not (is_in_both and is_same(actual[key], expected[key], self.tolerance)):
+                texts = [shown(side[key]) if key in side else "–" for side in (actual, expected)]
                 rows.append((str(key), *texts))
         columns = Words("item", "项"), Words("yours", "你的"), Words("expected", "应为")
-        return (Table(tuple(word.in_() for word in columns), tuple(rows[:ITEMS_MAX])),)
+        return (Table(tuple(heading.in_() for heading in columns), tuple(rows[:ITEMS_MAX])),)
 
 
 class AnyOrder(Judge):
     """Accepts a list with exactly these items, or a DataFrame with these rows, in any order."""
 
     def __init__(self, expected: Any) -> None:
-        form = plain(expected, is_labelled=True)
-        self.is_table = kind_of(form) == "table"
+        encoded = plain(expected, is_labelled=True)
+        self.is_table = kind_of(encoded) == "table"
         self.expected = (
-            form if self.is_table else [plain(item, is_labelled=True) for item in expected]
+            encoded if self.is_table else [plain(item, is_labelled=True) for item in expected]
         )
         self.reads_labels = has_labels(self.expected)
 
@@ -220,21 +220,23 @@ class AllOf(Judge):
     def fault(self, value: Any) -> str:
         """Run the judges in order."""
         for judge in self.judges:
-            if fault := judge.fault(_for(judge, value)):
+            if fault := judge.fault(_convert_for_judge(judge, value)):
                 return fault
         return ""
 
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the data of the judge that found the fault."""
-        pairs = ((judge, _for(judge, value)) for judge in self.judges)
-        return next((judge.data(form) for judge, form in pairs if judge.fault(form)), ())
+        pairs = ((judge, _convert_for_judge(judge, value)) for judge in self.judges)
+        return next(
+            (judge.data(converted) for judge, converted in pairs if judge.fault(converted)), ()
+        )
 
     def picture(self, value: Any) -> str:
         """Return the picture of the last judge."""
-        return self.judges[-1].picture(_for(self.judges[-1], value))
+        return self.judges[-1].picture(_convert_for_judge(self.judges[-1], value))
 
 
-def _for(judge: Judge, value: Any) -> Any:
+def _convert_for_judge(judge: Judge, value: Any) -> Any:
     """Convert the value to the form that a judge reads."""
     return value if judge.reads_labels else unlabelled(value)
 
@@ -256,7 +258,7 @@ def verdict(judge: Judge, value: Any) -> Verdict:
     """
     try:
         with at_most(JUDGING_S):
-            value = _for(judge, value)
+            value = _convert_for_judge(judge, value)
             fault = judge.fault(value)
             fault = reword(fault, fault[:1_000])
             return Verdict(fault, judge.data(value), judge.results(value)) if fault else Verdict()
@@ -391,9 +393,9 @@ def plain(value: Any, *, depth: int = 0, is_labelled: bool = False) -> Any:
     simpler = usual(value) if kind not in (dict, float) else value
     if simpler is not value:
         return plain(simpler, depth=depth + 1, is_labelled=is_labelled)
-    described = "a dict whose keys are not strings" if kind is dict else f"{kind.__name__!r}"
+    description = "a dict whose keys are not strings" if kind is dict else f"{kind.__name__!r}"
     raise AnswerError(
-        f"is {described}, expected numbers, strings, True, False, None, lists, or dicts with"
+        f"is {description}, expected numbers, strings, True, False, None, lists, or dicts with"
         " strings as keys"
     )
 
@@ -404,9 +406,10 @@ def gave(value: Any, expected: str | Words) -> str:
     >>> gave(2, "1")
     'gave 2, expected 1'
     """
-    wanted = Words(expected, expected) if isinstance(expected, str) else expected
+    expectation = Words(expected, expected) if isinstance(expected, str) else expected
     return Words(
-        f"gave {shown(value)}, expected {wanted.en}", f"给出 {shown(value)}，应为 {wanted.zh}"
+        f"gave {shown(value)}, expected {expectation.en}",
+        f"给出 {shown(value)}，应为 {expectation.zh}",
     ).in_()
 
 
@@ -419,6 +422,6 @@ def told(english: str, chinese: str) -> str:
     return Words(english, chinese).in_()
 
 
-def _items(value: list[Any] | dict[str, Any]) -> dict[Any, Any]:
+def _index_items(value: list[Any] | dict[str, Any]) -> dict[Any, Any]:
     """Return the items of a dict by key, or those of a list by position."""
     return value if isinstance(value, dict) else dict(enumerate(value))

@@ -32,16 +32,16 @@ def limits_of(notebook: Notebook) -> dict[str, float]:
     """Return the sandbox limits that an assignment sets. All other limits keep their defaults."""
     limits = {
         name: round(number * factor, 3)
-        for key, number in _set_in(notebook).items()
+        for key, number in _read_limit_settings(notebook).items()
         if _is_valid(key, number)
         for name, factor in LIMITS[key].items()
     }
-    return {name: int(most) if name.endswith("bytes") else most for name, most in limits.items()}
+    return {name: int(limit) if name.endswith("bytes") else limit for name, limit in limits.items()}
 
 
 def faults_of_limits(notebook: Notebook) -> Iterator[str]:
     """Yield the limits that are not valid, one sentence each."""
-    for key, number in _set_in(notebook).items():
+    for key, number in _read_limit_settings(notebook).items():
         if not _is_valid(key, number):
             yield (
                 f"the assignment sets the limit {key!r} to {number!r}, expected a positive"
@@ -49,14 +49,14 @@ def faults_of_limits(notebook: Notebook) -> Iterator[str]:
             )
 
 
-def _set_in(notebook: Notebook) -> Mapping[str, Any]:
+def _read_limit_settings(notebook: Notebook) -> Mapping[str, Any]:
     """Return the limits in the metadata. Anything but a dict becomes one invalid entry."""
     for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
         if cell.purpose == "setup":
             limits = raw["metadata"]["k8sedu"].get("limits", {})
             return limits if isinstance(limits, dict) else {"limits": limits}
-    own = notebook.data.get("metadata", {}).get("k8sedu", {})
-    limits = own.get("limits", {}) if isinstance(own, dict) else {}
+    section = notebook.data.get("metadata", {}).get("k8sedu", {})
+    limits = section.get("limits", {}) if isinstance(section, dict) else {}
     return limits if isinstance(limits, dict) else {"limits": limits}
 
 

@@ -105,19 +105,23 @@ def faults(notebook: Notebook) -> Iterator[str]:
     """Yield one sentence for everything in a notebook that only looks like a marker."""
     pairs = zip(notebook.cells, notebook.data["cells"], strict=True)
     for number, (cell, raw) in enumerate(pairs, 1):
-        where = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
+        cell_name = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
         metadata = raw.get("metadata") if isinstance(raw.get("metadata"), dict) else {}
-        for fault in (*in_text(cell), *_in_tags(cell, metadata), *_in_metadata(cell, metadata)):
-            yield f"{where} {fault}"
+        for fault in (
+            *in_text(cell),
+            *_find_tag_faults(cell, metadata),
+            *_find_metadata_faults(cell, metadata),
+        ):
+            yield f"{cell_name} {fault}"
 
 
 def in_text(cell: Cell) -> Iterator[str]:
     """Yield the first fault in the lines of a cell; the matching END would only repeat it."""
     is_code = cell.kind != "markdown"
     try:
-        shown = set(visible(cell).split("\n"))
+        visible_lines = set(visible(cell).split("\n"))
     except NotebookError:
-        shown = set()
+        visible_lines = set()
     lines = cell.source.split("\n")
     for number, line in enumerate(lines, 1):
         if any(region.begin in line or region.end in line for region in REGIONS):
@@ -126,24 +130,24 @@ def in_text(cell: Cell) -> Iterator[str]:
         if marker := meant(line, is_code=is_code):
             yield f"has {quoted}, which is not a marker and hides nothing; write ### {marker}"
             return
-        if line in shown and _is_of_another_tool(line, is_code=is_code):
+        if line in visible_lines and _is_of_another_tool(line, is_code=is_code):
             yield f"has {quoted}, which k8sedu does not treat as a marker; remove it or use {EXPECTED}"
             return
-        if line in shown and (region := _labeled(cell, line, lines[number:])):
+        if line in visible_lines and (region := _find_unmarked_region(cell, line, lines[number:])):
             yield (
                 f"has {quoted}, which is not a marker, so students would get that code; remove the"
                 f" comment, or put the code between ### {region.begin} and ### {region.end}"
             )
             return
-    if _regions_cross(cell.source):
+    if _has_overlapping_regions(cell.source):
         yield "has two marked regions that overlap, expected one to end before the other begins"
 
 
-def _labeled(cell: Cell, line: str, below: Sequence[str]) -> Region | None:
+def _find_unmarked_region(cell: Cell, line: str, below: Sequence[str]) -> Region | None:
     """Return the region that a comment names, if the code that it labels is not marked."""
     if cell.kind != "code" or not (cell.grade or cell.solution) or "#" not in line:
         return None
-    text, _ = _remark(line, is_code=True)
+    text, _ = _extract_comment(line, is_code=True)
     # Outside of checks, the word alone may be about anything, such as a hidden layer.
     text = "hidden tests" if cell.is_test and text.lower() == "hidden" else text
     region = next((region for region, label in LABELS.items() if label.fullmatch(text)), None)
@@ -151,17 +155,17 @@ def _labeled(cell: Cell, line: str, below: Sequence[str]) -> Region | None:
         return None
     if not line.lstrip().startswith("#"):
         return region if region is HIDDEN else None  # `x = solve(a, b)  # solution` is a remark
-    for later in DOCSTRING.sub("", "\n".join(below)).split("\n"):
-        if any(marked.begin in later for marked in REGIONS) or STUB.fullmatch(later):
+    for next_line in DOCSTRING.sub("", "\n".join(below)).split("\n"):
+        if any(marked.begin in next_line for marked in REGIONS) or STUB.fullmatch(next_line):
             break
-        if not FRAME.fullmatch(later):
+        if not FRAME.fullmatch(next_line):
             return region
     return None
 
 
 def meant(line: str, *, is_code: bool) -> str:
     """Return the marker that a line resembles, or an empty string."""
-    text, is_banner = _remark(line, is_code=is_code)
+    text, is_banner = _extract_comment(line, is_code=is_code)
     is_loud = is_banner or text.isupper()
     if is_banner and CHINESE.fullmatch(text.replace(" ", "")):
         return (HIDDEN if "隐藏" in text else SOLUTION).begin
@@ -177,12 +181,12 @@ def meant(line: str, *, is_code: bool) -> str:
     for count in word_counts:
         if count < len(words) and words[count - 1] in ("HIDDEN", "SOL"):  # "start hidden services"
             continue
-        if marker := _marker("".join(words[:count]), is_loud=is_loud):
+        if marker := _match_marker("".join(words[:count]), is_loud=is_loud):
             return marker
     return ""
 
 
-def _remark(line: str, *, is_code: bool) -> tuple[str, bool]:
+def _extract_comment(line: str, *, is_code: bool) -> tuple[str, bool]:
     """Return the words of a comment or of a line of text without their decoration, and whether the
     comment begins with ###.
     """
@@ -198,7 +202,7 @@ def _remark(line: str, *, is_code: bool) -> tuple[str, bool]:
     return (inner[0] if inner else ""), is_banner
 
 
-def _marker(letters: str, *, is_loud: bool) -> str:
+def _match_marker(letters: str, *, is_loud: bool) -> str:
     """Return the marker whose verb and noun these letters are, in either order."""
     if len(letters) > 30:
         return ""
@@ -207,12 +211,12 @@ def _marker(letters: str, *, is_loud: bool) -> str:
         back = letters[cut:]
         orders = [(front, back), (back, front)] if is_loud else [(front, back)]
         for verb, noun in orders:
-            if (side := _side(verb, is_loud=is_loud)) and (region := _region(noun)):
+            if (side := _match_verb(verb, is_loud=is_loud)) and (region := _match_region(noun)):
                 return f"{side} {region.name}"
     return ""
 
 
-def _side(word: str, *, is_loud: bool) -> str:
+def _match_verb(word: str, *, is_loud: bool) -> str:
     """Return BEGIN or END for a word that means one of them, otherwise an empty string."""
     # One letter turns END into ordinary words, such as "send" and "and".
     if word in VERBS or word in ("EDN", "NED"):
@@ -220,7 +224,7 @@ def _side(word: str, *, is_loud: bool) -> str:
     return "BEGIN" if is_near(word, "BEGIN") and (is_loud or word != "BEING") else ""
 
 
-def _region(word: str) -> Region | None:
+def _match_region(word: str) -> Region | None:
     for region, nouns in NOUNS.items():
         if any(is_near(word, noun) for noun in nouns):
             return region
@@ -233,28 +237,30 @@ def is_near(word: str, right: str) -> bool:
     >>> is_near("Setpu", "setup"), is_near("hiden tset", "hidden test"), is_near("sets", "setup")
     (True, True, False)
     """
-    allowed = min(len(right) // 5, 2)  # one typo from five letters on, and two from ten
-    return _within(word.casefold(), right.casefold(), allowed)
+    max_typos = min(len(right) // 5, 2)  # one typo from five letters on, and two from ten
+    return _is_within_typos(word.casefold(), right.casefold(), max_typos)
 
 
-def _within(word: str, right: str, typos: int) -> bool:
+def _is_within_typos(word: str, target: str, typos: int) -> bool:
     """Return whether at most this many typos turn one word into the other."""
-    if word == right or not typos or abs(len(word) - len(right)) > typos:
-        return word == right
-    at = next((at for at, (a, b) in enumerate(zip(word, right, strict=False)) if a != b), None)
-    if at is None:
+    if word == target or not typos or abs(len(word) - len(target)) > typos:
+        return word == target
+    index = next(
+        (index for index, (a, b) in enumerate(zip(word, target, strict=False)) if a != b), None
+    )
+    if index is None:
         return True
-    word = word[at:]
-    right = right[at:]
+    word = word[index:]
+    target = target[index:]
     # The first letter that differs is extra, missing or wrong.
-    repairs = [(word[1:], right), (word, right[1:]), (word[1:], right[1:])]
-    if word[:2][::-1] == right[:2]:  # two letters are swapped
-        repairs.append((word[2:], right[2:]))
-    return any(_within(*repaired, typos - 1) for repaired in repairs)
+    repairs = [(word[1:], target), (word, target[1:]), (word[1:], target[1:])]
+    if word[:2][::-1] == target[:2]:  # two letters are swapped
+        repairs.append((word[2:], target[2:]))
+    return any(_is_within_typos(*repaired, typos - 1) for repaired in repairs)
 
 
 def _is_of_another_tool(line: str, *, is_code: bool) -> bool:
-    text, is_banner = _remark(line, is_code=is_code)
+    text, is_banner = _extract_comment(line, is_code=is_code)
     if not is_code:
         return bool(OTHER_TOOLS.fullmatch(text)) or line.lstrip().startswith("**SOLUTION")
     if is_banner and text.upper().startswith("HIDDEN"):
@@ -262,7 +268,7 @@ def _is_of_another_tool(line: str, *, is_code: bool) -> bool:
     return bool(OTHER_TOOLS.fullmatch(text) or LONE_WORDS.fullmatch(text))
 
 
-def _regions_cross(source: str) -> bool:
+def _has_overlapping_regions(source: str) -> bool:
     try:
         spans = [span for region in REGIONS for span in region_lines(source, region)]
     except NotebookError:
@@ -270,7 +276,7 @@ def _regions_cross(source: str) -> bool:
     return any(a.start < b.start < a.stop < b.stop for a in spans for b in spans)
 
 
-def _in_tags(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
+def _find_tag_faults(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
     tags = metadata.get("tags")
     if not isinstance(tags, list) or cell.solution:
         return
@@ -281,7 +287,7 @@ def _in_tags(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
             yield f"has the tag {tag!r}, but tags hide nothing; remove it or use {EXPECTED}"
 
 
-def _in_metadata(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
+def _find_metadata_faults(cell: Cell, metadata: Mapping[str, Any]) -> Iterator[str]:
     nbgrader = metadata.get("nbgrader")
     nbgrader = nbgrader if isinstance(nbgrader, dict) else {}
     for keys, names in ((metadata, ("nbgrader", "k8sedu")), (nbgrader, FLAGS)):

@@ -153,9 +153,9 @@ class Notebook(NamedTuple):
     @property
     def homework(self) -> Mapping[str, Any]:
         """Return the homework's entry in the notebook's metadata: name, student, edition."""
-        metadata = _mapping(_mapping(self.data).get("metadata"))
-        section = _mapping(metadata.get("k8sedu"))
-        return _mapping(section.get("homework"))
+        metadata = _as_mapping(_as_mapping(self.data).get("metadata"))
+        section = _as_mapping(metadata.get("k8sedu"))
+        return _as_mapping(section.get("homework"))
 
 
 def read(path: Path, *, bytes_max: int = BYTES_MAX) -> Notebook:
@@ -179,7 +179,7 @@ def read_bytes(path: Path, *, bytes_max: int = BYTES_MAX) -> bytes:
     try:
         if path.is_symlink():
             raise OSError
-        opened = os.open(path, READING)
+        descriptor = os.open(path, READING)
     except OSError as error:
         reason = (
             "a symbolic link"
@@ -187,11 +187,11 @@ def read_bytes(path: Path, *, bytes_max: int = BYTES_MAX) -> bytes:
             else f"a file that cannot be opened ({error.strerror})"
         )
         raise NotebookError(f"{path.name} is {reason}, expected the notebook file itself") from None
-    status = os.fstat(opened)
+    status = os.fstat(descriptor)
     if not stat.S_ISREG(status.st_mode):
-        os.close(opened)
+        os.close(descriptor)
         raise NotebookError(f"{path.name} is not a regular file, expected a notebook")
-    with os.fdopen(opened, "rb") as file:
+    with os.fdopen(descriptor, "rb") as file:
         if status.st_size > bytes_max:
             size = f"{status.st_size / 1e6:.0f} MB, expected at most {bytes_max / 1e6:.0f} MB"
             raise NotebookError(f"{path.name} is {size}: clear its outputs or shrink its pictures")
@@ -211,15 +211,15 @@ def parse(content: bytes, *, name: str = "notebook") -> Notebook:
     """
     if not content.strip():
         raise NotebookError(f"{name} is empty, expected a notebook")
-    data = _data(content, name)
+    data = _decode_json(content, name)
     _check_notebook(data, name)
     cells = tuple(
-        _cell(cell, f"{name}, cell {number}") for number, cell in enumerate(data["cells"], 1)
+        _parse_cell(cell, f"{name}, cell {number}") for number, cell in enumerate(data["cells"], 1)
     )
     return Notebook(name, cells, data, digest=digest_of(content), content=content)
 
 
-def _data(content: bytes, name: str) -> Any:
+def _decode_json(content: bytes, name: str) -> Any:
     try:
         data = json.loads(content.decode("utf-8-sig"))
     except (ValueError, RecursionError):
@@ -250,10 +250,10 @@ def _check_notebook(data: object, name: str) -> None:
         raise NotebookError(
             f"{name} has {plural(len(data['cells']), 'cell')}, expected at most {CELLS_MAX}"
         )
-    metadata = _mapping(data.get("metadata"))
+    metadata = _as_mapping(data.get("metadata"))
     language = (
-        _mapping(metadata.get("language_info")).get("name")
-        or _mapping(metadata.get("kernelspec")).get("language")
+        _as_mapping(metadata.get("language_info")).get("name")
+        or _as_mapping(metadata.get("kernelspec")).get("language")
         or "python"
     )
     if str(language).lower() not in ("python", "python3", "ipython"):
@@ -262,32 +262,32 @@ def _check_notebook(data: object, name: str) -> None:
         )
 
 
-def _cell(cell: object, where: str) -> Cell:
-    data = _mapping(cell)
+def _parse_cell(cell: object, cell_name: str) -> Cell:
+    data = _as_mapping(cell)
     kind = data.get("cell_type")
     source = data.get("source", "")
     text = "".join(map(str, source)) if isinstance(source, list) else source
     if kind not in ("code", "markdown", "raw") or not isinstance(text, str):
         raise NotebookError(
-            f"{where} has the type {str(kind)[:40]!r}, expected code, markdown or raw with a string"
+            f"{cell_name} has the type {str(kind)[:40]!r}, expected code, markdown or raw with a string"
             " as source"
         )
-    metadata = _mapping(data.get("metadata"))
-    nbgrader = _mapping(metadata.get("nbgrader"))
-    own = _mapping(metadata.get("k8sedu"))
+    metadata = _as_mapping(data.get("metadata"))
+    nbgrader = _as_mapping(metadata.get("nbgrader"))
+    section = _as_mapping(metadata.get("k8sedu"))
     points = nbgrader.get("points", 0)
     grade_id = nbgrader.get("grade_id", "")
     return Cell(
         kind,
         whole_text(text).replace("\r\n", "\n"),
         grade_id=grade_id[:100] if isinstance(grade_id, str) else "",
-        points=float(points) if _is_number(points) else 0,
+        points=float(points) if _is_valid_points(points) else 0,
         grade=nbgrader.get("grade") is True,
         solution=nbgrader.get("solution") is True,
         locked=nbgrader.get("locked") is True,
-        purpose=str(own.get("homework", "")),
-        group=str(own.get("question", ""))[:100],
-        is_picture=bool(own.get("picture")),
+        purpose=str(section.get("homework", "")),
+        group=str(section.get("question", ""))[:100],
+        is_picture=bool(section.get("picture")),
     )
 
 
@@ -304,17 +304,17 @@ def metadata_of(raw: object) -> Mapping[str, Any]:
     """Return nbgrader's metadata from a cell's JSON data, or an empty mapping if the cell has no
     such metadata.
     """
-    return _mapping(_mapping(_mapping(raw).get("metadata")).get("nbgrader"))
+    return _as_mapping(_as_mapping(_as_mapping(raw).get("metadata")).get("nbgrader"))
 
 
-def _mapping(value: object) -> Mapping[str, Any]:
+def _as_mapping(value: object) -> Mapping[str, Any]:
     """Return the value if it is a JSON object, otherwise an empty object. Metadata can come from
     any tool.
     """
     return value if isinstance(value, dict) else {}
 
 
-def _is_number(value: object) -> bool:
+def _is_valid_points(value: object) -> bool:
     return isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < 1e6
 
 
@@ -355,8 +355,8 @@ def without_region(source: str, region: Region, *, stub: str = "") -> str:
     for span in reversed(list(region_lines(source, region))):
         indent = re.match(r"\s*", lines[span.start - 1])
         prefix = indent[0] if indent else ""
-        put = [prefix + line for line in stub.split("\n")] if stub else []
-        lines[span.start - 1 : span.stop - 1] = put
+        replacement = [prefix + line for line in stub.split("\n")] if stub else []
+        lines[span.start - 1 : span.stop - 1] = replacement
     return "\n".join(lines)
 
 

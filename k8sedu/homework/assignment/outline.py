@@ -51,23 +51,23 @@ class Passes(Judge):
 class Unknown:
     """A placeholder for a student's value. Operations return it again; a condition on it fails."""
 
-    def _another(self, *_: Any, **__: Any) -> Unknown:
+    def _return_self(self, *_: Any, **__: Any) -> Unknown:
         return self
 
-    def _refuse(self, *_: Any) -> Any:
+    def _refuse_operation(self, *_: Any) -> Any:
         raise TypeError("the checks depend on a student's value")
 
     def __getattr__(self, name: str) -> Unknown:
-        return self._refuse() if name.startswith("_") else self
+        return self._refuse_operation() if name.startswith("_") else self
 
-    __call__ = __getitem__ = __setitem__ = __neg__ = _another
-    __bool__ = __len__ = __iter__ = __repr__ = __format__ = __eq__ = _refuse
+    __call__ = __getitem__ = __setitem__ = __neg__ = _return_self
+    __bool__ = __len__ = __iter__ = __repr__ = __format__ = __eq__ = _refuse_operation
     __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
 
 
 for _name in OPERATORS.split():
-    setattr(Unknown, f"__{_name}__", Unknown._another)
-    setattr(Unknown, f"__r{_name}__", Unknown._another)
+    setattr(Unknown, f"__{_name}__", Unknown._return_self)
+    setattr(Unknown, f"__r{_name}__", Unknown._return_self)
 
 
 class _Builtins(dict[str, Any]):
@@ -89,19 +89,19 @@ def outline(
         has_hidden_part = True in live.parts
         # If the test is not direct, grading the instructor's solution reports any real errors.
         ignored_errors = () if live.direct else (Exception,)
-        with suppress(*ignored_errors), _elsewhere(live):
-            claims, earned = _listed(live, whole_code, namespace)
-            shown = claims
+        with suppress(*ignored_errors), _use_scratch_folder(live):
+            claims, earned = _record_checks(live, whole_code, namespace)
+            visible_claims = claims
             if has_hidden_part:
-                shown, _ = _listed(live, visible_code, namespace)
-            for at, claim in enumerate(claims.values()):
-                claim.call.test = f"{name} {at}"
-            hidden = tuple(key not in shown for key in claims)
+                visible_claims, _ = _record_checks(live, visible_code, namespace)
+            for index, claim in enumerate(claims.values()):
+                claim.call.test = f"{name} {index}"
+            hidden = tuple(key not in visible_claims for key in claims)
             return tuple(claims.values()), hidden, earned, live.has_older_asserts
     parts = []
-    for at, is_hidden in enumerate(live.parts):
+    for index, is_hidden in enumerate(live.parts):
         label = LABELS[is_hidden].in_().format(name)
-        parts.append(Claim(label, Spoken(name, name, (), test=f"{name} {at}"), Passes()))
+        parts.append(Claim(label, Spoken(name, name, (), test=f"{name} {index}"), Passes()))
     return tuple(parts), live.parts, (), True
 
 
@@ -138,7 +138,7 @@ def seeded(live: Live) -> Iterator[None]:
 
 
 @contextmanager
-def _elsewhere(live: Live) -> Iterator[None]:
+def _use_scratch_folder(live: Live) -> Iterator[None]:
     """Keep the files that a test may write out of the instructor's folder."""
     with ExitStack() as stack:
         if WRITES.search(live.source):
@@ -158,25 +158,30 @@ def call_of(claim: Claim, live: Live, names: Mapping[str, Any]) -> Answer:
     return call
 
 
-def _listed(
+def _record_checks(
     live: Live, code: CodeType, namespace: Mapping[str, Any]
 ) -> tuple[dict[Key, Claim], tuple[tuple[str, float], ...]]:
     """Run a test without making its calls, and return its checks and its calls of `earned`."""
-    idle = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
-    tools = {CHECK: check, IDENTICAL: lambda left, right, wanted: (left is right) == wanted}
-    names = with_own_given(namespace) | {"__builtins__": _Builtins(vars(builtins) | idle | tools)}
+    disabled = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
+    tools = {
+        CHECK: check,
+        IDENTICAL: lambda left, right, expects_same: (left is right) == expects_same,
+    }
+    names = with_own_given(namespace) | {
+        "__builtins__": _Builtins(vars(builtins) | disabled | tools)
+    }
     claims: list[Claim] = []
 
-    def note(claim: Claim) -> None:
+    def record_claim(claim: Claim) -> None:
         claims.append(claim._replace(call=call_of(claim, live, names)))
 
     with redirect_stdout(io.StringIO()), seeded(live):
-        for above in live.drafts[:-2]:
+        for earlier_code in live.drafts[:-2]:
             with suppress(Exception):
-                exec(above, names)  # the instructor's own code
+                exec(earlier_code, names)  # the instructor's own code
         for name in live.owned:
             names.pop(name, None)
-        with asking(note) as ledger:
+        with asking(record_claim) as ledger:
             exec(code, names)  # the instructor's own test
     counts: Counter[tuple[int, str]] = Counter()
     return {key_of(claim, counts): claim for claim in claims}, tuple(ledger.earned)

@@ -36,11 +36,17 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     Raises:
         AssignmentError: there is no such question.
     """
-    chosen = dict.fromkeys(_read_names(assignment, wanted))
-    questions = [one for one in assignment.questions if one.id in _ids(assignment, chosen)]
-    order = [one.id for one in assignment.questions]
-    listed = sorted(chosen, key=lambda name: order.index(_ids(assignment, [name])[0]))
-    name = "-".join(filter(None, (assignment.name, *listed, suffix)))
+    requested = dict.fromkeys(_read_names(assignment, wanted))
+    questions = [
+        question
+        for question in assignment.questions
+        if question.id in _match_question_ids(assignment, requested)
+    ]
+    order = [question.id for question in assignment.questions]
+    sorted_names = sorted(
+        requested, key=lambda name: order.index(_match_question_ids(assignment, [name])[0])
+    )
+    name = "-".join(filter(None, (assignment.name, *sorted_names, suffix)))
     points = sum(question.points for question in questions)
     names = ", ".join(question.id for question in questions)
     unit = inflected(points, "point")
@@ -48,10 +54,10 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     chinese = f"**本次只布置这份作业中的 {names}，共 {points:g} 分。**"
     remark = Words(english, chinese).in_(assignment.language)
     data = dict(assignment.notebook.data)
-    cells = list(_cells(assignment, {question.id for question in questions}, remark))
-    own = data["metadata"].get("k8sedu", {})
+    cells = list(_select_cells(assignment, {question.id for question in questions}, remark))
+    section = data["metadata"].get("k8sedu", {})
     homework = {**assignment.notebook.homework, "name": name}
-    metadata = {**data["metadata"], "k8sedu": {**own, "homework": homework}}
+    metadata = {**data["metadata"], "k8sedu": {**section, "homework": homework}}
     text = nb.to_text(data | {"cells": cells, "metadata": metadata})
     return assemble(nb.parse(text.encode(), name=f"{name}.ipynb"))
 
@@ -63,7 +69,7 @@ def split_name(part: Assignment) -> tuple[str, list[str]]:
     name = str(part.notebook.homework.get("name", "")).removesuffix("-zh")
     questions: list[str] = []
     for question in reversed(part.questions):
-        for word in (question.id, _without_letter(question.id)):
+        for word in (question.id, _strip_letter(question.id)):
             if name.endswith(f"-{word}") and word not in questions:
                 name = name.removesuffix(f"-{word}")
                 questions.insert(0, word)
@@ -118,27 +124,35 @@ def seal_of(part: nb.Notebook) -> str:
     return nb.digest_of(json.dumps(content, sort_keys=True).encode())[:12]
 
 
-def _read_names(assignment: Assignment, wanted: Sequence[str]) -> Iterator[str]:
+def _read_names(assignment: Assignment, selections: Sequence[str]) -> Iterator[str]:
     """Yield the names in lists such as `q1,2`, each with its `q`."""
-    for word in re.findall(r"[^,\s]+", ",".join(wanted)) or [""]:
-        name = f"q{word}" if word[:1].isdecimal() and not _ids(assignment, [word]) else word
-        if not name or not _ids(assignment, [name]):
-            known = ", ".join(question.id for question in assignment.questions)
-            raise AssignmentError(f"unknown question {word!r}, expected one of {known}")
+    for word in re.findall(r"[^,\s]+", ",".join(selections)) or [""]:
+        name = (
+            f"q{word}"
+            if word[:1].isdecimal() and not _match_question_ids(assignment, [word])
+            else word
+        )
+        if not name or not _match_question_ids(assignment, [name]):
+            choices = ", ".join(question.id for question in assignment.questions)
+            raise AssignmentError(f"unknown question {word!r}, expected one of {choices}")
         yield name
 
 
-def _ids(assignment: Assignment, names: Collection[str]) -> list[str]:
+def _match_question_ids(assignment: Assignment, names: Collection[str]) -> list[str]:
     """Return the questions with these names, and their lettered parts."""
     ids = (question.id for question in assignment.questions)
-    return [one for one in ids if one in names or _without_letter(one) in names]
+    return [
+        question_id
+        for question_id in ids
+        if question_id in names or _strip_letter(question_id) in names
+    ]
 
 
-def _without_letter(question: str) -> str:
+def _strip_letter(question: str) -> str:
     return re.sub(r"(?<=\d)[a-z]$", "", question)
 
 
-def _cells(assignment: Assignment, questions: Collection[str], remark: str) -> Iterator[Any]:
+def _select_cells(assignment: Assignment, questions: Collection[str], remark: str) -> Iterator[Any]:
     """Yield the introduction, all code that students are given, and the cells of these questions.
     Text and pictures belong to the question below them.
     """
@@ -149,18 +163,24 @@ def _cells(assignment: Assignment, questions: Collection[str], remark: str) -> I
         owner = cell.question if cell.grade or cell.solution else owner
         owners.insert(0, owner)
     is_introduction = True
-    for at, ((raw, cell), owner) in enumerate(zip(pairs, owners, strict=True)):
+    for index, ((raw, cell), owner) in enumerate(zip(pairs, owners, strict=True)):
         is_text = cell.kind == "markdown" and not cell.solution
-        is_wanted = owner in ("", *questions)
+        is_selected = owner in ("", *questions)
         if is_text and is_introduction:
             # One cell can have both the end of the introduction and the first question.
-            head, *rest = HEADING.split(cell.source)
-            is_introduction = not rest
-            texts = (head.strip(), remark if at == 0 else "", "".join(rest) if is_wanted else "")
+            head, *sections = HEADING.split(cell.source)
+            is_introduction = not sections
+            texts = (
+                head.strip(),
+                remark if index == 0 else "",
+                "".join(sections) if is_selected else "",
+            )
             if any(texts):
                 yield {**raw, "source": "\n\n".join(filter(None, texts)).splitlines(keepends=True)}
             continue
         is_introduction = is_introduction and not (cell.grade or cell.solution)
-        is_given = cell.kind == "code" and not (cell.grade or cell.solution or cell.is_picture)
-        if is_wanted or is_given:
+        is_shared_code = cell.kind == "code" and not (
+            cell.grade or cell.solution or cell.is_picture
+        )
+        if is_selected or is_shared_code:
             yield raw

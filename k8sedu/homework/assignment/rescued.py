@@ -40,7 +40,7 @@ def rescued(content: bytes, name: str) -> Any:
         UnreadableError: the file cannot be read, or can be read in two ways.
     """
     if content.startswith(b"\x1f\x8b"):  # gzip's magic number
-        content = _unpacked(content, name)
+        content = _decompress_gzip(content, name)
     if encoding_of(content) == "utf-8":
         content = content.rstrip(b"\0 \r\n")  # after a power failure, a file can end in zeros
     try:
@@ -54,15 +54,15 @@ def rescued(content: bytes, name: str) -> Any:
             raise UnreadableError(
                 f"line {error.lineno} of {name} is not valid Python; submit the .ipynb file instead"
             ) from None
-    ours = _data(CONFLICT.sub(r"\1", text), name)
-    theirs = _data(CONFLICT.sub(r"\2", text), name) if CONFLICT.search(text) else ours
-    if list(_said(ours)) != list(_said(theirs)):
+    ours = _parse_json(CONFLICT.sub(r"\1", text), name)
+    theirs = _parse_json(CONFLICT.sub(r"\2", text), name) if CONFLICT.search(text) else ours
+    if list(_list_cell_texts(ours)) != list(_list_cell_texts(theirs)):
         problem = f"{name} contains two versions of a cell, left over from a git merge"
         raise UnreadableError(f"{problem}; keep only one version")
     return ours
 
 
-def _unpacked(content: bytes, name: str) -> bytes:
+def _decompress_gzip(content: bytes, name: str) -> bytes:
     try:
         # A window of 31 bits selects the gzip format.
         unpacked = zlib.decompressobj(31).decompress(content, UNPACKED_MAX + 1)
@@ -76,7 +76,7 @@ def _unpacked(content: bytes, name: str) -> bytes:
     return unpacked
 
 
-def _data(text: str, name: str) -> Any:
+def _parse_json(text: str, name: str) -> Any:
     try:
         return json.loads(text)
     except (ValueError, RecursionError) as error:
@@ -91,7 +91,7 @@ def _data(text: str, name: str) -> Any:
         ) from None
 
 
-def _said(data: Any) -> Iterator[tuple[object, str]]:
+def _list_cell_texts(data: Any) -> Iterator[tuple[object, str]]:
     """Yield the type and the text of each cell."""
     if not isinstance(data, dict):
         return
@@ -120,10 +120,10 @@ def as_format_4(data: Mapping[str, Any]) -> dict[str, Any]:
         for cell in sheet.get("cells") or ()
         if isinstance(cell, dict)
     ]
-    return {**data, "nbformat": 4, "cells": [_as_format_4(cell) for cell in cells]}
+    return {**data, "nbformat": 4, "cells": [_upgrade_cell(cell) for cell in cells]}
 
 
-def _as_format_4(cell: dict[str, Any]) -> dict[str, Any]:
+def _upgrade_cell(cell: dict[str, Any]) -> dict[str, Any]:
     if cell.get("cell_type") == "code":
         return {**cell, "source": cell.get("input", "")}
     if cell.get("cell_type") == "heading":

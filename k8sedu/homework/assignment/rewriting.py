@@ -31,7 +31,7 @@ def visible_tree(source: str) -> ast.Module:
     marker = re.compile(rf"#.*{HIDDEN.begin}.*")
     passes = {number: marker.sub("pass", line) for number, line in numbered if marker.search(line)}
     with suppress(SyntaxError):
-        return parsed("\n".join(passes.get(at, line) for at, line in enumerate(blank, 1)))
+        return parsed("\n".join(passes.get(number, line) for number, line in enumerate(blank, 1)))
     return ast.Module([], [])
 
 
@@ -49,19 +49,22 @@ def rewritten(
     tree = _Rewriter(shared, owned, has_checks=has_checks).visit(tree)
     last = tree.body[-1] if tree.body else None
     # A last line such as `mean(rows)` only shows an answer, and is not meant as points.
-    if isinstance(last, ast.Expr) and not any(root_of(one) in owned for one in ast.walk(last)):
+    if isinstance(last, ast.Expr) and not any(root_of(node) in owned for node in ast.walk(last)):
         result = ast.Assign([ast.Name(RESULT, ast.Store())], last.value)
         tree.body[-1] = ast.copy_location(result, last)
     return ast.fix_missing_locations(tree)
 
 
-def _call(name: str, place: ast.AST, *arguments: ast.expr | str | int) -> ast.expr:
-    values = [one if isinstance(one, ast.expr) else ast.Constant(one) for one in arguments]
-    return ast.copy_location(ast.Call(ast.Name(name, ast.Load()), values, []), place)
+def _build_call(name: str, location: ast.AST, *arguments: ast.expr | str | int) -> ast.expr:
+    values = [
+        argument if isinstance(argument, ast.expr) else ast.Constant(argument)
+        for argument in arguments
+    ]
+    return ast.copy_location(ast.Call(ast.Name(name, ast.Load()), values, []), location)
 
 
-def _line(name: str, place: ast.AST, *arguments: str) -> ast.stmt:
-    return ast.copy_location(ast.Expr(_call(name, place, *arguments)), place)
+def _build_call_statement(name: str, location: ast.AST, *arguments: str) -> ast.stmt:
+    return ast.copy_location(ast.Expr(_build_call(name, location, *arguments)), location)
 
 
 class _Rewriter(ast.NodeTransformer):
@@ -74,16 +77,16 @@ class _Rewriter(ast.NodeTransformer):
 
     def visit_Await(self, node: ast.Await) -> ast.AST:
         """Remove `await`. The sandbox awaits a student's coroutines itself."""
-        found: ast.AST = self.visit(node.value)
-        return found
+        operand: ast.AST = self.visit(node.value)
+        return operand
 
     def visit_Assert(self, node: ast.Assert) -> ast.AST:
         """Remember both sides of `==`, so that the feedback can show them."""
         self.generic_visit(node)
         test = node.test
-        if isinstance(test, ast.Compare) and [type(sign) for sign in test.ops] == [ast.Eq]:
-            test.left = _call(COMPARED, test, test.left, 0)
-            test.comparators = [_call(COMPARED, test, test.comparators[0], 1)]
+        if isinstance(test, ast.Compare) and [type(operator) for operator in test.ops] == [ast.Eq]:
+            test.left = _build_call(COMPARED, test, test.left, 0)
+            test.comparators = [_build_call(COMPARED, test, test.comparators[0], 1)]
         return node
 
     def visit_Compare(self, node: ast.Compare) -> ast.AST:
@@ -92,8 +95,8 @@ class _Rewriter(ast.NodeTransformer):
         match node:
             case ast.Compare(_, _, [ast.Constant(None | True | False)]):
                 return node
-            case ast.Compare(left, [ast.Is() | ast.IsNot() as sign], [right]):
-                return _call(IDENTICAL, node, left, right, isinstance(sign, ast.Is))
+            case ast.Compare(left, [ast.Is() | ast.IsNot() as operator], [right]):
+                return _build_call(IDENTICAL, node, left, right, isinstance(operator, ast.Is))
         return node
 
     def visit_Delete(self, node: ast.Delete) -> list[ast.stmt]:
@@ -101,7 +104,7 @@ class _Rewriter(ast.NodeTransformer):
         deletions: list[ast.stmt] = []
         for target in node.targets:
             if isinstance(target, ast.Name) and target.id in self.shared:
-                deletions.append(_line("__forget__", node, target.id))
+                deletions.append(_build_call_statement("__forget__", node, target.id))
             else:
                 deletions.append(ast.copy_location(ast.Delete([target]), node))
         return deletions
@@ -110,22 +113,25 @@ class _Rewriter(ast.NodeTransformer):
         """Let `random.seed(1)` apply to the student's code, too."""
         is_seed = name_of(node.value) == "seed"
         statement = self.generic_visit(node)
-        return [statement, _line("__seeded__", node)] if is_seed else [statement]
+        return [statement, _build_call_statement("__seeded__", node)] if is_seed else [statement]
 
     def visit_ClassDef(self, node: ast.ClassDef) -> ast.AST | list[ast.stmt]:
         """Define a subclass of a student's class in the sandbox, where its parent is."""
         if not any(root_of(parent) in self.owned for parent in node.bases):
             return self.generic_visit(node)
-        fetch = ast.Assign([ast.Name(node.name, ast.Store())], _call("eval", node, node.name))
-        return [_line("exec", node, ast.unparse(node)), ast.copy_location(fetch, node)]
+        fetch = ast.Assign([ast.Name(node.name, ast.Store())], _build_call("eval", node, node.name))
+        return [
+            _build_call_statement("exec", node, ast.unparse(node)),
+            ast.copy_location(fetch, node),
+        ]
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
         """Give `check` its line, and a lambda, so that a call that fails costs only this check."""
         self.generic_visit(node)
         if self.has_checks and is_check(node):
             if not isinstance(node.args[1], ast.Lambda):
-                nothing = ast.arguments([], [], None, [], [], None, [])
-                node.args[1] = ast.copy_location(ast.Lambda(nothing, node.args[1]), node)
+                no_parameters = ast.arguments([], [], None, [], [], None, [])
+                node.args[1] = ast.copy_location(ast.Lambda(no_parameters, node.args[1]), node)
             others = [keyword for keyword in node.keywords if keyword.arg != "line"]
             node.keywords = [*others, ast.keyword("line", ast.Constant(node.lineno))]
         return node

@@ -129,27 +129,27 @@ def lives(
     Raises:
         SyntaxError: a test is not valid Python.
     """
-    walk = _Walk([cell for cell in cells if cell.kind == "code"], known)
+    analyzer = _ScopeAnalyzer([cell for cell in cells if cell.kind == "code"], known)
     prepared = prepared_cells(cells)
-    for cell, lines in walk.cells:
+    for cell, lines in analyzer.cells:
         if cell.is_test:
-            yield cell, walk.test(cell, lines, older_asserts=older_asserts)
+            yield cell, analyzer.test(cell, lines, older_asserts=older_asserts)
         elif cell not in prepared:
             for line in lines:
-                walk.note_import(line, cell)
-                walk.visit(line, is_answer=cell.solution)
+                analyzer.note_import(line, cell)
+                analyzer.visit(line, is_answer=cell.solution)
 
 
-def _union(sets: Iterable[Iterable[str]]) -> frozenset[str]:
+def _merge_sets(sets: Iterable[Iterable[str]]) -> frozenset[str]:
     return frozenset[str]().union(*sets)
 
 
-def _compiled(node: ast.stmt | ast.Module, name: str, *, optimize: int = 0) -> CodeType:
+def _compile_node(node: ast.stmt | ast.Module, name: str, *, optimize: int = 0) -> CodeType:
     tree = node if isinstance(node, ast.Module) else ast.Module([node], [])
     return compile(tree, f"<test {name}>", "exec", dont_inherit=True, optimize=optimize)
 
 
-class _Walk:
+class _ScopeAnalyzer:
     """Walks through the instructor's notebook from top to bottom."""
 
     def __init__(self, cells: Sequence[Cell], setup_names: frozenset[str]) -> None:
@@ -160,22 +160,26 @@ class _Walk:
         ]
         self._test_lines = [line for cell, lines in self.cells if cell.is_test for line in lines]
         self._text = "\n".join(cell.source for cell in cells)
-        self._modules = dict(_modules(line.node for line in (*self._code_lines, *self._test_lines)))
-        written = (WRITTEN.match(cell.source) for cell in cells)
-        self._sandbox_modules = PLOTTING | {match[1] for match in written if match}
+        self._modules = dict(
+            _find_imported_modules(line.node for line in (*self._code_lines, *self._test_lines))
+        )
+        module_writes = (WRITTEN.match(cell.source) for cell in cells)
+        self._sandbox_modules = PLOTTING | {match[1] for match in module_writes if match}
         """The modules that must be imported in the sandbox."""
-        self._answer_names = _union(
+        self._answer_names = _merge_sets(
             line.binds for cell, lines in self.cells if cell.solution for line in lines
         )
-        self._mutable = _union(line.changes for line in self._code_lines if line.is_definition)
+        self._mutable = _merge_sets(line.changes for line in self._code_lines if line.is_definition)
         """The globals that the notebook's functions change."""
-        self._fixed = _fixed((*self._code_lines, *self._test_lines)) | {
+        self._fixed = _find_immutable_names((*self._code_lines, *self._test_lines)) | {
             *self._modules,
             *setup_names,
             "given",
         }
         self._mutable -= self._fixed
-        self._needed_by_tests = self._closure(_union(line.reads for line in self._test_lines))
+        self._needed_by_tests = self._add_dependencies(
+            _merge_sets(line.reads for line in self._test_lines)
+        )
         self._student_names: set[str] = set()
         self._test_names: set[str] = set()
         self._varying: set[str] = set()
@@ -189,7 +193,7 @@ class _Walk:
         self._solution_imports: dict[str, str] = {}
         self._grader_variables: set[str] = set()
         self._seeded = set(setup_names & {"SEED"})
-        self._system_users = _union(
+        self._system_users = _merge_sets(
             line.binds
             for line in (*self._code_lines, *self._test_lines)
             if line.is_definition and _uses_system(ast.unparse(line.node))
@@ -207,52 +211,52 @@ class _Walk:
             self._given_imports |= line.binds
         self._solution_imports |= dict.fromkeys(sorted(line.binds - self._given_imports), source)
 
-    def _closure(self, names: frozenset[str]) -> frozenset[str]:
+    def _add_dependencies(self, names: frozenset[str]) -> frozenset[str]:
         """Return these names, and those that their statements need."""
         while True:
             lines = (
-                line for line in self._code_lines if (line.binds | self._changes(line)) & names
+                line for line in self._code_lines if (line.binds | self._find_changes(line)) & names
             )
-            more = names | _union(line.reads for line in lines)
-            if more == names:
+            extended = names | _merge_sets(line.reads for line in lines)
+            if extended == names:
                 return names
-            names = more
+            names = extended
 
-    def _changes(self, line: Statement) -> frozenset[str]:
+    def _find_changes(self, line: Statement) -> frozenset[str]:
         return frozenset() if line.is_definition else line.changes - self._fixed
 
-    def _reads(self, line: Statement) -> frozenset[str]:
+    def _find_reads(self, line: Statement) -> frozenset[str]:
         """Return the names that a statement reads, with those of the functions that it calls."""
         names = line.reads
         while True:
-            more = names | _union(self._uses.get(name, ()) for name in sorted(names))
-            if more == names:
+            extended = names | _merge_sets(self._uses.get(name, ()) for name in sorted(names))
+            if extended == names:
                 return names
-            names = more
+            names = extended
 
     def visit(self, line: Statement, *, is_answer: bool) -> None:
         """Give the names of a statement outside the tests to the grader or to the student."""
-        names = line.binds | self._changes(line)
+        names = line.binds | self._find_changes(line)
         source = ast.unparse(line.node)
         is_seeded = bool(line.reads & self._seeded)  # both sides draw the same numbers
         varies = not (line.is_definition or is_seeded) and VARYING.search(source) is not None
         if line.is_import:
-            is_own = self._sandbox_modules.isdisjoint(re.findall(r"^\w+ (\w+)", source))
+            runs_in_grader = self._sandbox_modules.isdisjoint(re.findall(r"^\w+ (\w+)", source))
         elif isinstance(line.node, ast.ClassDef):
-            is_own = not is_answer and re.search(r"TestCase|\bJudge\)", source) is not None
+            runs_in_grader = not is_answer and re.search(r"TestCase|\bJudge\)", source) is not None
         elif line.is_definition:
-            is_own = not is_answer and not line.changes & self._mutable
+            runs_in_grader = not is_answer and not line.changes & self._mutable
         else:
-            reads = self._reads(line)
+            reads = self._find_reads(line)
             if is_seeded:
                 reads -= {_RANDOMNESS}
-            is_free = reads.isdisjoint(self._student_names | self._test_names)
-            is_own = is_free and not (is_answer or varies or names & self._mutable)
+            is_independent = reads.isdisjoint(self._student_names | self._test_names)
+            runs_in_grader = is_independent and not (is_answer or varies or names & self._mutable)
         is_helper = isinstance(line.node, ast.FunctionDef) or bool(line.reads & self._varying)
         self._test_names -= names
         self._varying -= names
         self._grader_variables -= names
-        if not is_own:
+        if not runs_in_grader:
             self._student_names |= names
             if (varies or is_helper) and not is_answer:
                 self._varying |= names
@@ -274,7 +278,7 @@ class _Walk:
             self._uses[min(line.binds)] |= {_RANDOMNESS}
             self._student_names.add(_RANDOMNESS)
         if names & self._needed_by_tests or source.endswith("import *"):
-            code = _compiled(line.node, "helpers")
+            code = _compile_node(line.node, "helpers")
             self._steps.append(Step(code, names, source, line.is_import))
             self._earlier_code.append(code)
 
@@ -282,66 +286,70 @@ class _Walk:
         """Return a test cell, with the steps since the last one."""
         source = cell.source
         name = cell.grade_id
-        shown = [statement(node) for node in visible_tree(source).body]
-        binds = _union(line.binds | (line.changes & line.inner) for line in lines)
-        reads = _union(self._reads(line) for line in lines)
+        visible_lines = [statement(node) for node in visible_tree(source).body]
+        binds = _merge_sets(line.binds | (line.changes & line.inner) for line in lines)
+        reads = _merge_sets(self._find_reads(line) for line in lines)
         free_names = reads - binds
         owned = frozenset(self._student_names) - {_RANDOMNESS}
-        shared = self._shared(binds)
-        answers = self._answers(reads, binds)
-        older = _as_checks(source, answers - binds) if older_asserts else []
-        visible_part, whole = older or [visible_tree(source), parsed(source)]
+        shared = self._find_patched_names(binds)
+        answers = self._find_answer_names(reads, binds)
+        older_trees = _convert_asserts(source, answers - binds) if older_asserts else []
+        visible_part, whole = older_trees or [visible_tree(source), parsed(source)]
         has_checks = bool(
-            older or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
+            older_trees or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
         )
-        calls = dict(_calls(whole, owned | answers)) if has_checks else {}
-        patched = tuple(dict.fromkeys(_patched(lines, self._modules)))
-        students = free_names & (owned | answers | self._test_names)
-        is_direct = calls and not patched and direct_names(whole) == students
-        direct = students if is_direct and not students & self._test_names else frozenset()
+        calls = dict(_find_check_calls(whole, owned | answers)) if has_checks else {}
+        patched = tuple(dict.fromkeys(_find_patched_attributes(lines, self._modules)))
+        student_reads = free_names & (owned | answers | self._test_names)
+        is_direct = calls and not patched and direct_names(whole) == student_reads
+        direct = (
+            student_reads if is_direct and not student_reads & self._test_names else frozenset()
+        )
 
         visible_part, whole = (
             rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
             for tree in (visible_part, whole)
         )
-        is_hidden = len(shown) < len(lines) or ast.dump(visible_part) != ast.dump(whole)
-        parts = [False] if any(map(_may_test, shown)) else []
+        is_hidden = len(visible_lines) < len(lines) or ast.dump(visible_part) != ast.dump(whole)
+        parts = [False] if any(map(_may_test, visible_lines)) else []
         if is_hidden:
             parts.append(True)
         # Optimizing removes the assertions, which would fail without a student's values.
-        drafts = (_compiled(tree, name, optimize=1) for tree in (visible_part, whole))
+        drafts = (_compile_node(tree, name, optimize=1) for tree in (visible_part, whole))
 
         hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
-        needed = _union(line.reads for line in self._code_lines)
-        data = _union(line.binds for line in shown if not (line.is_definition or line.is_import))
+        read_by_code = _merge_sets(line.reads for line in self._code_lines)
+        variables = _merge_sets(
+            line.binds for line in visible_lines if not (line.is_definition or line.is_import)
+        )
         uses_files = USES_FILES.search(source) or "to_" in source  # as in `to_csv`
-        files = frozenset(_files(lines) if uses_files else ())
+        files = frozenset(_find_file_paths(lines) if uses_files else ())
         imported = {
             alias: text for alias, text in self._solution_imports.items() if alias in free_names
         }
         live = Live(
             source=source,
-            visible=_compiled(visible_part, name),
-            whole=_compiled(whole, name),
+            visible=_compile_node(visible_part, name),
+            whole=_compile_node(whole, name),
             parts=tuple(parts),
             steps=tuple(self._steps),
             answers=tuple(sorted(direct or answers)),
             owned=owned,
             shared=shared,
             hiding=BUILTIN & owned,
-            lent=data - shared - (hidden_words - needed),
-            definitions=tuple(_definitions(shown, owned)),
+            lent=variables - shared - (hidden_words - read_by_code),
+            definitions=tuple(_list_definitions(visible_lines, owned)),
             patched=patched,
             modules=self._sandbox_modules,
             files=files,
-            inputs=files & frozenset(_files(self._code_lines)),
+            inputs=files & frozenset(_find_file_paths(self._code_lines)),
             calls=calls,
             uses_numpy="numpy" in self._text and "random" in self._text,
             loads_code=LOADS_CODE.search(source) is not None,
             varying=free_names & self._varying,
             drafts=(*self._earlier_code, *drafts),
             direct=direct,
-            has_older_asserts=bool(older),
+            has_older_asserts=bool(older_trees),
             imported=imported,
             data=free_names & self._grader_variables,
             uses_system=_uses_system(source) or bool(reads & self._system_users),
@@ -350,46 +358,55 @@ class _Walk:
         return live
 
     def _leave_test(
-        self, cell: Cell, lines: Sequence[Statement], own: frozenset[str], *, is_hidden: bool
+        self,
+        cell: Cell,
+        lines: Sequence[Statement],
+        local_names: frozenset[str],
+        *,
+        is_hidden: bool,
     ) -> None:
-        """Record what a test leaves for later ones. `own` stay in the grader."""
+        """Record what a test leaves for later ones. `local_names` stay in the grader."""
         name = cell.grade_id
         for line in lines:
             self.note_import(line, cell)
             self._grader_variables -= line.binds
         # The next test may need an import from a hidden part, also in the run without these parts.
         self._steps = [
-            Step(_compiled(line.node, name), frozenset(), is_import=True)
+            Step(_compile_node(line.node, name), frozenset(), is_import=True)
             for line in lines
-            if is_hidden and line.is_import and line.binds <= own
+            if is_hidden and line.is_import and line.binds <= local_names
         ]
-        self._test_names |= own - self._modules.keys()
-        self._student_names -= own
+        self._test_names |= local_names - self._modules.keys()
+        self._student_names -= local_names
         self._earlier_code += [
-            _compiled(line.node, name) for line in lines if line.is_definition or line.is_import
+            _compile_node(line.node, name) for line in lines if line.is_definition or line.is_import
         ]
 
-    def _shared(self, binds: frozenset[str]) -> frozenset[str]:
+    def _find_patched_names(self, binds: frozenset[str]) -> frozenset[str]:
         """Return the names with which a test patches the notebook: globals that the functions of
         the notebook use, these functions themselves, and builtins.
         """
-        used = _union(line.inner for line in self._code_lines)
-        defined = _union(line.binds for line in self._code_lines if line.is_definition)
-        imported = _union(line.binds for line in self._test_lines if line.is_import)
+        used = _merge_sets(line.inner for line in self._code_lines)
+        defined = _merge_sets(line.binds for line in self._code_lines if line.is_definition)
+        imported = _merge_sets(line.binds for line in self._test_lines if line.is_import)
         patchable = (used | defined | BUILTIN) - (imported & BUILTIN)
         return binds & patchable
 
-    def _answers(self, reads: frozenset[str], binds: frozenset[str]) -> frozenset[str]:
+    def _find_answer_names(self, reads: frozenset[str], binds: frozenset[str]) -> frozenset[str]:
         """Return the names in a test that an answer binds, or that no cell binds."""
-        bound = _union(line.binds | line.changes for line in (*self._code_lines, *self._test_lines))
-        is_open = "import *" in self._text or "%pylab" in self._text or "%run" in self._text
-        unbound = frozenset() if is_open else reads - bound - BUILTIN - self._setup_names
+        bound = _merge_sets(
+            line.binds | line.changes for line in (*self._code_lines, *self._test_lines)
+        )
+        has_unknown_names = (
+            "import *" in self._text or "%pylab" in self._text or "%run" in self._text
+        )
+        unbound = frozenset() if has_unknown_names else reads - bound - BUILTIN - self._setup_names
         answered = (reads & self._answer_names) - self._test_names - self._modules.keys()
         test_variables = binds - self._student_names
         return (answered - test_variables) | (unbound - {_RANDOMNESS, "display", "get_ipython"})
 
 
-def _as_checks(source: str, answers: frozenset[str]) -> list[ast.Module]:
+def _convert_asserts(source: str, answers: frozenset[str]) -> list[ast.Module]:
     """Return the visible part and the whole of a test with checks for its assertions, if all of
     them are direct calls.
     """
@@ -409,24 +426,26 @@ def _uses_system(source: str) -> bool:
 def prepared_cells(cells: Sequence[Cell]) -> list[Cell]:
     """Return the cells that generate a student's parameters, and the fixed ones above."""
     fixed = [cell for cell in cells if cell.is_trusted]
-    is_ours = any(cell.purpose or IMPORTS_CHECKS.search(cell.source) for cell in fixed)
+    uses_k8sedu = any(cell.purpose or IMPORTS_CHECKS.search(cell.source) for cell in fixed)
     while fixed and fixed[-1].purpose not in ("seed", "setup"):
-        if is_ours and SETS_GIVEN.search(fixed[-1].source):
+        if uses_k8sedu and SETS_GIVEN.search(fixed[-1].source):
             break
         fixed.pop()
     return fixed
 
 
-def _fixed(lines: Sequence[Statement]) -> frozenset[str]:
+def _find_immutable_names(lines: Sequence[Statement]) -> frozenset[str]:
     """Return the names of imports, functions and constants, which no call can change."""
 
     def is_fixed(line: Statement) -> bool:
         is_constant = isinstance(getattr(line.node, "value", None), ast.Constant)
         return line.is_import or isinstance(line.node, ast.FunctionDef) or is_constant
 
-    declared = (node.names for node in _nodes(lines) if isinstance(node, ast.Global))
-    others = _union(line.binds for line in lines if not is_fixed(line)) | _union(declared)
-    return _union(line.binds for line in lines if is_fixed(line)) - others
+    declared = (node.names for node in _walk_nodes(lines) if isinstance(node, ast.Global))
+    variables = _merge_sets(line.binds for line in lines if not is_fixed(line)) | _merge_sets(
+        declared
+    )
+    return _merge_sets(line.binds for line in lines if is_fixed(line)) - variables
 
 
 def _may_test(line: Statement) -> bool:
@@ -439,11 +458,11 @@ def _may_test(line: Statement) -> bool:
     return not (is_idle or is_remark or line.is_import or line.is_definition)
 
 
-def _nodes(lines: Iterable[Statement]) -> Iterator[ast.AST]:
+def _walk_nodes(lines: Iterable[Statement]) -> Iterator[ast.AST]:
     return (node for line in lines for node in ast.walk(line.node))
 
 
-def _modules(nodes: Iterable[ast.stmt]) -> Iterator[tuple[str, str]]:
+def _find_imported_modules(nodes: Iterable[ast.stmt]) -> Iterator[tuple[str, str]]:
     """Yield each name that `import` binds, with its module."""
     for node in (inner for outer in nodes for inner in ast.walk(outer)):
         if not isinstance(node, ast.Import):
@@ -453,31 +472,35 @@ def _modules(nodes: Iterable[ast.stmt]) -> Iterator[tuple[str, str]]:
             yield (alias.asname, alias.name) if alias.asname else (top, top)
 
 
-def _files(lines: Iterable[Statement]) -> Iterator[str]:
-    texts = (node.value for node in _nodes(lines) if isinstance(node, ast.Constant))
+def _find_file_paths(lines: Iterable[Statement]) -> Iterator[str]:
+    texts = (node.value for node in _walk_nodes(lines) if isinstance(node, ast.Constant))
     paths = (text.removeprefix("./") for text in texts if isinstance(text, str) and len(text) < 200)
     return filter(FILE.fullmatch, paths)
 
 
-def _definitions(lines: Iterable[Statement], owned: frozenset[str]) -> Iterator[tuple[str, str]]:
+def _list_definitions(
+    lines: Iterable[Statement], owned: frozenset[str]
+) -> Iterator[tuple[str, str]]:
     for line in lines:
         if line.is_definition or line.is_import:
             for name in sorted(line.binds - owned):
                 yield name, ast.unparse(line.node)
 
 
-def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _find_patched_attributes(
+    lines: Iterable[Statement], modules: Mapping[str, str]
+) -> Iterator[tuple[str, str]]:
     """Yield the attributes of modules in `np.sum = None`, `patch(…)` and `patch.object(…)`."""
-    for node in _nodes(lines):
+    for node in _walk_nodes(lines):
         arguments = node.args if isinstance(node, ast.Call) else []
-        texts = [one.value for one in arguments if isinstance(one, ast.Constant)]
+        texts = [argument.value for argument in arguments if isinstance(argument, ast.Constant)]
         path = ""
         if isinstance(node, ast.Attribute) and not isinstance(node.ctx, ast.Load):
             path = ast.unparse(node)
         elif isinstance(node, ast.Call) and texts and name_of(node) in ("object", "setattr"):
             path = f"{ast.unparse(node.args[0])}.{texts[0]!s}"
-        first, _, rest = path.partition(".")
-        path = f"{modules[first]}.{rest}" if first in modules else ""
+        root, _, attributes = path.partition(".")
+        path = f"{modules[root]}.{attributes}" if root in modules else ""
         if texts and name_of(node) == "patch":
             path = str(texts[0])
         module, _, name = path.rpartition(".")
@@ -486,13 +509,15 @@ def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator
             yield module, name
 
 
-def _calls(tree: ast.Module, owned: frozenset[str]) -> Iterator[tuple[int, tuple[str, str]]]:
+def _find_check_calls(
+    tree: ast.Module, owned: frozenset[str]
+) -> Iterator[tuple[int, tuple[str, str]]]:
     """Yield the items of `Live.calls`."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and is_check(node):
             call = getattr(node.args[1], "body", node.args[1])  # the body, if it is a lambda
-            first = call
-            while isinstance(first, ast.Call | ast.Attribute | ast.Subscript | ast.Await):
-                first = first.func if isinstance(first, ast.Call) else first.value
-            name = root_of(first)
+            root = call
+            while isinstance(root, ast.Call | ast.Attribute | ast.Subscript | ast.Await):
+                root = root.func if isinstance(root, ast.Call) else root.value
+            name = root_of(root)
             yield node.lineno, (ast.unparse(call), name if name in owned else "")

@@ -56,8 +56,8 @@ def read_secret(path: Path) -> bytes:
     try:
         secret = path.read_bytes().strip()
     except OSError as error:
-        wanted = "but `release` should have written it; use --secret if it is elsewhere"
-        raise SecretError(f"{path} cannot be read ({error.strerror}), {wanted}") from None
+        advice = "but `release` should have written it; use --secret if it is elsewhere"
+        raise SecretError(f"{path} cannot be read ({error.strerror}), {advice}") from None
     if len(secret) < BYTES_MIN:
         raise SecretError(
             f"{path} contains {plural(len(secret), 'byte')}, expected at least {BYTES_MIN} random"

@@ -16,16 +16,16 @@ from k8sedu.language import Words, plural
 
 SHOWN_MAX = 120
 
-_MARK = "\ue000"
+_KEY_PREFIX = "\ue000"
 """Prefix for a dict key that is not a string, so that {1: "a"} is not shown as {"1": "a"}. JSON
 itself has only string keys.
 """
-_OTHER_KEY = re.compile(rf'"{_MARK}(?:[^"\\]|\\.)*"')
+_NON_STRING_KEY = re.compile(rf'"{_KEY_PREFIX}(?:[^"\\]|\\.)*"')
 _CONSTANTS = {"true": "True", "false": "False", "null": "None", "NaN": "nan", "Infinity": "inf"}
 _STRING_OR_CONSTANT = re.compile(rf'"(?:[^"\\]|\\.)*"|{"|".join(_CONSTANTS)}')
 
 
-class _Bare(str):
+class _UnquotedText(str):
     """A text that is shown without quotation marks if it is the whole value."""
 
     __slots__ = ()
@@ -42,13 +42,15 @@ def in_full(value: Any) -> str:
     labeled value, name only its type.
     """
     try:
-        readable = _readable(value)
-        if isinstance(readable, _Bare):
+        readable = _make_readable(value)
+        if isinstance(readable, _UnquotedText):
             return str(readable)
         text = json.dumps(readable, ensure_ascii=False, sort_keys=True)
-        text = _STRING_OR_CONSTANT.sub(lambda found: _CONSTANTS.get(found[0], found[0]), text)
-        if _MARK in text:  # remove the prefix and the quotation marks from these keys
-            text = _OTHER_KEY.sub(lambda key: json.loads(key[0]).removeprefix(_MARK), text)
+        text = _STRING_OR_CONSTANT.sub(lambda match: _CONSTANTS.get(match[0], match[0]), text)
+        if _KEY_PREFIX in text:  # remove the prefix and the quotation marks from these keys
+            text = _NON_STRING_KEY.sub(
+                lambda key: json.loads(key[0]).removeprefix(_KEY_PREFIX), text
+            )
         return text
     except Exception:
         return f"a {type(value).__name__}"
@@ -58,28 +60,28 @@ as_json = in_full
 """The name of `in_full` in earlier releases."""
 
 
-def _readable(value: Any) -> Any:
+def _make_readable(value: Any) -> Any:
     if type(value) is list:
-        return [_readable(item) for item in value]
+        return [_make_readable(item) for item in value]
     if type(value) is not dict:
         return value
     if kind := kind_of(value):
-        return _READABLE[kind](value[f"${kind}"])
-    return {key: _readable(item) for key, item in value.items()}
+        return _CONVERTERS[kind](value[f"${kind}"])
+    return {key: _make_readable(item) for key, item in value.items()}
 
 
-def _series(content: dict[str, Any]) -> Any:
-    values = [_readable(item) for item in content["values"]]
+def _convert_series(content: dict[str, Any]) -> Any:
+    values = [_make_readable(item) for item in content["values"]]
     labels = content["labels"]
     if labels is None:
         return values
     return {in_full(label).strip('"'): item for label, item in zip(labels, values, strict=True)}
 
 
-def _table(content: dict[str, Any]) -> str:
+def _describe_table(content: dict[str, Any]) -> str:
     count = len(content["values"][0]) if content["values"] else 0
     columns = ", ".join(in_full(column).strip('"') for column in content["columns"])
-    return _Bare(
+    return _UnquotedText(
         Words(
             f"a table with {plural(count, 'row')} and the columns {columns}",
             f"{count} 行、列为 {columns} 的表格",
@@ -87,17 +89,17 @@ def _table(content: dict[str, Any]) -> str:
     )
 
 
-_READABLE: dict[str, Callable[[Any], Any]] = {
+_CONVERTERS: dict[str, Callable[[Any], Any]] = {
     "float": float,
-    "ratio": lambda pair: _Bare(f"{pair[0]}/{pair[1]}"),
-    "complex": lambda pair: _Bare(str(complex(*pair)).strip("()")),
-    "time": lambda text: _Bare(str(text).removesuffix("T00:00:00").replace("T", " ")),
-    "duration": lambda seconds: _Bare(f"{seconds:g} s"),
-    "text": _Bare,
+    "ratio": lambda pair: _UnquotedText(f"{pair[0]}/{pair[1]}"),
+    "complex": lambda pair: _UnquotedText(str(complex(*pair)).strip("()")),
+    "time": lambda text: _UnquotedText(str(text).removesuffix("T00:00:00").replace("T", " ")),
+    "duration": lambda seconds: _UnquotedText(f"{seconds:g} s"),
+    "text": _UnquotedText,
     "dict": lambda pairs: {
-        key if type(key) is str else f"{_MARK}{in_full(key)}": _readable(item)
+        key if type(key) is str else f"{_KEY_PREFIX}{in_full(key)}": _make_readable(item)
         for key, item in pairs
     },
-    "series": _series,
-    "table": _table,
+    "series": _convert_series,
+    "table": _describe_table,
 }

@@ -107,8 +107,8 @@ def checks(found: Split, namespace: Mapping[str, Any]) -> Checks:
     except (CheckError, JudgeError) as error:
         raise SplitError(f"{found.name}: {error}") from None
     except Exception as error:
-        met = f"{found.name} itself fails with {type(error).__name__}: {error}"
-        raise SplitError(f"{met}, {ADVICE}") from error
+        problem = f"{found.name} itself fails with {type(error).__name__}: {error}"
+        raise SplitError(f"{problem}, {ADVICE}") from error
 
 
 def tree_of(source: str) -> ast.Module | None:
@@ -129,7 +129,7 @@ def bound_names(source: str) -> frozenset[str]:
     code is not valid Python.
     """
     tree = tree_of(source)
-    return frozenset() if tree is None else _bound(tree)
+    return frozenset() if tree is None else _collect_bound_names(tree)
 
 
 def used_names(source: str) -> frozenset[str]:
@@ -140,11 +140,11 @@ def used_names(source: str) -> frozenset[str]:
     )
 
 
-def _bound(tree: ast.AST) -> frozenset[str]:
-    return frozenset(name for node in ast.walk(tree) for name in _binds(node))
+def _collect_bound_names(tree: ast.AST) -> frozenset[str]:
+    return frozenset(name for node in ast.walk(tree) for name in _find_node_bindings(node))
 
 
-def _binds(node: ast.AST) -> Iterator[str]:
+def _find_node_bindings(node: ast.AST) -> Iterator[str]:
     if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load):
         yield node.id
     elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):

@@ -63,11 +63,11 @@ def parsed(source: str) -> ast.Module:
             try:
                 return ast.parse("\n".join(lines))
             except SyntaxError as error:
-                at = min(error.lineno or 1, len(lines)) - 1
-                line = MAGIC.sub(_replace_magic, lines[at])
-                if line == lines[at]:
+                index = min(error.lineno or 1, len(lines)) - 1
+                line = MAGIC.sub(_replace_magic, lines[index])
+                if line == lines[index]:
                     raise
-                lines[at] = line
+                lines[index] = line
 
 
 def _replace_magic(match: re.Match[str]) -> str:
@@ -90,15 +90,17 @@ def statement(node: ast.stmt) -> Statement:
         warnings.simplefilter("ignore")
         top = symtable.symtable(ast.unparse(node).replace("await ", ""), "cell", "exec")
     symbols = top.get_symbols()
-    binds = {one.get_name() for one in symbols if one.is_assigned() or one.is_imported()}
-    reads = {one.get_name() for one in symbols if one.is_referenced()}
-    below = list(_globals_below(top))
-    inner = {one.get_name() for one in below}
-    if isinstance(node, ast.AugAssign) or any(map(_deletes, ast.walk(node))):
+    binds = {
+        symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()
+    }
+    reads = {symbol.get_name() for symbol in symbols if symbol.is_referenced()}
+    nested_globals = list(_find_nested_globals(top))
+    inner = {symbol.get_name() for symbol in nested_globals}
+    if isinstance(node, ast.AugAssign) or any(map(_is_deletion, ast.walk(node))):
         reads |= binds
-    changes = {name for name in _changed(node) if name in reads | inner}
-    changes |= {one.get_name() for one in below if one.is_assigned()}
-    has_functions = any(isinstance(one, (*DEFINITIONS, ast.Lambda)) for one in ast.walk(node))
+    changes = {name for name in _find_mutated_names(node) if name in reads | inner}
+    changes |= {symbol.get_name() for symbol in nested_globals if symbol.is_assigned()}
+    has_functions = any(isinstance(child, (*DEFINITIONS, ast.Lambda)) for child in ast.walk(node))
     return Statement(
         node,
         binds=frozenset(binds),
@@ -108,17 +110,17 @@ def statement(node: ast.stmt) -> Statement:
     )
 
 
-def _deletes(node: ast.AST) -> bool:
+def _is_deletion(node: ast.AST) -> bool:
     return isinstance(node, ast.Delete)
 
 
-def _globals_below(table: symtable.SymbolTable) -> Iterator[symtable.Symbol]:
+def _find_nested_globals(table: symtable.SymbolTable) -> Iterator[symtable.Symbol]:
     for child in table.get_children():
         yield from (symbol for symbol in child.get_symbols() if symbol.is_global())
-        yield from _globals_below(child)
+        yield from _find_nested_globals(child)
 
 
-def _changed(statement: ast.stmt) -> Iterator[str]:
+def _find_mutated_names(statement: ast.stmt) -> Iterator[str]:
     for node in ast.walk(statement):
         if isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load):
             yield root_of(node)
@@ -129,15 +131,15 @@ def _changed(statement: ast.stmt) -> Iterator[str]:
             and isinstance(node.value, ast.Call)
             and name_of(node.value) not in SHOWING
         ):
-            yield from _changed_by(node.value)
+            yield from _find_call_mutations(node.value)
 
 
-def _changed_by(call: ast.Call) -> Iterator[str]:
+def _find_call_mutations(call: ast.Call) -> Iterator[str]:
     """Yield what a call without a result may change: its object, or else its arguments."""
     if isinstance(call.func, ast.Attribute):
         yield root_of(call.func)
     if not isinstance(call.func, ast.Attribute) or name_of(call) == "shuffle":
-        yield from (getattr(one, "id", "") for one in call.args)
+        yield from (getattr(argument, "id", "") for argument in call.args)
 
 
 def root_of(node: ast.AST) -> str:

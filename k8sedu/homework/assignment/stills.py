@@ -62,12 +62,12 @@ def picture(value: Any, at: Any = None) -> Still:
     if hasattr(type(value), "play"):
         value = value.play()
     if hasattr(type(value), "film_strip"):
-        return _of_animation(value, -1 if at is None else at)
+        return _capture_animation(value, -1 if at is None else at)
     if at is not None:
         raise PictureError("`at` chooses a moment of an animation; for a chart, pass it to `plot`")
-    if figure := _figure_of(value):
-        return _of_figure(figure)
-    return _of_display(value)
+    if figure := _find_figure(value):
+        return _capture_figure(figure)
+    return _capture_rich_display(value)
 
 
 def as_html(value: Any) -> str:
@@ -85,42 +85,42 @@ def image(light: str, dark: str, text: str) -> str:
         # Both themes become inner SVGs, whose size must be in the units of the outer one's viewBox.
         outer, _, inner = in_both_themes(light, dark).partition(">")
         svg = f"{outer}>" + POINTS.sub("", inner)
-    return _tag("svg+xml", svg.encode(), text)
+    return _build_img_tag("svg+xml", svg.encode(), text)
 
 
-def _tag(kind: str, content: bytes, text: str) -> str:
+def _build_img_tag(kind: str, content: bytes, text: str) -> str:
     url = f"data:image/{kind};base64,{b64encode(content).decode()}"
     return f'<img alt="{escape(text)}" style="max-width:100%" src="{url}">'
 
 
-def _of_animation(player: Any, at: Any) -> Still:
+def _capture_animation(player: Any, moment: Any) -> Still:
     from k8sedu.stage.rendering.alternatives import read_alternative
 
-    light, dark = (player.still(at, theme=theme) for theme in ("light", "dark"))
-    return Still(image(light, dark, read_alternative(light)), player.title_at(at))
+    light, dark = (player.still(moment, theme=theme) for theme in ("light", "dark"))
+    return Still(image(light, dark, read_alternative(light)), player.title_at(moment))
 
 
-def _figure_of(value: Any) -> Any:
+def _find_figure(value: Any) -> Any:
     """Return the matplotlib figure of a chart, of a list of charts, or of a networkx graph."""
-    first = value[0] if isinstance(value, list) and value else value
+    artist = value[0] if isinstance(value, list) and value else value
     if "networkx" in sys.modules and isinstance(value, sys.modules["networkx"].Graph):
         from matplotlib.figure import Figure
 
         networkx = sys.modules["networkx"]
-        first = Figure().add_subplot(frame_on=False)
-        places = networkx.circular_layout(value)
-        networkx.draw_networkx(value, places, ax=first, node_color="#56B4E9", node_size=900)
+        artist = Figure().add_subplot(frame_on=False)
+        positions = networkx.circular_layout(value)
+        networkx.draw_networkx(value, positions, ax=artist, node_color="#56B4E9", node_size=900)
     artists = sys.modules.get("matplotlib.artist")
-    return first.figure if artists and isinstance(first, artists.Artist) else None
+    return artist.figure if artists and isinstance(artist, artists.Artist) else None
 
 
-def _of_figure(figure: Any) -> Still:
+def _capture_figure(figure: Any) -> Still:
     from k8sedu.stage.plots import charts
     from k8sedu.stage.rendering.alternatives import read_alternative
     from k8sedu.stage.rendering.dark_theme import redressed
 
-    drawn = charts.svg(figure)
-    light = drawn[drawn.index("<svg") :]
+    document = charts.svg(figure)
+    light = document[document.index("<svg") :]
     is_ours = isinstance(figure, charts.Chart)  # other figures have colors without a dark form
     if "matplotlib.pyplot" in sys.modules:  # or Jupyter would show the figure a second time
         sys.modules["matplotlib.pyplot"].close(figure)
@@ -130,25 +130,25 @@ def _of_figure(figure: Any) -> Still:
     return Still(image(light, dark, read_alternative(light)), text)
 
 
-def _of_display(value: Any) -> Still:
+def _capture_rich_display(value: Any) -> Still:
     """Return the form in which Jupyter would show a value."""
     svg, html, png = (
         getattr(value, f"_repr_{form}_", lambda: None)() for form in ("svg", "html", "png")
     )
     for text in (value, svg, html):
         if isinstance(text, str) and (match := SVG.fullmatch(text)):
-            return Still("".join(_with_images(match[1])), "")
+            return Still("".join(_replace_inline_svgs(match[1])), "")
     if isinstance(png, bytes):
-        return Still(_tag("png", png, ""), "")
+        return Still(_build_img_tag("png", png, ""), "")
     if not isinstance(html, str):
         raise PictureError(
             f"got a value of the type {type(value).__name__}, expected a picture such as"
             " run.play() or run.plot()"
         )
-    return Still("".join(_with_images(html)), repr(value))
+    return Still("".join(_replace_inline_svgs(html)), repr(value))
 
 
-def _with_images(html: str) -> Iterator[str]:
+def _replace_inline_svgs(html: str) -> Iterator[str]:
     """Yield the parts of a page, with an `<img>` for each outermost inline SVG."""
     depth = 0
     start = 0
@@ -158,12 +158,12 @@ def _with_images(html: str) -> Iterator[str]:
             yield html[start : tag.start()]
             start = tag.start()
         elif depth == 0:
-            yield _tag_of_svg(html[start : tag.end()])
+            yield _svg_to_img_tag(html[start : tag.end()])
             start = tag.end()
     yield html[start:]
 
 
-def _tag_of_svg(svg: str) -> str:
+def _svg_to_img_tag(svg: str) -> str:
     if "xmlns=" not in svg:  # only a page may leave it out
         svg = svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
     return image(svg, svg, "")

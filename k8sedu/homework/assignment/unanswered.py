@@ -31,11 +31,13 @@ class GoOn(ast.NodeTransformer):
 
     def visit_Module(self, node: ast.Module) -> ast.Module:
         """Replace placeholders only in the cell's top-level lines."""
-        node.body = [_told(line) if ast.dump(line) == PLACE else line for line in node.body]
+        node.body = [
+            _build_reminder(line) if ast.dump(line) == PLACE else line for line in node.body
+        ]
         return ast.fix_missing_locations(node)
 
 
-def _told(line: ast.stmt) -> ast.stmt:
+def _build_reminder(line: ast.stmt) -> ast.stmt:
     return ast.copy_location(ast.parse(f"print({MISSING.in_()!r})").body[0], line)
 
 
@@ -43,6 +45,8 @@ def go_on(shell: Any) -> None:
     """Make a notebook continue after a missing answer. Calling this function again has no
     effect.
     """
-    known = getattr(shell, "ast_transformers", None)
-    if known is not None and not any(isinstance(transformer, GoOn) for transformer in known):
-        known.append(GoOn())
+    transformers = getattr(shell, "ast_transformers", None)
+    if transformers is not None and not any(
+        isinstance(transformer, GoOn) for transformer in transformers
+    ):
+        transformers.append(GoOn())

@@ -28,7 +28,7 @@ class Among(Judge):
         try:
             item = value[self.key]
             items = value.values() if type(value) is dict else value
-            first, *others = map(_head, items)
+            first, *others = map(_strip_details, items)
         except (LookupError, TypeError, ValueError):
             return gave(value, told(f"an answer for {self.key!r}", f"在 {self.key!r} 处有一个答案"))
         if others and all(other == first for other in others):
@@ -36,7 +36,7 @@ class Among(Judge):
         return self.expected.fault(item)
 
 
-def _head(item: Any) -> Any:
+def _strip_details(item: Any) -> Any:
     """Return the first item of a list, such as a word followed by details, and any other answer
     unchanged.
     """

@@ -44,7 +44,11 @@ def draw_rows(rows: Sequence[Row], resources: tuple[str, ...], caption: str | Wo
     if resources[0] not in NAMES:  # a mere count has no capacity for a heading to name
         shapes = shapes[1:]
     return Scene(
-        shapes=shapes, caption=caption, width=WIDTH, height=bottom, description=_describe(board)
+        shapes=shapes,
+        caption=caption,
+        width=WIDTH,
+        height=bottom,
+        description=_describe_board(board),
     )
 
 
@@ -60,10 +64,10 @@ def draw_cards(rows: Sequence[Row], resources: tuple[str, ...], caption: str | W
         caption=caption,
         width=WIDTH,
         height=pitch * len(rows),
-        description=_describe(board),
+        description=_describe_board(board),
     )
 
 
-def _describe(board: Board) -> Description:
+def _describe_board(board: Board) -> Description:
     machines = describe_machines(board, board.rows, board.hidden)
     return *machines, *describe_decision(board, board.rows)

@@ -27,15 +27,15 @@ def bars(machines: Sequence[tuple[Sequence[float], Sequence[float]]]) -> str:
             the machine's capacity.
     """
     rows = []
-    for number, (left, shares) in enumerate(machines):
+    for number, (free, shares) in enumerate(machines):
         used = [100 * (1 - share) for share in shares]
         cells = "".join(
             f'<td><meter min="0" max="100" value="{share:.0f}">{share:.0f} %</meter></td>'
             for share in used
         )
         rows.append(
-            f"<tr><td>{number}</td>{cells}<td>{left[0]} {Words('cores', '核').in_()}, {left[1]}"
+            f"<tr><td>{number}</td>{cells}<td>{free[0]} {Words('cores', '核').in_()}, {free[1]}"
             " GB</td></tr>"
         )
-    head = "".join(f"<th>{words.in_()}</th>" for words in HEADS)
+    head = "".join(f"<th>{heading.in_()}</th>" for heading in HEADS)
     return f"<table><tr>{head}</tr>{''.join(rows)}</table>"

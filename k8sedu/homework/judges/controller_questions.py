@@ -25,23 +25,23 @@ FOREIGN = "example.com/audit"
 
 def pod_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
     """Return the checks of a controller for Pods, with the student's own shops."""
-    own = shops(*given["shops"], size=given["size"])
+    student_shops = shops(*given["shops"], size=given["size"])
     return [
         Criterion(
             ("a new shop gets its Pods", "新商店得到自己的 Pod"),
-            pods(own, "new", names=names),
+            pods(student_shops, "new", names=names),
             ("the numbers in the names start at 0", "名称里的编号从 0 开始"),
             weight=2,
         ),
         Criterion(
             ("a shop can change its size", "商店可以改变大小"),
-            pods(own, "resized unseen", names=names),
+            pods(student_shops, "resized unseen", names=names),
             ("create missing Pods, and delete extra ones", "缺少的要创建，多余的要删除"),
             weight=3,
         ),
         Criterion(
             ("two shops leave each other alone", "两个商店互不干扰"),
-            pods(own, "two shops", names=names),
+            pods(student_shops, "two shops", names=names),
             (
                 "both api.create and api.list take an owner",
                 "api.create 和 api.list 都有 owner 参数",
@@ -53,30 +53,32 @@ def pod_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
 
 def data_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
     """Return the checks of a controller for Buckets, with the student's own shops."""
-    own = shops(*given["shops"], size=given["size"])
-    shared = [{**shop, "metadata": shop["metadata"] | {"finalizers": [FOREIGN]}} for shop in own]
+    student_shops = shops(*given["shops"], size=given["size"])
+    audited_shops = [
+        {**shop, "metadata": shop["metadata"] | {"finalizers": [FOREIGN]}} for shop in student_shops
+    ]
     return [
         Criterion(
             ("a new shop gets its bucket", "新商店得到自己的存储桶"),
-            data(own, "new", names=names),
+            data(student_shops, "new", names=names),
             ("check the Bucket's name, and give it no owner", "检查存储桶的名称，不要给它属主"),
             weight=2,
         ),
         Criterion(
             ("a deleted shop goes away with its bucket", "删除商店时，存储桶一起消失"),
-            data(own, "deleted", finalizer=given["finalizer"], names=names),
+            data(student_shops, "deleted", finalizer=given["finalizer"], names=names),
             ("keep your finalizer until the Bucket is deleted", "保留你的终结器，直到存储桶被删除"),
             weight=2,
         ),
         Criterion(
             ("a shop can have other finalizers", "商店可以有别的终结器"),
-            data(shared, "deleted", names=names),
+            data(audited_shops, "deleted", names=names),
             ("add and remove only your own finalizer", "只添加和移除你自己的终结器"),
             weight=2,
         ),
         Criterion(
             ("a shop can be deleted at any moment", "随时可以删除商店"),
-            data(own, "deleted early", names=names),
+            data(student_shops, "deleted early", names=names),
             (
                 "the finalizer comes first, and a new Bucket may not be in the cache yet",
                 "先写终结器；新的存储桶可能还不在缓存里",
@@ -96,7 +98,7 @@ def search_checks(kind: str, names: str = "") -> list[Criterion]:
 def picture(given: Mapping[str, Any], kind: str, names: str = "") -> Picture:
     """Draw the student's first shop with the Pods or the Bucket that it needs."""
     shop = shops(*given["shops"], size=given["size"])[0]
-    frame = _desired_state(Case(kind, names or NAMES[kind], (("shop.yaml", to_text(shop)),)))
+    frame = _draw_desired_state(Case(kind, names or NAMES[kind], (("shop.yaml", to_text(shop)),)))
     name = given["shops"][0]
     objects = "Pods" if kind == "Pod" else kind
     title = Words(f"The shop {name} and its {objects}", f"商店 {name} 和它的 {kind}")
@@ -104,7 +106,7 @@ def picture(given: Mapping[str, Any], kind: str, names: str = "") -> Picture:
 
 
 @lru_cache(maxsize=16)  # a class has only a few different shops
-def _desired_state(case: Case) -> Frame:
+def _draw_desired_state(case: Case) -> Frame:
     def create_objects(shop: Document, api: Any) -> int:
         for name in controllers.names_of(case.names, shop):
             manifest: Document = {"kind": case.kind, "metadata": {"name": name}}

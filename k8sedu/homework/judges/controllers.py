@@ -109,14 +109,14 @@ def names_of(names: str, shop: Document) -> list[str]:
     return [names.format(shop=shop["metadata"]["name"], number=number) for number in numbers]
 
 
-def _promise(kind: str, names: str) -> Callable[[Document, Any], bool]:
+def _build_ownership_check(kind: str, names: str) -> Callable[[Document, Any], bool]:
     """Return a function that checks whether a shop has exactly its own objects. The function's
     docstring states this promise in words.
     """
 
     def has_its_objects(shop: Document, api: Any) -> bool:
         expected = names_of(names, shop)
-        owned = [found["metadata"]["name"] for found in api.list(kind, owner=shop)]
+        owned = [child["metadata"]["name"] for child in api.list(kind, owner=shop)]
         return set(owned) <= set(expected) and all(api.get(kind, name) for name in expected)
 
     has_its_objects.__doc__ = told(
@@ -128,19 +128,19 @@ def _promise(kind: str, names: str) -> Callable[[Document, Any], bool]:
 def shops(first: str, second: str, *, size: int) -> list[Document]:
     """Return both shops in every possible size, beginning with `size`."""
     sizes = sorted(SIZES, key=lambda shop_size: shop_size != size)
-    return [_shop(name, shop_size) for shop_size in sizes for name in (first, second)]
+    return [_build_shop(name, shop_size) for shop_size in sizes for name in (first, second)]
 
 
-def _shop(name: str, size: int) -> Document:
-    named = {"apiVersion": "example.com/v1", "kind": "Shop", "metadata": {"name": name}}
-    return {**named, "spec": {"size": size}}
+def _build_shop(name: str, size: int) -> Document:
+    header = {"apiVersion": "example.com/v1", "kind": "Shop", "metadata": {"name": name}}
+    return {**header, "spec": {"size": size}}
 
 
 def pods(given: Sequence[Document], story: str, *, names: str = "") -> Judge:
     """Return a judge that checks whether all shops have their Pods at the end of a story, and no
     other Pods exist.
     """
-    return Story(_case("Pod", given, names), given, story)
+    return Story(_build_case("Pod", given, names), given, story)
 
 
 def data(given: Sequence[Document], story: str, *, finalizer: str = "", names: str = "") -> Judge:
@@ -148,21 +148,21 @@ def data(given: Sequence[Document], story: str, *, finalizer: str = "", names: s
     other buckets exist. If `finalizer` is given, the judge also checks that each shop has this
     finalizer.
     """
-    return Story(_case("Bucket", given, names, finalizer), given, story)
+    return Story(_build_case("Bucket", given, names, finalizer), given, story)
 
 
 def never_breaks(kind: str, given: Sequence[Document], *, names: str = "") -> Judge:
     """Return a judge that searches for a run in which a controller for this kind of object fails,
     as `kube.find_violation` does.
     """
-    return Search(_case(kind, given, names))
+    return Search(_build_case(kind, given, names))
 
 
 def search(reconcile: Reconcile, kind: str, *, names: str = "") -> Any:
     """Search for runs in which a student's own function fails, as `never_breaks` does, and return
     the shortest one as a film. Call this in a student's notebook; in the sandbox, it does nothing.
     """
-    case = _case(kind, shops("web", "blog", size=SIZES[0]), names)
+    case = _build_case(kind, shops("web", "blog", size=SIZES[0]), names)
     return views.play(case.mistake_of(reconcile))
 
 
@@ -187,30 +187,30 @@ class Case(NamedTuple):
         """Return the shortest run in which this function fails, or None if no such run is found."""
         return find_violation(
             controller=self.controller(reconcile),
-            promises=[_promise(self.kind, self.names)],
+            promises=[_build_ownership_check(self.kind, self.names)],
             without=HABITS,  # a table of calls knows only the given shops and their own objects
             manifest="---\n".join(text for _, text in self.files),
         )
 
 
-def _case(kind: str, given: Sequence[Document], names: str, finalizer: str = "") -> Case:
-    files = tuple((f"{shop['metadata']['name']}.yaml", to_text(shop)) for shop in given[:2])
-    foreign = tuple(given[0]["metadata"].get("finalizers", ()))
+def _build_case(kind: str, manifests: Sequence[Document], names: str, finalizer: str = "") -> Case:
+    files = tuple((f"{shop['metadata']['name']}.yaml", to_text(shop)) for shop in manifests[:2])
+    foreign = tuple(manifests[0]["metadata"].get("finalizers", ()))
     return Case(kind, names=names or NAMES[kind], files=files, finalizer=finalizer, foreign=foreign)
 
 
 # -- stories ---------------------------------------------------------------------------------------
 
 
-def _lines(*commands: str, fault: str = "") -> tuple[str, ...]:
+def _build_script(*commands: str, fault: str = "") -> tuple[str, ...]:
     """Return a script with evenly spaced commands, and optionally a fault at its start."""
     planned = tuple(f"at {1 + GAP_S * index}s {command}" for index, command in enumerate(commands))
     return (f"at 0s {fault}", *planned) if fault else planned
 
 
-def _resized(name: str, given: Sequence[Document]) -> list[str]:
+def _resize_and_restore(name: str, manifests: Sequence[Document]) -> list[str]:
     """Return the commands that change the size of a shop, and then restore the original size."""
-    sizes = [shop["spec"]["size"] for shop in given if shop["metadata"]["name"] == name]
+    sizes = [shop["spec"]["size"] for shop in manifests if shop["metadata"]["name"] == name]
     return [_resize_command(name, size) for size in reversed(sizes)]
 
 
@@ -223,17 +223,17 @@ FIRST_POD = "<first>"
 
 
 def _plan_creation(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
-    return [_lines(f"apply {name}.yaml")]
+    return [_build_script(f"apply {name}.yaml")]
 
 
 def _plan_resizing(name: str, _other: str, manifests: Sequence[Document]) -> _Scripts:
-    resizes = _resized(name, manifests)
-    return [_lines(f"apply {name}.yaml", *resizes[:count]) for count in (1, 2)]
+    resizes = _resize_and_restore(name, manifests)
+    return [_build_script(f"apply {name}.yaml", *resizes[:count]) for count in (1, 2)]
 
 
 def _plan_unseen_resizing(name: str, other: str, manifests: Sequence[Document]) -> _Scripts:
     # The controller comes back to the right number of Pods, but to the wrong ones.
-    unseen = _lines(
+    unseen = _build_script(
         f"apply {name}.yaml",
         _resize_command(name, max(SIZES)),
         f"stop {NAME} until {2 + 4 * GAP_S}s",
@@ -245,19 +245,21 @@ def _plan_unseen_resizing(name: str, other: str, manifests: Sequence[Document]) 
 
 def _plan_two_shops(name: str, other: str, _shops: Sequence[Document]) -> _Scripts:
     create_both = (f"apply {name}.yaml", f"apply {other}.yaml")
-    return [_lines(*create_both), _lines(*create_both, f"delete shop {name}")]
+    return [_build_script(*create_both), _build_script(*create_both, f"delete shop {name}")]
 
 
 def _plan_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
     create = f"apply {name}.yaml"
-    return [_lines(create), _lines(create, f"delete shop {name}")]
+    return [_build_script(create), _build_script(create, f"delete shop {name}")]
 
 
 def _plan_early_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
     create = f"apply {name}.yaml"
-    scripts = [_lines(create)]
+    scripts = [_build_script(create)]
     for count in range(1, WRITES + 1):
-        scripts.append(_lines(create, fault=f"before write {count} of {NAME}: delete shop {name}"))
+        scripts.append(
+            _build_script(create, fault=f"before write {count} of {NAME}: delete shop {name}")
+        )
     return scripts
 
 
@@ -282,20 +284,20 @@ class Story(Judge):
     draws_right_answers = False
 
     def __init__(self, case: Case, given: Sequence[Document], story: str) -> None:
-        one, two = (shop["metadata"]["name"] for shop in given[:2])
-        first = names_of(case.names, given[0])[0]
+        name, other_name = (shop["metadata"]["name"] for shop in given[:2])
+        first_pod = names_of(case.names, given[0])[0]
         self.case = case
         self.runs = tuple(
-            tuple(line.replace(FIRST_POD, first) for line in lines)
-            for lines in STORIES[story](one, two, given)
+            tuple(line.replace(FIRST_POD, first_pod) for line in lines)
+            for lines in STORIES[story](name, other_name, given)
         )
 
     def fault(self, value: Any) -> str:
         """Name the first run that ends with the wrong objects."""
         table = table_in(value)
         if table is None:
-            return _no_table(value)
-        fault, _ = _first_mistake(table, self.case, self.runs)
+            return _describe_invalid_table(value)
+        fault, _ = _find_first_mistake(table, self.case, self.runs)
         return fault
 
     def picture(self, value: Any) -> str:
@@ -303,8 +305,8 @@ class Story(Judge):
         table = table_in(value)
         if table is None:
             return ""
-        fault, number = _first_mistake(table, self.case, self.runs)
-        return _filmed(table, self.case, self.runs[number], fault) if fault else ""
+        fault, number = _find_first_mistake(table, self.case, self.runs)
+        return _render_film(table, self.case, self.runs[number], fault) if fault else ""
 
 
 def table_in(value: Any) -> str | None:
@@ -315,50 +317,58 @@ def table_in(value: Any) -> str | None:
     return json.dumps(value, sort_keys=True) if is_table else None
 
 
-def _no_table(value: Any) -> str:
+def _describe_invalid_table(value: Any) -> str:
     english = f"is {shown(value)}, expected what every_call returns"
     return told(english, f"是 {shown(value)}，应为 every_call 返回的内容")
 
 
 @remembered(tuple)
-def _first_mistake(table: str, case: Case, runs: tuple[tuple[str, ...], ...]) -> tuple[str, int]:
+def _find_first_mistake(
+    table: str, case: Case, runs: tuple[tuple[str, ...], ...]
+) -> tuple[str, int]:
     """Return the first mistake, and the number of the run that shows it; an empty string and -1 if
     there is none.
     """
     for number, lines in enumerate(runs):
         outcome = run(case.controller(KnownCalls(json.loads(table))), lines, dict(case.files))
-        if text := _mistake_in(outcome, case):
+        if text := _describe_mistake(outcome, case):
             return text, number
     return "", -1
 
 
-def _mistake_in(outcome: Outcome, case: Case) -> str:
+def _describe_mistake(outcome: Outcome, case: Case) -> str:
     """Return a message about objects that are missing or left over at the end of a run."""
-    when = _last_event(outcome)
-    own = [found.document() for found in outcome.objects if found.KIND == "Shop"]
+    circumstance = _describe_last_event(outcome)
+    remaining_shops = [
+        api_object.document() for api_object in outcome.objects if api_object.KIND == "Shop"
+    ]
     for finalizer in case.foreign:
-        if not any(finalizer in shop["metadata"].get("finalizers", ()) for shop in own):
-            english = f"removes another controller's finalizer {finalizer} {when.en}"
-            return told(english, f"{when.zh}，移除了另一个控制器的终结器 {finalizer}")
-    own = [shop for shop in own if not _waits_for_others(shop["metadata"], case)]
-    for shop in own:
+        if not any(finalizer in shop["metadata"].get("finalizers", ()) for shop in remaining_shops):
+            english = f"removes another controller's finalizer {finalizer} {circumstance.en}"
+            return told(english, f"{circumstance.zh}，移除了另一个控制器的终结器 {finalizer}")
+    remaining_shops = [
+        shop for shop in remaining_shops if not _waits_for_others(shop["metadata"], case)
+    ]
+    for shop in remaining_shops:
         metadata = shop["metadata"]
         name = metadata["name"]
         if metadata.get("deletionTimestamp"):
-            english = f"never lets the shop {name} go away {when.en}: its finalizer remains"
-            return told(english, f"{when.zh}，商店 {name} 一直不消失：它的终结器还在")
+            english = f"never lets the shop {name} go away {circumstance.en}: its finalizer remains"
+            return told(english, f"{circumstance.zh}，商店 {name} 一直不消失：它的终结器还在")
         if case.finalizer and case.finalizer not in (metadata.get("finalizers") or ()):
             english = f"leaves the shop {name} without the finalizer {case.finalizer}"
             return told(english, f"没有给商店 {name} 加上终结器 {case.finalizer}")
-    expected = sorted(name for shop in own for name in names_of(case.names, shop))
-    names = sorted(found.name for found in outcome.objects if case.kind == found.KIND)
+    expected = sorted(name for shop in remaining_shops for name in names_of(case.names, shop))
+    names = sorted(
+        api_object.name for api_object in outcome.objects if case.kind == api_object.KIND
+    )
     if names == expected:
         return ""
-    has = _listed(case.kind, names)
-    wanted = _listed(case.kind, expected)
+    actual_text = _describe_objects(case.kind, names)
+    expected_text = _describe_objects(case.kind, expected)
     return told(
-        f"ends with {has.en} {when.en}, expected {wanted.en}",
-        f"{when.zh}，最后{has.zh}，应为{wanted.zh}",
+        f"ends with {actual_text.en} {circumstance.en}, expected {expected_text.en}",
+        f"{circumstance.zh}，最后{actual_text.zh}，应为{expected_text.zh}",
     )
 
 
@@ -368,10 +378,10 @@ def _waits_for_others(metadata: Document, case: Case) -> bool:
     return is_deleted and metadata.get("finalizers") == list(case.foreign)
 
 
-def _listed(kind: str, names: Sequence[str]) -> Words:
+def _describe_objects(kind: str, names: Sequence[str]) -> Words:
     """Return the names of some objects as part of a sentence.
 
-    >>> _listed("Pod", ["tea-0", "tea-1"]).en, _listed("Pod", []).en
+    >>> _describe_objects("Pod", ["tea-0", "tea-1"]).en, _describe_objects("Pod", []).en
     ('the Pods tea-0, tea-1', 'no Pods')
     """
     if not names:
@@ -380,13 +390,13 @@ def _listed(kind: str, names: Sequence[str]) -> Words:
     return Words(f"the {kind}{plural} {', '.join(names)}", f"有 {kind} {'、'.join(names)}")
 
 
-def _last_event(outcome: Outcome) -> Words:
+def _describe_last_event(outcome: Outcome) -> Words:
     """Return the last action that a person took in a run."""
-    number = re.search(r"before write (\d+)", " ".join(outcome.lines))
-    if number:
+    write_match = re.search(r"before write (\d+)", " ".join(outcome.lines))
+    if write_match:
         return Words(
-            f"if a user deletes the shop just before the controller's write {number[1]}",
-            f"如果有人恰好在控制器第 {number[1]} 次写入之前删除商店",
+            f"if a user deletes the shop just before the controller's write {write_match[1]}",
+            f"如果有人恰好在控制器第 {write_match[1]} 次写入之前删除商店",
         )
     if any(f"stop {NAME}" in line for line in outcome.lines):
         return Words(
@@ -399,7 +409,7 @@ def _last_event(outcome: Outcome) -> Words:
 
 
 @remembered(str)
-def _filmed(table: str, case: Case, lines: tuple[str, ...], fault: str) -> str:
+def _render_film(table: str, case: Case, lines: tuple[str, ...], fault: str) -> str:
     """Repeat a run in a complete simulated cluster, and return it as a film."""
     trace = simulate_story(KnownCalls(json.loads(table)), case, lines)
     caption = told(f"Your controller {fault}.", f"你的控制器：{fault}。")
@@ -436,8 +446,8 @@ class Search(Judge):
         """Name the mistake in the shortest run that shows it."""
         table = table_in(value)
         if table is None:
-            return _no_table(value)
-        fault, _ = _shortest_failure(table, self.case)
+            return _describe_invalid_table(value)
+        fault, _ = _find_shortest_failure(table, self.case)
         return fault
 
     def picture(self, value: Any) -> str:
@@ -445,19 +455,21 @@ class Search(Judge):
         table = table_in(value)
         if table is None:
             return ""
-        _, html = _shortest_failure(table, self.case)
+        _, html = _find_shortest_failure(table, self.case)
         return html
 
 
 @remembered(tuple)
-def _shortest_failure(table: str, case: Case) -> tuple[str, str]:
+def _find_shortest_failure(table: str, case: Case) -> tuple[str, str]:
     """Return the mistake that the search finds, and a film of the run that shows the mistake."""
     try:
-        found = case.mistake_of(KnownCalls(json.loads(table)))
+        counterexample = case.mistake_of(KnownCalls(json.loads(table)))
     except K8sEduError as error:
         return told(f"cannot be tested: {error}", f"无法测试：{error}"), ""
-    if found is None:
+    if counterexample is None:
         return "", ""
-    detail = found[-1].detail
-    why = told(detail.message, detail.zh).replace("**", "").rstrip(".。")
-    return told(f"breaks in this run: {why}", f"在这次运行中出错：{why}"), film(found)
+    detail = counterexample[-1].detail
+    reason = told(detail.message, detail.zh).replace("**", "").rstrip(".。")
+    return told(f"breaks in this run: {reason}", f"在这次运行中出错：{reason}"), film(
+        counterexample
+    )

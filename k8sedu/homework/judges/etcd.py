@@ -117,7 +117,7 @@ def carry_out(lines: Iterable[str]) -> Story:
 
 
 @lru_cache(maxsize=256)  # several judges check the same commands
-def _story(text: str, before: tuple[str, ...], after: tuple[str, ...]) -> Story | Words:
+def _run_script(text: str, before: tuple[str, ...], after: tuple[str, ...]) -> Story | Words:
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
         english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
         return Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的命令")
@@ -145,14 +145,14 @@ class Commands(Judge):
 
     def fault(self, value: Any) -> str:
         """Run the commands, then check the property."""
-        story = self._of(value)
+        story = self._run_answer(value)
         return story.in_() if isinstance(story, Words) else self.question(story)
 
     def picture(self, value: Any) -> str:
         """Draw a transaction with its if, then and else branches. For any other command, draw the
         path through the two trees.
         """
-        story = self._of(value)
+        story = self._run_answer(value)
         if isinstance(story, Words):
             return ""
         view: Literal["txn", "trees"] = (
@@ -167,7 +167,7 @@ class Commands(Judge):
         film = etcd.views.play(run, view).film
         return page_part(replace(film, start=len(film.frames) - 1))
 
-    def _of(self, value: Any) -> Story | Words:
+    def _run_answer(self, value: Any) -> Story | Words:
         text = text_of(value)
         if type(text) is not str:
             return Words(
@@ -176,7 +176,7 @@ class Commands(Judge):
             )
         if not text.strip():
             return Words("is empty, expected a command", "是空的，应为一条命令")
-        return _story(text, self.before, self.after)
+        return _run_script(text, self.before, self.after)
 
 
 def holds(
@@ -190,28 +190,29 @@ def holds(
     exist), and optionally the store's revision.
     """
 
-    def question(story: Story) -> str:
-        for key, wanted in keys.items():
+    def find_fault(story: Story) -> str:
+        for key, expected in keys.items():
             stored = story.value(key)
-            met = None if stored is None else stored.value.decode("utf-8", "replace")
-            if met != wanted:
-                left = _held(key, met)
-                right = _held(key, wanted)
+            actual = None if stored is None else stored.value.decode("utf-8", "replace")
+            if actual != expected:
+                actual_text = _describe_key(key, actual)
+                expected_text = _describe_key(key, expected)
                 return told(
-                    f"leaves {left.en}, expected {right.en}", f"最后是 {left.zh}，应为 {right.zh}"
+                    f"leaves {actual_text.en}, expected {expected_text.en}",
+                    f"最后是 {actual_text.zh}，应为 {expected_text.zh}",
                 )
-        now = story.server.store.revision
-        if revision is not None and now != revision:
+        final_revision = story.server.store.revision
+        if revision is not None and final_revision != revision:
             return told(
-                f"ends at revision {now}, expected {revision}",
-                f"结束时修订版本为 {now}，应为 {revision}",
+                f"ends at revision {final_revision}, expected {revision}",
+                f"结束时修订版本为 {final_revision}，应为 {revision}",
             )
         return ""
 
-    return Commands(question, before=before, after=after)
+    return Commands(find_fault, before=before, after=after)
 
 
-def _held(key: str, value: str | None) -> Words:
+def _describe_key(key: str, value: str | None) -> Words:
     text = f"{key} = {shown(value)}"
     return Words(f"no key {key}", f"没有键 {key}") if value is None else Words(text, text)
 
@@ -221,20 +222,20 @@ def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
     mod_revision, lease.
     """
 
-    def question(story: Story) -> str:
+    def find_fault(story: Story) -> str:
         stored = story.value(key)
         if stored is None:
             return told(f"ends without the key {key}", f"最后没有键 {key}，应当有")
-        for name, wanted in fields.items():
-            met = getattr(stored, name)
-            if met != wanted:
+        for name, expected in fields.items():
+            actual = getattr(stored, name)
+            if actual != expected:
                 return told(
-                    f"leaves {key} with {name} {met}, expected {wanted}",
-                    f"{key} 的 {name} 最后是 {met}，应为 {wanted}",
+                    f"leaves {key} with {name} {actual}, expected {expected}",
+                    f"{key} 的 {name} 最后是 {actual}，应为 {expected}",
                 )
         return ""
 
-    return Commands(question, before=before)
+    return Commands(find_fault, before=before)
 
 
 def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
@@ -243,33 +244,35 @@ def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
     """
     skipped = len(tuple(before))
 
-    def question(story: Story) -> str:
-        own = story.steps[skipped:]
-        first = own[0]
-        if len(own) != 1 or not isinstance(first.request, KINDS[kind]):
+    def find_fault(story: Story) -> str:
+        student_steps = story.steps[skipped:]
+        first = student_steps[0]
+        if len(student_steps) != 1 or not isinstance(first.request, KINDS[kind]):
             return told(
-                f"contains {len(own)} commands, the first {first.line!r}, expected a single {kind}",
-                f"是 {len(own)} 条命令，第一条 {first.line!r}，应为单独一条 {kind}",
+                f"contains {len(student_steps)} commands, the first {first.line!r}, expected a single {kind}",
+                f"是 {len(student_steps)} 条命令，第一条 {first.line!r}，应为单独一条 {kind}",
             )
         if first.refusal:
             return told(f"is rejected: {first.refusal}", f"被拒绝：{first.refusal}")
         return ""
 
-    return Commands(question, before=tuple(before))
+    return Commands(find_fault, before=tuple(before))
 
 
 def refuses_none(*, before: Iterable[str] = ()) -> Judge:
     """Return a judge that checks whether the store accepts all commands."""
 
-    def question(story: Story) -> str:
+    def find_fault(story: Story) -> str:
         refused = [step for step in story.steps if step.refusal]
         if not refused:
             return ""
         line = refused[0].line
-        why = refused[0].refusal
-        return told(f"contains {line!r}, which is rejected: {why}", f"其中 {line!r} 被拒绝：{why}")
+        reason = refused[0].refusal
+        return told(
+            f"contains {line!r}, which is rejected: {reason}", f"其中 {line!r} 被拒绝：{reason}"
+        )
 
-    return Commands(question, before=before)
+    return Commands(find_fault, before=before)
 
 
 def learns(key: str, value: str, *, before: Iterable[str] = ()) -> Judge:
@@ -277,41 +280,41 @@ def learns(key: str, value: str, *, before: Iterable[str] = ()) -> Judge:
     in any branch.
     """
 
-    def question(story: Story) -> str:
-        known = {
+    def find_fault(story: Story) -> str:
+        returned = {
             kv.key.decode(): kv.value.decode("utf-8", "replace")
-            for kv in _told(story.steps[-1].response)
+            for kv in _list_returned_kvs(story.steps[-1].response)
         }
-        silent = told(
+        fault = told(
             f"does not return {key} = {shown(value)} in its response",
             f"应答里没有 {key} = {shown(value)}",
         )
-        return "" if known.get(key) == value else silent
+        return "" if returned.get(key) == value else fault
 
-    return Commands(question, before=before)
+    return Commands(find_fault, before=before)
 
 
 def acts_like(command: str, *, before: tuple[str, ...], compares_reads: bool = False) -> Judge:
     """Return a judge that checks whether the answer changes the store as this command does, and
     with `compares_reads`, whether it returns what the command returns.
     """
-    right = _story(command, before, ())
-    assert isinstance(right, Story)
+    reference = _run_script(command, before, ())
+    assert isinstance(reference, Story)
 
-    def question(story: Story) -> str:
+    def find_fault(story: Story) -> str:
         values: dict[str, str | None] = {kv.key.decode(): None for kv in story.kvs()}
-        values |= {kv.key.decode(): kv.value.decode() for kv in right.kvs()}
-        judges = [holds(values, before=before, revision=right.server.store.revision)]
-        reads = _told(right.steps[-1].response) if compares_reads else ()
+        values |= {kv.key.decode(): kv.value.decode() for kv in reference.kvs()}
+        judges = [holds(values, before=before, revision=reference.server.store.revision)]
+        reads = _list_returned_kvs(reference.steps[-1].response) if compares_reads else ()
         judges += [learns(kv.key.decode(), kv.value.decode(), before=before) for kv in reads]
         return all_of(*judges).fault(story.steps[-1].line)
 
-    return Commands(question, before=before)
+    return Commands(find_fault, before=before)
 
 
-def _told(response: Any) -> tuple[KeyValue, ...]:
+def _list_returned_kvs(response: Any) -> tuple[KeyValue, ...]:
     if isinstance(response, TxnResponse):
-        return tuple(kv for inner in response.responses for kv in _told(inner))
+        return tuple(kv for inner in response.responses for kv in _list_returned_kvs(inner))
     return response.kvs if isinstance(response, RangeResponse) else ()
 
 
@@ -320,11 +323,11 @@ class Revision(Judge):
 
     def fault(self, value: Any) -> str:
         """Check that the answer is an integer above 0."""
-        wrong = told(
+        fault = told(
             f"is {shown(value)}, expected a positive whole number",
             f"是 {shown(value)}，应为大于 0 的整数",
         )
-        return "" if type(value) is int and value > 0 else wrong
+        return "" if type(value) is int and value > 0 else fault
 
 
 def revision() -> Judge:
@@ -357,7 +360,7 @@ def keys_after(lines: Iterable[str]) -> list[str]:
 def revisions_after(lines: Iterable[str], key: str) -> list[int]:
     """Return the revisions of a key that the model's store still has after commands."""
     records = carry_out(lines).server.store.changes(1)
-    return [at.main for at, record in records if record.kv.key == key.encode()]
+    return [position.main for position, record in records if record.kv.key == key.encode()]
 
 
 def compaction_commands(changes: Sequence[Sequence[Any]], compacted: int) -> list[str]:
@@ -366,16 +369,20 @@ def compaction_commands(changes: Sequence[Sequence[Any]], compacted: int) -> lis
     >>> compaction_commands([[2, "x"], [4, None]], 3)
     ['put a x', 'put b 3', 'delete a', 'compact 3']
     """
-    own = {at: "delete a" if value is None else f"put a {value}" for at, value in changes}
-    last_revision = max([compacted, *own])
+    command_by_revision = {
+        number: "delete a" if value is None else f"put a {value}" for number, value in changes
+    }
+    last_revision = max([compacted, *command_by_revision])
     # Writes to `b` fill the revisions between them. Revision 1 is the empty store.
-    writes = (own.get(at, f"put b {at}") for at in range(2, last_revision + 1))
+    writes = (
+        command_by_revision.get(number, f"put b {number}") for number in range(2, last_revision + 1)
+    )
     return [*writes, f"compact {compacted}"]
 
 
 def read_commands(current: int, compacted: int, wanted: int) -> list[str]:
     """Return commands that bring a store to a revision, compact it, and read from it."""
-    changes = [(at, at) for at in range(2, current + 1)]
+    changes = [(number, number) for number in range(2, current + 1)]
     return [*compaction_commands(changes, compacted), f"get a at {wanted}"]
 
 

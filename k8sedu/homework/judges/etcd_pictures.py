@@ -29,58 +29,68 @@ LEASE_START = Words("The commands start at 1 s: {}", "命令从 1 秒处开始�
 def picture(given: Mapping[str, Any], question: str) -> Picture:
     """Draw the situation with which a question opens: q1, q2, q3, q4 or q5."""
     a, b, c = given["keys"]
-    own = given.get(question, {})
+    parameters = given.get(question, {})
     if question == "q3":
-        lease = own["lease"]
-        lines = [f"grant {lease} {own['ttl']}", f"put {a} 1 lease {lease}", "wait 2000"]
-        lines += [f"grant {own['other']} 5", f"put {b} 1 lease {own['other']}", "wait 3000"]
-        return _lease_picture(lines, Words("Two leases are counting down", "两个租约正在倒计时"))
+        lease = parameters["lease"]
+        lines = [f"grant {lease} {parameters['ttl']}", f"put {a} 1 lease {lease}", "wait 2000"]
+        lines += [
+            f"grant {parameters['other']} 5",
+            f"put {b} 1 lease {parameters['other']}",
+            "wait 3000",
+        ]
+        return _draw_lease_lanes(lines, Words("Two leases are counting down", "两个租约正在倒计时"))
     if question == "q1":
         lines = [f"put {a} 1", f"put {b} 1", f"put {c} 1", f"put {a} 2"]
         title = say("What are the three numbers of {k}?", "{k} 的三个数字是多少？", k=a)
     elif question == "q2":
-        lines = [f"put {b} 1", f"put {own['lock']} {own['other']}"]
+        lines = [f"put {b} 1", f"put {parameters['lock']} {parameters['other']}"]
         title = say(
             "{me} wants the lock, but {other} may have been faster",
             "{me} 想要这把锁，但 {other} 可能抢先了一步",
-            me=own["me"],
-            other=own["other"],
+            me=parameters["me"],
+            other=parameters["other"],
         )
     elif question == "q4":
         lines = [f"put {a} 1", f"delete {a}", f"put {b} 1", f"put {a} 2", f"put {b} 2"]
         lines += [f"put {a} 3", f"put {a} 4"]
         title = say(
-            "Which records does compact {r} keep?", "compact {r} 会保留哪些记录？", r=own["compact"]
+            "Which records does compact {r} keep?",
+            "compact {r} 会保留哪些记录？",
+            r=parameters["compact"],
         )
     else:
         title = say(
             "The controller lists all Pods at revision {r}",
             "控制器在修订版本 {r} 列出所有 Pod",
-            r=own["listed_at"],
+            r=parameters["listed_at"],
         )
-        return Picture(_pods_at(own["listed_at"]), title)
-    return Picture(_trees(*lines), title, "; ".join(lines))
+        return Picture(_draw_pod_store(parameters["listed_at"]), title)
+    return Picture(_draw_trees(*lines), title, "; ".join(lines))
 
 
 def draw_numbers(yours: Any, lines: Sequence[str]) -> str:
     """Draw the store, opened at the first key whose numbers are wrong."""
-    right = model.numbers_after(lines)
-    wrong = (key for key in right if not isinstance(yours, dict) or yours.get(key) != right[key])
-    scene = with_answers(_trees(*lines, f"get {next(wrong, 'a')}"), yours, right, "etcd")
+    expected = model.numbers_after(lines)
+    wrong_keys = (
+        key for key in expected if not isinstance(yours, dict) or yours.get(key) != expected[key]
+    )
+    scene = with_answers(
+        _draw_trees(*lines, f"get {next(wrong_keys, 'a')}"), yours, expected, "etcd"
+    )
     return Picture(scene, Words("The store at the end", "最后的存储"), "; ".join(lines)).html()
 
 
 def draw_read(yours: Any, current: int, compacted: int, wanted: int) -> str:
     """Draw a read from a compacted store."""
     lines = model.read_commands(current, compacted, wanted)
-    scene = with_answers(_trees(*lines), yours, model.read_result(lines), "etcd")
+    scene = with_answers(_draw_trees(*lines), yours, model.read_result(lines), "etcd")
     return Picture(scene, say("A read at revision {r}", "在修订版本 {r} 处读取", r=wanted)).html()
 
 
 def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int) -> str:
     """Draw a key's revisions before a compaction, above those that are left."""
     lines = model.compaction_commands(changes, compacted)
-    before = _trees(*lines[:-1], f"get a at {compacted}")
+    before = _draw_trees(*lines[:-1], f"get a at {compacted}")
     title = say(
         "Which revisions of a does compact {r} keep?",
         "compact {r} 会保留 a 的哪些修订版本？",
@@ -98,7 +108,7 @@ def draw_watch(yours: Any, right: int) -> str:
     current = right + 2
     # Revision 0 means "from now on", and revision 1 is the empty store.
     events = list(range(max(yours, 2), current + 1)) if yours else []
-    store = _pods_at(current, f"get /pods/ prefix at {right - 1}")
+    store = _draw_pod_store(current, f"get /pods/ prefix at {right - 1}")
     scene = with_answers(store, events, list(range(right, current + 1)), "etcd")
     title = say(
         "A watch from revision {r} misses changes", "从修订版本 {r} 开始监视会漏掉修改", r=yours
@@ -127,7 +137,7 @@ def draw_transaction(lines: Sequence[str]) -> str:
 
 def draw_leases(yours: Any, lines: Sequence[str]) -> str:
     """Draw the countdowns of the leases, above the keys that exist at the end."""
-    lanes = _lease_picture(lines, Words("Which keys exist at the end?", "最后还有哪些键？"))
+    lanes = _draw_lease_lanes(lines, Words("Which keys exist at the end?", "最后还有哪些键？"))
     lanes.scene = with_answers(lanes.scene, yours, model.keys_after(lines), "etcd")
     return lanes.html()
 
@@ -148,7 +158,7 @@ def simulate_leases(lines: Sequence[str]) -> Trace:
     )
 
 
-def _lease_picture(lines: Sequence[str], title: Words) -> Picture:
+def _draw_lease_lanes(lines: Sequence[str], title: Words) -> Picture:
     from k8sedu.etcd.views.lease.film import whole_scene
 
     run = simulate_leases(lines)
@@ -156,13 +166,13 @@ def _lease_picture(lines: Sequence[str], title: Words) -> Picture:
     return Picture(whole_scene(run), title, caption, time_us=run.duration_us)
 
 
-def _pods_at(revision: int, read: str = "get /pods/ prefix") -> Scene:
+def _draw_pod_store(revision: int, read: str = "get /pods/ prefix") -> Scene:
     puts = (f"put /pods/{'abc'[number % 3]} {number}" for number in range(1, revision))
-    return _trees(*puts, read)
+    return _draw_trees(*puts, read)
 
 
 @lru_cache(maxsize=256)  # many students share a situation
-def _trees(*lines: str) -> Scene:
+def _draw_trees(*lines: str) -> Scene:
     frame = etcd.run_commands(lines)[-1].frame
     assert frame is not None
     return etcd.views.two_trees(frame)

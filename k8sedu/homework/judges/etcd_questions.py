@@ -42,7 +42,7 @@ REVISION = [
 # -- revision and version --------------------------------------------------------------------------
 
 
-def _writes(random: Random, *, repeats: bool = False, deletes: float = 0) -> Arguments:
+def _generate_writes(random: Random, *, repeats: bool = False, deletes: float = 0) -> Arguments:
     lines = []
     for number in range(7):
         key = random.choice(KEYS)
@@ -51,7 +51,7 @@ def _writes(random: Random, *, repeats: bool = False, deletes: float = 0) -> Arg
     return (lines,)
 
 
-def _effects(lines: Sequence[str]) -> list[str]:
+def _classify_commands(lines: Sequence[str]) -> list[str]:
     """Classify each command as "put", "same value", "delete" or "no key"."""
     last_put: dict[str, str] = {}
     effects = []
@@ -66,7 +66,7 @@ def _effects(lines: Sequence[str]) -> list[str]:
 
 
 def _has_effect(effect: str, lines: Sequence[str]) -> bool:
-    return effect in _effects(lines)
+    return effect in _classify_commands(lines)
 
 
 NUMBERS = PublishedExam(
@@ -74,7 +74,7 @@ NUMBERS = PublishedExam(
     {
         "put": Rule(
             ("puts of new values", "写入新的值"),
-            _writes,
+            _generate_writes,
             (
                 "revisions belong to the whole store, versions to one key",
                 "修订版本属于整个存储，version 属于单个键",
@@ -83,25 +83,25 @@ NUMBERS = PublishedExam(
         ),
         "same value": Rule(
             ("a put of the same value", "写入相同的值"),
-            partial(_writes, repeats=True),
-            applies=lambda lines: "same value" in _effects(lines),
+            partial(_generate_writes, repeats=True),
+            applies=lambda lines: "same value" in _classify_commands(lines),
         ),
         "delete": Rule(
             ("deleting a key, and creating it again", "删除一个键，再重新创建"),
-            partial(_writes, deletes=0.3),
+            partial(_generate_writes, deletes=0.3),
             (
                 "a deletion is a change, and the key's numbers end with it",
                 "删除也是修改，键原来的数字到此为止",
             ),
             weight=2,
-            applies=lambda lines: set(_effects(lines)) == {"put", "delete"},
+            applies=lambda lines: set(_classify_commands(lines)) == {"put", "delete"},
         ),
         "no key": Rule(
             ("deleting a key that does not exist", "删除不存在的键"),
-            partial(_writes, deletes=0.4),
+            partial(_generate_writes, deletes=0.4),
             ("no change, no revision", "没有修改，就没有新修订版本"),
             weight=2,
-            applies=lambda lines: "no key" in _effects(lines),
+            applies=lambda lines: "no key" in _classify_commands(lines),
         ),
     },
     etcd_pictures.draw_numbers,
@@ -141,7 +141,7 @@ class Transaction(Judge):
         """Name the first history after which the transaction does the wrong thing."""
         if malformed := etcd.is_one("txn").fault(value):
             return malformed
-        history, fault = self._first_fault(value)
+        history, fault = self._find_first_fault(value)
         commands = "; ".join(history)
         if not fault:
             return ""
@@ -153,10 +153,10 @@ class Transaction(Judge):
         """Draw the branch that the transaction takes after that history."""
         if etcd.is_one("txn").fault(value):
             return ""
-        history, _ = self._first_fault(value)
+        history, _ = self._find_first_fault(value)
         return etcd_pictures.draw_transaction([*history, text_of(value).strip()])
 
-    def _first_fault(self, value: Any) -> tuple[tuple[str, ...], str]:
+    def _find_first_fault(self, value: Any) -> tuple[tuple[str, ...], str]:
         for history in sorted(self.histories, key=len):
             if self.histories[history]:
                 judge = etcd.acts_like(self.put, before=history)
@@ -187,7 +187,7 @@ def claim_checks(given: Mapping[str, Any]) -> list[Criterion]:
     ]
 
 
-def _update(level: int, key: str, seen: int, value: str) -> Judge:
+def _build_update_judge(level: int, key: str, seen: int, value: str) -> Judge:
     put = f"put {key} old"
     delete = f"delete {key}"
     # Each start leaves the key at revision `seen`, with a different version and create revision.
@@ -198,18 +198,18 @@ def _update(level: int, key: str, seen: int, value: str) -> Judge:
     return Transaction(key, value, histories, level)
 
 
-def _update_arguments(random: Random) -> Arguments:
+def _generate_update(random: Random) -> Arguments:
     return random.choice(KEYS), random.randint(3, 5), f"v{random.randrange(100)}"
 
 
 def _draw_update(level: int, yours: Any, *arguments: Any) -> str:
-    return _update(level, *arguments).picture(yours)
+    return _build_update_judge(level, *arguments).picture(yours)
 
 
 UPDATES = [
     Exam(
-        partial(_update, level),
-        {"update": Rule(label, _update_arguments, weight=TXN_WEIGHTS[level])},
+        partial(_build_update_judge, level),
+        {"update": Rule(label, _generate_update, weight=TXN_WEIGHTS[level])},
         partial(_draw_update, level),
         count=4,
     )
@@ -227,29 +227,29 @@ def update_checks(*, are_hidden: bool = False) -> list[Criterion]:
 # -- leases ----------------------------------------------------------------------------------------
 
 
-def _lease_history(random: Random, *extras: str) -> Arguments:
+def _generate_lease_history(random: Random, *extras: str) -> Arguments:
     """Return commands for two leases that end at a deadline, or a millisecond before it."""
     ttl_s = {lease: random.choice((3, 4, 10)) for lease in (7, 17)}
     lines = [f"grant 7 {ttl_s[7]}", "put a 1 lease 7"]
-    for form in random.choices(("wait {ms}", "put {new} 1", *extras), k=5):
+    for template in random.choices(("wait {ms}", "put {new} 1", *extras), k=5):
         key = random.choice(KEYS[:2])
         ms = random.choice((500, 1500, 3000))
         lease = random.choice((7, 7, 17))
-        lines.append(form.format(ms=ms, key=key, new=f"k{len(lines)}", lease=lease))
-    place = random.randint(2, 4)
-    lines.insert(place, f"grant 17 {ttl_s[17]}")
-    lines.insert(place + 1, "put ab 1 lease 17")
+        lines.append(template.format(ms=ms, key=key, new=f"k{len(lines)}", lease=lease))
+    position = random.randint(2, 4)
+    lines.insert(position, f"grant 17 {ttl_s[17]}")
+    lines.insert(position + 1, "put ab 1 lease 17")
     lease = random.choice((7, 17))
-    left_ms = 0
+    remaining_ms = 0
     for verb, number, *_ in map(str.split, lines):
         if verb == "wait":
-            left_ms -= int(number)
+            remaining_ms -= int(number)
         elif verb in ("grant", "keep_alive") and int(number) == lease:
-            left_ms = ttl_s[lease] * 1000
-    return ([*lines, f"wait {max(left_ms, 500) - random.randint(0, 1)}"],)
+            remaining_ms = ttl_s[lease] * 1000
+    return ([*lines, f"wait {max(remaining_ms, 500) - random.randint(0, 1)}"],)
 
 
-def _alive(lines: Sequence[str]) -> Judge:
+def _expect_surviving_keys(lines: Sequence[str]) -> Judge:
     story = carry_out(lines)
     granted = set()
     for step in story.steps:
@@ -263,7 +263,7 @@ def _alive(lines: Sequence[str]) -> Judge:
     return any_order([kv.key.decode() for kv in story.kvs()])
 
 
-def _overwrites(lines: Sequence[str]) -> bool:
+def _overwrites_a_key(lines: Sequence[str]) -> bool:
     keys = [line.split()[1] for line in lines if line.startswith("put")]
     return len(set(keys)) < len(keys)
 
@@ -275,18 +275,22 @@ def _follows_a_put(verb: str, lines: Sequence[str]) -> bool:
 
 
 ALIVE = PublishedExam(
-    _alive,
+    _expect_surviving_keys,
     {
         "expiry": Rule(
             ("a lease expires with its keys", "租约到期，它的键随之删除"),
-            lambda random: _lease_history(random, "wait {ms}", "put {new} 1 lease {lease}"),
+            lambda random: _generate_lease_history(
+                random, "wait {ms}", "put {new} 1 lease {lease}"
+            ),
             ("the TTL is in seconds, and counts from the grant", "TTL 以秒计，从授予时算起"),
             weight=2,
             applies=partial(_follows_a_put, "wait"),
         ),
         "keep_alive": Rule(
             ("keep_alive restarts the countdown", "keep_alive 重新开始倒计时"),
-            lambda random: _lease_history(random, "wait {ms}", *["keep_alive {lease}"] * 3),
+            lambda random: _generate_lease_history(
+                random, "wait {ms}", *["keep_alive {lease}"] * 3
+            ),
             (
                 "the new deadline is one TTL from now, unless the lease has ended",
                 "只要租约还没结束，新的到期时间就是现在加一个 TTL",
@@ -296,14 +300,16 @@ ALIVE = PublishedExam(
         ),
         "put": Rule(
             ("a put moves or detaches a key", "put 会转移或解除键的绑定"),
-            lambda random: _lease_history(random, "put {key} 2", "put {key} 2 lease {lease}"),
+            lambda random: _generate_lease_history(
+                random, "put {key} 2", "put {key} 2 lease {lease}"
+            ),
             ("only the last put of a key counts", "只有键的最后一次 put 算数"),
             weight=2,
-            applies=_overwrites,
+            applies=_overwrites_a_key,
         ),
         "revoke": Rule(
             ("revoke ends a lease at once", "revoke 立即结束租约"),
-            lambda random: _lease_history(
+            lambda random: _generate_lease_history(
                 random, "revoke {lease}", "keep_alive {lease}", "put {key} 2"
             ),
             ("it deletes the keys that are attached at that moment", "它删除此刻绑定在租约上的键"),
@@ -315,7 +321,7 @@ ALIVE = PublishedExam(
     count=24,
     exercises={
         "keep_alive": partial(_follows_a_put, "keep_alive"),
-        "put": _overwrites,
+        "put": _overwrites_a_key,
         "revoke": partial(_follows_a_put, "revoke"),
     },
 )
@@ -324,7 +330,7 @@ ALIVE = PublishedExam(
 # -- compaction ------------------------------------------------------------------------------------
 
 
-def _read(random: Random, *, is_recent: bool) -> Arguments:
+def _generate_read(random: Random, *, is_recent: bool) -> Arguments:
     compacted = random.randint(2, 7)
     current = compacted + random.randint(0, 4)
     if is_recent:
@@ -332,20 +338,20 @@ def _read(random: Random, *, is_recent: bool) -> Arguments:
     return current, compacted, random.randint(max(compacted - 2, 1), min(compacted + 1, current))
 
 
-def _answer(current: int, compacted: int, wanted: int) -> str:
+def _classify_read(current: int, compacted: int, wanted: int) -> str:
     return etcd.read_result(read_commands(current, compacted, wanted))
 
 
 ANSWER = Exam(
-    _answer,
+    _classify_read,
     {
         "old": Rule(
             ("reads near the compacted revision", "在压缩点附近读取"),
-            partial(_read, is_recent=False),
+            partial(_generate_read, is_recent=False),
         ),
         "recent": Rule(
             ("reads near the current revision", "在当前修订版本附近读取"),
-            partial(_read, is_recent=True),
+            partial(_generate_read, is_recent=True),
         ),
     },
     etcd_pictures.draw_read,
@@ -353,27 +359,27 @@ ANSWER = Exam(
 )
 
 
-def _changes(random: Random, *values: str | None) -> Arguments:
+def _generate_changes(random: Random, *values: str | None) -> Arguments:
     revisions = sorted(random.sample(range(2, 11), 5))
     return [[revision, random.choice(values)] for revision in revisions], random.randint(2, 11)
 
 
 def _has_valid_deletions(changes: Sequence[Sequence[Any]], compacted: int) -> bool:
-    effects = _effects(compaction_commands(changes, compacted)[:-1])
+    effects = _classify_commands(compaction_commands(changes, compacted)[:-1])
     # Whether a tombstone at the compacted revision stays depends on the release of etcd.
     return "delete" in effects and "no key" not in effects and [compacted, None] not in changes
 
 
-def _left(changes: Sequence[Sequence[Any]], compacted: int) -> Judge:
+def _expect_remaining_revisions(changes: Sequence[Sequence[Any]], compacted: int) -> Judge:
     return any_order(etcd.revisions_after(compaction_commands(changes, compacted), "a"))
 
 
 LEFT = PublishedExam(
-    _left,
+    _expect_remaining_revisions,
     {
         "puts": Rule(
             ("a key that was never deleted", "从未删除过的键"),
-            lambda random: _changes(random, "x", "y"),
+            lambda random: _generate_changes(random, "x", "y"),
             (
                 "which record answers a read at the compacted revision?",
                 "在压缩点上读取，要用到哪条记录？",
@@ -383,7 +389,7 @@ LEFT = PublishedExam(
         ),
         "deletions": Rule(
             ("a key with tombstones", "带墓碑的键"),
-            lambda random: _changes(random, "x", "y", None),
+            lambda random: _generate_changes(random, "x", "y", None),
             (
                 "does a read that is still possible need this record?",
                 "仍然允许的读取还需要这条记录吗？",
@@ -409,14 +415,14 @@ def watch_judge(right: int) -> Judge:
 
 
 def _numbers_without_repeats(lines: Sequence[str]) -> dict[str, list[int]]:
-    pairs = zip(lines, _effects(lines), strict=True)
+    pairs = zip(lines, _classify_commands(lines), strict=True)
     return etcd.numbers_after(line for line, effect in pairs if effect != "same value")
 
 
-def _answer_inclusive(current: int, compacted: int, wanted: int) -> str:
-    return _answer(current, compacted, 1 if wanted == compacted else wanted)
+def _classify_read_inclusive(current: int, compacted: int, wanted: int) -> str:
+    return _classify_read(current, compacted, 1 if wanted == compacted else wanted)
 
 
 NUMBERS_WITHOUT_REPEATS = replace(NUMBERS, model=_numbers_without_repeats, draw=None)
-ANSWER_INCLUSIVE = replace(ANSWER, model=_answer_inclusive, draw=None)
+ANSWER_INCLUSIVE = replace(ANSWER, model=_classify_read_inclusive, draw=None)
 LEFT_NEWEST_FIRST = replace(LEFT, present=lambda changes, compacted: (changes[::-1], compacted))

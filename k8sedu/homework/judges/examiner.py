@@ -56,12 +56,12 @@ def without_one_item(*arguments: Any) -> Iterator[Arguments]:
     >>> list(without_one_item([1, 2], 7))
     [([2], 7), ([1], 7)]
     """
-    for place, items in enumerate(arguments):
+    for position, items in enumerate(arguments):
         if not isinstance(items, list):
             continue
         for index in range(len(items)):
             shorter = items[:index] + items[index + 1 :]
-            yield (*arguments[:place], shorter, *arguments[place + 1 :])
+            yield (*arguments[:position], shorter, *arguments[position + 1 :])
 
 
 class Rule(NamedTuple):
@@ -127,7 +127,7 @@ class Exam:
             if name not in self.rules:
                 raise JudgeError(f"there is no rule {name!r}, expected {', '.join(self.rules)}")
             rule = self.rules[name]
-            examiner = self._examiner(name, self._shrunk_cases(name))
+            examiner = self._build_examiner(name, self._generate_and_shrink(name))
             criteria.append(Criterion(rule.label, examiner, rule.hint, rule.weight))
         return criteria
 
@@ -136,13 +136,15 @@ class Exam:
         each rule. Those tell a partly right function from a table of the visible inputs, which
         earns nothing (`k8sedu.homework.assignment.constants`).
         """
-        mixed = (case for name in self.rules for case in self._generate(name, "mixed", self.count))
-        criteria = [Criterion(UNSEEN, self._examiner("", mixed, "mixed"), weight=weight)]
+        mixed = (
+            case for name in self.rules for case in self._generate_cases(name, "mixed", self.count)
+        )
+        criteria = [Criterion(UNSEEN, self._build_examiner("", mixed, "mixed"), weight=weight)]
         for name, rule in self.rules.items():
             english, chinese = (rule.label,) * 2 if isinstance(rule.label, str) else rule.label
             label = (f"{english} (other inputs)", f"{chinese}（换一批输入）")
-            cases = self._generate(name, "again", REPEATED_INPUTS)
-            criteria.append(Criterion(label, self._examiner(name, cases, "again"), weight=0))
+            cases = self._generate_cases(name, "again", REPEATED_INPUTS)
+            criteria.append(Criterion(label, self._build_examiner(name, cases, "again"), weight=0))
         return criteria
 
     def exercised_by(self, arguments: Arguments) -> frozenset[str]:
@@ -156,7 +158,9 @@ class Exam:
             )
         return self._exercised[key]
 
-    def _examiner(self, rule: str, cases: Iterator[Case], stream: str = "visible") -> Examiner:
+    def _build_examiner(
+        self, rule: str, cases: Iterator[Case], stream: str = "visible"
+    ) -> Examiner:
         """Return the cached judge; `cases` is consumed only the first time. The inputs that need
         the fewest rules come first, and among them the smallest.
         """
@@ -168,11 +172,13 @@ class Exam:
             self._examiners[key] = Examiner(self, [unique[text] for text in order], rule, stream)
         return self._examiners[key]
 
-    def _generate(self, name: str, stream: str, count: int) -> Iterator[Case]:
+    def _generate_cases(self, name: str, stream: str, count: int) -> Iterator[Case]:
         random = Random(f"{name} {stream}")
         rule = self.rules[name]
         for _ in range(count):
-            attempts = (self._case(rule, rule.generate(random)) for _ in range(ATTEMPTS_PER_INPUT))
+            attempts = (
+                self._evaluate_case(rule, rule.generate(random)) for _ in range(ATTEMPTS_PER_INPUT)
+            )
             case = next(filter(None, attempts), None)
             if case is None:
                 raise JudgeError(
@@ -181,19 +187,22 @@ class Exam:
                 )
             yield case
 
-    def _shrunk_cases(self, name: str) -> Iterator[Case]:
+    def _generate_and_shrink(self, name: str) -> Iterator[Case]:
         """Yield each generated input, followed by ever smaller versions of it."""
         random = Random(name)
         rule = self.rules[name]
-        for largest in self._generate(name, "visible", self.count):
+        for largest in self._generate_cases(name, "visible", self.count):
             case: Case | None = largest
             while case is not None:
                 yield case
                 smaller = list(self.shrink(*case.arguments))
                 random.shuffle(smaller)
-                case = next(filter(None, (self._case(rule, one) for one in smaller)), None)
+                case = next(
+                    filter(None, (self._evaluate_case(rule, arguments) for arguments in smaller)),
+                    None,
+                )
 
-    def _case(self, rule: Rule, arguments: Arguments) -> Case | None:
+    def _evaluate_case(self, rule: Rule, arguments: Arguments) -> Case | None:
         """Ask the model. Return None if the arguments are invalid or belong to another rule."""
         key = repr(arguments)
         try:
@@ -253,7 +262,7 @@ class Examiner(Judge):
 
     def fault(self, value: Any) -> str:
         """Describe the first difference from the model."""
-        index = self._first_difference(value)
+        index = self._find_first_difference(value)
         if index is None:
             return ""
         fault = self._fault_at(index, value[index])
@@ -265,14 +274,14 @@ class Examiner(Judge):
 
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the arguments of the first difference, if the sentence has no room for them."""
-        index = self._first_difference(value)
+        index = self._find_first_difference(value)
         if index is None:
             return ()
-        details = () if _error_in(value[index]) else self._judges[index].data(value[index])
+        details = () if _read_error(value[index]) else self._judges[index].data(value[index])
         if self._inline_arguments(index):
             return details
         columns = told("argument", "参数"), told("value", "值")
-        return (Table(columns, self._named_arguments(index)), *details)
+        return (Table(columns, self._name_arguments(index)), *details)
 
     def results(self, value: Any) -> Results | None:
         """Return the result for each input. An error has ended the list early."""
@@ -301,18 +310,18 @@ class Examiner(Judge):
 
     def excerpt(self, value: Any) -> Any:
         """Return only the first difference: its arguments as text, and the student's value."""
-        index = self._first_difference(value)
+        index = self._find_first_difference(value)
         return [] if index is None else [repr(self.cases[index].arguments), value[index]]
 
     def picture(self, value: Any) -> str:
         """Draw the difference that `excerpt` has returned."""
-        if not value or self.exam.draw is None or _error_in(value[1]):
+        if not value or self.exam.draw is None or _read_error(value[1]):
             return ""
         text, yours = value
         case = next((case for case in self.cases if repr(case.arguments) == text), None)
         return as_html(self.exam.draw(yours, *case.arguments)) if case else ""
 
-    def _first_difference(self, values: Any) -> int | None:
+    def _find_first_difference(self, values: Any) -> int | None:
         text = json.dumps(values)
         if text == self._accepted:
             return None
@@ -323,7 +332,7 @@ class Examiner(Judge):
         return None
 
     def _fault_at(self, index: int, value: Any) -> str:
-        if error := _error_in(value):
+        if error := _read_error(value):
             return told(f"raised {error}", f"出错：{error}")
         return self._judges[index].fault(value)
 
@@ -331,7 +340,7 @@ class Examiner(Judge):
         """Return True for an error, and for a value that has neither the expected type nor is the
         answer to another input.
         """
-        if _error_in(value):
+        if _read_error(value):
             return True
         judge = self._judges[index]
         if not isinstance(judge, Equals | AnyOrder):
@@ -352,23 +361,23 @@ class Examiner(Judge):
 
     def _is_explained(self, index: int, value: Any) -> bool | None:
         explains = self.exam.rules[self.rule].explains
-        if explains is None or _error_in(value):
+        if explains is None or _read_error(value):
             return None
         try:
             return bool(explains(value, *self.cases[index].arguments))
         except Exception:  # the author did not foresee such a value, and that must cost no points
             return False
 
-    def _named_arguments(self, index: int) -> tuple[tuple[str, str], ...]:
+    def _name_arguments(self, index: int) -> tuple[tuple[str, str], ...]:
         """Pair the arguments with the names of the model's parameters, which students thus see."""
         arguments = self.exam.present(*self.cases[index].arguments)
         call = inspect.signature(self.exam.model).bind(*arguments)
         return tuple((name, repr(value)) for name, value in call.arguments.items())
 
     def _inline_arguments(self, index: int) -> str:
-        text = ", ".join(map(" = ".join, self._named_arguments(index)))
+        text = ", ".join(map(" = ".join, self._name_arguments(index)))
         return text if len(text) <= INLINE_MAX else ""
 
 
-def _error_in(value: Any) -> str:
+def _read_error(value: Any) -> str:
     return str(value.get(ERROR, "")) if type(value) is dict else ""

@@ -39,26 +39,26 @@ KNOWN_SEED = 54
 _WHOLE_CELL_MACHINES = 12
 
 
-def _small_cell(random: Random, topic: str) -> Arguments:
-    return _cell_about(topic, cores=random.choice((16, 32, 64)))
+def _generate_small_cell(random: Random, topic: str) -> Arguments:
+    return _build_topic_cell(topic, cores=random.choice((16, 32, 64)))
 
 
-def _cell_about(topic: str, *, cores: int) -> Arguments:
+def _build_topic_cell(topic: str, *, cores: int) -> Arguments:
     if topic == "large":
         return (large_after_small(cores=cores, machines=4, halves=4),)
     cell = two_shapes(cores=cores) if topic == "shapes" else cores_and_gigabytes(cores=cores)
     # The wrong machine comes first, and a last task punishes any use of the empty one.
     machines = cell["machines"] if topic == "shapes" else cell["machines"][::-1]
-    whole = machines[0]["capacity"]
+    capacity = machines[0]["capacity"]
     return (
         {
-            "machines": [*machines, {"capacity": whole, "free": list(whole)}],
-            "tasks": [*cell["tasks"], list(whole)],
+            "machines": [*machines, {"capacity": capacity, "free": list(capacity)}],
+            "tasks": [*cell["tasks"], list(capacity)],
         },
     )
 
 
-def _fill_judge(cell: Cell) -> Judge:
+def _build_fill_judge(cell: Cell) -> Judge:
     is_small = len(cell["machines"]) < _WHOLE_CELL_MACHINES
     return fills(cell, at_least=len(cell["tasks"]) if is_small else enough(cell))
 
@@ -67,27 +67,27 @@ def _is_cell_about(topics: Sequence[str], cell: Cell) -> bool:
     """Return True for the small cell of one of these topics. A whole cell needs every rule."""
     cores = cell["machines"][0]["capacity"][0]
     is_whole = len(cell["machines"]) >= _WHOLE_CELL_MACHINES
-    return is_whole or any(_cell_about(topic, cores=cores) == (cell,) for topic in topics)
+    return is_whole or any(_build_topic_cell(topic, cores=cores) == (cell,) for topic in topics)
 
 
 PLACE = PublishedExam(
-    _fill_judge,
+    _build_fill_judge,
     {
         "large": Rule(
             ("large tasks find empty machines", "大任务能找到空机器"),
-            partial(_small_cell, topic="large"),
+            partial(_generate_small_cell, topic="large"),
             ("fill the machines that already run tasks", "先填已经有任务的机器"),
             weight=3,
         ),
         "shapes": Rule(
             ("no resources are stranded", "没有资源搁浅"),
-            partial(_small_cell, topic="shapes"),
+            partial(_generate_small_cell, topic="shapes"),
             ("no task can use memory without cores", "没有核的内存对谁都没用"),
             weight=3,
         ),
         "units": Rule(
             ("shares, not units", "比较份额，而不是单位"),
-            partial(_small_cell, topic="units"),
+            partial(_generate_small_cell, topic="units"),
             (
                 "compare shares of the capacity, and do not avoid a machine for an imbalance that it"
                 " already had",
@@ -105,7 +105,7 @@ PLACE = PublishedExam(
             weight=3,
         ),
     },
-    lambda yours, cell: _fill_judge(cell).picture(yours),
+    lambda yours, cell: _build_fill_judge(cell).picture(yours),
     count=1,
     exercises={
         "large": partial(_is_cell_about, ["large", "units"]),  # spreading fails both cells
@@ -119,7 +119,7 @@ PLACE = PublishedExam(
 """Many scorers are right, so the model judges the placement and not the scores."""
 
 
-def _users(random: Random) -> Arguments:
+def _generate_users(random: Random) -> Arguments:
     # Powers of two keep equal shares equal, however an answer divides its floats.
     capacity = {"cpu": random.choice((8, 16, 32)), "gb": random.choice((16, 32, 64))}
     users = random.sample(USERS, random.randint(2, 3))
@@ -145,7 +145,7 @@ def _is_turn_about(
 NEXT_TURN = PublishedExam(
     next_turn,
     {
-        topic: Rule(label, _users, hint, weight, partial(_is_turn_about, topic))
+        topic: Rule(label, _generate_users, hint, weight, partial(_is_turn_about, topic))
         for topic, label, hint, weight in (
             (
                 "share",
@@ -174,7 +174,7 @@ NEXT_TURN = PublishedExam(
 )
 
 
-def _queue(users: Sequence[str], priorities: Sequence[int], random: Random) -> Arguments:
+def _generate_queue(users: Sequence[str], priorities: Sequence[int], random: Random) -> Arguments:
     count = min(len(users), len(priorities))
     jobs = zip(
         random.sample(NAMES, count),
@@ -198,18 +198,18 @@ SCAN = PublishedExam(
     {
         "priority": Rule(
             ("high priority first", "高优先级在先"),
-            partial(_queue, USERS, (0, 50, 200)),
+            partial(_generate_queue, USERS, (0, 50, 200)),
             ("there are no turns between priorities", "优先级之间不轮流"),
         ),
         "turns": Rule(
             ("users take turns", "用户轮流"),
-            partial(_queue, USERS, (200,) * 3),
+            partial(_generate_queue, USERS, (200,) * 3),
             ("one task of each user in every round; who begins?", "每轮每人一个任务；谁先开始？"),
             weight=2,
         ),
         "jobs": Rule(
             ("a user has several jobs", "一个用户有多个作业"),
-            partial(_queue, USERS[:2] * 3, (100, 100, 200, 200, 200)),
+            partial(_generate_queue, USERS[:2] * 3, (100, 100, 200, 200, 200)),
             ("each user has one line at each priority", "每个用户在每个优先级上排一条队"),
             weight=2,
         ),
@@ -223,7 +223,9 @@ SCAN = PublishedExam(
 )
 
 
-def _submissions(users: Sequence[str], priorities: Sequence[int], random: Random) -> Arguments:
+def _generate_submissions(
+    users: Sequence[str], priorities: Sequence[int], random: Random
+) -> Arguments:
     grants = {
         user: {str(level): random.randint(2, 6) for level in priorities if level in (100, 200)}
         for user in users
@@ -240,7 +242,7 @@ ADMITTED = PublishedExam(
     {
         "one": Rule(
             ("jobs use up a quota", "作业消耗配额"),
-            partial(_submissions, ["ann"], [200]),
+            partial(_generate_submissions, ["ann"], [200]),
             (
                 "only admitted jobs count, and they may use all of it",
                 "只有接纳的作业才算，配额可以用完",
@@ -248,12 +250,12 @@ ADMITTED = PublishedExam(
         ),
         "own": Rule(
             ("a quota for each user and priority", "每个用户、每个优先级各有配额"),
-            partial(_submissions, ["ann", "bob"], [100, 200]),
+            partial(_generate_submissions, ["ann", "bob"], [100, 200]),
             ("keep a separate sum for each", "分别累计"),
         ),
         "none": Rule(
             ("jobs without a grant", "没有配额的作业"),
-            partial(_submissions, ["ann", "eve"], [0, 1, 200, 300]),
+            partial(_generate_submissions, ["ann", "eve"], [0, 1, 200, 300]),
             ("only priority 0 needs no quota", "只有优先级 0 不需要配额"),
         ),
     },
@@ -267,7 +269,7 @@ ADMITTED = PublishedExam(
 )
 
 
-def _containers(addresses: Sequence[str], random: Random) -> Arguments:
+def _generate_containers(addresses: Sequence[str], random: Random) -> Arguments:
     ports = ("80:80", "8080:80", "8080:90")
     options = ["", *(address + port for address in addresses for port in ports)]
     return ([[name, random.choice(options)] for name in random.sample(NAMES, 5)],)
@@ -278,7 +280,7 @@ STARTED = PublishedExam(
     {
         "ports": Rule(
             ("a host port can be used only once", "宿主机的每个端口只能用一次"),
-            partial(_containers, [""]),
+            partial(_generate_containers, [""]),
             (
                 "the host port is the number before the last colon",
                 "宿主机端口是最后一个冒号前面的数字",
@@ -286,7 +288,7 @@ STARTED = PublishedExam(
         ),
         "addresses": Rule(
             ("the host has several addresses", "宿主机有好几个地址"),
-            partial(_containers, ["", "0.0.0.0:", "127.0.0.1:", f"{HOST}:"]),
+            partial(_generate_containers, ["", "0.0.0.0:", "127.0.0.1:", f"{HOST}:"]),
             ("which addresses does each running container hold?", "正在运行的容器各占用哪些地址？"),
             weight=2,
         ),
@@ -297,16 +299,18 @@ STARTED = PublishedExam(
 )
 
 
-def _request(addresses: Sequence[str], random: Random, *, is_outside: bool = False) -> Arguments:
+def _generate_request(
+    addresses: Sequence[str], random: Random, *, is_outside: bool = False
+) -> Arguments:
     names = random.sample(NAMES, 2)
     published = random.sample((None, 80, 8080), 2)
     containers = {
         name: {
-            "address": f"172.17.0.{at + 2}",
+            "address": f"172.17.0.{index + 2}",
             "listens": random.choice((80, 3000)),
-            "published": published[at],
+            "published": published[index],
         }
-        for at, name in enumerate(names)
+        for index, name in enumerate(names)
     }
     sender = "outside" if is_outside else random.choice(names)
     return containers, [sender, random.choice(addresses), random.choice((80, 80, 3000, 8080))]
@@ -317,19 +321,19 @@ WHO_ANSWERS = PublishedExam(
     {
         "outside": Rule(
             ("requests from another machine", "来自别的机器的请求"),
-            partial(_request, [HOST, HOST, "172.17.0.2", "127.0.0.1"], is_outside=True),
+            partial(_generate_request, [HOST, HOST, "172.17.0.2", "127.0.0.1"], is_outside=True),
             ("it reaches only the published ports of the host", "它只能访问宿主机上发布的端口"),
             weight=2,
         ),
         "bridge": Rule(
             ("requests from a container", "来自容器的请求"),
-            partial(_request, [HOST, "172.17.0.2", "172.17.0.3", "172.17.0.4"]),
+            partial(_generate_request, [HOST, "172.17.0.2", "172.17.0.3", "172.17.0.4"]),
             ("a published port belongs to the host's address only", "发布的端口只属于宿主机的地址"),
             weight=2,
         ),
         "itself": Rule(
             ("127.0.0.1 in a container", "容器里的 127.0.0.1"),
-            partial(_request, ["127.0.0.1"]),
+            partial(_generate_request, ["127.0.0.1"]),
             ("on which port does the sender itself listen?", "发送者自己监听哪个端口？"),
         ),
     },
@@ -347,9 +351,10 @@ WHO_ANSWERS = PublishedExam(
 
 def offer_judge(scene: Mapping[str, Any], number: int) -> Judge:
     """Return the judge of one of the four offers, which are counted from 0."""
-    right = offered(**scene)
+    expected = offered(**scene)
     return Illustrated(
-        among(number, right[number]), lambda yours: pictures.draw_offer(yours, right, scene, number)
+        among(number, expected[number]),
+        lambda yours: pictures.draw_offer(yours, expected, scene, number),
     )
 
 
@@ -358,25 +363,28 @@ def looks_judge(scene: Mapping[str, Any], *, has_turns: bool) -> Judge:
     jobs = scene["jobs"]
     name, user, *_ = jobs[1]
     ahead_without_turns, ahead_with_turns = first_looks(jobs, user)
-    right = ahead_with_turns if has_turns else ahead_without_turns
+    expected = ahead_with_turns if has_turns else ahead_without_turns
     # If all jobs belong to one user, there are no turns.
     single_user_jobs = [[job, user, priority, tasks] for job, _, priority, tasks in jobs]
     order = scan(jobs if has_turns else single_user_jobs)
     title = say("How many tasks are ahead of {job}/0?", "{job}/0 前面有几个任务？", job=name)
-    return Illustrated(right, lambda yours: pictures.draw_queue(yours, right, order, jobs, title))
+    return Illustrated(
+        expected, lambda yours: pictures.draw_queue(yours, expected, order, jobs, title)
+    )
 
 
 def waiting_judge(scene: Mapping[str, Any]) -> Judge:
     """Return the judge of the tasks that wait after one pass."""
     jobs = scene["jobs"]
-    right = waiting(jobs, cores=scene["cores"])
+    expected = waiting(jobs, cores=scene["cores"])
     title = say(
         "The first {n} tasks fit. Which ones wait?",
         "前 {n} 个任务放得下，哪些要等？",
         n=scene["cores"],
     )
     return Illustrated(
-        any_order(right), lambda yours: pictures.draw_queue(yours, right, scan(jobs), jobs, title)
+        any_order(expected),
+        lambda yours: pictures.draw_queue(yours, expected, scan(jobs), jobs, title),
     )
 
 

@@ -38,15 +38,15 @@ def cell(content: Mapping[str, Any], placement: Sequence[int | None] | None = No
     """Draw a cell with its tasks in the queue, or after a valid placement."""
     tasks: dict[int | None, list[Task]] = {}
     for number, request in enumerate(content["tasks"]):
-        task = Task(f"t{number}", _amounts(request), tag=str(request))
+        task = Task(f"t{number}", _to_base_units(request), tag=str(request))
         tasks.setdefault(placement[number] if placement else None, []).append(task)
     rows = []
     for number, machine in enumerate(content["machines"]):
         used = [
-            whole - free for whole, free in zip(machine["capacity"], machine["free"], strict=True)
+            total - free for total, free in zip(machine["capacity"], machine["free"], strict=True)
         ]
-        running = (Task("…", _amounts(used), "grey"), *tasks.get(number, ()))
-        rows.append(_machine_row(f"m{number}", machine["capacity"], running))
+        running = (Task("…", _to_base_units(used), "grey"), *tasks.get(number, ()))
+        rows.append(_build_machine_row(f"m{number}", machine["capacity"], running))
     pending = tuple(tasks.get(None, ()))
     title = Words("Where should each task go?", "每个任务应该放在哪里？")
     if placement:
@@ -60,13 +60,13 @@ def cell(content: Mapping[str, Any], placement: Sequence[int | None] | None = No
     )
 
 
-def _amounts(pair: Sequence[int]) -> tuple[int, int]:
+def _to_base_units(pair: Sequence[int]) -> tuple[int, int]:
     """Convert [cores, GB] to millicores and bytes."""
     return 1000 * pair[0], GIB * pair[1]
 
 
-def _machine_row(name: str, capacity: Sequence[int], tasks: tuple[Task, ...]) -> Row:
-    row = Row(name, _amounts(capacity), tasks)
+def _build_machine_row(name: str, capacity: Sequence[int], tasks: tuple[Task, ...]) -> Row:
+    row = Row(name, _to_base_units(capacity), tasks)
     free = [capacity[0] - row.used(0) // 1000, capacity[1] - row.used(1) // GIB]
     text = Words(f"{free} of {capacity} free", f"容量 {capacity}，空闲 {free}")
     return row._replace(verdict=Verdict("dot", (text,)))
@@ -74,7 +74,7 @@ def _machine_row(name: str, capacity: Sequence[int], tasks: tuple[Task, ...]) ->
 
 def pending_jobs(scene: Mapping[str, Any]) -> Picture:
     """Draw the tasks in the order of arrival, beside the free machine."""
-    queue = Section(Words("by arrival", "按到达顺序"), "blue", tuple(_tasks_of(scene["jobs"])))
+    queue = Section(Words("by arrival", "按到达顺序"), "blue", tuple(_list_tasks(scene["jobs"])))
     board = Board(PLACING, ("cpu",), (Row("m0", (1000 * scene["cores"],)),), queue=(queue,))
     caption = Words(
         "Each task is labeled with its user and priority.", "每个任务旁标有用户和优先级。"
@@ -82,7 +82,7 @@ def pending_jobs(scene: Mapping[str, Any]) -> Picture:
     return Picture(draw_cell(board), Words("Which tasks go first?", "哪些任务排在前面？"), caption)
 
 
-def _tasks_of(jobs: Sequence[Sequence[Any]]) -> Iterator[Task]:
+def _list_tasks(jobs: Sequence[Sequence[Any]]) -> Iterator[Task]:
     users = dict.fromkeys(user for _, user, _, _ in jobs)
     roles = dict(zip(users, ROLES, strict=False))
     for name, user, priority, count in jobs:
@@ -92,8 +92,8 @@ def _tasks_of(jobs: Sequence[Sequence[Any]]) -> Iterator[Task]:
 
 def draw_scan(answer: Sequence[str], jobs: Sequence[Sequence[Any]]) -> Scene:
     """Draw the queue in this order, with a color for each user."""
-    known = {task.name: task for task in _tasks_of(jobs)}
-    tasks = tuple(known.get(name, Task(name, role="grey")) for name in answer)
+    task_by_name = {task.name: task for task in _list_tasks(jobs)}
+    tasks = tuple(task_by_name.get(name, Task(name, role="grey")) for name in answer)
     queue = Section(Words("scan order", "扫描顺序"), "blue", tasks)
     shapes = column(Board(PLACING, (), (), queue=(queue,)), _QUEUE_BOTTOM).shapes
     height = _QUEUE_HEADING_HEIGHT + _TASK_HEIGHT * len(tasks)
@@ -147,9 +147,9 @@ def draw_quota(
 
 def ledger(scene: Mapping[str, Any]) -> Picture:
     """Draw the ledger of DRF after each user has started two tasks."""
-    drawn = draw_turn(None, **scene, tasks=dict.fromkeys(scene["demands"], 2))
+    drawing = draw_turn(None, **scene, tasks=dict.fromkeys(scene["demands"], 2))
     return Picture(
-        drawn,
+        drawing,
         Words("Each user runs two tasks. Who is next?", "每个用户运行着两个任务，下一个轮到谁？"),
     )
 
@@ -197,8 +197,8 @@ def draw_offer(
     total = [sum(sizes) for sizes in zip(scene["agent"], *scene["running"].values(), strict=True)]
     shares = []
     for name, size in scene["running"].items():
-        more = scene["launched"] if name == launcher else (0, 0)
-        dominant_share = max((size[axis] + more[axis]) / total[axis] for axis in (0, 1))
+        launched = scene["launched"] if name == launcher else (0, 0)
+        dominant_share = max((size[axis] + launched[axis]) / total[axis] for axis in (0, 1))
         shares.append(f"{name} {dominant_share:.0%}")
     refusers = right[:number] if number < 3 else ()  # the last offer is six seconds later
     caption = say(
@@ -213,11 +213,13 @@ def draw_offer(
 
 def _draw_agents(scene: Mapping[str, Any], launcher: str | None = None) -> Scene:
     roles = dict(zip(scene["running"], ROLES, strict=False))
-    tasks = (Task(launcher, _amounts(scene["launched"]), roles[launcher]),) if launcher else ()
-    rows = [_machine_row("a1", scene["agent"], tasks)]
+    tasks = (
+        (Task(launcher, _to_base_units(scene["launched"]), roles[launcher]),) if launcher else ()
+    )
+    rows = [_build_machine_row("a1", scene["agent"], tasks)]
     for name, size in scene["running"].items():
-        task = Task(name, _amounts(size), roles[name])
-        rows.append(_machine_row(f"a{len(rows) + 1}", size, (task,)))
+        task = Task(name, _to_base_units(size), roles[name])
+        rows.append(_build_machine_row(f"a{len(rows) + 1}", size, (task,)))
     return draw_rows(rows, RESOURCES)
 
 
@@ -227,7 +229,7 @@ def _draw_agents(scene: Mapping[str, Any], launcher: str | None = None) -> Scene
 def host(containers: Mapping[str, Mapping[str, Any]]) -> Picture:
     """Draw the host with its containers and published ports."""
     title = Words("Three containers on one host", "一台宿主机上的三个容器")
-    return Picture(_draw_host(_run_commands(containers), "run"), title)
+    return Picture(_draw_host(_build_run_commands(containers), "run"), title)
 
 
 def draw_start(answer: Sequence[str], containers: Sequence[Sequence[str]]) -> str:
@@ -248,7 +250,7 @@ def draw_request(
     """Return the host as HTML, at the end of the request's path."""
     sender, address, port = request
     client = sender if sender == "outside" else f"docker exec {sender}"
-    commands = [*_run_commands(containers), f"{client} curl {address}:{port}"]
+    commands = [*_build_run_commands(containers), f"{client} curl {address}:{port}"]
     scene = _draw_host(commands, "delivered", "refused", "dropped")
     return _draw_docker_verdict(scene, answer, ports.who_answers(containers, request))
 
@@ -263,7 +265,7 @@ def _draw_docker_verdict(scene: Scene, yours: str | None, right: str | None) -> 
     return Picture(scene, title, scene.caption).html()
 
 
-def _run_commands(containers: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def _build_run_commands(containers: Mapping[str, Mapping[str, Any]]) -> list[str]:
     commands = []
     for name, container in containers.items():
         option = "-p {published}:{listens}" if container["published"] else "--expose {listens}"

@@ -85,25 +85,25 @@ class Placement(Judge):
 
     def picture(self, value: Any) -> str:
         """Return the cell after the placement as HTML, with the tasks that found no room."""
-        if isinstance(_booked(self.cell, value), str):
+        if isinstance(_replay_placement(self.cell, value), str):
             return ""
         return manager_pictures.cell(self.cell, value).html()
 
 
 def played(cell: Cell, value: Any) -> Outcome | str:
     """Return the result of a placement, or its first error."""
-    free = _booked(cell, value)
+    free = _replay_placement(cell, value)
     if isinstance(free, str):
         return free
     shares = [
-        _shares(left, machine["capacity"])
-        for left, machine in zip(free, cell["machines"], strict=True)
+        _to_shares(remaining, machine["capacity"])
+        for remaining, machine in zip(free, cell["machines"], strict=True)
     ]
-    lost = sum(scoring.stranded_share(share) for share in shares) / len(shares)
-    return Outcome(sum(place is not None for place in value), lost)
+    stranded = sum(scoring.stranded_share(share) for share in shares) / len(shares)
+    return Outcome(sum(place is not None for place in value), stranded)
 
 
-def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
+def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
     """Return what is free on each machine after a placement, or the placement's first error."""
     machines = cell["machines"]
     tasks = cell["tasks"]
@@ -118,15 +118,18 @@ def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
     free = [list(machine["free"]) for machine in machines]
     for number, (place, request) in enumerate(zip(value, tasks, strict=True)):
         if place is None:
-            room = next((at for at, left in enumerate(free) if _fits(request, left)), None)
-            if room is not None:
+            fitting = next(
+                (index for index, remaining in enumerate(free) if _fits_in(request, remaining)),
+                None,
+            )
+            if fitting is not None:
                 english = (
-                    f"refuses task {number}, which needs {request}, although machine {room} has"
-                    f" {free[room]} left"
+                    f"refuses task {number}, which needs {request}, although machine {fitting} has"
+                    f" {free[fitting]} left"
                 )
                 return told(
                     english,
-                    f"拒绝了任务 {number}，它需要 {request}，而机器 {room} 还剩 {free[room]}",
+                    f"拒绝了任务 {number}，它需要 {request}，而机器 {fitting} 还剩 {free[fitting]}",
                 )
             continue
         if type(place) is not int or not 0 <= place < len(machines):
@@ -137,7 +140,7 @@ def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
             return told(
                 english, f"把任务 {number} 放到 {shown(place)}，应为 0 到 {last} 的机器或 None"
             )
-        if not _fits(request, free[place]):
+        if not _fits_in(request, free[place]):
             english = (
                 f"puts task {number} on machine {place}, which has too little room: it needs"
                 f" {request}, and {free[place]} is left"
@@ -147,7 +150,7 @@ def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
                 f"把任务 {number} 放到机器 {place}，那里空闲不够：需要 {request}，只剩"
                 f" {free[place]}",
             )
-        free[place] = _minus(free[place], request)
+        free[place] = _subtract_request(free[place], request)
     return free
 
 
@@ -164,7 +167,7 @@ def fills(cell: Cell, *, at_least: int) -> Judge:
     """
     count = len(cell["tasks"])
 
-    def question(outcome: Outcome) -> str:
+    def find_fault(outcome: Outcome) -> str:
         share = f"{100 * outcome.stranded:.0f} %"
         english = (
             f"places {outcome.placed} of {plural(count, 'task')}, expected {at_least}; {share} of"
@@ -175,7 +178,7 @@ def fills(cell: Cell, *, at_least: int) -> Judge:
         )
         return "" if outcome.placed >= at_least else told(english, chinese)
 
-    return Placement(cell, question)
+    return Placement(cell, find_fault)
 
 
 def place(cell: Cell, score: Score) -> list[int | None]:
@@ -193,49 +196,55 @@ def place(cell: Cell, score: Score) -> list[int | None]:
     ([1, 0], [0, None])
     """
     free = [list(machine["free"]) for machine in cell["machines"]]
-    chosen = list[int | None]()
-    known: list[dict[tuple[int, ...], float]] = [{} for _ in free]
+    placement = list[int | None]()
+    cache: list[dict[tuple[int, ...], float]] = [{} for _ in free]
     for request in cell["tasks"]:
-        kind = tuple(request)
+        shape = tuple(request)
         best = None
         highest = float("-inf")
-        for at, left in enumerate(free):
-            if kind not in known[at]:
-                known[at][kind] = (
-                    score(left, request, cell["machines"][at]["capacity"])
-                    if _fits(request, left)
+        for index, remaining in enumerate(free):
+            if shape not in cache[index]:
+                cache[index][shape] = (
+                    score(remaining, request, cell["machines"][index]["capacity"])
+                    if _fits_in(request, remaining)
                     else float("-inf")
                 )
-            if known[at][kind] > highest:
-                best = at
-                highest = known[at][kind]
+            if cache[index][shape] > highest:
+                best = index
+                highest = cache[index][shape]
         if best is not None:
-            free[best] = _minus(free[best], request)
-            known[best] = {}
-        chosen.append(best)
-    return chosen
+            free[best] = _subtract_request(free[best], request)
+            cache[best] = {}
+        placement.append(best)
+    return placement
 
 
 def placed(cell: Cell, score: Score) -> int:
     """Return how many tasks find a machine with this scorer."""
-    return sum(where is not None for where in place(cell, score))
+    return sum(machine is not None for machine in place(cell, score))
 
 
-def _scored(scorer: scoring.Scorer) -> Score:
+def _adapt_scorer(scorer: scoring.Scorer) -> Score:
     def score(free: Sequence[float], request: Sequence[float], capacity: Sequence[float]) -> float:
-        return float(scorer(_shares(free, capacity), _shares(_minus(free, request), capacity)))
+        return float(
+            scorer(
+                _to_shares(free, capacity), _to_shares(_subtract_request(free, request), capacity)
+            )
+        )
 
     return score
 
 
-def _raw(free: Sequence[float], request: Sequence[float], _capacity: Sequence[float]) -> float:
-    return -float(sum(_minus(free, request)))
+def _score_raw_units(
+    free: Sequence[float], request: Sequence[float], _capacity: Sequence[float]
+) -> float:
+    return -float(sum(_subtract_request(free, request)))
 
 
 SCORES: dict[str, Score] = {
-    **{name: _scored(scorer) for name, scorer in scoring.SCORERS.items()},
+    **{name: _adapt_scorer(scorer) for name, scorer in scoring.SCORERS.items()},
     "first fit": lambda *_: 0.0,
-    "cores plus gigabytes": _raw,
+    "cores plus gigabytes": _score_raw_units,
 }
 """Borg's three scorers, and two that students often try: using the first machine that fits, and
 adding cores and gigabytes.
@@ -261,7 +270,9 @@ def large_after_small(*, cores: int, machines: int, halves: int = 0) -> Cell:
     # A half-full machine has room for two small tasks, and an empty one for four.
     overflow = len(small) - 2 * halves
     large = [capacity] * (machines - (overflow + 3) // 4)
-    return _cell([(capacity, capacity)] * machines + [(capacity, half)] * halves, small + large)
+    return _build_cell(
+        [(capacity, capacity)] * machines + [(capacity, half)] * halves, small + large
+    )
 
 
 def two_shapes(*, cores: int) -> Cell:
@@ -271,7 +282,7 @@ def two_shapes(*, cores: int) -> Cell:
     sixteenth = cores // 16
     capacity = [cores, 4 * cores]
     free = [[4 * sixteenth, 44 * sixteenth], [12 * sixteenth, 16 * sixteenth]]
-    return _cell(
+    return _build_cell(
         [(capacity, amount) for amount in free],
         [[4 * sixteenth, 4 * sixteenth], [4 * sixteenth, 32 * sixteenth]],
     )
@@ -284,7 +295,7 @@ def cores_and_gigabytes(*, cores: int) -> Cell:
     unit = cores // 16
     capacity = [cores, 4 * cores]
     free = [[unit, 56 * unit], [16 * unit, 36 * unit]]
-    return _cell(
+    return _build_cell(
         [(capacity, amount) for amount in free], [[unit, 4 * unit], [16 * unit, 36 * unit]]
     )
 
@@ -302,7 +313,7 @@ def whole_cell(*, seed: int, machines: int = 12) -> Cell:
     """
     random = Random(seed)
     for _ in range(TRIES):
-        cell = _drawn(random, machines)
+        cell = _generate_cell(random, machines)
         goal = placed(cell, SCORES["hybrid"]) - 2
         if any(placed(cell, SCORES[name]) > goal for name in WORSE):
             continue
@@ -323,7 +334,7 @@ def enough(cell: Cell) -> int:
     )
 
 
-def _drawn(random: Random, machines: int) -> Cell:
+def _generate_cell(random: Random, machines: int) -> Cell:
     capacity = [16, 64]
     # The ranges of free cores and free GB: a used machine is short of one or the other.
     shapes = (((2, 7), (30, 60)), ((9, 16), (6, 24)))
@@ -336,10 +347,10 @@ def _drawn(random: Random, machines: int) -> Cell:
     large = ((8, 32), (4, 16))
     tasks = [random.choice(small) for _ in range(5 * machines // 2)]
     tasks += [random.choice(large) for _ in range(2 * machines)]
-    return _cell([(capacity, amount) for amount in free], tasks)
+    return _build_cell([(capacity, amount) for amount in free], tasks)
 
 
-def _cell(
+def _build_cell(
     machines: Sequence[tuple[Sequence[int], Sequence[int]]], tasks: Sequence[Sequence[int]]
 ) -> Cell:
     return {
@@ -350,16 +361,16 @@ def _cell(
     }
 
 
-def _fits(request: Sequence[float], free: Sequence[float]) -> bool:
-    return all(need <= have for need, have in zip(request, free, strict=True))
+def _fits_in(request: Sequence[float], free: Sequence[float]) -> bool:
+    return all(need <= available for need, available in zip(request, free, strict=True))
 
 
-def _minus(free: Sequence[float], request: Sequence[float]) -> list[Any]:
-    return [have - need for have, need in zip(free, request, strict=True)]
+def _subtract_request(free: Sequence[float], request: Sequence[float]) -> list[Any]:
+    return [available - need for available, need in zip(free, request, strict=True)]
 
 
-def _shares(amounts: Sequence[float], capacity: Sequence[float]) -> list[float]:
-    return [amount / whole for amount, whole in zip(amounts, capacity, strict=True)]
+def _to_shares(amounts: Sequence[float], capacity: Sequence[float]) -> list[float]:
+    return [amount / total for amount, total in zip(amounts, capacity, strict=True)]
 
 
 # -- turns and offers ------------------------------------------------------------------------------
@@ -404,24 +415,24 @@ def offered(
     >>> offered([8, 32], {"x": [4, 8], "y": [6, 8]}, [2, 8])
     ['x', 'y', None, 'x']
     """
-    agents = {"agent": _amount(agent)} | {
-        f"busy-{name}": _amount(held) for name, held in running.items()
+    agents = {"agent": _to_resources(agent)} | {
+        f"busy-{name}": _to_resources(size) for name, size in running.items()
     }
     master = Master(agents)
     for name in running:
         master.register(name)
-    for name, held in running.items():
-        _occupy(master, name, _amount(held))
+    for name, size in running.items():
+        _add_running_task(master, name, _to_resources(size))
     first = master.offers(now_ms=0)[0]
     master.decline(first.offer_id, now_ms=0)
     second = master.offers(now_ms=0)[0]
-    master.accept(second.offer_id, {"new": _amount(launched)}, now_ms=0)
+    master.accept(second.offer_id, {"new": _to_resources(launched)}, now_ms=0)
     third = master.offers(now_ms=1)
     fourth = master.offers(now_ms=6_000)
     return [
         first.framework,
         second.framework,
-        *(made[0].framework if made else None for made in (third, fourth)),
+        *(offers[0].framework if offers else None for offers in (third, fourth)),
     ]
 
 
@@ -440,14 +451,14 @@ class Listed(Judge):
             return gave(
                 value, Words(f"a list of {plural(self.count, 'item')}", f"{self.count} 项的列表")
             )
-        strange = [item for item in value if item not in self.possible]
+        invalid = [item for item in value if item not in self.possible]
         possible = ", ".join(map(shown, self.possible))
-        if not strange:
+        if not invalid:
             return ""
-        met = shown(strange[0])
+        item_text = shown(invalid[0])
         return told(
-            f"contains {met}, expected each item to be one of {possible}",
-            f"里面有 {met}，每项应为其中之一：{possible}",
+            f"contains {item_text}, expected each item to be one of {possible}",
+            f"里面有 {item_text}，每项应为其中之一：{possible}",
         )
 
 
@@ -466,12 +477,12 @@ class Counts(Judge):
 
     def fault(self, value: Any) -> str:
         """Check the length and each number."""
-        right = (
+        is_valid = (
             type(value) is list
             and len(value) == self.count
             and all(type(item) is int and item >= 0 for item in value)
         )
-        if right:
+        if is_valid:
             return ""
         english = f"a list of {plural(self.count, 'whole number')}, 0 or more"
         return gave(value, Words(english, f"{self.count} 个不小于 0 的整数的列表"))
@@ -482,15 +493,15 @@ def counts(count: int) -> Judge:
     return Counts(count)
 
 
-def _occupy(master: Master, framework: str, held: Resources) -> None:
+def _add_running_task(master: Master, framework: str, resources: Resources) -> None:
     """Let a framework run a task of this size on its own agent, as if it had accepted an offer long
     ago.
     """
     task = f"old-{framework}"
-    master.running[task] = Running(task, framework, f"busy-{framework}", held)
+    master.running[task] = Running(task, framework, f"busy-{framework}", resources)
 
 
-def _amount(pair: Sequence[int]) -> Resources:
+def _to_resources(pair: Sequence[int]) -> Resources:
     return Resources(pair[0] * 1000, pair[1] * GIB)
 
 
@@ -504,14 +515,14 @@ def scan(jobs: Sequence[Sequence[Any]]) -> list[str]:
     >>> scan([["big", "ann", 200, 2], ["one", "bob", 200, 1], ["top", "eve", 300, 1]])
     ['top/0', 'big/0', 'one/0', 'big/1']
     """
-    return [task.name for task in _queue(jobs).order()]
+    return [task.name for task in _build_queue(jobs).order()]
 
 
 def first_looks(jobs: Sequence[Sequence[Any]], user: str) -> list[int]:
     """Return how many tasks Borg examines before it reaches a user's first task: without and with
     round-robin scheduling within a priority.
     """
-    waiting = [task for job in jobs for task in tasks_of(_job(job))]
+    waiting = [task for job in jobs for task in tasks_of(_build_job(job))]
     return [positions(FifoQueue(waiting))[user], positions(PendingQueue(waiting))[user]]
 
 
@@ -523,8 +534,8 @@ def waiting(jobs: Sequence[Sequence[Any]], *, cores: int) -> list[str]:
     ['big/1', 'big/2']
     """
     cell = borg.Cell([Machine("m1", Resources(cores * 1000))])
-    done = borg.Scheduler(cell, rng=Random(0)).schedule(_queue(jobs))
-    return [task.name for task in done.refused]
+    result = borg.Scheduler(cell, rng=Random(0)).schedule(_build_queue(jobs))
+    return [task.name for task in result.refused]
 
 
 def admitted(jobs: Sequence[Sequence[Any]], grants: Mapping[str, Mapping[str, int]]) -> list[bool]:
@@ -537,7 +548,7 @@ def admitted(jobs: Sequence[Sequence[Any]], grants: Mapping[str, Mapping[str, in
     [True, False, True, True]
     """
     rows = [
-        Grant(user, priority=int(priority), amount=_cores(cores), from_s=0, until_s=1)
+        Grant(user, priority=int(priority), amount=_to_quota_vector(cores), from_s=0, until_s=1)
         for user, grant in grants.items()
         for priority, cores in grant.items()
     ]
@@ -551,14 +562,14 @@ def admitted(jobs: Sequence[Sequence[Any]], grants: Mapping[str, Mapping[str, in
     return answers
 
 
-def _queue(jobs: Sequence[Sequence[Any]]) -> PendingQueue:
-    return PendingQueue(task for job in jobs for task in tasks_of(_job(job)))
+def _build_queue(jobs: Sequence[Sequence[Any]]) -> PendingQueue:
+    return PendingQueue(task for job in jobs for task in tasks_of(_build_job(job)))
 
 
-def _job(job: Sequence[Any]) -> BorgJob:
+def _build_job(job: Sequence[Any]) -> BorgJob:
     name, user, priority, tasks = job
     return BorgJob(name, user, Resources(1000), tasks=tasks, priority=priority)
 
 
-def _cores(cores: int) -> Vector:
+def _to_quota_vector(cores: int) -> Vector:
     return (cores * 1000, 0, 0, 0, 0)

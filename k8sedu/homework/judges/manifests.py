@@ -93,24 +93,24 @@ def read(value: Any, given: str, may_change: tuple[str, ...]) -> ApiObject | Unr
     if len(value) > CHARACTERS_MAX:
         english = f"has {plural(len(value), 'character')}, expected at most {CHARACTERS_MAX}"
         return Unreadable(Words(english, f"有 {len(value)} 个字符，最多 {CHARACTERS_MAX} 个").in_())
-    return _read(value, given, may_change, Words("your manifest", "你的清单").in_())
+    return _parse_and_compare(value, given, may_change, Words("your manifest", "你的清单").in_())
 
 
 @lru_cache(maxsize=256)  # several judges check the same manifest
-def _read(
-    text: str, given: str, may_change: tuple[str, ...], source: str
+def _parse_and_compare(
+    text: str, original_text: str, may_change: tuple[str, ...], source: str
 ) -> ApiObject | Unreadable:
-    (original,) = manifest.load(given)
+    (original,) = manifest.load(original_text)
     try:
         objects = manifest.load(text, source, strict=True)
     except (K8sEduError, ValueError, RecursionError) as error:
         return Unreadable(Words(f"cannot be read: {error}", f"无法读取：{error}").in_())
     if len(objects) != 1 or objects[0].kind != original.kind:
-        met = ", ".join(item.kind for item in objects) or "–"
+        kinds = ", ".join(item.kind for item in objects) or "–"
         return Unreadable(
             Words(
-                f"contains {met}, expected one {original.kind}",
-                f"包含 {met}，应为一个 {original.kind}",
+                f"contains {kinds}, expected one {original.kind}",
+                f"包含 {kinds}，应为一个 {original.kind}",
             ).in_()
         )
     if not difference(plain(original), plain(objects[0])):
@@ -122,9 +122,11 @@ def _read(
         )
     changed = difference(fixed(original, may_change), fixed(objects[0], may_change))
     if changed:
-        free = list(dict.fromkeys(path.rpartition(".")[2] for path in may_change))
-        english = f"changes {changed}, but only {', '.join(free)} may change"
-        return Unreadable(Words(english, f"改动了 {changed}，只允许改动 {'、'.join(free)}").in_())
+        changeable = list(dict.fromkeys(path.rpartition(".")[2] for path in may_change))
+        english = f"changes {changed}, but only {', '.join(changeable)} may change"
+        return Unreadable(
+            Words(english, f"改动了 {changed}，只允许改动 {'、'.join(changeable)}").in_()
+        )
     return objects[0]
 
 
@@ -145,36 +147,36 @@ def without_defaults(found: Any) -> Any:
     if not isinstance(found, Value):
         return found
     kind = type(found)
-    given = {name: getattr(found, name) for name in fields_of(kind) if found.gives(name)}
-    usual = [name for name, value in given.items() if value == getattr(kind, name)]
+    set_fields = {name: getattr(found, name) for name in fields_of(kind) if found.gives(name)}
+    defaults = [name for name, value in set_fields.items() if value == getattr(kind, name)]
     changes = {
         name: without_defaults(value)
-        for name, value in given.items()
-        if name not in usual and isinstance(value, tuple | Value)
+        for name, value in set_fields.items()
+        if name not in defaults and isinstance(value, tuple | Value)
     }
-    return found.without(*usual).evolve(**changes)
+    return found.without(*defaults).evolve(**changes)
 
 
 def fixed(found: ApiObject, may_change: tuple[str, ...]) -> dict[str, Any]:
     """Return an object's manifest without the fields that may differ."""
     document: dict[str, Any] = plain(found)
     for path in may_change:
-        _drop(document, path.split("."))
+        _delete_path(document, path.split("."))
     return document
 
 
-def _drop(value: Any, path: list[str]) -> None:
-    head, *rest = path
+def _delete_path(value: Any, path: list[str]) -> None:
+    head, *subpath = path
     name = head.removesuffix("[]")
     if not isinstance(value, dict) or name not in value:
         return
-    if not rest:
+    if not subpath:
         del value[name]
     elif head.endswith("[]"):
         for item in value[name] if isinstance(value[name], list) else ():
-            _drop(item, rest)
+            _delete_path(item, subpath)
     else:
-        _drop(value[name], rest)
+        _delete_path(value[name], subpath)
 
 
 def difference(one: Any, other: Any, path: str = "") -> str:

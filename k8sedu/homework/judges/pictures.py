@@ -120,7 +120,9 @@ def draw_beside(model: Callable[..., Any], draw: Callable[..., Scene]) -> Callab
 
     def draw_both(yours: Any, *arguments: Any) -> str:
         scenes = {YOURS: draw(yours, *arguments), EXPECTED: draw(model(*arguments), *arguments)}
-        return side_by_side(*(Picture(one, title, one.caption) for title, one in scenes.items()))
+        return side_by_side(
+            *(Picture(scene, title, scene.caption) for title, scene in scenes.items())
+        )
 
     return draw_both
 
@@ -129,12 +131,12 @@ def with_answers(scene: Scene, yours: Any, right: Any, model: str) -> Scene:
     """Add two rows below a scene: the items of the student's answer, and those of the model's.
     Items that the other row lacks are marked.
     """
-    own = _item_texts(yours)
-    expected = _item_texts(right)
+    actual = _format_items(yours)
+    expected = _format_items(right)
     student_row = [
-        (text, "grey") if text in expected else (f"✗ {text}", "vermillion") for text in own
+        (text, "grey") if text in expected else (f"✗ {text}", "vermillion") for text in actual
     ]
-    model_row = [(text, "grey") if text in own else (f"✓ {text}", "green") for text in expected]
+    model_row = [(text, "grey") if text in actual else (f"✓ {text}", "green") for text in expected]
     return box_rows({YOURS: student_row, Words(model, model): model_row}, below=scene)
 
 
@@ -162,12 +164,12 @@ def box_rows(
         x = LEFT
         for number, (text, color) in enumerate(boxes):
             name = f"row/{label.en}/{number}"
-            wide = widest(text, _FONT_SIZE) + 2 * _BOX_PADDING
+            box_width = widest(text, _FONT_SIZE) + 2 * _BOX_PADDING
             top = y - _BOX_HEIGHT // 2
             fill = f"tint:{color}"
-            shapes.append(Rect(name, x, top, wide, _BOX_HEIGHT, r=6, fill=fill, stroke=color))
-            shapes.append(Label(f"{name}/text", x + wide / 2, y, text, size=_FONT_SIZE))
-            x += wide + _BOX_GAP
+            shapes.append(Rect(name, x, top, box_width, _BOX_HEIGHT, r=6, fill=fill, stroke=color))
+            shapes.append(Label(f"{name}/text", x + box_width / 2, y, text, size=_FONT_SIZE))
+            x += box_width + _BOX_GAP
         width = max(width, x)
         y += _ROW_PITCH
     return replace(
@@ -175,7 +177,7 @@ def box_rows(
     )
 
 
-def _item_texts(value: Any) -> list[str]:
+def _format_items(value: Any) -> list[str]:
     if isinstance(value, dict):
         texts = [f"{shown(key)}: {shown(value[key])}" for key in sorted(value)]
     else:

@@ -34,8 +34,10 @@ def host_with_ports(random: Random) -> dict[str, dict[str, Any]]:
     listens = random.sample(range(3_000, 4_000), 3)
     published = [*random.sample(range(8_001, 9_000), 2), None]
     return {
-        name: {"address": f"172.17.0.{at}", "listens": port, "published": outer}
-        for at, (name, port, outer) in enumerate(zip(names, listens, published, strict=True), 2)
+        name: {"address": f"172.17.0.{octet}", "listens": port, "published": host_port}
+        for octet, (name, port, host_port) in enumerate(
+            zip(names, listens, published, strict=True), 2
+        )
     }
 
 
@@ -64,5 +66,5 @@ def who_answers(containers: Mapping[str, Mapping[str, Any]], request: Sequence[A
         )
     sender, address, port = request
     source = ELSEWHERE if sender == "outside" else host.containers[sender].address
-    way = walk(host, Packet(source, 50_000, address, port), origin=sender)
-    return (way.container or None) if way.verdict == "delivered" else None
+    route = walk(host, Packet(source, 50_000, address, port), origin=sender)
+    return (route.container or None) if route.verdict == "delivered" else None

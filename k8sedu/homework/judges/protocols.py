@@ -59,48 +59,54 @@ class Passes(Judge):
 
     def fault(self, value: Any) -> str:
         """Name the violated rule, and say why it matters."""
-        if isinstance(transcript := _part(value, "transcript"), str):
-            return self._fault_of(transcript)
-        sentence = _texts(_part(value, "sentence"))
+        if isinstance(transcript := _read_field(value, "transcript"), str):
+            return self._verify_transcript(transcript)
+        sentence = _select_strings(_read_field(value, "sentence"))
         if len(sentence) != len(Words._fields):
             return gave(value, Words("what report returns", "report 返回的内容"))
-        rule = _part(value, "rule")
+        rule = _read_field(value, "rule")
         if not isinstance(rule, str):
-            return _said("cannot be checked: {what}", "无法检查：{what}", Words(*sentence))
-        return self._broken(Words(*sentence), rule)
+            return _format_fault("cannot be checked: {what}", "无法检查：{what}", Words(*sentence))
+        return self._describe_violation(Words(*sentence), rule)
 
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the events of the counterexample."""
-        rows = tuple((line,) for line in _texts(_part(value, "events"))[:EVENTS_MAX])
+        rows = tuple((line,) for line in _select_strings(_read_field(value, "events"))[:EVENTS_MAX])
         return (Table((told("the run", "这次运行"),), rows),) if rows else ()
 
     def picture(self, value: Any) -> str:
         """Return the animation of the counterexample, opened at the violation."""
-        text = _part(value, "trace")
+        text = _read_field(value, "trace")
         return open_at_end(views.film(trace_in(text))) if text else ""
 
-    def _fault_of(self, transcript: str) -> str:
+    def _verify_transcript(self, transcript: str) -> str:
         try:
             with at_most(VERIFYING_S):
-                found = verify(self.task, transcript)
+                counterexample = verify(self.task, transcript)
         except CodeError as error:
-            return _said("cannot be checked: {what}", "无法检查：{what}", error.words)
-        return "" if found is None else self._broken(found.sentence, found.violation.name)
+            return _format_fault("cannot be checked: {what}", "无法检查：{what}", error.words)
+        return (
+            ""
+            if counterexample is None
+            else self._describe_violation(counterexample.sentence, counterexample.violation.name)
+        )
 
-    def _broken(self, sentence: Words, rule: str) -> str:
+    def _describe_violation(self, sentence: Words, rule: str) -> str:
         reason = self.task.reasons.get(rule, Words("", ""))
-        what = say("{sentence} {reason}", "{sentence}{reason}", sentence=sentence, reason=reason)
-        return _said("fails in one run. {what}", "在一次运行中出错。{what}", what)
+        explanation = say(
+            "{sentence} {reason}", "{sentence}{reason}", sentence=sentence, reason=reason
+        )
+        return _format_fault("fails in one run. {what}", "在一次运行中出错。{what}", explanation)
 
 
-def _part(report: Any, name: str) -> Any:
+def _read_field(report: Any, name: str) -> Any:
     return report.get(name) if isinstance(report, dict) else None
 
 
-def _texts(part: Any) -> list[str]:
+def _select_strings(part: Any) -> list[str]:
     return [text for text in part if isinstance(text, str)] if isinstance(part, list) else []
 
 
-def _said(english: str, chinese: str, detail: Words) -> str:
+def _format_fault(english: str, chinese: str, detail: Words) -> str:
     """Return a fault without its period, because a hint may follow."""
     return say(english, chinese, what=detail).in_().rstrip(".。")
