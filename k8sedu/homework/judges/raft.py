@@ -167,11 +167,9 @@ class Schedule(Judge):
         played = play(value, self.table, has_steps=self.has_steps)
         if isinstance(played, Unreadable):
             return played.reason.in_()
-        return (
-            self.question(played)
-            if played.actions
-            else told("is empty, expected a schedule", "是空的，应为一个日程")
-        )
+        if not played.actions:
+            return told("is empty, expected a schedule", "是空的，应为一个日程")
+        return self.question(played)
 
     def picture(self, value: Any) -> str:
         """Return the run as a film that opens at the first wrong action, or else at its end."""
@@ -280,7 +278,7 @@ def keeps_promises(*, size: int) -> Judge:
     """Return a judge that checks whether all invariants hold with all rules enabled."""
 
     def question(played: Played) -> str:
-        return played.broken and told(f"breaks {played.broken}", f"违反了 {played.broken}")
+        return told(f"breaks {played.broken}", f"违反了 {played.broken}") if played.broken else ""
 
     return Schedule(Table(size), question, has_steps=False)
 
@@ -338,15 +336,14 @@ def _never(node: str) -> str:
 
 
 def _diverged_at(trace: Trace, node: str) -> int | None:
+    """Return the first step at which a server's log conflicts with another log, if any."""
     for step in trace:
         nodes = step.frame.nodes if step.frame is not None else {}
-        mine = {entry[1]: entry[0] for entry in nodes[node].log} if node in nodes else {}
-        if any(
-            mine.get(entry[1], entry[0]) != entry[0]
-            for name in nodes
-            if name != node
-            for entry in nodes[name].log
-        ):
+        if node not in nodes:
+            continue
+        term_by_index = {index: term for term, index, *_ in nodes[node].log}
+        other_entries = (entry for name in nodes if name != node for entry in nodes[name].log)
+        if any(term_by_index.get(index, term) != term for term, index, *_ in other_entries):
             return step.index
     return None
 
@@ -381,15 +378,10 @@ def two_leaders(old: str, new: str, *, size: int) -> Judge:
     """
 
     def question(played: Played) -> str:
-        both = any(_leads(step, old) and _leads(step, new) for step in played.trace)
-        return (
-            ""
-            if both
-            else told(
-                f"never lets {old} and {new} lead at the same time",
-                f"{old} 和 {new} 从未同时是领导者",
-            )
-        )
+        if any(_leads(step, old) and _leads(step, new) for step in played.trace):
+            return ""
+        english = f"never lets {old} and {new} lead at the same time"
+        return told(english, f"{old} 和 {new} 从未同时是领导者")
 
     return Schedule(Table(size), question)
 
@@ -456,7 +448,7 @@ class Timers(Judge):
             )
         runs = list(elections(self.size, self.delay_ms, (value[0], value[1])))
         fault = self.question(runs)
-        return fault and fault + self._advice(runs, shortest_ms=value[0]).in_()
+        return fault + self._advice(runs, shortest_ms=value[0]).in_() if fault else ""
 
     def _advice(self, runs: list[Elections], *, shortest_ms: int) -> Words:
         """Say what to change: recovery is slow with both too short and too long timeouts."""
@@ -465,6 +457,7 @@ class Timers(Judge):
                 "; the timeouts are too short: they expire before an election can finish",
                 "；超时太短，选举还没完成就又超时了",
             )
+        # The check counts good runs, so it judges a single run as six equal ones.
         failed = [run for run in runs if self.question([run] * RUNS)]
         if (
             all(run.terms == run.leaders for run in failed)
@@ -541,14 +534,10 @@ def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
 
     def question(runs: list[Elections]) -> str:
         lost = sum(run.recovery_ms is None for run in runs)
-        return (
-            told(
-                f"leaves {lost} of {plural(len(runs), 'run')} without a leader",
-                f"{len(runs)} 次运行中有 {lost} 次没有领导者",
-            )
-            if lost
-            else ""
-        )
+        if not lost:
+            return ""
+        english = f"leaves {lost} of {plural(len(runs), 'run')} without a leader"
+        return told(english, f"{len(runs)} 次运行中有 {lost} 次没有领导者")
 
     return Timers(size, delay_ms, question)
 
@@ -560,16 +549,14 @@ def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: i
 
     def question(runs: list[Elections]) -> str:
         good = sum(run.terms == run.leaders > 0 for run in runs)
+        if good >= runs_min:
+            return ""
         wasted = len(runs) - good
         most = len(runs) - runs_min
         english = (
             f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {most}"
         )
-        return (
-            ""
-            if good >= runs_min
-            else told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {most} 次")
-        )
+        return told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {most} 次")
 
     return Timers(size, delay_ms, question)
 
@@ -583,12 +570,10 @@ def recovers(
 
     def question(runs: list[Elections]) -> str:
         good = sum(run.recovery_ms is not None and run.recovery_ms <= within_ms for run in runs)
+        if good >= runs_min:
+            return ""
         slow = len(runs) - good
         english = f"takes longer than {within_ms:g} ms in {slow} of {plural(len(runs), 'run')}"
-        return (
-            ""
-            if good >= runs_min
-            else told(english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒")
-        )
+        return told(english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒")
 
     return Timers(size, delay_ms, question)

@@ -58,6 +58,7 @@ def _timing(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, in
     True
     """
     tick_ms = tick_length(delay_ms)
+    # The inner rounding removes floating-point noise, which could otherwise decide a tie.
     steps = (round(round(ms / tick_ms / STEP_TICKS, 6)) for ms in timeouts_ms)
     low, high = (max(count, 1) * STEP_TICKS for count in steps)
     return Timing(size, round(delay_ms[0] / tick_ms, 1), (low, max(high, low + 1)))
@@ -116,18 +117,23 @@ def _run(
     tick_ms: float = 1.0,
     frames: bool = False,
 ) -> Trace:
-    """Simulate one run, which lasts as long as two elections can take. `fate` defines which server
-    crashes, and at which tick.
+    """Simulate one run, which lasts as long as two elections can take. `fate` names
+    the server that crashes, and the tick.
     """
     low, high = timing.timeouts
     config = Config(election_ticks_min=low, election_ticks_max=high, heartbeat_ticks=low // 2)
-    faults = [crash(fate[0], at_ms=fate[1] * tick_ms)] if fate else []
-    ticks = (fate[1] if fate else 0) + 2 * high + 8 * DELAY_TICKS
+    faults = []
+    crash_tick = 0
+    if fate:
+        victim, crash_tick = fate
+        faults.append(crash(victim, at_ms=crash_tick * tick_ms))
+    ticks = crash_tick + 2 * high + 8 * DELAY_TICKS
+    network = Network(delay_ms=(timing.shortest_delay * tick_ms, DELAY_TICKS * tick_ms))
     return raft.simulate(
         size=timing.size,
         seed=seed,
         duration_ms=ticks * tick_ms,
-        network=Network(delay_ms=(timing.shortest_delay * tick_ms, DELAY_TICKS * tick_ms)),
+        network=network,
         config=config,
         tick_us=max(round(1000 * tick_ms), 1),
         faults=faults,

@@ -54,7 +54,10 @@ def picture(given: Mapping[str, Any], question: str) -> Picture:
     a, b, c = range(given["term"], given["term"] + 3)
     own = given.get(question, {})
     if question == "q1":
-        logs = [[[1, a], [2, b], [3, a]], [[1, a], [2, a], [3, c]], [[1, a], [2, b], [4, b]]]
+        falling_term = [[1, a], [2, b], [3, a]]
+        skipped_term = [[1, a], [2, a], [3, c]]
+        skipped_index = [[1, a], [2, b], [4, b]]
+        logs = [falling_term, skipped_term, skipped_index]
         return Picture(_numbered_logs(logs), CAN_EXIST, NUMBERED)
     if question == "q2":
         group = {"n1": [a, a, b, b], "n2": [a, a, b], "n3": [a, a, b], "n4": [a], "n5": [a, a, c]}
@@ -268,6 +271,7 @@ def _logs(
     from k8sedu.stage.scenes.scene import Scene
 
     description = []
+    # Indexes are either inside taller boxes, or in a heading above all rows.
     block = Block("log", LEFT, 4, 34, 42) if indexes else Block("log", LEFT, 24, 34)
     shapes = [] if indexes else list(block.indices(max(map(len, logs.values())), size=13))
     for row, (name, log) in enumerate(logs.items()):

@@ -59,6 +59,7 @@ def _numbered_logs(random: Random, *, flaws: Sequence[str], stride: int = 1) -> 
         indexes = [1, 2, 3, 4]
         terms = list(accumulate([random.randint(1, stride), *random.choices((0, stride), k=3)]))
         if "terms" in own_flaws:
+            # Make the term fall from one entry to the next.
             at = random.randrange(3)
             before = terms[max(at - 1, 0)]
             terms[at : at + 2] = before + 1, before
@@ -74,7 +75,7 @@ def _numbered_logs(random: Random, *, flaws: Sequence[str], stride: int = 1) -> 
 def _smaller_logs(*arguments: Any) -> Iterator[Arguments]:
     """Reduce the last argument to one of its logs, and then shorten that log."""
     *others, logs = arguments
-    if logs[1:]:
+    if len(logs) > 1:
         yield from ((*others, [log]) for log in logs)
     elif logs[0]:
         yield (*others, [logs[0][:-1]])
@@ -112,7 +113,7 @@ LEGAL = PublishedExam(
                 "a log starts at index 1 and grows by one entry at a time",
                 "日志从索引 1 开始，每次增加一个条目",
             ),
-            applies=all,
+            applies=all,  # no log is empty
         ),
         "terms": Rule(
             ("the order of terms", "任期的顺序"),
@@ -242,6 +243,7 @@ def _servers(logs: Logs) -> list[Given]:
 
 
 def _kept_by_next_leader(logs: Logs, votes: int) -> int:
+    """Return the length of the prefix that every server that can get these votes has."""
     ranked = sorted((tuple(log) for log in logs.values()), key=recency)
     return len(reduce(shared, ranked[votes - 1 :]))
 
@@ -299,8 +301,8 @@ SAFE = PublishedExam(
                 "voters compare the last term first, then the length",
                 "投票者先比较最后的任期，再比较长度",
             ),
-            2,
-            _has_long_stale_log,
+            weight=2,
+            applies=_has_long_stale_log,
         ),
         "figure 8": Rule(
             ("an old entry on a majority", "多数派上的旧条目"),
@@ -309,8 +311,8 @@ SAFE = PublishedExam(
                 "can a server without the entry still win (Figure 8)?",
                 "没有这个条目的服务器还能当选吗（图 8）？",
             ),
-            2,
-            _is_figure_8,
+            weight=2,
+            applies=_is_figure_8,
         ),
     },
     lambda yours, logs: raft_pictures.draw_safe(yours, _safe(logs), logs),
@@ -326,7 +328,8 @@ SAFE = PublishedExam(
 def _election(random: Random, *, sizes: Sequence[int], overlap: int = 0) -> Arguments:
     names = [f"n{number}" for number in range(1, 11)]
     old = names[: random.choice(sizes)]
-    new = names[len(old) - overlap :][: random.choice(sizes)]
+    candidates = names[len(old) - overlap :]
+    new = candidates[: random.choice(sizes)]
     return [name for name in dict.fromkeys(old + new) if random.random() < 0.7], old, new
 
 
@@ -394,25 +397,23 @@ def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:
     size = given["q3b"]["size"]
     straggler = given["q3b"]["straggler"]
     own = raft.accepts(given["command"], size=size)
-    return [
-        Criterion(ALLOWED, raft.acts(size=size), weight=0),
-        Criterion(OWN_COMMAND, own, weight=0),
-        Criterion(
-            ("its log diverges", "它的日志分叉"),
-            all_of(own, raft.diverges(straggler, size=size)),
-            ("let it lead while its entries do not arrive", "让它当领导者，但它的条目送不出去"),
-            2,
+    allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
+    divergence = Criterion(
+        ("its log diverges", "它的日志分叉"),
+        all_of(own, raft.diverges(straggler, size=size)),
+        ("let it lead while its entries do not arrive", "让它当领导者，但它的条目送不出去"),
+        weight=2,
+    )
+    repair = Criterion(
+        ("its log becomes the same again", "它的日志恢复一致"),
+        all_of(own, raft.heals(straggler, size=size)),
+        (
+            "the last leader's entries must reach both followers",
+            "最后一任领导者的条目必须送达两个跟随者",
         ),
-        Criterion(
-            ("its log becomes the same again", "它的日志恢复一致"),
-            all_of(own, raft.heals(straggler, size=size)),
-            (
-                "the last leader's entries must reach both followers",
-                "最后一任领导者的条目必须送达两个跟随者",
-            ),
-            3,
-        ),
-    ]
+        weight=3,
+    )
+    return [allowed, Criterion(OWN_COMMAND, own, weight=0), divergence, repair]
 
 
 LOSSES = {
@@ -449,22 +450,20 @@ def late_commit_checks(given: Mapping[str, Any]) -> list[Criterion]:
     leaders = given["q7"]["old"], given["q7"]["new"]
     own = raft.accepts(given["command"], size=size)
     both = all_of(own, raft.deposes(*leaders, size=size))
-    return [
-        Criterion(ALLOWED, raft.acts(size=size), weight=0),
-        Criterion(OWN_COMMAND, own, weight=0),
-        Criterion(
-            ("both lead at the same time", "两者同时当领导者"),
-            both,
-            ("the old leader must not learn about the new term", "旧领导者不能得知新任期"),
-            3,
-        ),
-        Criterion(
-            ("the old leader commits late", "旧领导者迟到的提交"),
-            all_of(both, raft.commits_after_losing(*leaders, size=size)),
-            ("which messages can still be on their way?", "哪些消息可能还在路上？"),
-            4,
-        ),
-    ]
+    allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
+    two_leaders = Criterion(
+        ("both lead at the same time", "两者同时当领导者"),
+        both,
+        ("the old leader must not learn about the new term", "旧领导者不能得知新任期"),
+        weight=3,
+    )
+    late_commit = Criterion(
+        ("the old leader commits late", "旧领导者迟到的提交"),
+        all_of(both, raft.commits_after_losing(*leaders, size=size)),
+        ("which messages can still be on their way?", "哪些消息可能还在路上？"),
+        weight=4,
+    )
+    return [allowed, Criterion(OWN_COMMAND, own, weight=0), two_leaders, late_commit]
 
 
 def timeout_checks(given: Mapping[str, Any]) -> list[Criterion]:

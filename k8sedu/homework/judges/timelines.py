@@ -20,6 +20,9 @@ States: TypeAlias = Sequence[tuple[float, Look]]
 
 WIDTH = 760.0
 ROW = 40.0
+_RULER_HEIGHT = 24
+_MARK_HEIGHT = 22
+_BAR_HEIGHT = 28
 STARTING = POD_LOOKS["ContainerCreating"]
 RESPONDING = Look(Words("responding", "正常响应"), "check", "green", "pale")
 RESTARTED = Look(Words("restarted", "已重启"), "restart", "purple", "pale")
@@ -28,7 +31,7 @@ RESTARTED = Look(Words("restarted", "已重启"), "restart", "purple", "pale")
 def draw_states(rows: Mapping[Words, States], end_s: float, mark_s: float | None = None) -> Scene:
     """Draw a bar for each state of each row, and optionally mark the time of a mistake."""
     left = max(widest(name, 15) for name in rows) + 14
-    top = 0 if mark_s is None else 22
+    top = 0 if mark_s is None else _MARK_HEIGHT
     axis = TimeAxis(0, round(end_s * 1e6), left, WIDTH, top, top + ROW * len(rows))
     shapes = [_ruler(axis)]
     for number, (name, states) in enumerate(rows.items()):
@@ -40,19 +43,27 @@ def draw_states(rows: Mapping[Words, States], end_s: float, mark_s: float | None
         shapes.append(Icon("mistake", x, 9, "cross", size=16, fill="vermillion"))
         # The line is behind the bars, so that it crosses no label.
         shapes.insert(0, Line("mistake/line", x, 18, x, axis.bottom, stroke="vermillion", width=2))
-    return Scene(shapes=tuple(shapes), width=WIDTH, height=axis.bottom + 24)
+    return Scene(shapes=tuple(shapes), width=WIDTH, height=axis.bottom + _RULER_HEIGHT)
 
 
 def _draw_bars(row: str, states: States, axis: TimeAxis, y: float) -> Iterator[Shape]:
-    """A narrow bar has only its icon, or only its color."""
-    changes = [one for at, one in enumerate(states) if not at or one[1] != states[at - 1][1]]
+    """Draw a bar for each change of state. A narrow one has only its icon, or only its color."""
+    changes = []
+    previous_look = None
+    for start_s, look in states:
+        if look != previous_look:
+            changes.append((start_s, look))
+        previous_look = look
+    top = y - _BAR_HEIGHT // 2
     edges = [*(axis.x(second * 1e6) for second, _ in changes), axis.right]
     for number, (_, look) in enumerate(changes):
         name = f"{row}/{number}"
         x = edges[number]
         wide = edges[number + 1] - x
         if wide > 0:
-            yield Rect(name, x, y - 14, wide, 28, r=3, fill=look.paint().fill, stroke=look.role)
+            yield Rect(
+                name, x, top, wide, _BAR_HEIGHT, r=3, fill=look.paint().fill, stroke=look.role
+            )
         if wide > 20:
             yield Icon(f"{name}/icon", x + 11, y, look.icon, size=12, fill="ink")
         if wide > widest(look.words, 13) + 24:
@@ -69,7 +80,7 @@ def draw_curve(lane: Lane, end_s: int, levels: Mapping[str, float] | None = None
         # The first label is above its line and the second below, because the levels may be equal.
         y = min(y + 12, FLOOR - 12) if number else y - 12
         shapes.append(body_text(f"level/{number}/text", 440 - 240 * number, y, text, size=14))
-    return Scene(shapes=tuple(shapes), width=WIDTH, height=FLOOR + 24)
+    return Scene(shapes=tuple(shapes), width=WIDTH, height=FLOOR + _RULER_HEIGHT)
 
 
 def _ruler(axis: TimeAxis) -> Shape:

@@ -20,13 +20,13 @@ VOTE_CHECKS = [
             "the same candidate may ask twice, and a shorter log can be more up to date",
             "同一个候选人可能请求两次；更短的日志也可能更新",
         ),
-        3,
+        weight=3,
     ),
     Criterion(
         ("a request from an old term is refused", "拒绝来自旧任期的请求"),
         follows("on_request_vote", "term"),
         ("see step 1 of RequestVote", "见 RequestVote 的第 1 步"),
-        2,
+        weight=2,
     ),
     Criterion(
         ("a server votes for one candidate per term", "每个任期只投给一个候选人"),
@@ -35,7 +35,7 @@ VOTE_CHECKS = [
             "the server must remember its vote, and change nothing else",
             "服务器必须记住自己的投票，别的都不能改",
         ),
-        3,
+        weight=3,
     ),
     Criterion(
         ("a less up-to-date log gets no vote", "日志较旧的候选人得不到票"),
@@ -44,7 +44,7 @@ VOTE_CHECKS = [
             "compare the last terms first, then the last indexes",
             "先比较最后的任期，再比较最后的索引",
         ),
-        4,
+        weight=4,
     ),
 ]
 APPEND_CHECKS = [
@@ -52,13 +52,13 @@ APPEND_CHECKS = [
         ("a request that fits is accepted", "接得上的请求会被接受"),
         follows("on_append_entries", "accept"),
         ("a request may be late, or arrive twice", "请求可能迟到，也可能到达两次"),
-        2,
+        weight=2,
     ),
     Criterion(
         ("a request from an old term is refused", "拒绝来自旧任期的请求"),
         follows("on_append_entries", "term"),
         ("see step 1 of AppendEntries", "见 AppendEntries 的第 1 步"),
-        2,
+        weight=2,
     ),
     Criterion(
         ("a request that does not fit is refused", "接不上的请求会被拒绝"),
@@ -67,13 +67,13 @@ APPEND_CHECKS = [
             "check the entry at prev_log_index, even for a heartbeat",
             "检查 prev_log_index 处的条目，心跳也不例外",
         ),
-        3,
+        weight=3,
     ),
     Criterion(
         ("the log changes as in steps 3 and 4", "日志按第 3、4 步更新"),
         follows("on_append_entries", "log"),
         ("truncate the log only at a conflicting entry", "只在冲突的条目处截断日志"),
-        4,
+        weight=4,
     ),
     Criterion(
         ("commit_index changes as in step 5", "commit_index 按第 5 步更新"),
@@ -82,7 +82,7 @@ APPEND_CHECKS = [
             "follow leader_commit, but not beyond the last new entry, even for a heartbeat",
             "跟随 leader_commit，但不超过最后一个新条目，心跳也不例外",
         ),
-        3,
+        weight=3,
     ),
 ]
 

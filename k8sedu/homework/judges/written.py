@@ -121,9 +121,9 @@ class Follows(Judge):
             return Examination(error.words, None, 0, error.call)
         # A function that always refuses breaks only one rule, but it follows none on purpose.
         is_constant = len({decision.accepts for _, decision in answers}) == 1
-        return first_mistake(answers, self.rules) or (
-            first_mistake(answers) if is_constant else None
-        )
+        if mistake := first_mistake(answers, self.rules):
+            return mistake
+        return first_mistake(answers) if is_constant else None
 
 
 # -- the same judge for the homework of release 0.3.0, whose checks pass dicts ---------------------
@@ -180,9 +180,10 @@ class Answers(Follows):
     def _decision(self, situation: Situation, pair: Any) -> Decision:
         if type(pair) is not list or len(pair) != 2 or type(pair[1]) is not dict:
             raise CodeError(NO_TABLE)
+        reply, variables = pair
         try:
-            server = as_server(pair[1], *situation, self.first)
-            return decision_of(*situation, server, pair[0], first=self.first)
+            server = as_server(variables, *situation, self.first)
+            return decision_of(*situation, server, reply, first=self.first)
         except CodeError as error:
             error.call = FailedCall(*situation, None)
             raise

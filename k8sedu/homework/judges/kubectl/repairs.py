@@ -40,10 +40,12 @@ from k8sedu.sim.faults import Fault
 from k8sedu.stage.browser.embedding import page_part
 from k8sedu.trace import Frozen, Trace
 
-BEGIN_S, PAUSE_S, WATCHED_S = 10, 3, 5
-"""Time at which the repair begins, maximum length of a pause, and time for which customers are
-observed, in seconds.
-"""
+BEGIN_S = 10
+"""The time at which the repair begins."""
+PAUSE_S = 3
+"""The longest pause between two commands in a replay."""
+WATCHED_S = 5
+"""The time for which customers are observed."""
 PATIENCE_S = (30, 60, 120)
 """Seconds to wait before each check of the shop, until the shop works. A controller whose request
 was rejected retries at growing intervals.
@@ -118,10 +120,8 @@ def repaired(
     damaged_us: dict[str, int] = {}
     try:
         for line in lines:
-            go_on(
-                live,
-                live.now_us / SECOND_US + min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US),
-            )
+            pause_s = min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US)
+            go_on(live, live.now_us / SECOND_US + pause_s)
             last_us = line.at_us
             if _send(live, line):
                 changed_us.append(live.now_us)
@@ -135,11 +135,13 @@ def repaired(
     working = [place for place, why in enumerate(silent) if not why]
     deviations = {place: _deviation(wanted[place], after) for place in working if is_exact}
     damaged = _damaged_objects(before, after, is_exact=is_exact)
+    replaced = next((name for name in damaged if not _is_foreign(name)), "")
+    harmed = next(filter(_is_foreign, damaged), "")
     return Repair(
         silent,
         full=_full(live, after),
-        replaced=next((name for name in damaged if not _is_foreign(name)), ""),
-        harmed=next(filter(_is_foreign, damaged), ""),
+        replaced=replaced,
+        harmed=harmed,
         changes=len(changed_us),
         trace=live.trace(),
         changed_us=tuple(changed_us),
@@ -174,7 +176,8 @@ def _silent_apps(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
         go_on(live, live.now_us / SECOND_US + wait_s)
         then = live.cluster.recording.frame()
         go_on(live, live.now_us / SECOND_US + WATCHED_S)
-        after, now = _objects(live), live.cluster.recording.frame()
+        after = _objects(live)
+        now = live.cluster.recording.frame()
         silent = tuple(_silent(app, after.get(f"Deployment {app.name}"), then, now) for app in apps)
         if not any(silent):
             break
@@ -187,16 +190,17 @@ def _is_foreign(name: str) -> bool:
 
 
 def _damaged_objects(before: dict[str, Any], after: dict[str, Any], *, is_exact: bool) -> list[str]:
-    """Return the objects that were deleted, and the foreign ones that have changed."""
-    return [
-        name
-        for name, old in before.items()
-        if (new := after.get(name)) is None
-        or new.metadata.uid != old.metadata.uid
+    """Return the objects that were deleted, and the protected ones that have changed."""
+
+    def is_damaged(name: str, old: Any, new: Any) -> bool:
+        if new is None or new.metadata.uid != old.metadata.uid:
+            return True
         # A finalizer keeps a deleted claim, but only until its last Pod is gone.
-        or (is_exact and new.metadata.deletion_timestamp is not None)
-        or (_is_foreign(name) and new is not old and plain(new)["spec"] != plain(old)["spec"])
-    ]
+        if is_exact and new.metadata.deletion_timestamp is not None:
+            return True
+        return _is_foreign(name) and new is not old and plain(new)["spec"] != plain(old)["spec"]
+
+    return [name for name, old in before.items() if is_damaged(name, old, after.get(name))]
 
 
 def _deviation(app: App, objects: dict[str, Any]) -> str:
@@ -213,9 +217,11 @@ def _deviation(app: App, objects: dict[str, Any]) -> str:
     if not any(source.get("claimName") == f"{app.name}-data" for source in sources):
         english = f"ends with the data of {app.name} not mounted in its container"
         return told(english, f"结束时 {app.name} 的容器没有挂载它的数据")
+    replicas = spec["replicas"]
+    has_right_cpu = quantity.parse(cpu) == quantity.parse(CPU)
     for field, actual, expected, is_right in (
-        ("replicas", spec["replicas"], app.replicas, spec["replicas"] == app.replicas),
-        ("requests.cpu", cpu, CPU, quantity.parse(cpu) == quantity.parse(CPU)),
+        ("replicas", replicas, app.replicas, replicas == app.replicas),
+        ("requests.cpu", cpu, CPU, has_right_cpu),
         ("port", ports[0], 80, 80 in ports),
     ):
         if not is_right:
@@ -237,8 +243,8 @@ def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
         for endpoint in now.services[key].endpoints
         if endpoint in now.pods
     ]
-    if pods.count((app.image,)) < app.replicas or len(set(pods)) > 1:
-        ready = pods.count((app.image,))
+    ready = pods.count((app.image,))
+    if ready < app.replicas or len(set(pods)) > 1:
         english = (
             f"ends with {plural(ready, 'ready Pod')} of {app.image} behind the Service {app.name},"
             f" expected {app.replicas}"
@@ -313,7 +319,9 @@ class Session(Judge):
         question: Callable[[Repair], str],
         moment_us: Callable[[Repair], int | None] = lambda _: None,
     ) -> None:
-        self.seed, self.apps, self.question = given["seed"], shop_of(given).apps, question
+        self.seed = given["seed"]
+        self.apps = shop_of(given).apps
+        self.question = question
         self.more = given.get("more", 0)
         self.is_exact = given.get("is_exact", False)
         self.moment_us = moment_us
@@ -376,9 +384,8 @@ def keeps_objects(given: Mapping[str, Any]) -> Judge:
 
     def question(repair: Repair) -> str:
         met = repair.replaced
-        return _if_open(
-            repair, met and told(f"has deleted the original {met}", f"删除了原来的 {met}")
-        )
+        fault = told(f"has deleted the original {met}", f"删除了原来的 {met}") if met else ""
+        return _if_open(repair, fault)
 
     return Session(given, question, lambda repair: repair.damaged_us.get(repair.replaced))
 
@@ -390,9 +397,8 @@ def harms_nobody(given: Mapping[str, Any]) -> Judge:
 
     def question(repair: Repair) -> str:
         met = repair.harmed
-        return _if_open(
-            repair, met and told(f"has changed or deleted the {met}", f"改动或删除了 {met}")
-        )
+        fault = told(f"has changed or deleted the {met}", f"改动或删除了 {met}") if met else ""
+        return _if_open(repair, fault)
 
     return Session(given, question, lambda repair: repair.damaged_us.get(repair.harmed))
 
@@ -401,13 +407,12 @@ def changes_little(given: Mapping[str, Any]) -> Judge:
     """Return a judge that checks whether the whole shop works after only a few changes."""
 
     def question(repair: Repair) -> str:
+        if outage := next(filter(None, repair.silent), ""):
+            return outage
+        if repair.changes <= CHANGES_MAX:
+            return ""
         english = f"needs {repair.changes} changes, expected at most {CHANGES_MAX}"
-        many = (
-            told(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
-            if repair.changes > CHANGES_MAX
-            else ""
-        )
-        return next(filter(None, repair.silent), "") or many
+        return told(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
 
     return Session(
         given, question, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)

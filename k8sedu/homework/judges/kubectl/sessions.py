@@ -45,7 +45,8 @@ def begin(given: Mapping[str, Any]) -> ServedCluster:
     for fault in (Fault.parse(line, SYSTEM) for line in shop.lines):
         while served.now_us < start_us + fault.at_us:
             time.sleep(0.05)
-        served.do(fault.format(SYSTEM).split(maxsplit=2)[2])
+        _at_word, _time, command = fault.format(SYSTEM).split(maxsplit=2)
+        served.do(command)
     return served
 
 
@@ -56,7 +57,8 @@ def kubectl(served: ServedCluster, command: str) -> None:
         start = served.steps
         result = served.do(command)
         # The output of a command that changes something is a step of the run.
-        steps = served.recent().steps[start - served.steps :] if served.steps > start else ()
+        new_count = served.steps - start
+        steps = served.recent().steps[-new_count:] if new_count > 0 else ()
     results = [step.detail for step in steps if (step.kind, step.actor) == ("answer", "kubectl")]
     for output in results if result is None else [result]:
         print("\n".join([*output.lines, output.problem]).rstrip())  # noqa: T201  # as in `hand_in`
@@ -97,11 +99,10 @@ def read(text: str) -> list[Fault] | str:
         )
     requests: list[Fault] = []
     for number, line in enumerate(lines, 1):
-        fault = _change(
-            line if line.startswith("at ") else _at(requests[-1].at_us if requests else 0, line)
-        )
+        previous_us = requests[-1].at_us if requests else 0
+        fault = _change(line if line.startswith("at ") else _at(previous_us, line))
         if fault is None:
-            met = shown(line)[1:-1]
+            met = shown(line)[1:-1]  # without the quotation marks
             english = (
                 f"has a line {number} that is neither a kubectl command nor one of its requests:"
                 f" {met}"

@@ -97,8 +97,9 @@ TROUBLES: dict[str, Callable[[App], tuple[str, str]]] = {
 """Problem in an application → function that returns the correct text for the manifest, and the
 incorrect one.
 """
+_NODE_NAMES = " ".join(f"node-{number + 1}" for number in range(NODES))
 NO_ROOM = {
-    "cordon": f"at 3s cordon {' '.join(f'node-{number + 1}' for number in range(NODES))}",
+    "cordon": f"at 3s cordon {_NODE_NAMES}",
     "taint": "at 3s taint nodes --all repair=disk:NoSchedule",
     "quota": "at 3s apply -f budget.yaml",
 }
@@ -113,16 +114,16 @@ def handbook(*, seed: int) -> dict[str, Any]:
     """Return what should run in a student's shop, and the seed that selects its problems."""
     random = Random(seed)
     ports = random.sample(range(8100, 8900), 3)
-    apps = {
-        name: {
+    names = sorted(random.sample(APPS, 3))
+    apps = {}
+    for name, port in zip(names, ports, strict=True):
+        apps[name] = {
             "image": f"{name}:{random.randrange(2, 90)}",
             "port": port,
             "replicas": random.randrange(2, 4),
             "cpu": CPU,
             "claim": f"{name}-data",
         }
-        for name, port in zip(sorted(random.sample(APPS, 3)), ports, strict=True)
-    }
     return {"seed": seed, "apps": apps}
 
 

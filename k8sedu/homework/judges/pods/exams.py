@@ -37,7 +37,7 @@ def probe_checks(scene: Mapping[str, Any]) -> list[Criterion]:
                 "use httpGet on the right port; it gives up after periodSeconds × failureThreshold",
                 "用 httpGet 检查正确的端口；启动探针在 periodSeconds × failureThreshold 之后放弃",
             ),
-            5,
+            weight=5,
         ),
         Criterion(
             ("a hung application is restarted, a busy one is not", "卡死的重启，忙的不重启"),
@@ -46,7 +46,7 @@ def probe_checks(scene: Mapping[str, Any]) -> list[Criterion]:
                 "the first liveness check can fail at once, or a whole period later",
                 "存活探针的第一次失败可能马上发生，也可能晚一个周期",
             ),
-            4,
+            weight=4,
         ),
         Criterion(
             ("a busy application gets no requests", "忙的时候没有请求"),
@@ -55,7 +55,7 @@ def probe_checks(scene: Mapping[str, Any]) -> list[Criterion]:
                 "get the restarts right first; a readiness probe kills nothing, so it can be strict",
                 "先保证重启正确；就绪探针不会杀死容器，所以可以很严格",
             ),
-            3,
+            weight=3,
         ),
         Criterion(
             ("a rollout loses no request", "发布时不丢请求"),
@@ -78,14 +78,13 @@ def cause_checks(scene: Mapping[str, Any], *, is_changed: bool = False) -> list[
             "would your cause act alike in such a Pod?",
             "换了设置，你写的原因还会有同样的表现吗？",
         )
-    return [
-        Criterion(
-            (label.en.format(english), label.zh.format(chinese)),
-            outputs.Explains(scene, place, is_changed=is_changed, is_strict=True),
-            hint,
+    criteria = []
+    for index, (english, chinese) in enumerate(ORDINALS.items()):
+        judge = outputs.Explains(scene, index, is_changed=is_changed, is_strict=True)
+        criteria.append(
+            Criterion((label.en.format(english), label.zh.format(chinese)), judge, hint)
         )
-        for place, (english, chinese) in enumerate(ORDINALS.items())
-    ]
+    return criteria
 
 
 # -- requests and limits ---------------------------------------------------------------------------
@@ -135,7 +134,8 @@ class Fits(Judge):
                 own, low, high = (f"{one:g}{setting.unit}" for one in (amount, least, int(most)))
                 english = f"sets {name} to {own}, expected {low} to {high}"
                 return told(english, f"把 {name} 设为 {own}，应在 {low} 到 {high} 之间")
-            if amount > (setting._replace(section="limits").read(value) or amount):
+            limit = setting._replace(section="limits").read(value)
+            if limit and amount > limit:
                 english = f"sets {name} above its limit, which the API server rejects"
                 return told(english, f"{name} 大于对应的限制，会被 API 服务器拒绝")
         return ""
@@ -181,26 +181,32 @@ SIZE_RULES = {
         ("the memory request", "内存请求"),
         _generate_measurements,
         ("how many Mi does a Pod use when it is replaced?", "Pod 被替换时使用多少 Mi 内存？"),
-        2,
+        weight=2,
     ),
     LIMIT: Rule(
         ("the memory limit", "内存限制"),
         _generate_measurements,
         ("a limit must stop a leak, but not normal growth", "限制要拦住泄漏，但不能拦住正常增长"),
-        2,
+        weight=2,
     ),
 }
 
 
 @cache
 def _size_exam(unit_s: int, *settings: Setting) -> Exam:
+    def model(measured: Sequence[Sequence[float]], lasts: int) -> Judge:
+        return Fits(settings, _highest_usage(measured, lasts))
+
+    def convert_lifetime(measured: Sequence[Sequence[float]], lasts: int) -> Arguments:
+        return measured, lasts if unit_s == 1 else lasts / unit_s
+
     return Exam(
-        lambda measured, lasts: Fits(settings, _highest_usage(measured, lasts)),
+        model,
         {"size": SIZE_RULES[settings[0]]},
         draw=None if settings == (CPU,) else _draw_resources,
         shrink=lambda *_: iter(()),  # the question promises six measurements
         count=10,
-        present=lambda measured, lasts: (measured, lasts if unit_s == 1 else lasts / unit_s),
+        present=convert_lifetime,
     )
 
 
@@ -211,5 +217,6 @@ def size_checks(unit_s: int = 1) -> list[Criterion]:
 
 def hidden_size_checks(unit_s: int = 1) -> list[Criterion]:
     """Return checks with other inputs: for all amounts together, and without weight for each."""
+    # An exam's first hidden check has the weight; the second repeats its only rule.
     singly = [_size_exam(unit_s, setting).hidden_checks()[1] for setting in SIZE_RULES]
     return [_size_exam(unit_s, *SIZE_RULES).hidden_checks()[0], *singly]

@@ -65,7 +65,14 @@ class Line(NamedTuple):
         """Return the cells that do not depend on the time: ready containers, status, and number of
         restarts.
         """
-        return (*self.cells[1:3], self.cells[3].partition(" ")[0])
+        _name, ready, status, restarts, *_ = self.cells
+        return ready, status, restarts.partition(" ")[0]  # as in "2 (10s ago)"
+
+    @property
+    def has_restarted(self) -> bool:
+        """Return whether the line reports a restart."""
+        _, _, restarts = self.words
+        return restarts != "0"
 
 
 def _restored(printed: Mapping[str, Any]) -> Mapping[str, tuple[Line, ...]]:
@@ -153,11 +160,11 @@ def difference(met: tuple[Line, ...], expected: tuple[Line, ...], cut: int = CUT
 def _differing_lines(
     met: tuple[Line, ...], expected: tuple[Line, ...], cut: int
 ) -> tuple[Line, Line] | None:
-    is_first = True  # the backoff before a restart is random
+    is_first = True  # only until the first restart, because the backoff is random
     for row, other in zip(met, expected, strict=False):
         if row.words != other.words or (is_first and abs(row.at_s - other.at_s) > NEAR_S):
             return row, other
-        is_first = other.words[2] == "0"
+        is_first = not other.has_restarted
     if abs(len(met) - len(expected)) <= cut:
         return None
     shorter = min(len(met), len(expected))
@@ -191,15 +198,12 @@ def unread(value: Any) -> str:
         return told(f"is {shown(value)}, expected a string", f"是 {shown(value)}，应为文本")
     if not value.strip():
         return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
-    is_long = len(value) > CHARACTERS_MAX or len(value.splitlines()) > LINES_MAX
-    return (
-        told(
+    if len(value) > CHARACTERS_MAX or len(value.splitlines()) > LINES_MAX:
+        return told(
             f"has more than {LINES_MAX} lines, expected one for each Pod",
             f"超过 {LINES_MAX} 行，应为每个 Pod 一行",
         )
-        if is_long
-        else ""
-    )
+    return ""
 
 
 class Explains(Judge):
@@ -222,6 +226,7 @@ class Explains(Judge):
         """Read the causes, run the Pods, and compare the output for one Pod."""
         value = self._causes_in(value)
         try:
+            # Both generators are lazy, so nothing runs for an answer that is not valid.
             outputs = self._outputs(value)
             faults = (difference(own, true, self._cut(own, true)) for own, true in outputs)
             return unread(value) or next(filter(None, faults), "")
@@ -256,7 +261,7 @@ class Explains(Judge):
 
     def _cut(self, met: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
         # Only the backoff is random, so no line may be missing before the first restart.
-        has_restart = all(lines[-1].words[2] != "0" for lines in (met, expected))
+        has_restart = met[-1].has_restarted and expected[-1].has_restarted
         return CUT if has_restart or not self.is_strict else 0
 
     def _outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:

@@ -44,7 +44,8 @@ def first_minute(scene: Mapping[str, Any]) -> Picture:
     """Draw the measurements, and leave the rest of the Pod's lifetime empty."""
     measured = scene["measured"]
     # A scale that ends at the final usage would reveal it.
-    lane = memory_lane(measured, 2 * measured[-1][2])
+    _, _, last_memory_mi = measured[-1]
+    lane = memory_lane(measured, 2 * last_memory_mi)
     title = say("How much memory after {lasts} s?", "{lasts} 秒后需要多少内存？", **scene)
     caption = say(
         "Measured: {a[2]} MiB after {a[0]} s, and {b[2]} MiB after {b[0]} s.",

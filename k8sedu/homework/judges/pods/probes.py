@@ -51,7 +51,8 @@ TOO_LATE = Words("the container has still not been restarted", "容器仍然没�
 STILL_READY = Words("the busy Pod still gets requests", "忙碌的 Pod 仍在接收请求")
 STILL_UNREADY = Words("the Pod responds but gets no requests", "Pod 能响应，却收不到请求")
 
-SETTLED_S, SOON_S = 5, 4
+SETTLED_S = 5
+SOON_S = 4
 """A Pod is certainly replaced in time if the old one has been ready for `SETTLED_S` seconds when
 the rollout begins, and the new one becomes ready within `SOON_S` seconds of its first response.
 """
@@ -122,14 +123,12 @@ def _probes_of(
         often = [
             name for name in PROBES if container.get(name, {}).get("periodSeconds", 10) < period
         ]
-        return (
-            told(
+        if often:
+            return told(
                 f"has a {often[0]} that checks more often than every {period} s",
                 f"{often[0]} 的检查间隔不到 {period} 秒",
             )
-            if often
-            else question(found)
-        )
+        return question(found)
 
     return Simulated(scene["manifest"], MAY_CHANGE, asked, draw)
 
@@ -144,10 +143,11 @@ def sets_probes(scene: Mapping[str, Any]) -> Judge:
 def _rollout(scene: Mapping[str, Any], seed: int) -> Plan:
     """Return a rollout in which the new version starts as slowly as the task allows."""
     slowest = scene["starts"][1]
+    port = scene["port"]
     lines = (
         f"at 0s apply -f {SERVICE_FILE}",
-        f"at 0s image {scene['image']} listens on {scene['port']}, serves after {slowest}s",
-        f"at 0s image {scene['before']} listens on {scene['port']}, serves after 1s",
+        f"at 0s image {scene['image']} listens on {port}, serves after {slowest}s",
+        f"at 0s image {scene['before']} listens on {port}, serves after 1s",
     )
     given = Given(tuple(scene["files"].items()), lines, nodes=1)
     return Plan(given, app=scene["app"], image=scene["image"], seconds=slowest + SPARE_S, seed=seed)
@@ -184,11 +184,9 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
                 f"has not replaced the Pods after {plan.seconds} s",
                 f"{plan.seconds} 秒后还没有换完 Pod",
             )
-        return (
-            told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
-            if cost.lost
-            else ""
-        )
+        if cost.lost:
+            return told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+        return ""
 
     return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1, ("lost", 0)))
 
@@ -207,9 +205,10 @@ def _draw_life(app: str, states: States, life: Life, mistake: tuple[float, Words
     looks = [(since, POD_LOOKS["Ready" if ready else "Running"]) for since, ready in life.ready]
     rows: dict[Words, States] = {both(app): states, both("Pod"): looks}
     if life.restarts:
-        restart = (life.restarts[0], RESTARTED)
+        restart_s = life.restarts[0]
         for name, row in rows.items():
-            rows[name] = [*(state for state in row if state[0] < restart[0]), restart]
+            earlier = [(since, look) for since, look in row if since < restart_s]
+            rows[name] = [*earlier, (restart_s, RESTARTED)]
     caption = say("After {t:.0f} s, {what}.", "第 {t:.0f} 秒，{what}。", t=at_s, what=words)
     return side_by_side(Picture(draw_states(rows, at_s + 5, at_s), YOURS, caption))
 
@@ -291,16 +290,22 @@ class Day(NamedTuple):
     def draw(self, pod: str, scene: Mapping[str, Any], seed: int) -> str:
         """Draw this day up to a mistake of the probes; nothing if their timing was lucky."""
         life = self.live(pod, scene, seed)
-        restart_s = min(life.restarts, default=math.inf)
-        happens: dict[tuple[float, Words], bool] = {
-            (restart_s, TOO_EARLY): restart_s < self.hangs,
-            (self.end, TOO_LATE): restart_s > self.end,
-            (self.busy + UNREADY_S, STILL_READY): life.is_ready(self.busy + UNREADY_S),
-            (self.busy - 1, STILL_UNREADY): not life.is_ready(self.busy - 1),
-            (self.hangs - 1, STILL_UNREADY): not life.is_ready(self.hangs - 1),
-        }
-        mistake = next(filter(happens.get, happens), None)
+        mistake = self._find_mistake(life)
         return _draw_life(scene["app"], self.states, life, mistake) if mistake else ""
+
+    def _find_mistake(self, life: Life) -> tuple[float, Words] | None:
+        """Return the time and the description of the probes' worst mistake, if any."""
+        restart_s = min(life.restarts, default=math.inf)
+        if restart_s < self.hangs:
+            return restart_s, TOO_EARLY
+        if restart_s > self.end:
+            return self.end, TOO_LATE
+        if life.is_ready(self.busy + UNREADY_S):
+            return self.busy + UNREADY_S, STILL_READY
+        for responding_s in (self.busy - 1, self.hangs - 1):
+            if not life.is_ready(responding_s):
+                return responding_s, STILL_UNREADY
+        return None
 
     def fault(self, life: Life) -> str:
         """Check that the container was restarted in time, and only when necessary."""
@@ -312,12 +317,11 @@ class Day(NamedTuple):
                 f"kills an application that is busy for {self.free - self.busy} s",
                 f"杀死了一个忙了 {self.free - self.busy} 秒的程序",
             )
-        english = f"does not restart an application that has hung for {self.end - self.hangs} s"
-        return (
-            told(english, f"程序已经卡死 {self.end - self.hangs} 秒，还没有重启")
-            if first > self.end
-            else ""
-        )
+        if first > self.end:
+            hung_s = self.end - self.hangs
+            english = f"does not restart an application that has hung for {hung_s} s"
+            return told(english, f"程序已经卡死 {hung_s} 秒，还没有重启")
+        return ""
 
 
 def restarts_the_hung(
@@ -340,7 +344,8 @@ def _fault_with_bad_luck(pod: str, scene: Mapping[str, Any]) -> str:
     probe = json.loads(pod)["spec"]["containers"][0].get("livenessProbe", {})
     period_s = probe.get("periodSeconds") or 10
     timeout_s = probe.get("timeoutSeconds") or 1
-    soonest_s = ((probe.get("failureThreshold") or 3) - 1) * max(period_s, timeout_s) + timeout_s
+    failure_threshold = probe.get("failureThreshold") or 3
+    soonest_s = (failure_threshold - 1) * max(period_s, timeout_s) + timeout_s
     if scene["busy"] <= soonest_s <= scene["notices"] - period_s:
         return ""
     return say(
@@ -375,13 +380,10 @@ def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
                 f"can send requests to an application that has been busy for {UNREADY_S} s",
                 f"程序已经忙了 {UNREADY_S} 秒，请求还可能发给它",
             )
-        is_back = life.is_ready(day.busy - 1) and life.is_ready(day.hangs - 1)
-        return (
-            ""
-            if is_back
-            else told(
-                "sends no requests to an application that responds", "程序能回答，却没有收到请求"
-            )
+        if life.is_ready(day.busy - 1) and life.is_ready(day.hangs - 1):
+            return ""
+        return told(
+            "sends no requests to an application that responds", "程序能回答，却没有收到请求"
         )
 
     return _asked(scene, question, lambda pod: day.draw(pod, scene, seed))

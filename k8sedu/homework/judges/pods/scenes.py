@@ -42,17 +42,18 @@ def slow(*, seed: int) -> dict[str, Any]:
     port = random.randrange(8000, 9000)
     starts = random.randrange(20, 111)
     busy = random.randrange(6, 61)
-    text = WORKLOAD.format(
-        app=app, replicas=REPLICAS, image=f"{app}:{version}", surge="100%", unavailable=0
-    )
-    service = SERVICE.format(app=app)[4:] + f"    targetPort: {port}\n"
+    old_image = f"{app}:{version}"
+    new_image = f"{app}:{version + 1}"
+    text = WORKLOAD.format(app=app, replicas=REPLICAS, image=old_image, surge="100%", unavailable=0)
+    manifest = text.replace("  strategy:", "  minReadySeconds: 3\n  strategy:")
+    service = SERVICE.format(app=app).removeprefix("---\n") + f"    targetPort: {port}\n"
     return {
         "app": app,
-        "before": f"{app}:{version}",
-        "image": f"{app}:{version + 1}",
+        "before": old_image,
+        "image": new_image,
         "files": {SERVICE_FILE: service},
         "port": port,
-        "manifest": text.replace("  strategy:", "  minReadySeconds: 3\n  strategy:"),
+        "manifest": manifest,
         "starts": [starts - 12, starts],
         "busy": busy,
         "patience": starts + 8,
@@ -97,21 +98,23 @@ def troubled(*, seed: int) -> tuple[str, str]:
     away_s = random.randrange(10, 21)
     growth = random.randrange(5, 31)
     back_s = away_s + random.randrange(10, 21)
-    does = (
-        (f"{{}}: {random.choice(('exits 1 at', 'completes after'))} {ends_s}s", ""),
-        (f"{{}}: leaks {growth}Mi/s", LIMIT.format(limit=growth * full_s)),
-        (f"{{}}: hangs at {hangs_s}s", PROBE.format(name="liveness", period=PROBE_S)),
-        (
-            f"{{}}: is unready from {away_s}s to {back_s}s",
-            PROBE.format(name="readiness", period=PROBE_S),
-        ),
-        (f"image {{}}:1: fails {random.randrange(1, 3)} times", ""),
-    )
-    pods = dict(zip(apps, does, strict=True))
-    return (
-        "---\n".join(POD.format(app=app) + pods[app][1] for app in sorted(apps)),
-        "\n".join(pods[app][0].format(app) for app in sorted(apps)),
-    )
+    ending = random.choice(("exits 1 at", "completes after"))
+    failed_pulls = random.randrange(1, 3)
+    exiting, leaking, hanging, unready, unpullable = apps
+    behaviors = {
+        exiting: f"{exiting}: {ending} {ends_s}s",
+        leaking: f"{leaking}: leaks {growth}Mi/s",
+        hanging: f"{hanging}: hangs at {hangs_s}s",
+        unready: f"{unready}: is unready from {away_s}s to {back_s}s",
+        unpullable: f"image {unpullable}:1: fails {failed_pulls} times",
+    }
+    settings = {
+        leaking: LIMIT.format(limit=growth * full_s),
+        hanging: PROBE.format(name="liveness", period=PROBE_S),
+        unready: PROBE.format(name="readiness", period=PROBE_S),
+    }
+    manifest = "---\n".join(POD.format(app=app) + settings.get(app, "") for app in sorted(apps))
+    return manifest, "\n".join(behaviors[app] for app in sorted(apps))
 
 
 # -- a measured run --------------------------------------------------------------------------------

@@ -22,7 +22,7 @@ from k8sedu.homework.judges.remembered import remembered
 from k8sedu.kube.kubelet.admission import asked_by, insufficient_resource
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import read_pods
-from k8sedu.language import inflected, plural
+from k8sedu.language import Words, inflected, plural
 
 SPARE = 1.15
 """Size of a node relative to the needs of its Pods. The spare room is not enough for another
@@ -54,11 +54,10 @@ class Program(NamedTuple):
         """Return two nodes with room for all replicas, but no more. Memory limits the
         first node, CPU the second.
         """
-        memory = round(self.copies * self.needs_mi * SPARE * 2**20)
-        return {**PLENTY, "memory": memory}, {
-            **PLENTY,
-            "cpu": round(self.copies * self.cpu_milli * SPARE),
-        }
+        pod_mi = self.needs_mi
+        memory = round(self.copies * pod_mi * SPARE * 2**20)
+        cpu = round(self.copies * self.cpu_milli * SPARE)
+        return {**PLENTY, "memory": memory}, {**PLENTY, "cpu": cpu}
 
     def does(self, *, leaks: bool) -> str:
         """Return the behavior of the Pods in the syntax of a scenario. Optionally, the first one
@@ -176,18 +175,19 @@ class Sized(Judge):
 
 def _wrong(outcome: Outcome, known: Program) -> str:
     """Return why some Pods on a full node do not run until they are replaced."""
-    for met, (english, chinese) in zip(
-        outcome.placed, (("memory", "内存"), ("CPU", " CPU ")), strict=True
-    ):
-        if met != known.copies:
-            number = (
-                ("more", "放了更多") if met > known.copies else (f"only {met}", f"只放了 {met} 个")
-            )
-            english_fault = (
-                f"fits {number[0]} {inflected(met, 'Pod')} on a node with enough {english} for"
-                f" {known.copies}"
-            )
-            return told(english_fault, f"在{chinese}够 {known.copies} 个 Pod 用的节点上{number[1]}")
+    resources = (Words("memory", "内存"), Words("CPU", " CPU "))
+    for met, resource in zip(outcome.placed, resources, strict=True):
+        if met == known.copies:
+            continue
+        if met > known.copies:
+            amount = Words("more", "放了更多")
+        else:
+            amount = Words(f"only {met}", f"只放了 {met} 个")
+        pods = f"{amount.en} {inflected(met, 'Pod')}"
+        return told(
+            f"fits {pods} on a node with enough {resource.en} for {known.copies}",
+            f"在{resource.zh}够 {known.copies} 个 Pod 用的节点上{amount.zh}",
+        )
     died = outcome.killed + outcome.evicted
     english = (
         f"is not enough memory: containers die {plural(died, 'time')} within {known.lasts_s} s"

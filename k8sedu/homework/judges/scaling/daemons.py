@@ -78,14 +78,12 @@ def collector(*, seed: int) -> dict[str, Any]:
         (value, {"broken": "NoSchedule"}),
     ]
     random.shuffle(kinds)
-    return {
-        **scene,
-        "manifest": COLLECTOR.format(app=random.choice(("log", "trace", "audit"))),
-        "nodes": [
-            {"name": f"node-{number}", "labels": {key: met}, "taints": taints}
-            for number, (met, taints) in enumerate(kinds, 1)
-        ],
-    }
+    manifest = COLLECTOR.format(app=random.choice(("log", "trace", "audit")))
+    nodes = [
+        {"name": f"node-{number}", "labels": {key: label}, "taints": taints}
+        for number, (label, taints) in enumerate(kinds, 1)
+    ]
+    return {**scene, "manifest": manifest, "nodes": nodes}
 
 
 def daemons(
@@ -219,18 +217,18 @@ def updates_half(scene: Mapping[str, Any]) -> Judge:
         if isinstance(accepted, str):
             return accepted
         count = len(scene["nodes"])
-        bounds = [bounds_for(accepted, nodes) for nodes in (count, 2 * count + 1)]
-        if bounds[0].surge:
+        bounds = bounds_for(accepted, count)
+        # A larger cluster distinguishes a percentage from a fixed number.
+        larger = bounds_for(accepted, 2 * count + 1)
+        if bounds.surge:
             return told("runs two Pods on a node during an update", "更新时一个节点上有两个 Pod")
-        met = bounds[0].unavailable
-        return (
-            ""
-            if [each.unavailable for each in bounds] == [(count + 1) // 2, count + 1]
-            else told(
-                f"updates {met} of {count} nodes at a time, but must update half, whatever the"
-                " number of nodes",
-                f"每次更新 {count} 个节点中的 {met} 个，应当总是一半",
-            )
+        met = bounds.unavailable
+        if met == (count + 1) // 2 and larger.unavailable == count + 1:
+            return ""
+        return told(
+            f"updates {met} of {count} nodes at a time, but must update half, whatever the"
+            " number of nodes",
+            f"每次更新 {count} 个节点中的 {met} 个，应当总是一半",
         )
 
     return Manifest(scene["manifest"], MAY_CHANGE, question)

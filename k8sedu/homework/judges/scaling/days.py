@@ -89,12 +89,10 @@ def _fault(scene: Mapping[str, Any], trace: Trace | str) -> str:
     if bill.lost > scene["lost"]:
         english = f"loses {bill.lost:.1f} % of the requests, expected at most {scene['lost']} %"
         return told(english, f"丢了 {bill.lost:.1f}% 的请求，最多 {scene['lost']}%")
-    english = f"costs {bill.pod_minutes:.0f} Pod minutes, expected at most {scene['cost']}"
-    return (
-        told(english, f"花了 {bill.pod_minutes:.0f} Pod·分钟，最多 {scene['cost']}")
-        if bill.pod_minutes > scene["cost"]
-        else ""
-    )
+    if bill.pod_minutes > scene["cost"]:
+        english = f"costs {bill.pod_minutes:.0f} Pod minutes, expected at most {scene['cost']}"
+        return told(english, f"花了 {bill.pod_minutes:.0f} Pod·分钟，最多 {scene['cost']}")
+    return ""
 
 
 def _draw_day(scene: Mapping[str, Any], trace: Trace | str) -> str:

@@ -113,10 +113,8 @@ def ran(text: str, known: Database) -> Trace | str:
                 for line in event.lines
                 if words["node"] or "{node}" not in line
             )
-            writes, reads = (
-                f"exec {pod} -- sh -c 'echo {name} > {FILE}'",
-                f"exec {pod} -- cat {FILE}",
-            )
+            writes = f"exec {pod} -- sh -c 'echo {name} > {FILE}'"
+            reads = f"exec {pod} -- cat {FILE}"
             lines = [
                 (0, writes),
                 *((int(after_s), line) for after_s, line in happens),
@@ -145,7 +143,9 @@ def found_after(event: str, trace: Trace) -> str:
 def _steps_of(event: str, trace: Trace) -> list[Step]:
     """Return the steps from the write before an event to the result of the read after it."""
     names = list(EVENTS)
-    at_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in names[: names.index(event) + 1])
+    events_so_far = names[: names.index(event) + 1]
+    # Each event ends one second after its read.
+    at_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in events_so_far)
     answers = (step.index for step in trace.where("answer") if step.time_us >= at_s * SECOND_US)
     since_us = (at_s - EVENTS[event].reads_s) * SECOND_US
     return [step for step in trace[: next(answers, -1) + 1] if step.time_us >= since_us]
@@ -184,7 +184,7 @@ def keeps(scene: Mapping[str, Any], event: str) -> Judge:
     def question(found: ApiObject) -> str:
         trace = _ran(scene, found)
         met = trace if isinstance(trace, str) else found_after(event, trace)
-        if met == event:
+        if met == event:  # the Pod wrote the name of the event to its disk
             return ""
         name = EVENTS[event].name
         return told(

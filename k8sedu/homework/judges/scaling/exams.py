@@ -41,8 +41,8 @@ def rule_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     faster = bears(scene, seed=1, is_faster=True)
     return [
         Criterion(UNCHANGED, sets_a_rule(scene), weight=0),
-        Criterion(("the day that you know", "你知道的这一天"), bears(scene), hint, 4),
-        Criterion(("a faster rush", "来得更快的高峰"), faster, hint, 4),
+        Criterion(("the day that you know", "你知道的这一天"), bears(scene), hint, weight=4),
+        Criterion(("a faster rush", "来得更快的高峰"), faster, hint, weight=4),
     ]
 
 
@@ -54,7 +54,7 @@ def disk_checks(scene: Mapping[str, Any]) -> list[Criterion]:
             ("its Pod is deleted", "Pod 被删除"),
             keeps(scene, "pod"),
             ("which storage outlives a Pod?", "哪种存储比 Pod 存在得更久？"),
-            2,
+            weight=2,
         ),
         Criterion(
             ("fewer Pods, then more", "缩容再扩容"),
@@ -63,7 +63,7 @@ def disk_checks(scene: Mapping[str, Any]) -> list[Criterion]:
                 "does the Pod have a PVC that survives scaling down?",
                 "Pod 有缩容后仍保留的 PVC 吗？",
             ),
-            3,
+            weight=3,
         ),
         Criterion(
             ("its node fails", "节点宕机"),
@@ -72,7 +72,7 @@ def disk_checks(scene: Mapping[str, Any]) -> list[Criterion]:
                 "can another node use the disk, and is the Pod evicted from this node?",
                 "别的节点能使用这块磁盘吗？Pod 会被驱逐出这个节点吗？",
             ),
-            4,
+            weight=4,
         ),
     ]
 
@@ -88,12 +88,11 @@ def _generate_cluster(taints: list[tuple[str, str]], random: Random) -> Argument
         keys = random.sample(known, min(random.choice(counts), len(known)))
         return {key: random.choice(LABELS[key]) for key in keys}
 
+    def choose_taints() -> dict[str, str]:
+        return dict(random.sample(taints, random.choice((0, 1, 2, 2)))) if taints else {}
+
     nodes = [
-        {
-            "name": f"node-{number}",
-            "labels": choose_labels(1, 2, 2),
-            "taints": dict(random.sample(taints, random.choice((0, 1, 2, 2)))) if taints else {},
-        }
+        {"name": f"node-{number}", "labels": choose_labels(1, 2, 2), "taints": choose_taints()}
         for number in numbers
     ]
     if taints:
@@ -145,26 +144,23 @@ def collector_checks(scene: Mapping[str, Any], *, in_halves: bool = False) -> li
         update = Criterion(
             ("half of the nodes at a time", "每次一半的节点"), updates_half(scene), hint
         )
-    return [
-        Criterion(UNCHANGED, sets_places(scene), weight=0),
-        Criterion(
-            ("it runs on the right nodes", "运行在该在的节点上"),
-            covers(scene, scene["nodes"]),
-            (
-                "a selector chooses nodes, and a toleration allows those with a taint",
-                "选择器挑选节点，容忍则允许进入有污点的节点",
-            ),
+    current_nodes = Criterion(
+        ("it runs on the right nodes", "运行在该在的节点上"),
+        covers(scene, scene["nodes"]),
+        (
+            "a selector chooses nodes, and a toleration allows those with a taint",
+            "选择器挑选节点，容忍则允许进入有污点的节点",
         ),
-        Criterion(
-            ("and on the right ones that join later", "以后加入的节点也一样"),
-            covers(scene, _later_nodes(scene), is_strict=True),
-            (
-                "require the label, and tolerate only one key, with any effect and no time limit",
-                "要求节点有这个标签，并且只容忍一个键，不限效果和时间",
-            ),
+    )
+    later_nodes = Criterion(
+        ("and on the right ones that join later", "以后加入的节点也一样"),
+        covers(scene, _later_nodes(scene), is_strict=True),
+        (
+            "require the label, and tolerate only one key, with any effect and no time limit",
+            "要求节点有这个标签，并且只容忍一个键，不限效果和时间",
         ),
-        update,
-    ]
+    )
+    return [Criterion(UNCHANGED, sets_places(scene), weight=0), current_nodes, later_nodes, update]
 
 
 def _later_nodes(scene: Mapping[str, Any]) -> list[NodeScene]:

@@ -18,6 +18,13 @@ from k8sedu.stage.layout.text_styles import bold_text
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Line, Rect, Shape
 
+_TARGET_HEIGHT = 24
+"""The height of a bar whose Pod uses exactly the target."""
+_ROW_GAP = 16
+_BARS_LEFT = 160
+_BAR_PITCH = 14
+_BAR_WIDTH = 11
+
 
 def five_moments(scene: Mapping[str, Any]) -> Picture:
     """Draw the CPU usage of each Pod against the target."""
@@ -25,14 +32,15 @@ def five_moments(scene: Mapping[str, Any]) -> Picture:
     shapes: list[Shape] = []
     floor = 0.0
     for row, (pods, uses) in enumerate(scene["seen"]):
-        high = 24 * uses / target
-        floor += max(high, 24) + 16
+        high = _TARGET_HEIGHT * uses / target
+        floor += max(high, _TARGET_HEIGHT) + _ROW_GAP
         name = Words(f"{plural(pods, 'Pod')} × {uses}m", f"{pods} 个 Pod × {uses}m")
         shapes.append(bold_text(f"{row}/name", 0, floor - 12, name, size=14))
-        edges = range(160, 160 + 14 * pods, 14)
-        shapes += (Rect(f"{row}/{x}", x, floor - high, 11, high, r=2, fill="blue") for x in edges)
-        y = floor - 24
-        shapes.append(Line(f"{row}/target", 152, y, WIDTH, y, stroke="ink", dashed=True))
+        for pod in range(pods):
+            x = _BARS_LEFT + _BAR_PITCH * pod
+            shapes.append(Rect(f"{row}/{x}", x, floor - high, _BAR_WIDTH, high, r=2, fill="blue"))
+        y = floor - _TARGET_HEIGHT
+        shapes.append(Line(f"{row}/target", _BARS_LEFT - 8, y, WIDTH, y, stroke="ink", dashed=True))
     title = Words("How many replicas does the HPA set?", "HPA 会把副本数设成多少？")
     caption = say(
         "Each bar is one Pod's CPU usage. The dashed line is the target: {target}% of {requests}m.",

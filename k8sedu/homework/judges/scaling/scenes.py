@@ -41,26 +41,21 @@ def looks(*, seed: int) -> dict[str, Any]:
     few = random.randrange(4, 13)
     many = random.randrange(9, 21)
     idle = random.randrange(12, 21)
-    return {
-        "requests": requests,
-        "target": target,
-        "least": 2,
-        "most": most,
-        "seen": [
-            seen(few, few + random.choice((2.5, 3.5))),
-            seen(many, many + 0.5),
-            seen(few - 1, 3 * few),
-            seen(idle, random.randrange(2, idle - 3) + 0.5),
-            seen(most - 3, most + 4),
-        ],
-    }
+    slightly_high = seen(few, few + random.choice((2.5, 3.5)))
+    barely_high = seen(many, many + 0.5)
+    far_too_high = seen(few - 1, 3 * few)
+    too_low = seen(idle, random.randrange(2, idle - 3) + 0.5)
+    above_maximum = seen(most - 3, most + 4)
+    syncs = [slightly_high, barely_high, far_too_high, too_low, above_maximum]
+    return {"requests": requests, "target": target, "least": 2, "most": most, "seen": syncs}
 
 
 # -- a shop and its rush ---------------------------------------------------------------------------
 
 DAY_S = 1_800
 LOST_PERCENT = 3
-COST, COST_MORE = 5.4, 28
+COST = 5.4
+COST_MORE = 28
 """Maximum cost of a day: Pod minutes for each Pod that the rush keeps busy, plus a fixed amount.
 The maximum is higher if Pods start slowly or the rush pauses for long.
 """
@@ -100,17 +95,19 @@ def shop(*, seed: int) -> dict[str, Any]:
     limit = random.choice((200, 300, 400, 500))
     takes = random.choice((4, 5, 8, 10))
     able = limit / takes  # requests per second
-    calm, rush = (
-        round(able * pods / 10) * 10
-        for pods in (random.uniform(1.2, 2.2), 14 * 8 ** random.random())
-    )
+    calm_pods = random.uniform(1.2, 2.2)
+    rush_pods = 14 * 8 ** random.random()  # 14 to 112, uniform on a logarithmic scale
+    calm = round(able * calm_pods / 10) * 10
+    rush = round(able * rush_pods / 10) * 10
     starts = random.randrange(10, 26, 5)
     pause = random.randrange(50, 301, 10)
     minutes = COST + (starts + 35) / 6 + pause / 45
+    request = limit // random.choice((1, 2, 4, 8))
+    max_cost = ceil(minutes * rush / able) + COST_MORE
     scene = {
         "app": app,
         "manifest": HPA.format(app=app),
-        "requests": f"{limit // random.choice((1, 2, 4, 8))}m",
+        "requests": f"{request}m",
         "limit": f"{limit}m",
         "takes": takes,
         "starts": starts,
@@ -118,7 +115,7 @@ def shop(*, seed: int) -> dict[str, Any]:
         "rush": rush,
         "pause": pause,
         "lost": LOST_PERCENT,
-        "cost": ceil(minutes * rush / able) + COST_MORE,
+        "cost": max_cost,
     }
     return {**scene, "load": day(scene, seed=seed, is_faster=False)}
 
@@ -131,10 +128,9 @@ def day(scene: Mapping[str, Any], *, seed: int, is_faster: bool) -> str:
     rises_s = RISES_FAST_S if is_faster else RISES_S
     calm = scene["calm"]
     rush = scene["rush"]
-    return (
-        f"{calm}/s for {begins_s}s, rising to {rush}/s in {rises_s}s, for {HIGH_S}s, {calm}/s for"
-        f" {scene['pause']}s, {rush}/s for {HIGH_S}s, then {calm}/s, each takes {scene['takes']}ms"
-    )
+    first_rush = f"{calm}/s for {begins_s}s, rising to {rush}/s in {rises_s}s, for {HIGH_S}s"
+    second_rush = f"{calm}/s for {scene['pause']}s, {rush}/s for {HIGH_S}s"
+    return f"{first_rush}, {second_rush}, then {calm}/s, each takes {scene['takes']}ms"
 
 
 # -- a database ------------------------------------------------------------------------------------
@@ -207,10 +203,8 @@ def database(*, seed: int) -> dict[str, Any]:
     volume = random.choice(("data", "files", "pages", "store", "tables"))
     local, network = random.sample(("bronze", "gold", "iron", "silver", "steel"), 2)
     replicas = random.randrange(2, 4)
-    lines = [
-        "at 0s delete storageclass standard",
-        "at 0s apply -f classes.yaml",
-    ]  # the cluster already has a default StorageClass
+    # The cluster already has a default StorageClass.
+    lines = ["at 0s delete storageclass standard", "at 0s apply -f classes.yaml"]
     return {
         "app": app,
         "replicas": replicas,

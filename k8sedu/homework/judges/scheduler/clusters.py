@@ -117,15 +117,16 @@ def _empty(name: str) -> dict[str, Any]:
 
 def _node(node: PlainNode) -> Node:
     amounts = node["allocatable"]
+    taints = [
+        f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
+        for taint in node.get("taints", [])
+    ]
     return builders.node(
         node["name"],
         **_amounts(amounts),
         pods=amounts["pods"],
         labels=node.get("labels", {}),
-        taints=[
-            f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
-            for taint in node.get("taints", [])
-        ],
+        taints=taints,
         unschedulable=node.get("unschedulable", False),
     )
 
@@ -136,7 +137,8 @@ def _running(node: PlainNode) -> Iterator[Pod]:
     """
     held = node["requested"]
     name = node["name"]
-    for number in range(max(held["pods"], 1 if held["cpu"] or held["memory"] else 0)):
+    min_pods = 1 if held["cpu"] or held["memory"] else 0
+    for number in range(max(held["pods"], min_pods)):
         yield builders.pod(
             f"held-{name}-{number}", node=name, **(_amounts(held) if number == 0 else {})
         )

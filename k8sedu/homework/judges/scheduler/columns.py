@@ -55,10 +55,10 @@ Asked: TypeAlias = Mapping[str, Any]
 GPU = "nvidia.com/gpu"
 WEIGHTS = {GPU: 3, "cpu": 1}
 TRIES = 5_000
-WEIGHT, MARGIN = 20, 10
-"""The weight of a student's score in the profile, and the minimum lead of the best node in points.
-All other plugins together give less than 200 points.
-"""
+WEIGHT = 20
+"""The weight of a student's score in the profile."""
+MARGIN = 10
+"""The minimum lead of the best node's score. All other plugins together give less than 200."""
 
 
 def passes(asked: Asked, nodes: Columns) -> list[bool]:
@@ -116,13 +116,12 @@ class Takes(Judge):
         """Schedule the Pod with the student's scores, and compare the chosen node with the correct
         one.
         """
-        if type(value) is not list or [type(item) for item in value] != [int] * len(
-            self.nodes["name"]
-        ):
-            text = f"expected a list of {plural(len(self.nodes['name']), 'whole number')}"
+        count = len(self.nodes["name"])
+        if type(value) is not list or [type(item) for item in value] != [int] * count:
+            text = f"expected a list of {plural(count, 'whole number')}"
             return Words(
                 f"gave {shown(value)}, {text}",
-                f"给出 {shown(value)}，应为 {len(self.nodes['name'])} 个整数的列表",
+                f"给出 {shown(value)}，应为 {count} 个整数的列表",
             ).in_()
         if not all(0 <= item <= 100 for item in value):
             return Words(
@@ -142,10 +141,10 @@ class Takes(Judge):
         return film(self._explained(value))
 
     def _explained(self, column: list[int]) -> Explanation:
+        own = dict(zip(self.nodes["name"], column, strict=True))
         plugin = scheduler.score_plugin("Yours", weight=self.weight)(
             lambda _, nodes: np.array([own[name] for name in nodes.names])
         )
-        own = dict(zip(self.nodes["name"], column, strict=True))
         return scheduler.explain(
             _pod(self.asked), _cluster(self.nodes), scheduler.default_profile().with_plugin(plugin)
         )
@@ -166,7 +165,7 @@ def gpu_cell(seed: int) -> dict[str, list[Any]]:
     the rounding of scores and on the packing strategy.
 
     Raises:
-        JudgeError: none of 2,000 sets of nodes meets this condition.
+        JudgeError: none of 5,000 sets of nodes meets this condition.
     """
     random = Random(seed)
     for _ in range(TRIES):
@@ -187,6 +186,7 @@ def _is_telling(nodes: Columns) -> bool:
     node, and the best node has a clear lead.
     """
     shares = [_shares(USUAL, nodes, place) for place in range(len(nodes["name"]))]
+    # The shares are fractions, which `// 1` rounds down.
     right = [(3 * (100 * gpu // 1) + 100 * cpu // 1) // 4 for gpu, cpu in shares]
     at_end = [(300 * gpu + 100 * cpu) / 4 // 1 for gpu, cpu in shares]
     alike = [gpu + cpu for gpu, cpu in shares]
@@ -199,28 +199,31 @@ def _is_telling(nodes: Columns) -> bool:
     )
 
 
-def _shares(asked: Asked, nodes: Columns, place: int) -> tuple[Fraction, Fraction]:
+def _shares(pod: Asked, nodes: Columns, place: int) -> tuple[Fraction, Fraction]:
     """Return the fractions of a node's GPUs and cores that would be used."""
-    gpus = Fraction(nodes["gpus_used"][place] + asked["gpus"], nodes["gpus"][place])
-    return gpus, Fraction(nodes["cpu_used"][place] + asked["cpu"], nodes["cpu"][place])
+    gpus = Fraction(nodes["gpus_used"][place] + pod["gpus"], nodes["gpus"][place])
+    return gpus, Fraction(nodes["cpu_used"][place] + pod["cpu"], nodes["cpu"][place])
 
 
 def _drawn(random: Random) -> dict[str, list[Any]]:
     gpus = [random.choice([4, 6, 8]) for _ in range(6)]
     cpu = [random.choice([24, 36, 48, 52]) for _ in gpus]
+    gpus_used = [random.randrange(count) for count in gpus]
+    models = [random.choice(["T4", "A10", "P100"]) for _ in gpus]
+    cpu_used = [random.randrange(amount - 4) for amount in cpu]
     return {
         "name": [f"gpu-{number}" for number in range(1, 7)],
         "gpus": gpus,
-        "gpus_used": [random.randrange(count) for count in gpus],
-        "model": [random.choice(["T4", "A10", "P100"]) for _ in gpus],
+        "gpus_used": gpus_used,
+        "model": models,
         "cpu": cpu,
-        "cpu_used": [random.randrange(amount - 4) for amount in cpu],
+        "cpu_used": cpu_used,
     }
 
 
-def _pod(asked: Asked) -> Pod:
+def _pod(pod: Asked) -> Pod:
     return builders.pod(
-        "asked", cpu=str(asked["cpu"]), resources={GPU: asked["gpus"]} if asked["gpus"] else {}
+        "asked", cpu=str(pod["cpu"]), resources={GPU: pod["gpus"]} if pod["gpus"] else {}
     )
 
 

@@ -71,7 +71,9 @@ def _tolerations(random: Random, taint: dict[str, str], topics: str) -> list[dic
         fields["operator"] = random.choice(("Equal", ""))
     own = [{name: value for name, value in fields.items() if value}]
     # A toleration of the same key that does not match must not end the search.
-    return own + [taint | {"value": "c"}] * ("twice" in topics and random.random() < 0.5)
+    if "twice" in topics and random.random() < 0.5:
+        own.append(taint | {"value": "c"})
+    return own
 
 
 def _needs(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool:
@@ -82,15 +84,18 @@ def _needs(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool
     left = (node["allocatable"][name] - node["requested"][name] - wanted[name] for name in wanted)
     has_taints = bool(node["taints"]) and "unschedulable" not in first
     passes_taints = "unschedulable" not in first and "taint" not in first
-    return {
-        "room": passes_taints and "selector" not in first and min(left) <= 0,
+    is_tight = passes_taints and "selector" not in first and min(left) <= 0
+    # Only the inputs of `ALL_FILTERS` have a cordon, or both labels and taints.
+    is_mixed = node["unschedulable"] or bool(node["labels"] and node["taints"])
+    is_exercised: dict[str, bool] = {
+        "room": is_tight,
         "labels": passes_taints and bool(pod["nodeSelector"]),
         "soft taints": has_taints,
         "taints, fields": has_taints and "Equal" in operators,
         "taints, fields, exists": has_taints and "Exists" in operators,
-        # Only the inputs of this rule have a cordon, or both labels and taints.
-        ALL_FILTERS: node["unschedulable"] or bool(node["labels"] and node["taints"]),
-    }[topics]
+        ALL_FILTERS: is_mixed,
+    }
+    return is_exercised[topics]
 
 
 REASONS = PublishedExam(
@@ -154,21 +159,23 @@ REASONS = PublishedExam(
 )
 
 
-def _rejections(random: Random, *, nodes: int, each: int) -> Arguments:
+def _rejections(random: Random, *, nodes: int, max_reasons: int) -> Arguments:
     common = random.sample(SHORTAGES, 1)
-    lists = [random.sample(SHORTAGES, random.randint(1, each)) for _ in range(5)]
+    lists = [random.sample(SHORTAGES, random.randint(1, max_reasons)) for _ in range(5)]
     # Ten nodes with one reason show whether counts are sorted as numbers or as text.
     lists += [list(common) for _ in range(nodes - 5)]
     return ({f"n{number}": own for number, own in enumerate(lists, 1)},)
 
 
 def _without_one_node(found: Mapping[str, Any]) -> Iterator[Arguments]:
-    for gone in found if len(found) > 1 else ():
+    if len(found) <= 1:
+        return
+    for gone in found:
         yield ({name: own for name, own in found.items() if name != gone},)
 
 
 def _has_several_reasons(found: Mapping[str, Sequence[str]]) -> bool:
-    return any(own[1:] for own in found.values())
+    return any(len(own) > 1 for own in found.values())
 
 
 def _has_large_count(found: Mapping[str, Sequence[str]]) -> bool:
@@ -180,18 +187,18 @@ MESSAGE = PublishedExam(
     {
         "one": Rule(
             ("one reason per node", "每个节点一条原因"),
-            partial(_rejections, nodes=5, each=1),
+            partial(_rejections, nodes=5, max_reasons=1),
             ("compare the order of the parts, and the punctuation", "对照各部分的顺序和标点"),
         ),
         "several": Rule(
             ("several reasons per node", "每个节点多条原因"),
-            partial(_rejections, nodes=5, each=3),
+            partial(_rejections, nodes=5, max_reasons=3),
             ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
             applies=_has_several_reasons,
         ),
         "many": Rule(
             ("counts with two digits", "两位数的计数"),
-            partial(_rejections, nodes=14, each=1),
+            partial(_rejections, nodes=14, max_reasons=1),
             ("numbers and strings sort differently", "数字和文本的排序不同"),
             applies=_has_large_count,
         ),
@@ -218,18 +225,24 @@ def _gpu_nodes(
     gpus = random.choices(sizes, k=random.randint(2, 4))
     # With these sizes, an answer that divides floats before it rounds down is exact, too.
     cores = [random.choice((24, 36, 48)) for _ in gpus]
+    gpus_used = [random.randint(0, count - reserved) for count in gpus]
+    node_models = [random.choice(MODELS) if count else "" for count in gpus]
+    cores_used = [random.randint(1, count - 6) for count in cores]
     return pod, {
         "name": [f"gpu-{number + 1}" for number in range(len(gpus))],
         "gpus": gpus,
-        "gpus_used": [random.randint(0, count - reserved) for count in gpus],
-        "model": [random.choice(MODELS) if count else "" for count in gpus],
+        "gpus_used": gpus_used,
+        "model": node_models,
         "cpu": cores,
-        "cpu_used": [random.randint(1, count - 6) for count in cores],
+        "cpu_used": cores_used,
     }
 
 
 def _without_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
-    for at in range(len(nodes["name"]) if len(nodes["name"]) > 1 else 0):
+    count = len(nodes["name"])
+    if count <= 1:
+        return
+    for at in range(count):
         yield pod, {name: [*column[:at], *column[at + 1 :]] for name, column in nodes.items()}
 
 
@@ -241,13 +254,13 @@ PASSES = PublishedExam(
             ("enough free GPUs", "空闲的 GPU 够用"),
             _gpu_nodes,
             ("a Pod may take the last free ones, of any model", "最后几个空闲的也可以用，型号不限"),
-            2,
+            weight=2,
         ),
         "model": Rule(
             ("the right model", "型号符合"),
             partial(_gpu_nodes, models=2),
             ("enough free GPUs of any listed model", "列出的任一型号有足够的空闲即可"),
-            2,
+            weight=2,
         ),
         "none": Rule(
             NO_GPUS,
@@ -273,13 +286,13 @@ SCORE = Exam(
                 "include the Pod; round down each percentage, then their weighted mean",
                 "把这个 Pod 算上；先对每个百分比向下取整，再对加权平均向下取整",
             ),
-            4,
+            weight=4,
         ),
         "none": Rule(
             NO_GPUS,
             partial(_gpu_nodes, has_gpus=False),
             ("then only the CPU counts", "这时只看 CPU"),
-            2,
+            weight=2,
         ),
     },
     draw_beside(scores, pictures.draw_column),
@@ -320,14 +333,12 @@ NORMALIZE = PublishedExam(
 
 def _zones(random: Random, *, matches: bool = True, has_minimum: bool = False) -> Arguments:
     names = random.sample("abcd", random.randint(2, 3))
-    counts = {zone: random.randint(int(has_minimum), 4) for zone in names}
+    counts = {zone: random.randint(1 if has_minimum else 0, 4) for zone in names}
     if has_minimum:
-        return (
-            counts,
-            random.randint(1, 3),
-            random.random() < 0.7,
-            len(names) + random.randint(0, 1),
-        )
+        max_skew = random.randint(1, 3)
+        matches_itself = random.random() < 0.7
+        min_domains = len(names) + random.randint(0, 1)
+        return counts, max_skew, matches_itself, min_domains
     return counts, random.randint(1, 2), matches, 1
 
 
@@ -341,7 +352,7 @@ ALLOWED = PublishedExam(
                 "count the new Pod, allow a skew of max_skew, and sort the zones",
                 "新 Pod 也要算，偏差可以等于 max_skew，结果要排序",
             ),
-            2,
+            weight=2,
         ),
         "other": Rule(
             ("a Pod that does not match the selector", "不符合选择算符的 Pod"),
@@ -352,7 +363,7 @@ ALLOWED = PublishedExam(
             ("the minimum number of zones", "可用区的最少个数"),
             partial(_zones, has_minimum=True),
             ("measure from 0 only if there are fewer zones", "只有可用区更少时才从 0 量起"),
-            2,
+            weight=2,
         ),
     },
     draw_beside(allowed, pictures.draw_zones),
@@ -368,6 +379,7 @@ ALLOWED = PublishedExam(
 
 
 def _message_by_frequency(found: Mapping[str, Sequence[str]]) -> str:
+    # Students see the name `found`, as in `MESSAGE`.
     counts = Counter(sorted(reason for own in found.values() for reason in own))
     parts = ", ".join(f"{count} {reason}" for reason, count in counts.most_common())
     return f"0/{len(found)} nodes are available: {parts}."
@@ -382,7 +394,8 @@ def _allow_near_average(
     counts: Mapping[str, int], max_skew: int, matches_itself: int, min_domains: int
 ) -> list[str]:
     average = sum(counts.values()) // len(counts) if len(counts) >= min_domains else 0
-    return sorted(zone for zone in counts if counts[zone] + matches_itself - average <= max_skew)
+    new_pods = 1 if matches_itself else 0
+    return sorted(zone for zone in counts if counts[zone] + new_pods - average <= max_skew)
 
 
 MESSAGE_BY_FREQUENCY = replace(MESSAGE, model=_message_by_frequency, draw=None)
@@ -406,21 +419,18 @@ def pending_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     planned = [name for name in taints if taints[name] == "planned"]
     others = [name for name in taints if taints[name] not in ("planned", scene["owner"])]
     slow = [node["name"] for node in nodes if "ssd" not in node["labels"].values()]
-    return [
-        _form_check(scene["manifest"]),
-        Criterion(
-            ("it is scheduled", "它被调度到节点上"),
-            judge(),
-            (
-                "compare the manifest with the nodes' labels and taints",
-                "把清单与节点的标签、污点对照",
-            ),
-            3,
-        ),
+    scheduled = Criterion(
+        ("it is scheduled", "它被调度到节点上"),
+        judge(),
+        ("compare the manifest with the nodes' labels and taints", "把清单与节点的标签、污点对照"),
+        weight=3,
+    )
+    restrictions = [
         Criterion(("not on other teams' nodes", "不占用其他团队的节点"), judge(never_on=others)),
         Criterion(("not on nodes in maintenance", "不去维护中的节点"), judge(never_on=planned)),
         Criterion(("not without an SSD", "没有 SSD 就不去"), judge(never_on=slow)),
     ]
+    return [_form_check(scene["manifest"]), scheduled, *restrictions]
 
 
 def spread_checks(scene: Mapping[str, Any]) -> list[Criterion]:
@@ -428,30 +438,28 @@ def spread_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     judge = partial(runs, scene["manifest"])
     stranger = {"running": [{"app": "other", "tier": "web"}]}
     crowded = [node if node["requested"]["cpu"] else node | stranger for node in scene["nodes"]]
-    return [
-        _form_check(scene["manifest"]),
-        Criterion(
-            ("all six run, evenly spread", "六个都运行，分布均匀"),
-            judge(scene["nodes"], running=6, skew=1),
-            ("see topologySpreadConstraints", "参见 topologySpreadConstraints"),
-            2,
-        ),
-        Criterion(
-            ("never two on the same node", "同一节点绝不放两个"),
-            judge(nodes_in("xyz"), running=3, per_node=1),
-            ("with three nodes, three Pods must wait", "三个节点时，三个必须等待"),
-            2,
-        ),
-        Criterion(
-            ("a full zone makes the others wait", "一个可用区满了，别处要等"),
-            judge(nodes_in("xyz", each=3, full=["z"]), running=2, skew=1),
-            ("see maxSkew and whenUnsatisfiable", "参见 maxSkew 和 whenUnsatisfiable"),
-            3,
-        ),
-        Criterion(
-            ("other Pods do not count", "其他应用的 Pod 不计"), judge(crowded, running=6, skew=1)
-        ),
-    ]
+    even_spread = Criterion(
+        ("all six run, evenly spread", "六个都运行，分布均匀"),
+        judge(scene["nodes"], running=6, skew=1),
+        ("see topologySpreadConstraints", "参见 topologySpreadConstraints"),
+        weight=2,
+    )
+    one_per_node = Criterion(
+        ("never two on the same node", "同一节点绝不放两个"),
+        judge(nodes_in("xyz"), running=3, per_node=1),
+        ("with three nodes, three Pods must wait", "三个节点时，三个必须等待"),
+        weight=2,
+    )
+    full_zone = Criterion(
+        ("a full zone makes the others wait", "一个可用区满了，别处要等"),
+        judge(nodes_in("xyz", each=3, full=["z"]), running=2, skew=1),
+        ("see maxSkew and whenUnsatisfiable", "参见 maxSkew 和 whenUnsatisfiable"),
+        weight=3,
+    )
+    other_pods = Criterion(
+        ("other Pods do not count", "其他应用的 Pod 不计"), judge(crowded, running=6, skew=1)
+    )
+    return [_form_check(scene["manifest"]), even_spread, one_per_node, full_zone, other_pods]
 
 
 def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
@@ -468,24 +476,22 @@ def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     moved[1]["running"] = [{"app": scene["app"]}]
     moved[-1]["running"] = [{"app": scene["cache"]}]
     new_spot = [node["name"] for node in moved if node["labels"]["lifecycle"] == "spot"]
-    return [
-        _form_check(scene["manifest"]),
-        Criterion(
-            ("all four run", "四个都运行"),
-            judge(nodes, running=4),
-            ("the given manifest has three mistakes", "给出的清单有三处错误"),
-            2,
-        ),
-        Criterion(
-            ("never on spot machines", "绝不在 spot 机器上"),
-            judge(nodes, running=4, never_on=spot, is_strict=True),
-        ),
-        Criterion(
-            ("only in zones with the cache", "只在有缓存的可用区"),
-            judge(nodes, running=4, never_on=away, is_strict=True),
-        ),
-        Criterion(
-            ("the rules hold after the cache has moved", "缓存搬走后规则依然成立"),
-            judge(moved, running=4, only_in=[moved[-1]["labels"][ZONE]], never_on=new_spot),
-        ),
-    ]
+    all_run = Criterion(
+        ("all four run", "四个都运行"),
+        judge(nodes, running=4),
+        ("the given manifest has three mistakes", "给出的清单有三处错误"),
+        weight=2,
+    )
+    avoids_spot = Criterion(
+        ("never on spot machines", "绝不在 spot 机器上"),
+        judge(nodes, running=4, never_on=spot, is_strict=True),
+    )
+    near_cache = Criterion(
+        ("only in zones with the cache", "只在有缓存的可用区"),
+        judge(nodes, running=4, never_on=away, is_strict=True),
+    )
+    follows_cache = Criterion(
+        ("the rules hold after the cache has moved", "缓存搬走后规则依然成立"),
+        judge(moved, running=4, only_in=[moved[-1]["labels"][ZONE]], never_on=new_spot),
+    )
+    return [_form_check(scene["manifest"]), all_run, avoids_spot, near_cache, follows_cache]

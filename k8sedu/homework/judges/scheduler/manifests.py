@@ -179,12 +179,9 @@ def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
         ).in_()
     for name in sorted(set(landed.nodes) & set(wish.never_on)):
         yield Words(f"runs on {name}", f"在 {name} 上运行").in_()
-    for zone in (
-        zone
-        for zone, number in counts.items()
-        if number and wish.only_in is not None and zone not in wish.only_in
-    ):
-        yield Words(f"runs in {zone}", f"在 {zone} 里运行").in_()
+    for zone, number in counts.items():
+        if number and wish.only_in is not None and zone not in wish.only_in:
+            yield Words(f"runs in {zone}", f"在 {zone} 里运行").in_()
 
 
 def place(found: ApiObject, nodes: Sequence[PlainNode]) -> Landed:

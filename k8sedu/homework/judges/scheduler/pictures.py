@@ -94,17 +94,13 @@ def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -
     ]
     left = {name: amount - node["requested"][name] for name, amount in node["allocatable"].items()}
     free = "{cpu}m CPU, {memory} MiB".format_map(left)
+    requests = "{cpu}m CPU, {memory} MiB".format_map(pod["requests"])
+    pod_count = f"{node['requested']['pods']}/{node['allocatable']['pods']} Pods"
     caption = say(
         "**Pod:** {pod}. **Node:** {node}.",
         "**Pod：** {pod}。**节点：** {node}。",
-        pod=separated(["{cpu}m CPU, {memory} MiB".format_map(pod["requests"]), *wishes]),
-        node=separated(
-            [
-                Words(f"{free} free", f"空闲 {free}"),
-                f"{node['requested']['pods']}/{node['allocatable']['pods']} Pods",
-                *_describe_node(node),
-            ]
-        ),
+        pod=separated([requests, *wishes]),
+        node=separated([Words(f"{free} free", f"空闲 {free}"), pod_count, *_describe_node(node)]),
     )
     return draw_cards([row], RESOURCES, caption)
 

@@ -42,6 +42,8 @@ def pending(*, seed: int) -> dict[str, Any]:
     fast = {key: "ssd"}
     slow = {key: "hdd"}
     maintenance = _taint("maintenance", "planned", "NoExecute")
+    # Labels, taints, eighths of the memory in use, and whether the node is cordoned. Only the
+    # first node is right.
     kinds: list[tuple[Mapping[str, str], list[dict[str, str]], int, bool]] = [
         (fast, [mine], 2, False),
         (fast, [theirs], 0, False),
@@ -54,17 +56,18 @@ def pending(*, seed: int) -> dict[str, Any]:
     ]
     random.shuffle(kinds)
     names = random.sample(range(10, 100), len(kinds))
-    nodes = [
-        _node(
+    pod_mib = gib * 1024
+    nodes = []
+    for name, (labels, taints, eighths, cordoned) in zip(names, kinds, strict=True):
+        node = _node(
             f"node-{name}",
             labels,
             taints=taints,
-            memory=8 * gib * 1024,
-            held=held * gib * 1024,
+            memory=8 * pod_mib,
+            used_memory=eighths * pod_mib,
             cordoned=cordoned,
         )
-        for name, (labels, taints, held, cordoned) in zip(names, kinds, strict=True)
-    ]
+        nodes.append(node)
     text = PENDING.format(app=_app(random), key=wrong, value=f"team-{owner}", gib=gib)
     return {"owner": owner, "nodes": nodes, "manifest": text}
 
@@ -103,7 +106,7 @@ def spreading(*, seed: int) -> dict[str, Any]:
     region = random.choice(REGIONS)
     app = _app(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
-    nodes = _zoned(random, zones, held=(0, 12_000, 12_000), each=3)
+    nodes = _zoned(random, zones, used_cpu=(0, 12_000, 12_000), per_zone=3)
     return {"app": app, "nodes": nodes, "manifest": SPREADING.format(app=app, replicas=6)}
 
 
@@ -142,12 +145,11 @@ def following(*, seed: int) -> dict[str, Any]:
     app = _app(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
     cache = f"{app}-cache"
-    nodes = _zoned(random, zones, held=(0, 0, 0), each=3)
+    nodes = _zoned(random, zones, used_cpu=(0, 0, 0), per_zone=3)
     for place, node in enumerate(nodes):
-        is_spot, held = (
-            place % 3 == 0,
-            (0, 8_000, 16_000)[place % 3],
-        )  # a zone has an empty spot machine, one with room, and a full one
+        # A zone has an empty spot machine, one with room, and a full one.
+        is_spot = place % 3 == 0
+        held = (0, 8_000, 16_000)[place % 3]
         node["labels"]["lifecycle"] = "spot" if is_spot else "reserved"
         node["requested"] = {"cpu": held, "memory": 0, "pods": 1 if held else 0}
     for node in (nodes[2], nodes[5]):
@@ -206,7 +208,7 @@ def nodes_in(
     """
     places = [(zone, number) for zone in zones for number in range(1, each + 1)]
     return [
-        _node(f"{zone}-{number}", {ZONE: zone}, held_cpu=16_000 if zone in full else 0)
+        _node(f"{zone}-{number}", {ZONE: zone}, used_cpu=16_000 if zone in full else 0)
         for zone, number in places
     ]
 
@@ -219,13 +221,15 @@ def _app(random: Random) -> str:
 
 
 def _zoned(
-    random: Random, zones: Sequence[str], *, held: Sequence[int], each: int
+    random: Random, zones: Sequence[str], *, used_cpu: Sequence[int], per_zone: int
 ) -> list[dict[str, Any]]:
     """Return this many nodes in each zone, with the given number of cores in use, zone by zone."""
-    names = random.sample(range(10, 100), len(zones) * each)
-    places = [(zone, cpu) for zone, cpu in zip(zones, held, strict=True) for _ in range(each)]
+    names = random.sample(range(10, 100), len(zones) * per_zone)
+    places = [
+        (zone, cpu) for zone, cpu in zip(zones, used_cpu, strict=True) for _ in range(per_zone)
+    ]
     return [
-        _node(f"node-{name}", {ZONE: zone}, held_cpu=cpu)
+        _node(f"node-{name}", {ZONE: zone}, used_cpu=cpu)
         for name, (zone, cpu) in zip(names, places, strict=True)
     ]
 
@@ -236,17 +240,22 @@ def _node(
     *,
     taints: Sequence[Mapping[str, str]] = (),
     memory: int = 65_536,
-    held: int = 0,
-    held_cpu: int = 0,
+    used_memory: int = 0,
+    used_cpu: int = 0,
     cordoned: bool = False,
 ) -> dict[str, Any]:
+    requested = {
+        "cpu": used_cpu,
+        "memory": used_memory,
+        "pods": 1 if used_memory or used_cpu else 0,
+    }
     return {
         "name": name,
         "labels": dict(labels),
         "taints": [dict(taint) for taint in taints],
         "unschedulable": cordoned,
         "allocatable": {"cpu": 16_000, "memory": memory, "pods": 110},
-        "requested": {"cpu": held_cpu, "memory": held, "pods": 1 if held or held_cpu else 0},
+        "requested": requested,
     }
 
 
