@@ -107,17 +107,21 @@ def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreada
     try:
         actions = parse_schedule(text)
         group = table.group()
-        trace = retell(actions, lambda: group) if has_steps else _without_steps(actions, group)
+        trace = retell(actions, lambda: group) if has_steps else _run_untraced(actions, group)
         broken = group.violation.name if group.violation else ""
         commands = tuple(action.text for action in group.actions if action.kind == "propose")
         return Played(
-            actions, idle=_idle(actions, group), trace=trace, broken=broken, commands=commands
+            actions,
+            idle=_describe_impossible_action(actions, group),
+            trace=trace,
+            broken=broken,
+            commands=commands,
         )
     except (K8sEduError, ValueError, RecursionError) as error:
         return Unreadable(Words(f"cannot be run: {error}", f"无法执行：{error}"))
 
 
-def _without_steps(actions: Sequence[Action], group: Group) -> Trace:
+def _run_untraced(actions: Sequence[Action], group: Group) -> Trace:
     """Run a schedule up to the first violation, and return an empty trace."""
     for action in actions:
         group.do(action)
@@ -126,14 +130,14 @@ def _without_steps(actions: Sequence[Action], group: Group) -> Trace:
     return Trace("raft", 0, Frozen(), ())
 
 
-def _idle(actions: Sequence[Action], group: Group) -> Words:
+def _describe_impossible_action(actions: Sequence[Action], group: Group) -> Words:
     """Return the first action that the group did not perform, unless the run stopped earlier at a
     broken invariant.
     """
-    for number, (action, done) in enumerate(zip_longest(actions, group.actions), 1):
-        if done is None and group.violation is not None:
+    for number, (action, performed) in enumerate(zip_longest(actions, group.actions), 1):
+        if performed is None and group.violation is not None:
             break
-        if action != done:
+        if action != performed:
             english = f"has {str(action)!r} as action {number}, which cannot happen at that moment"
             return Words(english, f"第 {number} 个动作 {str(action)!r} 在那一刻不可能发生")
     return Words("", "")
@@ -181,7 +185,7 @@ class Schedule(Judge):
             if self.crashes not in ("", step.actor):
                 return film(played.trace, step.time_us)
         pairs = zip_longest(played.actions, played.trace.parameters.schedule)
-        skipped = (at for at, (action, done) in enumerate(pairs) if str(action) != done)
+        skipped = (index for index, (action, ran) in enumerate(pairs) if str(action) != ran)
         return film(played.trace, next(skipped) * STEP_US if played.idle.en else None)
 
 
@@ -204,15 +208,17 @@ def acts(
     whether only this server crashes.
     """
 
-    def question(played: Played) -> str:
-        others = [
+    def find_fault(played: Played) -> str:
+        wrongly_crashed = [
             action.node
             for action in played.actions
             if action.kind == "crash" and crashes and action.node != crashes
         ]
-        if others:
-            english = f"crashes {others[0]}, but only {crashes} may crash"
-            return told(english, f"让 {others[0]} 崩溃，除 {crashes} 外不应有别的服务器崩溃")
+        if wrongly_crashed:
+            english = f"crashes {wrongly_crashed[0]}, but only {crashes} may crash"
+            return told(
+                english, f"让 {wrongly_crashed[0]} 崩溃，除 {crashes} 外不应有别的服务器崩溃"
+            )
         count = len(played.actions)
         too_many = told(
             f"has {count} actions, expected at most {lines_max}",
@@ -220,29 +226,29 @@ def acts(
         )
         return played.idle.in_() or (too_many if count > lines_max else "")
 
-    return Schedule(Table(size, _names(without)), question, has_steps=False, crashes=crashes)
+    return Schedule(Table(size, _as_tuple(without)), find_fault, has_steps=False, crashes=crashes)
 
 
 def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Judge:
     """Return a judge that checks whether a leader accepts this command. The command differs for
     each student, so a copied run fails.
     """
-    table = Table(size, _names(without))
+    table = Table(size, _as_tuple(without))
 
-    def question(played: Played) -> str:
+    def find_fault(played: Played) -> str:
         if played.broken and command not in played.commands:
             # A run stops at a violation, but the command may come after it.
             text = "\n".join(map(str, played.actions))
-            whole = play(text, table._replace(invariants=()), has_steps=False)
-            if isinstance(whole, Unreadable):
-                return whole.reason.in_()
-            played = whole
-        return "" if command in played.commands else _missing_command(command)
+            unchecked = play(text, table._replace(invariants=()), has_steps=False)
+            if isinstance(unchecked, Unreadable):
+                return unchecked.reason.in_()
+            played = unchecked
+        return "" if command in played.commands else _describe_missing_command(command)
 
-    return Schedule(table, question, has_steps=False)
+    return Schedule(table, find_fault, has_steps=False)
 
 
-def _missing_command(command: str) -> str:
+def _describe_missing_command(command: str) -> str:
     english = f"does not send your own command, {command}, to a leader"
     return told(english, f"没有让任何领导者收到你自己的命令 {command}")
 
@@ -250,12 +256,12 @@ def _missing_command(command: str) -> str:
 def writes(command: str, *, size: int) -> Judge:
     """Like `accepts`, but a command counts even if no leader gets it, as in earlier editions."""
 
-    def question(played: Played) -> str:
+    def find_fault(played: Played) -> str:
         if any(action.kind == "propose" and action.text == command for action in played.actions):
             return ""
-        return _missing_command(command)
+        return _describe_missing_command(command)
 
-    return Schedule(Table(size), question, has_steps=False)
+    return Schedule(Table(size), find_fault, has_steps=False)
 
 
 def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
@@ -264,23 +270,23 @@ def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
     """
     known_names([invariant])
 
-    def question(played: Played) -> str:
-        none = told(
+    def find_fault(played: Played) -> str:
+        fault = told(
             f"breaks no invariant, but must break {invariant}",
             f"没有违反任何承诺，应当违反 {invariant}",
         )
-        return "" if played.broken == invariant else none
+        return "" if played.broken == invariant else fault
 
-    return Schedule(Table(size, _names(without), (invariant,)), question, has_steps=False)
+    return Schedule(Table(size, _as_tuple(without), (invariant,)), find_fault, has_steps=False)
 
 
 def keeps_promises(*, size: int) -> Judge:
     """Return a judge that checks whether all invariants hold with all rules enabled."""
 
-    def question(played: Played) -> str:
+    def find_fault(played: Played) -> str:
         return told(f"breaks {played.broken}", f"违反了 {played.broken}") if played.broken else ""
 
-    return Schedule(Table(size), question, has_steps=False)
+    return Schedule(Table(size), find_fault, has_steps=False)
 
 
 def leads(node: str, *, size: int, term: int | None = None) -> Judge:
@@ -288,7 +294,7 @@ def leads(node: str, *, size: int, term: int | None = None) -> Judge:
     given.
     """
 
-    def question(played: Played) -> str:
+    def find_fault(played: Played) -> str:
         terms = [step.detail.term for step in played.trace.where("become_leader", actor=node)]
         if terms and (term is None or term in terms):
             return ""
@@ -298,7 +304,7 @@ def leads(node: str, *, size: int, term: int | None = None) -> Judge:
             f"没有让 {node} 成为{of_term.zh}领导者",
         )
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), find_fault)
 
 
 def diverges(node: str, *, size: int) -> Judge:
@@ -307,7 +313,9 @@ def diverges(node: str, *, size: int) -> Judge:
     """
     return Schedule(
         Table(size),
-        lambda played: "" if _diverged_at(played.trace, node) is not None else _never(node),
+        lambda played: (
+            "" if _find_conflict(played.trace, node) is not None else _report_no_conflict(node)
+        ),
     )
 
 
@@ -316,10 +324,10 @@ def heals(node: str, *, size: int) -> Judge:
     other logs at the end.
     """
 
-    def question(played: Played) -> str:
-        first = _diverged_at(played.trace, node)
+    def find_fault(played: Played) -> str:
+        first = _find_conflict(played.trace, node)
         if first is None:
-            return _never(node)
+            return _report_no_conflict(node)
         logs = {name: server.log for name, server in played.trace[-1].frame.nodes.items()}  # type: ignore[union-attr]  # frames were kept
         different = [name for name in logs if logs[name] != logs[node]]
         if not different:
@@ -327,15 +335,15 @@ def heals(node: str, *, size: int) -> Judge:
         english = f"ends with different logs on {node} and {different[0]}, but all logs must match"
         return told(english, f"结束时 {node} 与 {different[0]} 的日志不同，所有日志应当相同")
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), find_fault)
 
 
-def _never(node: str) -> str:
+def _report_no_conflict(node: str) -> str:
     english = f"never gives {node} an entry that differs from another log's at the same index"
     return told(english, f"从未让 {node} 持有在同一索引处与别的日志不同的条目")
 
 
-def _diverged_at(trace: Trace, node: str) -> int | None:
+def _find_conflict(trace: Trace, node: str) -> int | None:
     """Return the first step at which a server's log conflicts with another log, if any."""
     for step in trace:
         nodes = step.frame.nodes if step.frame is not None else {}
@@ -353,23 +361,27 @@ def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
     was elected in a higher one.
     """
 
-    def question(played: Played) -> str:
+    def find_fault(played: Played) -> str:
         elected = next(
-            (step for step in played.trace.where("become_leader", actor=new) if _leads(step, old)),
+            (
+                step
+                for step in played.trace.where("become_leader", actor=new)
+                if _is_leader(step, old)
+            ),
             None,
         )
         if elected is None:
             english = f"never makes {new} leader while {old} still believes it is the leader"
             return told(english, f"没有让 {new} 在 {old} 仍自认为领导者时成为领导者")
         before = _commit_index(elected, old)
-        later = (step for step in played.trace.steps[elected.index :] if _leads(step, old))
-        nothing = told(
+        later = (step for step in played.trace.steps[elected.index :] if _is_leader(step, old))
+        fault = told(
             f"does not let {old} commit anything after {new} was elected",
             f"{new} 当选之后 {old} 没有再提交任何条目",
         )
-        return "" if any(_commit_index(step, old) > before for step in later) else nothing
+        return "" if any(_commit_index(step, old) > before for step in later) else fault
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), find_fault)
 
 
 def two_leaders(old: str, new: str, *, size: int) -> Judge:
@@ -377,41 +389,41 @@ def two_leaders(old: str, new: str, *, size: int) -> Judge:
     in different terms.
     """
 
-    def question(played: Played) -> str:
-        if any(_leads(step, old) and _leads(step, new) for step in played.trace):
+    def find_fault(played: Played) -> str:
+        if any(_is_leader(step, old) and _is_leader(step, new) for step in played.trace):
             return ""
         english = f"never lets {old} and {new} lead at the same time"
         return told(english, f"{old} 和 {new} 从未同时是领导者")
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), find_fault)
 
 
 def deposes(old: str, new: str, *, size: int) -> Judge:
     """Return a judge that checks whether `new` leads a higher term while `old` still leads."""
 
-    def question(played: Played) -> str:
-        both = (step for step in played.trace if _leads(step, old) and _leads(step, new))
-        if any(_server(step, old).term < _server(step, new).term for step in both):
+    def find_fault(played: Played) -> str:
+        overlap = (step for step in played.trace if _is_leader(step, old) and _is_leader(step, new))
+        if any(_server_at(step, old).term < _server_at(step, new).term for step in overlap):
             return ""
         english = f"never lets {new} lead a higher term while {old} still leads"
         return told(english, f"从未让 {new} 在 {old} 仍是领导者时领导更高的任期")
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), find_fault)
 
 
-def _server(step: Step, name: str) -> Any:
+def _server_at(step: Step, name: str) -> Any:
     return step.frame.nodes[name] if step.frame is not None else None
 
 
-def _leads(step: Step, name: str) -> bool:
-    return bool(_server(step, name).role == "leader" and _server(step, name).status == "up")
+def _is_leader(step: Step, name: str) -> bool:
+    return bool(_server_at(step, name).role == "leader" and _server_at(step, name).status == "up")
 
 
 def _commit_index(step: Step, name: str) -> int:
-    return int(_server(step, name).commit_index)
+    return int(_server_at(step, name).commit_index)
 
 
-def _names(rules: str | Sequence[str]) -> tuple[str, ...]:
+def _as_tuple(rules: str | Sequence[str]) -> tuple[str, ...]:
     return (rules,) if isinstance(rules, str) else tuple(rules)
 
 
@@ -432,25 +444,25 @@ class Timers(Judge):
 
     def fault(self, value: Any) -> str:
         """Simulate, then check the property."""
-        most_ms = _timeout_ms_max(self.delay_ms)
-        if not are_timeouts(value, most_ms):
-            wanted = (
-                f"whole milliseconds from {TIMEOUT_MS_MIN} to {most_ms}, the longest at most"
+        max_ms = _timeout_ms_max(self.delay_ms)
+        if not are_timeouts(value, max_ms):
+            valid_range = (
+                f"whole milliseconds from {TIMEOUT_MS_MIN} to {max_ms}, the longest at most"
                 f" {RATIO_MAX} times the shortest"
             )
             chinese = (
-                f"应为 [最短, 最长]，{TIMEOUT_MS_MIN} 到 {most_ms} 的整毫秒，"
+                f"应为 [最短, 最长]，{TIMEOUT_MS_MIN} 到 {max_ms} 的整毫秒，"
                 f"最长不超过最短的 {RATIO_MAX} 倍"
             )
             return told(
-                f"is {shown(value)}, expected [shortest, longest] in {wanted}",
+                f"is {shown(value)}, expected [shortest, longest] in {valid_range}",
                 f"是 {shown(value)}，{chinese}",
             )
         runs = list(elections(self.size, self.delay_ms, (value[0], value[1])))
         fault = self.question(runs)
-        return fault + self._advice(runs, shortest_ms=value[0]).in_() if fault else ""
+        return fault + self._suggest_change(runs, shortest_ms=value[0]).in_() if fault else ""
 
-    def _advice(self, runs: list[Elections], *, shortest_ms: int) -> Words:
+    def _suggest_change(self, runs: list[Elections], *, shortest_ms: int) -> Words:
         """Say what to change: recovery is slow with both too short and too long timeouts."""
         if shortest_ms < ELECTION_DELAYS * self.delay_ms[1]:
             return Words(
@@ -477,7 +489,7 @@ class Timers(Judge):
         runs = zip(RUN_SEEDS, elections(self.size, self.delay_ms, timeouts_ms), strict=True)
         failed = [seed for seed, run in runs if self.question([run] * RUNS)]
         seeds = failed if self.fault(value) else RUN_SEEDS
-        return _election_film(self.size, self.delay_ms, timeouts_ms, seeds[0])
+        return _render_election_film(self.size, self.delay_ms, timeouts_ms, seeds[0])
 
 
 TIMEOUT_MS_MIN = 10
@@ -498,14 +510,16 @@ def _timeout_ms_max(delay_ms: tuple[float, float]) -> int:
 
 
 @remembered(str)
-def _election_film(
+def _render_election_film(
     size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int], seed: int
 ) -> str:
     """Open a run where its first wasted term ends, or else at the last election."""
     run = first_run(size, delay_ms, timeouts_ms, seed)
     elected = run.where("become_leader")
-    led = {0, *(step.detail.term for step in elected)}
-    retries = (step for step in run.where("become_candidate") if step.detail.term - 1 not in led)
+    won_terms = {0, *(step.detail.term for step in elected)}
+    retries = (
+        step for step in run.where("become_candidate") if step.detail.term - 1 not in won_terms
+    )
     return film(run, next(retries, elected[-1] if elected else run[-1]).time_us)
 
 
@@ -532,14 +546,14 @@ def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
     first one crashes.
     """
 
-    def question(runs: list[Elections]) -> str:
-        lost = sum(run.recovery_ms is None for run in runs)
-        if not lost:
+    def find_fault(runs: list[Elections]) -> str:
+        leaderless = sum(run.recovery_ms is None for run in runs)
+        if not leaderless:
             return ""
-        english = f"leaves {lost} of {plural(len(runs), 'run')} without a leader"
-        return told(english, f"{len(runs)} 次运行中有 {lost} 次没有领导者")
+        english = f"leaves {leaderless} of {plural(len(runs), 'run')} without a leader"
+        return told(english, f"{len(runs)} 次运行中有 {leaderless} 次没有领导者")
 
-    return Timers(size, delay_ms, question)
+    return Timers(size, delay_ms, find_fault)
 
 
 def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: int = 5) -> Judge:
@@ -547,18 +561,18 @@ def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: i
     least this many of six runs. This excludes split votes and premature timeouts.
     """
 
-    def question(runs: list[Elections]) -> str:
+    def find_fault(runs: list[Elections]) -> str:
         good = sum(run.terms == run.leaders > 0 for run in runs)
         if good >= runs_min:
             return ""
         wasted = len(runs) - good
-        most = len(runs) - runs_min
+        allowed = len(runs) - runs_min
         english = (
-            f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {most}"
+            f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {allowed}"
         )
-        return told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {most} 次")
+        return told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {allowed} 次")
 
-    return Timers(size, delay_ms, question)
+    return Timers(size, delay_ms, find_fault)
 
 
 def recovers(
@@ -568,7 +582,7 @@ def recovers(
     in at least this many of six runs.
     """
 
-    def question(runs: list[Elections]) -> str:
+    def find_fault(runs: list[Elections]) -> str:
         good = sum(run.recovery_ms is not None and run.recovery_ms <= within_ms for run in runs)
         if good >= runs_min:
             return ""
@@ -576,4 +590,4 @@ def recovers(
         english = f"takes longer than {within_ms:g} ms in {slow} of {plural(len(runs), 'run')}"
         return told(english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒")
 
-    return Timers(size, delay_ms, question)
+    return Timers(size, delay_ms, find_fault)

@@ -51,10 +51,12 @@ def tick_length(delay_ms: tuple[float, float]) -> float:
     return delay_ms[1] / DELAY_TICKS or 1.0
 
 
-def _timing(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]) -> Timing:
+def _convert_to_ticks(
+    size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]
+) -> Timing:
     """Convert milliseconds to ticks.
 
-    >>> _timing(5, (40, 60), (439, 900)) == _timing(5, (320, 480), (3518, 7200))
+    >>> _convert_to_ticks(5, (40, 60), (439, 900)) == _convert_to_ticks(5, (320, 480), (3518, 7200))
     True
     """
     tick_ms = tick_length(delay_ms)
@@ -71,7 +73,7 @@ def elections(
     tick_ms = tick_length(delay_ms)
     return tuple(
         run._replace(recovery_ms=run.recovery_ms and run.recovery_ms * tick_ms)
-        for run in _all_elections(_timing(size, delay_ms, timeouts_ms))
+        for run in _measure_all_seeds(_convert_to_ticks(size, delay_ms, timeouts_ms))
     )
 
 
@@ -79,29 +81,31 @@ def first_run(
     size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int], seed: int = RUN_SEEDS[0]
 ) -> Trace:
     """Return one of these runs, by default the first, with frames, in the time of this network."""
-    timing = _timing(size, delay_ms, timeouts_ms)
-    first = _run(timing, seed, None).where("become_leader")
-    fate = (first[0].actor, _crash_tick(first[0])) if first else None
-    return _run(timing, seed, fate, tick_ms=tick_length(delay_ms), frames=True)
+    timing = _convert_to_ticks(size, delay_ms, timeouts_ms)
+    elected = _simulate_group(timing, seed, None).where("become_leader")
+    planned_crash = (elected[0].actor, _crash_tick(elected[0])) if elected else None
+    return _simulate_group(timing, seed, planned_crash, tick_ms=tick_length(delay_ms), frames=True)
 
 
 @lru_cache(maxsize=64)
-def _all_elections(timing: Timing) -> tuple[Elections, ...]:
-    return tuple(_elections(timing, seed) for seed in RUN_SEEDS)
+def _measure_all_seeds(timing: Timing) -> tuple[Elections, ...]:
+    return tuple(_measure_elections(timing, seed) for seed in RUN_SEEDS)
 
 
-def _elections(timing: Timing, seed: int) -> Elections:
+def _measure_elections(timing: Timing, seed: int) -> Elections:
     """Return the elections of one run in which a tick takes a millisecond."""
-    calm = _run(timing, seed, None)
-    first = calm.where("become_leader")
-    if not first:
-        return Elections(len(_stood(calm)), 0, None)
-    at_ms = _crash_tick(first[0])
-    trace = _run(timing, seed, (first[0].actor, at_ms))
+    without_crash = _simulate_group(timing, seed, None)
+    elected = without_crash.where("become_leader")
+    if not elected:
+        return Elections(len(_find_candidate_terms(without_crash)), 0, None)
+    crash_ms = _crash_tick(elected[0])
+    trace = _simulate_group(timing, seed, (elected[0].actor, crash_ms))
     leaders = trace.where("become_leader")
-    after = [step.time_ms - at_ms for step in leaders if step.time_ms > at_ms]
+    recoveries_ms = [step.time_ms - crash_ms for step in leaders if step.time_ms > crash_ms]
     return Elections(
-        len(_stood(trace)), len({step.detail.term for step in leaders}), after[0] if after else None
+        len(_find_candidate_terms(trace)),
+        len({step.detail.term for step in leaders}),
+        recoveries_ms[0] if recoveries_ms else None,
     )
 
 
@@ -109,23 +113,23 @@ def _crash_tick(elected: Step) -> int:
     return round(elected.time_ms + CRASH_AFTER_TICKS)
 
 
-def _run(
+def _simulate_group(
     timing: Timing,
     seed: int,
-    fate: tuple[str, int] | None,
+    planned_crash: tuple[str, int] | None,
     *,
     tick_ms: float = 1.0,
     frames: bool = False,
 ) -> Trace:
-    """Simulate one run, which lasts as long as two elections can take. `fate` names
+    """Simulate one run, which lasts as long as two elections can take. `planned_crash` names
     the server that crashes, and the tick.
     """
     low, high = timing.timeouts
     config = Config(election_ticks_min=low, election_ticks_max=high, heartbeat_ticks=low // 2)
     faults = []
     crash_tick = 0
-    if fate:
-        victim, crash_tick = fate
+    if planned_crash:
+        victim, crash_tick = planned_crash
         faults.append(crash(victim, at_ms=crash_tick * tick_ms))
     ticks = crash_tick + 2 * high + 8 * DELAY_TICKS
     network = Network(delay_ms=(timing.shortest_delay * tick_ms, DELAY_TICKS * tick_ms))
@@ -142,5 +146,5 @@ def _run(
     )
 
 
-def _stood(trace: Trace) -> set[int]:
+def _find_candidate_terms(trace: Trace) -> set[int]:
     return {step.detail.term for step in trace.where("become_candidate")}

@@ -52,67 +52,73 @@ def watch(schedule: str | list[str], *, size: int = 3, without: str = "") -> Pla
 def picture(given: Mapping[str, Any], question: str) -> Picture:
     """Draw the situation with which a question opens: q1 to q8, or q3b."""
     a, b, c = range(given["term"], given["term"] + 3)
-    own = given.get(question, {})
+    parameters = given.get(question, {})
     if question == "q1":
         falling_term = [[1, a], [2, b], [3, a]]
         skipped_term = [[1, a], [2, a], [3, c]]
         skipped_index = [[1, a], [2, b], [4, b]]
         logs = [falling_term, skipped_term, skipped_index]
-        return Picture(_numbered_logs(logs), CAN_EXIST, NUMBERED)
+        return Picture(_draw_numbered_logs(logs), CAN_EXIST, NUMBERED)
     if question == "q2":
         group = {"n1": [a, a, b, b], "n2": [a, a, b], "n3": [a, a, b], "n4": [a], "n5": [a, a, c]}
-        return Picture(_logs(group), Words("Which entries are safe?", "哪些条目是安全的？"), TERMS)
+        return Picture(
+            _draw_logs(group), Words("Which entries are safe?", "哪些条目是安全的？"), TERMS
+        )
     if question == "q3":
         followers = [[a], [a, a, b, b, b], [a, b, c], [a, c]]
-        return Picture(_followers([a, a, c, c], followers), FOLLOWERS, TERMS)
+        return Picture(_draw_followers([a, a, c, c], followers), FOLLOWERS, TERMS)
     if question == "q3b":
-        group = {"n1": [2], "n2": [2], "n3": [2], own["straggler"]: [1, 1]}
+        group = {"n1": [2], "n2": [2], "n3": [2], parameters["straggler"]: [1, 1]}
         title = say(
             "How can {n} get here, and back?",
             "{n} 怎样走到这一步，又怎样恢复？",
-            n=own["straggler"],
+            n=parameters["straggler"],
         )
-        return Picture(_logs(group), title, TERMS)
+        return Picture(_draw_logs(group), title, TERMS)
     if question == "q4":
         title = Words(
             "next_index should be 4. What if it is 2, or 6?",
             "next_index 应为 4。变成 2 或 6 会怎样？",
         )
-        return Picture(_followers([a, a, b, b, c, c], [[a, a, b]]), title, TERMS)
+        return Picture(_draw_followers([a, a, b, b, c, c], [[a, a, b]]), title, TERMS)
     if question == "q8":
         title = Words("Whose votes elect a leader?", "哪些选票能选出领导者？")
-        return Picture(_groups((), own["old"], own["new"]), title)
-    return _cluster_picture(own, question)
+        return Picture(_draw_groups((), parameters["old"], parameters["new"]), title)
+    return _draw_cluster(parameters, question)
 
 
-def _cluster_picture(own: Mapping[str, Any], question: str) -> Picture:
+def _draw_cluster(parameters: Mapping[str, Any], question: str) -> Picture:
     if question == "q5":
-        frame = _old_timeouts(own["size"], *own["delay_ms"])
+        frame = _simulate_old_timeouts(parameters["size"], *parameters["delay_ms"])
         title = say(
             "The old timeouts, with delays of {a} to {b} ms",
             "延迟为 {a} 到 {b} 毫秒时，沿用原来的超时",
-            a=own["delay_ms"][0],
-            b=own["delay_ms"][1],
+            a=parameters["delay_ms"][0],
+            b=parameters["delay_ms"][1],
         )
     elif question == "q6":
-        name = own["forgetful"]
-        frame = _after_election(own["size"], "n2" if name == "n1" else "n1", f"crash {name}")
+        name = parameters["forgetful"]
+        frame = _simulate_election(
+            parameters["size"], "n2" if name == "n1" else "n1", f"crash {name}"
+        )
         title = say(
             "{n} has crashed. What must it remember?", "{n} 崩溃了。它必须记住什么？", n=name
         )
     else:
-        frame = _after_election(own["size"], own["old"], f"propose {own['old']} x=1")
+        frame = _simulate_election(
+            parameters["size"], parameters["old"], f"propose {parameters['old']} x=1"
+        )
         title = say(
             "{old} leads and has written an entry; {new} will be elected next",
             "{old} 是领导者，已写下一个条目；接下来 {new} 将当选",
-            old=own["old"],
-            new=own["new"],
+            old=parameters["old"],
+            new=parameters["new"],
         )
     return Picture(frame.scene, title, time_us=frame.time_us)
 
 
 @lru_cache(maxsize=8)  # a class has only a few different clusters
-def _old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Frame:
+def _simulate_old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Frame:
     """Return the end of a run that shows the problem: the first term is not enough."""
     for seed in range(20):
         run = raft.simulate(
@@ -124,7 +130,7 @@ def _old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Frame:
 
 
 @lru_cache(maxsize=8)
-def _after_election(size: int, leader: str, last_action: str) -> Frame:
+def _simulate_election(size: int, leader: str, last_action: str) -> Frame:
     lines = [f"timeout {leader}"]
     voters = [name for name in Table(size).group().names if name != leader]
     lines += [f"deliver request_vote {leader}->{voter}" for voter in voters]
@@ -136,7 +142,7 @@ def _after_election(size: int, leader: str, last_action: str) -> Frame:
 def draw_legal(yours: Any, right: list[bool], logs: Sequence[Sequence[Sequence[int]]]) -> str:
     """Draw single logs, above both verdicts on them."""
     return Picture(
-        with_answers(_numbered_logs(logs), [yours], [right], "Raft"), CAN_EXIST, NUMBERED
+        with_answers(_draw_numbered_logs(logs), [yours], [right], "Raft"), CAN_EXIST, NUMBERED
     ).html()
 
 
@@ -144,7 +150,7 @@ def draw_possible(
     yours: Any, right: list[bool], leader: Sequence[int], followers: Sequence[Sequence[int]]
 ) -> str:
     """Draw the logs of a leader and its followers, above both verdicts on them."""
-    scene = with_answers(_followers(leader, followers), [yours], [right], "Raft")
+    scene = with_answers(_draw_followers(leader, followers), [yours], [right], "Raft")
     return Picture(scene, FOLLOWERS, TERMS).html()
 
 
@@ -159,19 +165,19 @@ def draw_safe(yours: Any, right: int, logs: Logs) -> str:
     # A student who goes too far most likely means the entries that the most servers have.
     safe = newest[:right]
     longer = [tuple(log[:index]) for log in logs.values() if len(log) >= index > right]
-    beginnings = [one for one in longer if one[:right] == safe]
-    claimed = max(beginnings, key=beginnings.count, default=newest[:index])
+    extensions = [prefix for prefix in longer if prefix[:right] == safe]
+    claimed = max(extensions, key=extensions.count, default=newest[:index])
     title = say("Your answer: {i}", "你的回答：{i}", i=shown(yours))
     return side_by_side(
-        Picture(_logs(logs, safe=claimed), title, dashed),
-        Picture(_logs(logs, safe=safe), say("Raft: {i}", "Raft：{i}", i=right), winners),
+        Picture(_draw_logs(logs, safe=claimed), title, dashed),
+        Picture(_draw_logs(logs, safe=safe), say("Raft: {i}", "Raft：{i}", i=right), winners),
     )
 
 
 def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index: int) -> str:
     """Draw the logs of question 4 before and after the leader's next AppendEntries."""
     a, b, c = range(given["term"], given["term"] + 3)
-    log = tuple(Entry(term, at, "no_op", "") for at, term in enumerate((a, a, b, b, c, c), 1))
+    log = tuple(Entry(term, index, "no_op", "") for index, term in enumerate((a, a, b, b, c, c), 1))
     follower = State(name="n2", current_term=c, voted_for=None, log=log[:3], commit_index=0)
     previous = log[next_index - 2]
     request = AppendRequest(
@@ -188,7 +194,7 @@ def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index
         told("follower", "跟随者"): follower.log,
         told("afterward", "收到之后"): decision.log,
     }
-    scene = _logs({name: [entry.term for entry in entries] for name, entries in rows.items()})
+    scene = _draw_logs({name: [entry.term for entry in entries] for name, entries in rows.items()})
     title = say(
         "The leader sends entries from index {i}", "领导者从索引 {i} 开始发送条目", i=next_index
     )
@@ -210,13 +216,15 @@ def draw_votes(
 ) -> str:
     """Draw the votes of both groups, above both verdicts."""
     title = Words("Do these votes (✓) elect a leader?", "这些选票（✓）能选出领导者吗？")
-    return Picture(with_answers(_groups(votes, old, new), [yours], [right], "Raft"), title).html()
+    return Picture(
+        with_answers(_draw_groups(votes, old, new), [yours], [right], "Raft"), title
+    ).html()
 
 
 def draw_call(state: State, request: Request, decision: Decision | None = None) -> Scene:
     """Draw a server's log and variables, before or after its decision, and the request."""
     server = decision or state
-    scene = _logs({state.name: [entry.term for entry in server.log]})
+    scene = _draw_logs({state.name: [entry.term for entry in server.log]})
     variables = [f"current_term={state.current_term}"]
     if isinstance(request, VoteRequest):
         variables.append(f"voted_for={server.voted_for}")
@@ -234,7 +242,7 @@ def draw_call(state: State, request: Request, decision: Decision | None = None) 
     return box_rows(rows, below=scene)
 
 
-def _groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -> Scene:
+def _draw_groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -> Scene:
     groups = {Words("old servers", "旧成员"): old, Words("new servers", "新成员"): new}
     return box_rows(
         {
@@ -247,19 +255,23 @@ def _groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -> Sce
     )
 
 
-def _followers(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> Scene:
-    logs = {told(f"follower {at}", f"跟随者 {at}"): log for at, log in enumerate(followers, 1)}
-    return _logs({told("leader", "领导者"): leader, **logs})
-
-
-def _numbered_logs(logs: Sequence[Sequence[Sequence[int]]]) -> Scene:
-    terms = {
-        told(f"log {at}", f"日志 {at}"): [term for _, term in log] for at, log in enumerate(logs, 1)
+def _draw_followers(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> Scene:
+    logs = {
+        told(f"follower {number}", f"跟随者 {number}"): log
+        for number, log in enumerate(followers, 1)
     }
-    return _logs(terms, indexes=[[index for index, _ in log] for log in logs])
+    return _draw_logs({told("leader", "领导者"): leader, **logs})
 
 
-def _logs(
+def _draw_numbered_logs(logs: Sequence[Sequence[Sequence[int]]]) -> Scene:
+    terms = {
+        told(f"log {number}", f"日志 {number}"): [term for _, term in log]
+        for number, log in enumerate(logs, 1)
+    }
+    return _draw_logs(terms, indexes=[[index for index, _ in log] for log in logs])
+
+
+def _draw_logs(
     logs: Logs, *, safe: Sequence[int] | None = None, indexes: Sequence[Sequence[int]] = ()
 ) -> Scene:
     """Draw a row for each log. Unlike `situation_figure`, this accepts logs that cannot exist.
@@ -279,11 +291,15 @@ def _logs(
         shapes.append(bold_right(f"name/{row}", LEFT - 12, middle, name, size=14))
         if not log:
             shapes.append(muted_text(f"log/{row}/empty", LEFT, middle, Words("empty", "空")))
-        solid = len(log if safe is None else shared(tuple(log), tuple(safe)))
-        for place, term in enumerate(log, 1):
-            index = f"#{indexes[row][place - 1]}" if indexes else ""
-            shapes += block.box(row, place, term, is_doomed=place > solid, command=index)
-        entries = _name_entries(log, indexes[row] if indexes else range(1, len(log) + 1), solid)
+        solid_count = len(log if safe is None else shared(tuple(log), tuple(safe)))
+        for position, term in enumerate(log, 1):
+            index = f"#{indexes[row][position - 1]}" if indexes else ""
+            shapes += block.box(
+                row, position, term, is_doomed=position > solid_count, command=index
+            )
+        entries = _name_entries(
+            log, indexes[row] if indexes else range(1, len(log) + 1), solid_count
+        )
         description.append(StateRow(name, tuple(map(Fact, entries))))
     height = block.corner(len(logs), 1)[1]
     return Scene(shapes=tuple(shapes), width=WIDTH, height=height, description=tuple(description))
@@ -292,8 +308,8 @@ def _logs(
 def _name_entries(terms: Sequence[int], indexes: Sequence[int], solid: int) -> list[Words]:
     """Describe a log whose entries after the first `solid` ones are dashed."""
     entries = []
-    for place, (term, index) in enumerate(zip(terms, indexes, strict=True)):
-        note = "" if place < solid else Words(" (dashed)", "（虚线）")
+    for position, (term, index) in enumerate(zip(terms, indexes, strict=True)):
+        note = "" if position < solid else Words(" (dashed)", "（虚线）")
         forms = "term {t} at index {i}{note}", "索引 {i} 的任期为 {t}{note}"
         entries.append(say(*forms, t=term, i=index, note=note))
     return entries or [Words("empty", "空")]

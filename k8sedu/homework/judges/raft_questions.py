@@ -39,40 +39,40 @@ __all__ = ["LEGAL", "POSSIBLE", "SAFE", "WINS", "picture", "watch"]
 # -- logs that can exist ---------------------------------------------------------------------------
 
 
-def _terms(random: Random, count: int, first: int = 1) -> list[int]:
+def _generate_terms(random: Random, count: int, first: int = 1) -> list[int]:
     return sorted(random.choices(range(first, first + 4), k=count))
 
 
 def _can_coexist(*logs: Sequence[int]) -> bool:
     """Return whether a group can have these logs, if its other servers vote for anyone."""
     try:
-        checked([Given(f"n{at}", tuple(log)) for at, log in enumerate([*logs, (), (), ()])])
+        checked([Given(f"n{number}", tuple(log)) for number, log in enumerate([*logs, (), (), ()])])
     except ImpossibleLogsError:
         return False
     return True
 
 
-def _numbered_logs(random: Random, *, flaws: Sequence[str], stride: int = 1) -> Arguments:
+def _generate_numbered_logs(random: Random, *, flaws: Sequence[str], stride: int = 1) -> Arguments:
     """Return a legal log and one with flaws, in any order."""
     logs = []
-    for own_flaws in random.sample([(), flaws], 2):
+    for log_flaws in random.sample([(), flaws], 2):
         indexes = [1, 2, 3, 4]
         terms = list(accumulate([random.randint(1, stride), *random.choices((0, stride), k=3)]))
-        if "terms" in own_flaws:
+        if "terms" in log_flaws:
             # Make the term fall from one entry to the next.
-            at = random.randrange(3)
-            before = terms[max(at - 1, 0)]
-            terms[at : at + 2] = before + 1, before
-        if "indexes" in own_flaws:
-            at = random.randrange(4)
+            position = random.randrange(3)
+            before = terms[max(position - 1, 0)]
+            terms[position : position + 2] = before + 1, before
+        if "indexes" in log_flaws:
+            position = random.randrange(4)
             shift = random.choice((-1, 1))
-            shifted = indexes[:at] + [index + shift for index in indexes[at:]]
+            shifted = indexes[:position] + [index + shift for index in indexes[position:]]
             indexes = random.choice((shifted, shifted, [1, 3, 2, 4], [1, 2, 2, 4]))
         logs.append([list(entry) for entry in zip(indexes, terms, strict=True)])
     return (logs,)
 
 
-def _smaller_logs(*arguments: Any) -> Iterator[Arguments]:
+def _shrink_logs(*arguments: Any) -> Iterator[Arguments]:
     """Reduce the last argument to one of its logs, and then shorten that log."""
     *others, logs = arguments
     if len(logs) > 1:
@@ -81,34 +81,34 @@ def _smaller_logs(*arguments: Any) -> Iterator[Arguments]:
         yield (*others, [logs[0][:-1]])
 
 
-def _legal(logs: Sequence[Sequence[Sequence[int]]]) -> list[bool]:
+def _are_logs_legal(logs: Sequence[Sequence[Sequence[int]]]) -> list[bool]:
     return [
-        all(index == at for at, (index, _) in enumerate(log, 1))
+        all(index == position for position, (index, _) in enumerate(log, 1))
         and _can_coexist([term for _, term in log])
         for log in logs
     ]
 
 
 def _has_wrong_index(logs: Sequence[Sequence[Sequence[int]]]) -> bool:
-    return any(index != at for log in logs for at, (index, _) in enumerate(log, 1))
+    return any(index != position for log in logs for position, (index, _) in enumerate(log, 1))
 
 
-def _term_steps(logs: Sequence[Sequence[Sequence[int]]]) -> list[int]:
+def _list_term_increments(logs: Sequence[Sequence[Sequence[int]]]) -> list[int]:
     """Return by how much the term grows from each entry to the next, beginning at 0."""
     pairs = (pair for log in logs for pair in pairwise([0, *(term for _, term in log)]))
     return [term - before for before, term in pairs]
 
 
-def _logs_with_skips(random: Random) -> Arguments:
-    return _numbered_logs(random, flaws=[random.choice(("indexes", "terms"))], stride=2)
+def _generate_logs_with_skips(random: Random) -> Arguments:
+    return _generate_numbered_logs(random, flaws=[random.choice(("indexes", "terms"))], stride=2)
 
 
 LEGAL = PublishedExam(
-    _legal,
+    _are_logs_legal,
     {
         "indexes": Rule(
             ("the indexes of a log", "日志的索引"),
-            partial(_numbered_logs, flaws=["indexes"]),
+            partial(_generate_numbered_logs, flaws=["indexes"]),
             (
                 "a log starts at index 1 and grows by one entry at a time",
                 "日志从索引 1 开始，每次增加一个条目",
@@ -117,7 +117,7 @@ LEGAL = PublishedExam(
         ),
         "terms": Rule(
             ("the order of terms", "任期的顺序"),
-            partial(_numbered_logs, flaws=["terms"]),
+            partial(_generate_numbered_logs, flaws=["terms"]),
             (
                 "a leader appends entries of its own term, which is the highest it knows",
                 "领导者追加的条目属于它自己的任期，也就是它所知的最高任期",
@@ -126,25 +126,25 @@ LEGAL = PublishedExam(
         ),
         "skipped": Rule(
             ("skipped terms and empty logs", "跳过的任期和空日志"),
-            partial(_numbered_logs, flaws=["indexes", "terms"], stride=2),
+            partial(_generate_numbered_logs, flaws=["indexes", "terms"], stride=2),
             (
                 "a term can end without an entry, and a new server has none",
                 "一个任期可以没有条目，新服务器也没有条目",
             ),
         ),
     },
-    lambda yours, logs: raft_pictures.draw_legal(yours, _legal(logs), logs),
-    _smaller_logs,
+    lambda yours, logs: raft_pictures.draw_legal(yours, _are_logs_legal(logs), logs),
+    _shrink_logs,
     exercises={
         "indexes": _has_wrong_index,
-        "terms": lambda logs: any(step < 0 for step in _term_steps(logs)),
-        "skipped": lambda logs: not all(logs) or max(_term_steps(logs)) > 1,
+        "terms": lambda logs: any(step < 0 for step in _list_term_increments(logs)),
+        "skipped": lambda logs: not all(logs) or max(_list_term_increments(logs)) > 1,
     },
-    corrections={"skipped": {"generate": _logs_with_skips}},
+    corrections={"skipped": {"generate": _generate_logs_with_skips}},
 )
 
 
-def _kind(leader: Sequence[int], follower: Sequence[int]) -> str:
+def _classify_follower(leader: Sequence[int], follower: Sequence[int]) -> str:
     """Return the rule of `POSSIBLE` that decides on a follower."""
     agreed = len(shared(tuple(leader), tuple(follower)))
     if agreed == len(follower) or follower != sorted(follower):
@@ -154,11 +154,11 @@ def _kind(leader: Sequence[int], follower: Sequence[int]) -> str:
     return "start" if set(leader[agreed:]) & set(follower[agreed:]) else "extra"
 
 
-def _follower_rule(kind: str, label: Text, hint: Text) -> Rule:
+def _build_follower_rule(kind: str, label: Text, hint: Text) -> Rule:
     def generate(random: Random) -> Arguments:
-        leader = _terms(random, random.randint(2, 4))
+        leader = _generate_terms(random, random.randint(2, 4))
         prefix = leader[: random.randint(0, len(leader))]
-        follower = prefix + _terms(random, random.randint(1, 3), max(prefix, default=1))
+        follower = prefix + _generate_terms(random, random.randint(1, 3), max(prefix, default=1))
         falling = [*prefix, 6, 5]
         # The second follower has the opposite verdict, so that no constant answer passes.
         pair = {"alone": [prefix, falling], "extra": [follower, falling]}
@@ -168,17 +168,19 @@ def _follower_rule(kind: str, label: Text, hint: Text) -> Rule:
 
 
 def _has_kind(kind: str, leader: Sequence[int], followers: Sequence[Sequence[int]]) -> bool:
-    return kind in (_kind(leader, log) for log in followers)
+    return kind in (_classify_follower(leader, log) for log in followers)
 
 
-def _possible(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> list[bool]:
+def _are_followers_possible(
+    leader: Sequence[int], followers: Sequence[Sequence[int]]
+) -> list[bool]:
     return [_can_coexist(leader, follower) for follower in followers]
 
 
 POSSIBLE = PublishedExam(
-    _possible,
+    _are_followers_possible,
     {
-        "alone": _follower_rule(
+        "alone": _build_follower_rule(
             "alone",
             (
                 "followers that lag behind, and logs whose terms decrease",
@@ -186,7 +188,7 @@ POSSIBLE = PublishedExam(
             ),
             ("first ask whether the log can exist by itself", "先看这份日志本身能否存在"),
         ),
-        "extra": _follower_rule(
+        "extra": _build_follower_rule(
             "extra",
             ("entries that the leader lacks", "领导者没有的条目"),
             (
@@ -194,12 +196,12 @@ POSSIBLE = PublishedExam(
                 "之前的领导者可能已经崩溃，而新领导者不需要所有选票",
             ),
         ),
-        "matching": _follower_rule(
+        "matching": _build_follower_rule(
             "matching",
             ("same index and term, but different entries before", "索引和任期相同，之前却不同"),
             ("recall the Log Matching Property", "想想日志匹配性质"),
         ),
-        "start": _follower_rule(
+        "start": _build_follower_rule(
             "start",
             ("a term that begins at two indexes", "同一个任期从两个索引开始"),
             (
@@ -208,8 +210,8 @@ POSSIBLE = PublishedExam(
             ),
         ),
     },
-    lambda yours, *logs: raft_pictures.draw_possible(yours, _possible(*logs), *logs),
-    _smaller_logs,
+    lambda yours, *logs: raft_pictures.draw_possible(yours, _are_followers_possible(*logs), *logs),
+    _shrink_logs,
     count=12,
     exercises={kind: partial(_has_kind, kind) for kind in ("extra", "matching", "start")},
 )
@@ -218,7 +220,7 @@ POSSIBLE = PublishedExam(
 # -- entries that are safe -------------------------------------------------------------------------
 
 
-def _group(random: Random, *, forks: bool = True) -> Arguments:
+def _generate_group(random: Random, *, forks: bool = True) -> Arguments:
     """Return logs that are prefixes of the logs of up to three leaders."""
     base = [1] * random.randint(0, 2)
     main = base + [2] * random.randint(1, 2) + [4]
@@ -226,38 +228,40 @@ def _group(random: Random, *, forks: bool = True) -> Arguments:
     logs = random.choices(branches, k=random.choice((3, 5, 5)))
     return (
         {
-            f"n{at}": log[: len(log) - random.choice((0, 0, 1, 1, 2))]
-            for at, log in enumerate(logs, 1)
+            f"n{number}": log[: len(log) - random.choice((0, 0, 1, 1, 2))]
+            for number, log in enumerate(logs, 1)
         },
     )
 
 
-def _shorter_group(logs: Logs) -> Iterator[Arguments]:
+def _shrink_group(logs: Logs) -> Iterator[Arguments]:
     """Remove one index from all logs."""
-    for at in range(max(map(len, logs.values()))):
-        yield ({name: [*log[:at], *log[at + 1 :]] for name, log in logs.items()},)
+    for position in range(max(map(len, logs.values()))):
+        yield ({name: [*log[:position], *log[position + 1 :]] for name, log in logs.items()},)
 
 
-def _servers(logs: Logs) -> list[Given]:
+def _to_servers(logs: Logs) -> list[Given]:
     return [Given(name, tuple(log)) for name, log in logs.items()]
 
 
-def _kept_by_next_leader(logs: Logs, votes: int) -> int:
+def _count_surviving_entries(logs: Logs, votes: int) -> int:
     """Return the length of the prefix that every server that can get these votes has."""
     ranked = sorted((tuple(log) for log in logs.values()), key=recency)
     return len(reduce(shared, ranked[votes - 1 :]))
 
 
-def _safe(logs: Logs) -> int:
-    safe = sum(fate.status in ("committed", "safe") for fate in fates(checked(_servers(logs))))
+def _count_safe_entries(logs: Logs) -> int:
+    safe = sum(fate.status in ("committed", "safe") for fate in fates(checked(_to_servers(logs))))
     # Rarely, only a later leader can lose an entry. The question looks one election ahead.
-    if safe != _kept_by_next_leader(logs, majority(len(logs))):
+    if safe != _count_surviving_entries(logs, majority(len(logs))):
         raise JudgeError(f"{logs} needs several elections, expected logs that need one")
     return safe
 
 
 def _is_figure_8(logs: Logs) -> bool:
-    return _kept_by_next_leader(logs, majority(len(logs))) < len(on_a_majority(_servers(logs)))
+    return _count_surviving_entries(logs, majority(len(logs))) < len(
+        on_a_majority(_to_servers(logs))
+    )
 
 
 def _has_long_stale_log(logs: Logs) -> bool:
@@ -268,18 +272,18 @@ def _has_long_stale_log(logs: Logs) -> bool:
 def _has_outvoted_rival(logs: Logs) -> bool:
     """Return True if a log ends in a later term than a safe entry that it lacks, but cannot win."""
     longest = max(logs.values(), key=lambda log: recency(tuple(log)))
-    safe = list(longest[: _kept_by_next_leader(logs, majority(len(logs)))])
+    safe = list(longest[: _count_surviving_entries(logs, majority(len(logs)))])
     rivals = (log for log in logs.values() if log and list(log[: len(safe)]) != safe)
     return any(log[-1] > safe[-1] for log in rivals)
 
 
-def _group_with_rival(random: Random) -> Arguments:
+def _generate_group_with_rival(random: Random) -> Arguments:
     """Return logs in which the rival of an old entry may win, or has been overtaken."""
     if random.random() < 0.6:
-        return _group(random)
+        return _generate_group(random)
     base = [1] * random.randint(0, 1)
     logs = [[*base, 2, random.choice((4, 5))] for _ in range(3)] + [[*base, 3], base]
-    return ({f"n{at}": log for at, log in enumerate(random.sample(logs, 5), 1)},)
+    return ({f"n{number}": log for number, log in enumerate(random.sample(logs, 5), 1)},)
 
 
 def _has_rival(logs: Logs) -> bool:
@@ -287,16 +291,16 @@ def _has_rival(logs: Logs) -> bool:
 
 
 SAFE = PublishedExam(
-    _safe,
+    _count_safe_entries,
     {
         "lag": Rule(
             ("logs that differ only in length", "只有长度不同的日志"),
-            partial(_group, forks=False),
+            partial(_generate_group, forks=False),
             ("which servers can get a majority of the votes?", "哪些服务器能得到多数选票？"),
         ),
         "stale": Rule(
             ("a log that is long, but old", "很长但很旧的日志"),
-            _group,
+            _generate_group,
             (
                 "voters compare the last term first, then the length",
                 "投票者先比较最后的任期，再比较长度",
@@ -306,7 +310,7 @@ SAFE = PublishedExam(
         ),
         "figure 8": Rule(
             ("an old entry on a majority", "多数派上的旧条目"),
-            _group,
+            _generate_group,
             (
                 "can a server without the entry still win (Figure 8)?",
                 "没有这个条目的服务器还能当选吗（图 8）？",
@@ -315,17 +319,17 @@ SAFE = PublishedExam(
             applies=_is_figure_8,
         ),
     },
-    lambda yours, logs: raft_pictures.draw_safe(yours, _safe(logs), logs),
-    _shorter_group,
+    lambda yours, logs: raft_pictures.draw_safe(yours, _count_safe_entries(logs), logs),
+    _shrink_group,
     exercises={"stale": _has_long_stale_log, "figure 8": _has_rival},
-    corrections={"figure 8": {"generate": _group_with_rival, "applies": _has_rival}},
+    corrections={"figure 8": {"generate": _generate_group_with_rival, "applies": _has_rival}},
 )
 
 
 # -- joint consensus -------------------------------------------------------------------------------
 
 
-def _election(random: Random, *, sizes: Sequence[int], overlap: int = 0) -> Arguments:
+def _generate_election(random: Random, *, sizes: Sequence[int], overlap: int = 0) -> Arguments:
     names = [f"n{number}" for number in range(1, 11)]
     old = names[: random.choice(sizes)]
     candidates = names[len(old) - overlap :]
@@ -333,7 +337,7 @@ def _election(random: Random, *, sizes: Sequence[int], overlap: int = 0) -> Argu
     return [name for name in dict.fromkeys(old + new) if random.random() < 0.7], old, new
 
 
-def _wins(
+def _wins_joint_election(
     votes: Sequence[str],
     old: Sequence[str],
     new: Sequence[str],
@@ -346,25 +350,25 @@ def _wins(
 
 
 WINS = PublishedExam(
-    _wins,
+    _wins_joint_election,
     {
         "separate": Rule(
             ("two separate groups", "两个不相交的组"),
-            partial(_election, sizes=(3, 3, 5)),
+            partial(_generate_election, sizes=(3, 3, 5)),
             ("count the votes of each group", "分别统计每一组的选票"),
         ),
         "even": Rule(
             ("groups of an even size", "成员数为偶数的组"),
-            partial(_election, sizes=(2, 4)),
+            partial(_generate_election, sizes=(2, 4)),
             ("exactly half is not enough", "恰好一半是不够的"),
         ),
         "overlap": Rule(
             ("servers in both groups", "同属两组的服务器"),
-            partial(_election, sizes=(3, 5), overlap=2),
+            partial(_generate_election, sizes=(3, 5), overlap=2),
             ("such a server has a vote in each group", "这样的服务器在每一组都有一票"),
         ),
     },
-    lambda yours, *groups: raft_pictures.draw_votes(yours, _wins(*groups), *groups),
+    lambda yours, *groups: raft_pictures.draw_votes(yours, _wins_joint_election(*groups), *groups),
     lambda votes, *groups: ((*fewer, *groups) for fewer in without_one_item(votes)),
     count=20,
     exercises={
@@ -396,24 +400,24 @@ def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a log diverges and is repaired."""
     size = given["q3b"]["size"]
     straggler = given["q3b"]["straggler"]
-    own = raft.accepts(given["command"], size=size)
+    sends_command = raft.accepts(given["command"], size=size)
     allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
     divergence = Criterion(
         ("its log diverges", "它的日志分叉"),
-        all_of(own, raft.diverges(straggler, size=size)),
+        all_of(sends_command, raft.diverges(straggler, size=size)),
         ("let it lead while its entries do not arrive", "让它当领导者，但它的条目送不出去"),
         weight=2,
     )
     repair = Criterion(
         ("its log becomes the same again", "它的日志恢复一致"),
-        all_of(own, raft.heals(straggler, size=size)),
+        all_of(sends_command, raft.heals(straggler, size=size)),
         (
             "the last leader's entries must reach both followers",
             "最后一任领导者的条目必须送达两个跟随者",
         ),
         weight=3,
     )
-    return [allowed, Criterion(OWN_COMMAND, own, weight=0), divergence, repair]
+    return [allowed, Criterion(OWN_COMMAND, sends_command, weight=0), divergence, repair]
 
 
 LOSSES = {
@@ -436,11 +440,11 @@ def loss_checks(given: Mapping[str, Any], lost: str) -> list[Criterion]:
     invariant, label, hint = LOSSES[lost]
     group: dict[str, Any] = {"size": given["q6"]["size"], "without": f"{lost}_persistence"}
     acts = raft.acts(**group, crashes=given["q6"]["forgetful"])
-    own = raft.accepts(given["command"], **group)
+    sends_command = raft.accepts(given["command"], **group)
     return [
         Criterion(ALLOWED, acts, weight=0),
-        Criterion(OWN_COMMAND, own, weight=0),
-        Criterion(label, all_of(acts, own, raft.breaks(invariant, **group)), hint),
+        Criterion(OWN_COMMAND, sends_command, weight=0),
+        Criterion(label, all_of(acts, sends_command, raft.breaks(invariant, **group)), hint),
     ]
 
 
@@ -448,33 +452,35 @@ def late_commit_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a deposed leader commits an entry."""
     size = given["q7"]["size"]
     leaders = given["q7"]["old"], given["q7"]["new"]
-    own = raft.accepts(given["command"], size=size)
-    both = all_of(own, raft.deposes(*leaders, size=size))
+    sends_command = raft.accepts(given["command"], size=size)
+    both_lead = all_of(sends_command, raft.deposes(*leaders, size=size))
     allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
     two_leaders = Criterion(
         ("both lead at the same time", "两者同时当领导者"),
-        both,
+        both_lead,
         ("the old leader must not learn about the new term", "旧领导者不能得知新任期"),
         weight=3,
     )
     late_commit = Criterion(
         ("the old leader commits late", "旧领导者迟到的提交"),
-        all_of(both, raft.commits_after_losing(*leaders, size=size)),
+        all_of(both_lead, raft.commits_after_losing(*leaders, size=size)),
         ("which messages can still be on their way?", "哪些消息可能还在路上？"),
         weight=4,
     )
-    return [allowed, Criterion(OWN_COMMAND, own, weight=0), two_leaders, late_commit]
+    return [allowed, Criterion(OWN_COMMAND, sends_command, weight=0), two_leaders, late_commit]
 
 
 def timeout_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of election timeouts. Their judges say what to change."""
     wan: dict[str, Any] = {"size": given["q5"]["size"], "delay_ms": tuple(given["q5"]["delay_ms"])}
-    soon = raft.recovers(**wan, within_ms=20 * wan["delay_ms"][1])
+    recovers_soon = raft.recovers(**wan, within_ms=20 * wan["delay_ms"][1])
     return [
-        Criterion(("after a crash there is soon a new leader", "崩溃后很快有新领导者"), soon),
+        Criterion(
+            ("after a crash there is soon a new leader", "崩溃后很快有新领导者"), recovers_soon
+        ),
         Criterion(
             ("one leader per term", "每个任期一个领导者"),
-            all_of(soon, raft.one_leader_per_term(**wan)),
+            all_of(recovers_soon, raft.one_leader_per_term(**wan)),
             weight=2,
         ),
     ]
@@ -484,7 +490,7 @@ def timeout_checks(given: Mapping[str, Any]) -> list[Criterion]:
 
 LEGAL_NEWEST_FIRST = replace(LEGAL, present=lambda logs: ([log[::-1] for log in logs],))
 WINS_TWO_THIRDS = replace(
-    WINS, model=partial(_wins, quorum_of=lambda size: ceil(2 * size / 3)), draw=None
+    WINS, model=partial(_wins_joint_election, quorum_of=lambda size: ceil(2 * size / 3)), draw=None
 )
 
 
@@ -493,7 +499,7 @@ def safe_with_quorum(share: float) -> PublishedExam:
     """Return `SAFE` for a group in which a candidate needs this share of the votes."""
     rules = {"lag": SAFE.rules["lag"]._replace(hint=""), "stale": SAFE.rules["stale"]}
     return PublishedExam(
-        lambda logs: _kept_by_next_leader(logs, ceil(share * len(logs))),
+        lambda logs: _count_surviving_entries(logs, ceil(share * len(logs))),
         rules,
         shrink=lambda _: iter(()),
         count=40,

@@ -35,17 +35,17 @@ RESULTS_MAX = 200
 PREFIX = "_simulated"
 """Prefix of the folder's name."""
 
-_known: OrderedDict[str, str] = OrderedDict()
+_recent_results: OrderedDict[str, str] = OrderedDict()
 """Key → result as JSON, for the most recent results in this process."""
-_marks: Path | None = None
+_cache_parent: Path | None = None
 
 
 def keep_in(marks: Path | None) -> None:
     """Share results through a folder in this one. If it is None, use only the results of this
     process.
     """
-    global _marks
-    _marks = marks
+    global _cache_parent
+    _cache_parent = marks
 
 
 @lru_cache(maxsize=1)  # this reads the whole package, so it waits for the first simulation
@@ -83,39 +83,39 @@ def remembered(
         def result_of(*args: P.args, **kwargs: P.kwargs) -> ResultT:
             arguments = repr((simulate.__module__, simulate.__qualname__, language(), args, kwargs))
             key = sha256(arguments.encode(errors="replace")).hexdigest()
-            found = _read(key)
-            if found is None:
+            result_json = _load_result(key)
+            if result_json is None:
                 with short_lived():
-                    found = json.dumps(simulate(*args, **kwargs), ensure_ascii=False)
-                _write(key, found)
-            return restore(json.loads(found))
+                    result_json = json.dumps(simulate(*args, **kwargs), ensure_ascii=False)
+                _store_result(key, result_json)
+            return restore(json.loads(result_json))
 
         return result_of
 
     return decorate
 
 
-def _read(key: str) -> str | None:
-    if key in _known:
-        return _known[key]
-    if _marks is not None:
+def _load_result(key: str) -> str | None:
+    if key in _recent_results:
+        return _recent_results[key]
+    if _cache_parent is not None:
         with suppress(OSError, ValueError):  # the result is missing or damaged
-            found = (folder_in(_marks) / f"{key}.json").read_text(encoding="utf-8")
-            json.loads(found)
-            _remember(key, found)
-            return found
+            result_json = (folder_in(_cache_parent) / f"{key}.json").read_text(encoding="utf-8")
+            json.loads(result_json)
+            _keep_in_memory(key, result_json)
+            return result_json
     return None
 
 
-def _write(key: str, found: str) -> None:
-    _remember(key, found)
-    if _marks is not None:
+def _store_result(key: str, result_json: str) -> None:
+    _keep_in_memory(key, result_json)
+    if _cache_parent is not None:
         with suppress(OSError, ValueError):  # a full disk, or a text that is not Unicode
-            folder_in(_marks).mkdir(exist_ok=True)
-            write_whole(folder_in(_marks) / f"{key}.json", found)
+            folder_in(_cache_parent).mkdir(exist_ok=True)
+            write_whole(folder_in(_cache_parent) / f"{key}.json", result_json)
 
 
-def _remember(key: str, found: str) -> None:
-    _known[key] = found
-    if len(_known) > RESULTS_MAX:
-        _known.popitem(last=False)
+def _keep_in_memory(key: str, result_json: str) -> None:
+    _recent_results[key] = result_json
+    if len(_recent_results) > RESULTS_MAX:
+        _recent_results.popitem(last=False)

@@ -33,7 +33,7 @@ def draw_states(rows: Mapping[Words, States], end_s: float, mark_s: float | None
     left = max(widest(name, 15) for name in rows) + 14
     top = 0 if mark_s is None else _MARK_HEIGHT
     axis = TimeAxis(0, round(end_s * 1e6), left, WIDTH, top, top + ROW * len(rows))
-    shapes = [_ruler(axis)]
+    shapes = [_draw_ruler(axis)]
     for number, (name, states) in enumerate(rows.items()):
         y = top + ROW * (number + 0.5)
         shapes.append(bold_right(f"row/{number}", left - 10, y, name, size=14))
@@ -59,21 +59,21 @@ def _draw_bars(row: str, states: States, axis: TimeAxis, y: float) -> Iterator[S
     for number, (_, look) in enumerate(changes):
         name = f"{row}/{number}"
         x = edges[number]
-        wide = edges[number + 1] - x
-        if wide > 0:
+        width = edges[number + 1] - x
+        if width > 0:
             yield Rect(
-                name, x, top, wide, _BAR_HEIGHT, r=3, fill=look.paint().fill, stroke=look.role
+                name, x, top, width, _BAR_HEIGHT, r=3, fill=look.paint().fill, stroke=look.role
             )
-        if wide > 20:
+        if width > 20:
             yield Icon(f"{name}/icon", x + 11, y, look.icon, size=12, fill="ink")
-        if wide > widest(look.words, 13) + 24:
+        if width > widest(look.words, 13) + 24:
             yield body_text(f"{name}/text", x + 21, y, look.words, size=13)
 
 
 def draw_curve(lane: Lane, end_s: int, levels: Mapping[str, float] | None = None) -> Scene:
     """Draw one curve, and a labeled line at each of up to two levels, in the unit of the curve."""
     axis = TimeAxis(0, end_s * 10**6, LEFT, WIDTH, 0, FLOOR)
-    shapes = [*draw_lanes([lane], Ramp(0, axis.end_us, LEFT, WIDTH)), _ruler(axis)]
+    shapes = [*draw_lanes([lane], Ramp(0, axis.end_us, LEFT, WIDTH)), _draw_ruler(axis)]
     for number, (text, level) in enumerate((levels or {}).items()):
         y = FLOOR - (FLOOR - 30) * level / lane.top
         shapes.append(Line(f"level/{number}", LEFT, y, WIDTH, y, stroke="ink", dashed=True))
@@ -83,5 +83,5 @@ def draw_curve(lane: Lane, end_s: int, levels: Mapping[str, float] | None = None
     return Scene(shapes=tuple(shapes), width=WIDTH, height=FLOOR + _RULER_HEIGHT)
 
 
-def _ruler(axis: TimeAxis) -> Shape:
+def _draw_ruler(axis: TimeAxis) -> Shape:
     return next(shape for shape in axis.shapes() if shape.id == "axis/ruler")

@@ -34,29 +34,29 @@ def renamed(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str, ...] |
         names: old name → new name.
     """
     pairs = tuple(names.items())
-    back = tuple((new, old) for old, new in names.items())
-    found = []
+    reverse_pairs = tuple((new, old) for old, new in names.items())
+    normalized = []
     for text in texts:
-        new = _replaced(text, pairs)
-        if _replaced(new, back) != text or re.search(rf"\b{USUAL}{HASH}\b", new):
+        new = _replace_names(text, pairs)
+        if _replace_names(new, reverse_pairs) != text or re.search(rf"\b{USUAL}{HASH}\b", new):
             return None
-        found.append(new)
-    return tuple(found)
+        normalized.append(new)
+    return tuple(normalized)
 
 
 def own(text: str, names: Mapping[str, str]) -> str:
     """Restore the student's own names in a text about a simulated cluster, if `renamed` has
     replaced any.
     """
-    return _replaced(text, tuple((new, old) for old, new in names.items())) if names else text
+    return _replace_names(text, tuple((new, old) for old, new in names.items())) if names else text
 
 
-def _replaced(text: str, pairs: tuple[tuple[str, str], ...]) -> str:
+def _replace_names(text: str, pairs: tuple[tuple[str, str], ...]) -> str:
     names = dict(pairs)
-    return _pattern(tuple(names)).sub(lambda match: names[match[0]], text)
+    return _compile_name_pattern(tuple(names)).sub(lambda match: names[match[0]], text)
 
 
 @lru_cache(maxsize=64)
-def _pattern(names: tuple[str, ...]) -> re.Pattern[str]:
+def _compile_name_pattern(names: tuple[str, ...]) -> re.Pattern[str]:
     longest_first = sorted(names, key=len, reverse=True)
     return re.compile(rf"\b(?:{'|'.join(map(re.escape, longest_first))})\b")

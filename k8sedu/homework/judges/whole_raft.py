@@ -53,11 +53,11 @@ def checks(task: Callable[[str, str], Task], stage: str, group: str) -> list[Cri
 
 def picture(stage: str) -> Picture:
     """Draw what correct servers do in a stage."""
-    return Picture(_scene(stage), TITLES[stage])
+    return Picture(_draw_stage(stage), TITLES[stage])
 
 
 @cache  # it is the same for the whole class
-def _scene(stage: str) -> Scene:
+def _draw_stage(stage: str) -> Scene:
     write = ("x", "+=", 1)
     requests = {"replication": {"c1": [write]}, "store": {"c1": [write, ("x", "?", 0)]}}
     system = stages.group(Server, stages.STAGES[stage]._replace(requests=requests.get(stage, {})))
@@ -68,7 +68,7 @@ def _scene(stage: str) -> Scene:
         start_ms = 200  # the client's first retry after the election
         *_, last = (step for step in run.where("deliver") if step.actor == "c1")
     elif stage == "election":
-        last = next(one for one in run.where("deliver") if one.detail.message_kind == "vote")
+        last = next(step for step in run.where("deliver") if step.detail.message_kind == "vote")
     else:
         last = run.where("crash")[0]
     variables = ("role", *VARIABLES.get(stage, ()))

@@ -52,10 +52,12 @@ def follows(function: str, *rules: str) -> Judge:
     """
     if function not in REQUESTS:
         raise JudgeError(f"there is no function {function!r}, expected {' or '.join(REQUESTS)}")
-    known = RULES[REQUESTS[function]]
+    valid_rules = RULES[REQUESTS[function]]
     for rule in rules:
-        if rule not in known:
-            raise JudgeError(f"{function} has no rule {rule!r}, expected one of {', '.join(known)}")
+        if rule not in valid_rules:
+            raise JudgeError(
+                f"{function} has no rule {rule!r}, expected one of {', '.join(valid_rules)}"
+            )
     return Follows(REQUESTS[function], rules)
 
 
@@ -75,20 +77,20 @@ class Follows(Judge):
 
     def fault(self, value: Any) -> str:
         """Name the mistake in the simplest situation."""
-        found = self._found(value)
-        if found is None:
+        mistake = self._find_mistake(value)
+        if mistake is None:
             return ""
-        why = found.sentence.replace("`", "").rstrip(".。")
-        if found.call is None or found.call.yours is None:
-            return told(f"has an error: {why}", f"有错误：{why}")
-        return told(f"differs from Figure 2: {why}", f"与图 2 不符：{why}")
+        reason = mistake.sentence.replace("`", "").rstrip(".。")
+        if mistake.call is None or mistake.call.yours is None:
+            return told(f"has an error: {reason}", f"有错误：{reason}")
+        return told(f"differs from Figure 2: {reason}", f"与图 2 不符：{reason}")
 
     def data(self, value: Any) -> tuple[check_data.Data, ...]:
         """Return the arguments of the call, and the student's answer beside that of Figure 2."""
-        found = self._found(value)
-        if found is None or found.call is None:
+        mistake = self._find_mistake(value)
+        if mistake is None or mistake.call is None:
             return ()
-        call = found.call
+        call = mistake.call
         legend = [("", call.legend)] if call.legend else []
         return (
             check_data.Table((ARGUMENT.in_(), call.head), (*call.arguments, *legend)),
@@ -97,7 +99,7 @@ class Follows(Judge):
 
     def picture(self, value: Any) -> str:
         """Draw the wrong call, and a run that violates an invariant, if the search finds one."""
-        mistake = self._found(value)
+        mistake = self._find_mistake(value)
         if mistake is None or mistake.call is None or mistake.call.yours is None:
             return ""
         state, request, yours = mistake.call
@@ -106,17 +108,19 @@ class Follows(Judge):
             Picture(draw_call(state, request, yours), YOURS),
             Picture(draw_call(state, request, decide(state, request)), EXPECTED),
         )
-        table = Table(dict(self._answers(value)))
-        flavours = FLAVOURS[self.kind]
-        found = play(table, PROMISES, schedules=SCHEDULES, seed=SEED, flavours=flavours, further=0)
-        return before + after + ("" if found.trace is None else film(found.trace))
+        table = Table(dict(self._read_answers(value)))
+        flavors = FLAVOURS[self.kind]
+        search_result = play(
+            table, PROMISES, schedules=SCHEDULES, seed=SEED, flavours=flavors, further=0
+        )
+        return before + after + ("" if search_result.trace is None else film(search_result.trace))
 
-    def _answers(self, value: Any) -> list[tuple[Situation, Decision]]:
+    def _read_answers(self, value: Any) -> list[tuple[Situation, Decision]]:
         return read(value, self.kind)
 
-    def _found(self, value: Any) -> Examination | None:
+    def _find_mistake(self, value: Any) -> Examination | None:
         try:
-            answers = self._answers(value)
+            answers = self._read_answers(value)
         except CodeError as error:
             return Examination(error.words, None, 0, error.call)
         # A function that always refuses breaks only one rule, but it follows none on purpose.
@@ -162,22 +166,25 @@ class Answers(Follows):
         self.promises = promises
         self.seed = seed
         self.first = first
-        super().__init__(kind, self._rules(kind))
+        super().__init__(kind, self._select_rules(kind))
 
-    def _rules(self, kind: type) -> tuple[str, ...]:
+    def _select_rules(self, kind: type) -> tuple[str, ...]:
         if kind is VoteRequest and self.promises == ("election_safety",):
             return ("term", "one vote")
         if kind is VoteRequest and self.promises == ("leader_completeness",):
             return ("up to date",)
         return tuple(rule for rule in RULES[kind] if rule != "accept")
 
-    def _answers(self, value: Any) -> list[tuple[Situation, Decision]]:
-        asked = situations(self.kind)
-        if type(value) is not list or len(value) != len(asked):
+    def _read_answers(self, value: Any) -> list[tuple[Situation, Decision]]:
+        all_situations = situations(self.kind)
+        if type(value) is not list or len(value) != len(all_situations):
             raise CodeError(NO_TABLE)
-        return [(one, self._decision(one, pair)) for one, pair in zip(asked, value, strict=True)]
+        return [
+            (situation, self._read_decision(situation, pair))
+            for situation, pair in zip(all_situations, value, strict=True)
+        ]
 
-    def _decision(self, situation: Situation, pair: Any) -> Decision:
+    def _read_decision(self, situation: Situation, pair: Any) -> Decision:
         if type(pair) is not list or len(pair) != 2 or type(pair[1]) is not dict:
             raise CodeError(NO_TABLE)
         reply, variables = pair
@@ -192,5 +199,5 @@ class Answers(Follows):
 class Grants(Answers):
     """Looks for a request that was refused although the server must accept it."""
 
-    def _rules(self, kind: type) -> tuple[str, ...]:  # noqa: ARG002  # both requests have this rule
+    def _select_rules(self, kind: type) -> tuple[str, ...]:  # noqa: ARG002  # both requests have this rule
         return ("accept",)

@@ -77,13 +77,13 @@ class Repair(NamedTuple):
     """The place of an application that works → how it differs from the handbook."""
 
 
-def _objects(live: LiveCluster) -> dict[str, Any]:
+def _list_objects(live: LiveCluster) -> dict[str, Any]:
     """Return the objects that exist before the repair, by kind and name."""
     server = live.cluster.connect("judge")
     return {f"{item.KIND} {item.name}": item for kind in KEPT for item in server.list(kind).items}
 
 
-def _send(live: LiveCluster, line: Fault) -> bool:
+def _send_line(live: LiveCluster, line: Fault) -> bool:
     """Run a line from the session in the cluster. Return True if it changed anything."""
     before = live.cluster.recording.written
     if line.kind == "command":
@@ -112,9 +112,9 @@ def repaired(
     lines = read(text)
     if isinstance(lines, str):
         return lines
-    shop = _shop(seed, apps)
+    shop = _rebuild_shop(seed, apps)
     live = open_shop(shop, seed)
-    before = _objects(live)
+    before = _list_objects(live)
     last_us = lines[0].at_us if lines else 0
     changed_us: list[int] = []
     damaged_us: dict[str, int] = {}
@@ -123,23 +123,25 @@ def repaired(
             pause_s = min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US)
             go_on(live, live.now_us / SECOND_US + pause_s)
             last_us = line.at_us
-            if _send(live, line):
+            if _send_line(live, line):
                 changed_us.append(live.now_us)
-                for name in _damaged_objects(before, _objects(live), is_exact=True):
+                for name in _find_damaged_objects(before, _list_objects(live), is_exact=True):
                     damaged_us.setdefault(name, live.now_us)
-        wanted = [app._replace(replicas=app.replicas + more) for app in shop.apps]
-        silent = _silent_apps(live, wanted)
+        desired = [app._replace(replicas=app.replicas + more) for app in shop.apps]
+        outages = _find_outages(live, desired)
     except TooMuchError as error:
         return str(error)
-    after = _objects(live)
-    working = [place for place, why in enumerate(silent) if not why]
-    deviations = {place: _deviation(wanted[place], after) for place in working if is_exact}
-    damaged = _damaged_objects(before, after, is_exact=is_exact)
-    replaced = next((name for name in damaged if not _is_foreign(name)), "")
-    harmed = next(filter(_is_foreign, damaged), "")
+    after = _list_objects(live)
+    working = [index for index, outage in enumerate(outages) if not outage]
+    deviations = {
+        index: _describe_deviation(desired[index], after) for index in working if is_exact
+    }
+    damaged = _find_damaged_objects(before, after, is_exact=is_exact)
+    replaced = next((name for name in damaged if not _is_protected(name)), "")
+    harmed = next(filter(_is_protected, damaged), "")
     return Repair(
-        silent,
-        full=_full(live, after),
+        outages,
+        full=_explain_lack_of_room(live, after),
         replaced=replaced,
         harmed=harmed,
         changes=len(changed_us),
@@ -163,33 +165,37 @@ def open_shop(shop: Shop, seed: int) -> LiveCluster:
     return live
 
 
-def _shop(seed: int, apps: tuple[App, ...]) -> Shop:
+def _rebuild_shop(seed: int, apps: tuple[App, ...]) -> Shop:
     return shop_of({"seed": seed, "apps": {app.name: app._asdict() for app in apps}})
 
 
-def _silent_apps(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
+def _find_outages(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
     """Return, for each application, why its customers are not served, after the cluster has had
     time to settle.
     """
-    silent: tuple[str, ...] = ()
+    outages: tuple[str, ...] = ()
     for wait_s in PATIENCE_S:
         go_on(live, live.now_us / SECOND_US + wait_s)
-        then = live.cluster.recording.frame()
+        earlier = live.cluster.recording.frame()
         go_on(live, live.now_us / SECOND_US + WATCHED_S)
-        after = _objects(live)
+        after = _list_objects(live)
         now = live.cluster.recording.frame()
-        silent = tuple(_silent(app, after.get(f"Deployment {app.name}"), then, now) for app in apps)
-        if not any(silent):
+        outages = tuple(
+            _describe_outage(app, after.get(f"Deployment {app.name}"), earlier, now) for app in apps
+        )
+        if not any(outages):
             break
-    return silent
+    return outages
 
 
-def _is_foreign(name: str) -> bool:
+def _is_protected(name: str) -> bool:
     """Return whether an object must stay as it is, because it has data or is the neighbors'."""
     return name.endswith(f" {NEIGHBOUR}") or name.startswith("PersistentVolumeClaim ")
 
 
-def _damaged_objects(before: dict[str, Any], after: dict[str, Any], *, is_exact: bool) -> list[str]:
+def _find_damaged_objects(
+    before: dict[str, Any], after: dict[str, Any], *, is_exact: bool
+) -> list[str]:
     """Return the objects that were deleted, and the protected ones that have changed."""
 
     def is_damaged(name: str, old: Any, new: Any) -> bool:
@@ -198,12 +204,12 @@ def _damaged_objects(before: dict[str, Any], after: dict[str, Any], *, is_exact:
         # A finalizer keeps a deleted claim, but only until its last Pod is gone.
         if is_exact and new.metadata.deletion_timestamp is not None:
             return True
-        return _is_foreign(name) and new is not old and plain(new)["spec"] != plain(old)["spec"]
+        return _is_protected(name) and new is not old and plain(new)["spec"] != plain(old)["spec"]
 
     return [name for name, old in before.items() if is_damaged(name, old, after.get(name))]
 
 
-def _deviation(app: App, objects: dict[str, Any]) -> str:
+def _describe_deviation(app: App, objects: dict[str, Any]) -> str:
     """Return how an application that serves its customers differs from the handbook."""
     spec = plain(objects[f"Deployment {app.name}"])["spec"]
     pod = spec["template"]["spec"]
@@ -212,7 +218,9 @@ def _deviation(app: App, objects: dict[str, Any]) -> str:
     ports = [port.port for port in objects[f"Service {app.name}"].spec.ports]
     mounts = [mount["name"] for mount in container.get("volumeMounts", ())]
     sources = [
-        one.get("persistentVolumeClaim", {}) for one in pod["volumes"] if one["name"] in mounts
+        volume.get("persistentVolumeClaim", {})
+        for volume in pod["volumes"]
+        if volume["name"] in mounts
     ]
     if not any(source.get("claimName") == f"{app.name}-data" for source in sources):
         english = f"ends with the data of {app.name} not mounted in its container"
@@ -230,21 +238,21 @@ def _deviation(app: App, objects: dict[str, Any]) -> str:
     return ""
 
 
-def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
+def _describe_outage(app: App, deployment: Any, earlier: Frozen, now: Frozen) -> str:
     """Return why the customers of an application are not served as the handbook says."""
     key = f"default/{app.name}"
-    if deployment is None or key not in then.services or key not in now.services:
+    if deployment is None or key not in earlier.services or key not in now.services:
         return told(
             f"ends without a Deployment and a Service {app.name}",
             f"结束时缺少 Deployment 或 Service {app.name}",
         )
-    pods = [
+    images = [
         now.pods[endpoint].images
         for endpoint in now.services[key].endpoints
         if endpoint in now.pods
     ]
-    ready = pods.count((app.image,))
-    if ready < app.replicas or len(set(pods)) > 1:
+    ready = images.count((app.image,))
+    if ready < app.replicas or len(set(images)) > 1:
         english = (
             f"ends with {plural(ready, 'ready Pod')} of {app.image} behind the Service {app.name},"
             f" expected {app.replicas}"
@@ -255,8 +263,8 @@ def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
             f" {app.replicas} 个",
         )
     if (
-        now.services[key].lost > then.services[key].lost
-        or now.services[key].answered == then.services[key].answered
+        now.services[key].lost > earlier.services[key].lost
+        or now.services[key].answered == earlier.services[key].answered
     ):
         return told(
             f"ends with customers of {app.name} who get no response",
@@ -276,20 +284,20 @@ def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
     return ""
 
 
-def _full(live: LiveCluster, after: dict[str, Any]) -> str:
+def _explain_lack_of_room(live: LiveCluster, after: dict[str, Any]) -> str:
     """Return what prevents the cluster from running another Pod."""
     nodes = {node.name: node.spec for node in live.cluster.connect("judge").list("nodes").items}
-    closed = [
+    blocked_nodes = [
         name
         for name, spec in nodes.items()
         if spec.unschedulable or any(taint.effect != "PreferNoSchedule" for taint in spec.taints)
     ]
-    if closed:
+    if blocked_nodes:
         return told(
-            f"ends with a node that does not accept Pods: {closed[0]}",
-            f"结束时还有节点不接收 Pod：{closed[0]}",
+            f"ends with a node that does not accept Pods: {blocked_nodes[0]}",
+            f"结束时还有节点不接收 Pod：{blocked_nodes[0]}",
         )
-    wanted = sum(
+    pod_count = sum(
         item.spec.replicas for name, item in after.items() if name.startswith("Deployment ")
     )
     quotas = [
@@ -298,12 +306,12 @@ def _full(live: LiveCluster, after: dict[str, Any]) -> str:
         if name.startswith("ResourceQuota ")
     ]
     if any(
-        hard is not None and quantity.parse(str(hard)) < quantity.parse(str(wanted))
+        hard is not None and quantity.parse(str(hard)) < quantity.parse(str(pod_count))
         for hard in quotas
     ):
         return told(
-            f"ends with a quota that does not allow {wanted} Pods",
-            f"结束时配额不允许 {wanted} 个 Pod",
+            f"ends with a quota that does not allow {pod_count} Pods",
+            f"结束时配额不允许 {pod_count} 个 Pod",
         )
     return ""
 
@@ -336,25 +344,25 @@ class Session(Judge):
             )
         if not value.strip():
             return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
-        repair = self._replay(value)
+        repair = self._replay_session(value)
         return repair if isinstance(repair, str) else self.question(repair)
 
     def picture(self, value: Any) -> str:
         """Animate the repair, opened at the command that was a mistake, or else at the result."""
         value = text_of(value)
-        repair = self._replay(value) if type(value) is str and value.strip() else ""
+        repair = self._replay_session(value) if type(value) is str and value.strip() else ""
         if isinstance(repair, str):
             return ""
         film = views.film(repair.trace, since_s=BEGIN_S - 1)
         moment_us = self.moment_us(repair) or inf
         commands = (
-            at
-            for at, frame in enumerate(film.frames)
+            index
+            for index, frame in enumerate(film.frames)
             if frame.kind == "command" and frame.time_us >= moment_us
         )
         return page_part(replace(film, start=next(commands, len(film.frames) - 1)))
 
-    def _replay(self, text: str) -> Repair | str:
+    def _replay_session(self, text: str) -> Repair | str:
         return repaired(text, self.seed, self.apps, language(), self.more, is_exact=self.is_exact)
 
 
@@ -370,7 +378,7 @@ def has_room(given: Mapping[str, Any]) -> Judge:
     return Session(given, lambda repair: repair.full)
 
 
-def _if_open(repair: Repair, fault: str) -> str:
+def _require_some_repair(repair: Repair, fault: str) -> str:
     """Return the fault only if at least one application works. A session that repairs nothing also
     changes nothing, and earns no points.
     """
@@ -382,12 +390,12 @@ def _if_open(repair: Repair, fault: str) -> str:
 def keeps_objects(given: Mapping[str, Any]) -> Judge:
     """Return a judge that checks whether the shop's objects were repaired, not deleted."""
 
-    def question(repair: Repair) -> str:
-        met = repair.replaced
-        fault = told(f"has deleted the original {met}", f"删除了原来的 {met}") if met else ""
-        return _if_open(repair, fault)
+    def find_fault(repair: Repair) -> str:
+        name = repair.replaced
+        fault = told(f"has deleted the original {name}", f"删除了原来的 {name}") if name else ""
+        return _require_some_repair(repair, fault)
 
-    return Session(given, question, lambda repair: repair.damaged_us.get(repair.replaced))
+    return Session(given, find_fault, lambda repair: repair.damaged_us.get(repair.replaced))
 
 
 def harms_nobody(given: Mapping[str, Any]) -> Judge:
@@ -395,18 +403,18 @@ def harms_nobody(given: Mapping[str, Any]) -> Judge:
     unchanged.
     """
 
-    def question(repair: Repair) -> str:
-        met = repair.harmed
-        fault = told(f"has changed or deleted the {met}", f"改动或删除了 {met}") if met else ""
-        return _if_open(repair, fault)
+    def find_fault(repair: Repair) -> str:
+        name = repair.harmed
+        fault = told(f"has changed or deleted the {name}", f"改动或删除了 {name}") if name else ""
+        return _require_some_repair(repair, fault)
 
-    return Session(given, question, lambda repair: repair.damaged_us.get(repair.harmed))
+    return Session(given, find_fault, lambda repair: repair.damaged_us.get(repair.harmed))
 
 
 def changes_little(given: Mapping[str, Any]) -> Judge:
     """Return a judge that checks whether the whole shop works after only a few changes."""
 
-    def question(repair: Repair) -> str:
+    def find_fault(repair: Repair) -> str:
         if outage := next(filter(None, repair.silent), ""):
             return outage
         if repair.changes <= CHANGES_MAX:
@@ -415,5 +423,5 @@ def changes_little(given: Mapping[str, Any]) -> Judge:
         return told(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
 
     return Session(
-        given, question, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)
+        given, find_fault, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)
     )

@@ -100,19 +100,21 @@ def read(text: str) -> list[Fault] | str:
     requests: list[Fault] = []
     for number, line in enumerate(lines, 1):
         previous_us = requests[-1].at_us if requests else 0
-        fault = _change(line if line.startswith("at ") else _at(previous_us, line))
+        fault = _parse_line(line if line.startswith("at ") else _add_timestamp(previous_us, line))
         if fault is None:
-            met = shown(line)[1:-1]  # without the quotation marks
+            excerpt = shown(line)[1:-1]  # without the quotation marks
             english = (
                 f"has a line {number} that is neither a kubectl command nor one of its requests:"
-                f" {met}"
+                f" {excerpt}"
             )
-            return told(english, f"第 {number} 行既不是 kubectl 命令，也不是它发出的请求：{met}")
+            return told(
+                english, f"第 {number} 行既不是 kubectl 命令，也不是它发出的请求：{excerpt}"
+            )
         requests.append(fault)
     return requests
 
 
-def _at(last_us: int, line: str) -> str:
+def _add_timestamp(last_us: int, line: str) -> str:
     """Return a line with a time a few seconds after the previous one."""
     return (
         f"at {last_us // 1_000_000 + TYPING_S}s"
@@ -120,7 +122,7 @@ def _at(last_us: int, line: str) -> str:
     )
 
 
-def _change(line: str) -> Fault | None:
+def _parse_line(line: str) -> Fault | None:
     """Return the command or request in a line, or None if the line contains neither."""
     try:
         fault = Fault.parse(line, SYSTEM)
@@ -129,13 +131,15 @@ def _change(line: str) -> Fault | None:
         return (
             fault
             if fault.kind == "command"
-            else fault._replace(arguments=fault.arguments.evolve(body=_timeless(fault)))
+            else fault._replace(
+                arguments=fault.arguments.evolve(body=_strip_version_and_uid(fault))
+            )
         )
     except (K8sEduError, ValueError, RecursionError):
         return None
 
 
-def _timeless(fault: Fault) -> str:
+def _strip_version_and_uid(fault: Fault) -> str:
     """Return the body of a request that changes an object, without the version and uid from its
     original run.
     """

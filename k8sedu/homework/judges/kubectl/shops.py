@@ -83,7 +83,7 @@ class Shop(NamedTuple):
 
 
 TROUBLES: dict[str, Callable[[App], tuple[str, str]]] = {
-    "image": lambda app: (f"image: {app.image}", f"image: {_typo(app)}"),
+    "image": lambda app: (f"image: {app.image}", f"image: {_misspell_image(app)}"),
     "selector": lambda app: (
         f"  selector: {{app: {app.name}}}",
         f"  selector: {{app: {app.name}-web}}",
@@ -106,7 +106,7 @@ NO_ROOM = {
 """The reason why a cluster does not accept more Pods → the command that caused the problem."""
 
 
-def _typo(app: App) -> str:
+def _misspell_image(app: App) -> str:
     return app.image.replace(":", ":v")
 
 
@@ -134,7 +134,7 @@ def shop_of(given: Mapping[str, Any]) -> Shop:
         App(name, app["image"], app["port"], app["replicas"]) for name, app in given["apps"].items()
     )
     troubles = random.sample(list(TROUBLES), len(apps))
-    room = random.choice(list(NO_ROOM))
+    blocker = random.choice(list(NO_ROOM))
     files = {
         f"{NEIGHBOUR}.yaml": APP.format(
             name=NEIGHBOUR, image=f"{NEIGHBOUR}:1", port=8080, replicas=1
@@ -142,10 +142,18 @@ def shop_of(given: Mapping[str, Any]) -> Shop:
         "budget.yaml": QUOTA,
     }
     for app, trouble in zip(apps, troubles, strict=True):
-        right, wrong = TROUBLES[trouble](app)
-        files[f"{app.name}.yaml"] = APP.format(**app._asdict()).replace(right, wrong)
+        correct_text, broken_text = TROUBLES[trouble](app)
+        files[f"{app.name}.yaml"] = APP.format(**app._asdict()).replace(correct_text, broken_text)
     images = [f"at 0s image {app.image} listens on {app.port}" for app in apps]
-    pulls = [f"at 0s image {_typo(app)} cannot be pulled" for app in apps]
+    pulls = [f"at 0s image {_misspell_image(app)} cannot be pulled" for app in apps]
     applied = [f"at 3s apply -f {app.name}.yaml" for app in apps]
-    begin = [f"at 0s image {NEIGHBOUR}:1 listens on 8080", f"at 0s apply -f {NEIGHBOUR}.yaml"]
-    return Shop(apps, (*troubles, room), files, (*images, *pulls, *begin, NO_ROOM[room], *applied))
+    neighbor_lines = [
+        f"at 0s image {NEIGHBOUR}:1 listens on 8080",
+        f"at 0s apply -f {NEIGHBOUR}.yaml",
+    ]
+    return Shop(
+        apps,
+        (*troubles, blocker),
+        files,
+        (*images, *pulls, *neighbor_lines, NO_ROOM[blocker], *applied),
+    )

@@ -128,12 +128,14 @@ class Fits(Judge):
             amount = setting.read(value)
             if amount is None:
                 return gave(value, told(f"a valid {name}", f"含有效 {name} 的字典"))
-            least = self.usage[setting.resource]
-            most = least * setting.most
-            if not least - 1 <= amount <= most + 1:
-                own, low, high = (f"{one:g}{setting.unit}" for one in (amount, least, int(most)))
-                english = f"sets {name} to {own}, expected {low} to {high}"
-                return told(english, f"把 {name} 设为 {own}，应在 {low} 到 {high} 之间")
+            minimum = self.usage[setting.resource]
+            maximum = minimum * setting.most
+            if not minimum - 1 <= amount <= maximum + 1:
+                actual, low, high = (
+                    f"{number:g}{setting.unit}" for number in (amount, minimum, int(maximum))
+                )
+                english = f"sets {name} to {actual}, expected {low} to {high}"
+                return told(english, f"把 {name} 设为 {actual}，应在 {low} 到 {high} 之间")
             limit = setting._replace(section="limits").read(value)
             if limit and amount > limit:
                 english = f"sets {name} above its limit, which the API server rejects"
@@ -141,7 +143,7 @@ class Fits(Judge):
         return ""
 
 
-def _highest_usage(measured: Sequence[Sequence[float]], lasts: int) -> dict[str, float]:
+def _extrapolate_usage(measured: Sequence[Sequence[float]], lasts: int) -> dict[str, float]:
     first_s, cpu, first_mi = measured[0]
     last_s, _, last_mi = measured[-1]
     growth = (last_mi - first_mi) / (last_s - first_s)
@@ -158,7 +160,7 @@ def _generate_measurements(random: Random) -> Arguments:
 
 
 def _draw_resources(yours: Any, measured: Sequence[Sequence[float]], lasts: int) -> str:
-    usage = _highest_usage(measured, lasts)
+    usage = _extrapolate_usage(measured, lasts)
     amounts = {setting.section: setting.read(yours) for setting in (LIMIT, MEMORY)}
     levels = {f"{name}: {mi:g}Mi": mi * 1024 for name, mi in amounts.items() if mi and mi > 0}
     top = 1.1 * max(usage["memory"], *(mi or 0 for mi in amounts.values()))
@@ -193,9 +195,9 @@ SIZE_RULES = {
 
 
 @cache
-def _size_exam(unit_s: int, *settings: Setting) -> Exam:
+def _build_size_exam(unit_s: int, *settings: Setting) -> Exam:
     def model(measured: Sequence[Sequence[float]], lasts: int) -> Judge:
-        return Fits(settings, _highest_usage(measured, lasts))
+        return Fits(settings, _extrapolate_usage(measured, lasts))
 
     def convert_lifetime(measured: Sequence[Sequence[float]], lasts: int) -> Arguments:
         return measured, lasts if unit_s == 1 else lasts / unit_s
@@ -212,11 +214,11 @@ def _size_exam(unit_s: int, *settings: Setting) -> Exam:
 
 def size_checks(unit_s: int = 1) -> list[Criterion]:
     """Return a check for each amount. A variant gives the lifetime in a unit of several seconds."""
-    return [_size_exam(unit_s, setting).checks()[0] for setting in SIZE_RULES]
+    return [_build_size_exam(unit_s, setting).checks()[0] for setting in SIZE_RULES]
 
 
 def hidden_size_checks(unit_s: int = 1) -> list[Criterion]:
     """Return checks with other inputs: for all amounts together, and without weight for each."""
     # An exam's first hidden check has the weight; the second repeats its only rule.
-    singly = [_size_exam(unit_s, setting).hidden_checks()[1] for setting in SIZE_RULES]
-    return [_size_exam(unit_s, *SIZE_RULES).hidden_checks()[0], *singly]
+    singly = [_build_size_exam(unit_s, setting).hidden_checks()[1] for setting in SIZE_RULES]
+    return [_build_size_exam(unit_s, *SIZE_RULES).hidden_checks()[0], *singly]

@@ -75,27 +75,27 @@ class Line(NamedTuple):
         return restarts != "0"
 
 
-def _restored(printed: Mapping[str, Any]) -> Mapping[str, tuple[Line, ...]]:
+def _restore_lines(printed: Mapping[str, Any]) -> Mapping[str, tuple[Line, ...]]:
     return {
         name: tuple(Line(at_s, tuple(cells)) for at_s, cells in lines)
         for name, lines in printed.items()
     }
 
 
-@remembered(_restored)
+@remembered(_restore_lines)
 def printed(pods: str, behavior: str, duration_s: int) -> Mapping[str, tuple[Line, ...]]:
     """Return the lines that `kubectl get pods --watch` prints for each Pod: a new line whenever the
     Pod changes.
     """
-    begun = {"creationTimestamp": times.to_text(0)}
-    known = {
-        name: Pod.of({**plain(pod), "metadata": {"name": name, **begun}})
-        for name, pod in _pods_in(pods).items()
+    creation = {"creationTimestamp": times.to_text(0)}
+    pod_by_name = {
+        name: Pod.of({**plain(pod), "metadata": {"name": name, **creation}})
+        for name, pod in _parse_pods(pods).items()
     }
-    lines_by_pod: dict[str, list[Line]] = {name: [] for name in known}
+    lines_by_pod: dict[str, list[Line]] = {name: [] for name in pod_by_name}
     trace = simulate(pods, behavior, duration_s=duration_s, frames=False, all_probes=False)
     for step in trace.where("status"):
-        pod = known[step.actor].evolve(status=PodStatus.of(step.detail.status))
+        pod = pod_by_name[step.actor].evolve(status=PodStatus.of(step.detail.status))
         cells = (str(column.cell(pod, step.time_us // 1_000)) for column in COLUMNS_SHOWN)
         line = Line(step.time_us / 1_000_000, tuple(cells))
         if not lines_by_pod[step.actor] or lines_by_pod[step.actor][-1].words != line.words:
@@ -110,22 +110,22 @@ def tell(scene: Mapping[str, Any], causes: str = "") -> str:
     pods = scene["manifest"]
     causes = COMMENT.sub("", text_of(causes))
     return "\n\n".join(
-        _tables(printed(pods, causes, SEEN_S)).values() if causes else scene["seen"].values()
+        _format_tables(printed(pods, causes, SEEN_S)).values() if causes else scene["seen"].values()
     )
 
 
-def _tables(lines: Mapping[str, tuple[Line, ...]]) -> dict[str, str]:
+def _format_tables(lines: Mapping[str, tuple[Line, ...]]) -> dict[str, str]:
     titles = [column.title for column in COLUMNS_SHOWN]
     return {
-        name: "\n".join(table([titles, *(line.cells for line in row)]))
-        for name, row in lines.items()
+        name: "\n".join(table([titles, *(line.cells for line in pod_lines)]))
+        for name, pod_lines in lines.items()
     }
 
 
 def watched(*, seed: int) -> dict[str, Any]:
     """Return five Pods, and what kubectl printed for each in its first minute."""
     pods, behavior = troubled(seed=seed)
-    return {"manifest": pods, "seen": _tables(printed(pods, behavior, SEEN_S)), "seed": seed}
+    return {"manifest": pods, "seen": _format_tables(printed(pods, behavior, SEEN_S)), "seed": seed}
 
 
 @lru_cache(maxsize=16)
@@ -133,10 +133,10 @@ def changed(pods: str) -> str:
     """Return the same Pods with 50 % more memory, without probes, and restarted only after a
     failure.
     """
-    return "\n---\n".join(map(_changed, manifest.load(pods)))
+    return "\n---\n".join(map(_vary_pod, manifest.load(pods)))
 
 
-def _changed(pod: Any) -> str:
+def _vary_pod(pod: Any) -> str:
     document = plain(pod)
     document["spec"]["restartPolicy"] = "OnFailure"
     for container in document["spec"]["containers"]:
@@ -153,22 +153,24 @@ def difference(met: tuple[Line, ...], expected: tuple[Line, ...], cut: int = CUT
     """Return the first line with different words or a different time, or an empty string if the
     output is the same. Up to `cut` lines may be missing at the end.
     """
-    lines = _differing_lines(met, expected, cut)
-    return _told(*lines) if lines else ""
+    lines = _find_differing_lines(met, expected, cut)
+    return _describe_wrong_line(*lines) if lines else ""
 
 
-def _differing_lines(
-    met: tuple[Line, ...], expected: tuple[Line, ...], cut: int
+def _find_differing_lines(
+    actual: tuple[Line, ...], expected: tuple[Line, ...], max_missing: int
 ) -> tuple[Line, Line] | None:
-    is_first = True  # only until the first restart, because the backoff is random
-    for row, other in zip(met, expected, strict=False):
-        if row.words != other.words or (is_first and abs(row.at_s - other.at_s) > NEAR_S):
-            return row, other
-        is_first = not other.has_restarted
-    if abs(len(met) - len(expected)) <= cut:
+    compares_times = True  # only until the first restart, because the backoff is random
+    for line, expected_line in zip(actual, expected, strict=False):
+        if line.words != expected_line.words or (
+            compares_times and abs(line.at_s - expected_line.at_s) > NEAR_S
+        ):
+            return line, expected_line
+        compares_times = not expected_line.has_restarted
+    if abs(len(actual) - len(expected)) <= max_missing:
         return None
-    shorter = min(len(met), len(expected))
-    return met[min(shorter, len(met) - 1)], expected[min(shorter, len(expected) - 1)]
+    shorter = min(len(actual), len(expected))
+    return actual[min(shorter, len(actual) - 1)], expected[min(shorter, len(expected) - 1)]
 
 
 def states_in(lines: tuple[Line, ...]) -> States:
@@ -178,17 +180,19 @@ def states_in(lines: tuple[Line, ...]) -> States:
         ready, status, restarts = line.words
         look = POD_LOOKS.get(LIKE.get(status, status), POD_LOOKS["Error"])
         if ready == "1/1":
-            again = RESTARTED._replace(words=say("restart {n}", "重启 {n} 次", n=restarts))
-            look = POD_LOOKS["Ready"] if restarts == "0" else again
+            restarted = RESTARTED._replace(words=say("restart {n}", "重启 {n} 次", n=restarts))
+            look = POD_LOOKS["Ready"] if restarts == "0" else restarted
         states.append((line.at_s, look))
     return states
 
 
-def _told(one: Line, other: Line) -> str:
-    met, expected = (f"{' '.join(line.words)} ({line.at_s:.0f} s)" for line in (one, other))
+def _describe_wrong_line(actual_line: Line, expected_line: Line) -> str:
+    actual, expected = (
+        f"{' '.join(line.words)} ({line.at_s:.0f} s)" for line in (actual_line, expected_line)
+    )
     return told(
-        f"makes kubectl print {met}, expected {expected}",
-        f"会让 kubectl 打印 {met}，应为 {expected}",
+        f"makes kubectl print {actual}, expected {expected}",
+        f"会让 kubectl 打印 {actual}，应为 {expected}",
     )
 
 
@@ -224,75 +228,82 @@ class Explains(Judge):
 
     def fault(self, value: Any) -> str:
         """Read the causes, run the Pods, and compare the output for one Pod."""
-        value = self._causes_in(value)
+        value = self._read_causes(value)
         try:
             # Both generators are lazy, so nothing runs for an answer that is not valid.
-            outputs = self._outputs(value)
-            faults = (difference(own, true, self._cut(own, true)) for own, true in outputs)
+            outputs = self._simulate_outputs(value)
+            faults = (
+                difference(actual, expected, self._allow_missing_lines(actual, expected))
+                for actual, expected in outputs
+            )
             return unread(value) or next(filter(None, faults), "")
         except K8sEduError as error:
             return told(f"cannot be used: {error}", f"无法使用：{error}")
 
     def picture(self, value: Any) -> str:
         """Draw the Pod's states above the given ones, and mark the first difference."""
-        value = self._causes_in(value)
+        value = self._read_causes(value)
         if unread(value):
             return ""
         no_outputs: list[tuple[Line, ...]] = [(), ()]
         try:
-            own, true = next(self._outputs(value), no_outputs)
+            actual, expected = next(self._simulate_outputs(value), no_outputs)
         except K8sEduError:
             return ""
-        lines = _differing_lines(own, true, self._cut(own, true)) if own else None
+        lines = (
+            _find_differing_lines(actual, expected, self._allow_missing_lines(actual, expected))
+            if actual
+            else None
+        )
         if lines is None:
             return ""
-        rows = {YOURS: states_in(own), Words("given", "给出的输出"): states_in(true)}
+        rows = {YOURS: states_in(actual), Words("given", "给出的输出"): states_in(expected)}
         # If one output just ends, the mistake is the next line of the other.
         times = [line.at_s for line in lines]
-        has_ended = own.index(lines[0]) != true.index(lines[1])
+        has_ended = actual.index(lines[0]) != expected.index(lines[1])
         mark_s = max(times) if has_ended else min(times)
         name = list(self.scene["seen"])[self.place]
         title = say("{x} differs after {t:.0f} s", "{x} 从第 {t:.0f} 秒起不同", x=name, t=mark_s)
         return side_by_side(Picture(draw_states(rows, SEEN_S, mark_s), title))
 
-    def _causes_in(self, value: Any) -> Any:
+    def _read_causes(self, value: Any) -> Any:
         text = text_of(value)
         return COMMENT.sub("", text) if self.is_strict and type(text) is str else text
 
-    def _cut(self, met: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
+    def _allow_missing_lines(self, actual: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
         # Only the backoff is random, so no line may be missing before the first restart.
-        has_restart = met[-1].has_restarted and expected[-1].has_restarted
+        has_restart = actual[-1].has_restarted and expected[-1].has_restarted
         return CUT if has_restart or not self.is_strict else 0
 
-    def _outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:
+    def _simulate_outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:
         """Yield the output with the answer's cause and with the true one, for each setting."""
-        pods, true = troubled(seed=self.scene["seed"])
-        check_names(_meaning(value), _pods_in(pods))
+        pods, true_causes = troubled(seed=self.scene["seed"])
+        check_names(_parse_causes(value), _parse_pods(pods))
         name = list(self.scene["seen"])[self.place]
-        own = _about(name, value)
-        expected = _about(name, true)
-        if _meaning(own) == _meaning(expected):
+        claimed = _select_lines_about(name, value)
+        expected = _select_lines_about(name, true_causes)
+        if _parse_causes(claimed) == _parse_causes(expected):
             return
-        yield _run_both(name, _pods_in(pods)[name], own, expected, SEEN_S)
+        yield _run_both(name, _parse_pods(pods)[name], claimed, expected, SEEN_S)
         if self.is_changed:
-            pod = _pods_in(changed(pods))[name]
-            yield _run_both(name, pod, own, expected, LONGER_S)
+            pod = _parse_pods(changed(pods))[name]
+            yield _run_both(name, pod, claimed, expected, LONGER_S)
 
 
 @lru_cache(maxsize=64)  # several judges check the same answer
-def _meaning(causes: str) -> Scenario:
+def _parse_causes(causes: str) -> Scenario:
     return read_scenario(causes)
 
 
 @lru_cache(maxsize=16)
-def _pods_in(text: str) -> dict[str, Pod]:
+def _parse_pods(text: str) -> dict[str, Pod]:
     return {pod.name: pod for pod in manifest.load(text) if isinstance(pod, Pod)}
 
 
-def _about(name: str, causes: str) -> str:
+def _select_lines_about(name: str, causes: str) -> str:
     r"""Return the lines about a Pod and its image.
 
-    >>> _about("web", "db: hangs at 3s\nimage web:1: fails 2 times")
+    >>> _select_lines_about("web", "db: hangs at 3s\nimage web:1: fails 2 times")
     'image web:1: fails 2 times'
     """
     lines = normalize("NFKC", causes).splitlines()
@@ -302,13 +313,13 @@ def _about(name: str, causes: str) -> str:
 
 
 def _run_both(
-    name: str, pod: Pod, own: str, expected: str, duration_s: int
+    name: str, pod: Pod, claimed: str, expected: str, duration_s: int
 ) -> list[tuple[Line, ...]]:
     """Run a Pod with both causes, and return both outputs. The Pod runs alone and has the
     usual name, so that Pods of several students share a run.
     """
     names = {name: USUAL}
-    texts = (as_json(plain(pod)), own, expected)
+    texts = (as_json(plain(pod)), claimed, expected)
     manifest_text, *causes = renamed(texts, names) or texts
     runs = (printed(manifest_text, cause, duration_s) for cause in causes)
     return [next(iter(run.values())) for run in runs]

@@ -91,13 +91,13 @@ def lived(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
         pod, behavior, duration_s=duration_s, seed=seed, frames=False, all_probes=False
     )
     starts = [step.time_us / 1_000_000 for step in trace.where("call", call="StartContainer")]
-    told_ready = (
+    readiness = (
         (step.time_us / 1_000_000, condition["status"] == "True")
         for step in trace.where("status")
         for condition in step.detail.status.get("conditions", ())
         if condition["type"] == "Ready"
     )
-    return Life(tuple(starts[1:]), tuple(told_ready))
+    return Life(tuple(starts[1:]), tuple(readiness))
 
 
 def does(scene: Mapping[str, Any], *phrases: str) -> str:
@@ -108,7 +108,7 @@ def does(scene: Mapping[str, Any], *phrases: str) -> str:
 # -- checks ----------------------------------------------------------------------------------------
 
 
-def _probes_of(
+def _build_manifest_judge(
     scene: Mapping[str, Any],
     question: Callable[[ApiObject], str] = lambda _: "",
     draw: Callable[[ApiObject], str] = lambda _: "",
@@ -118,29 +118,29 @@ def _probes_of(
     """
     period = scene.get("period", 1)
 
-    def asked(found: ApiObject) -> str:
-        (container,) = plain(found)["spec"]["template"]["spec"]["containers"]
-        often = [
+    def find_fault(deployment: ApiObject) -> str:
+        (container,) = plain(deployment)["spec"]["template"]["spec"]["containers"]
+        too_frequent = [
             name for name in PROBES if container.get(name, {}).get("periodSeconds", 10) < period
         ]
-        if often:
+        if too_frequent:
             return told(
-                f"has a {often[0]} that checks more often than every {period} s",
-                f"{often[0]} 的检查间隔不到 {period} 秒",
+                f"has a {too_frequent[0]} that checks more often than every {period} s",
+                f"{too_frequent[0]} 的检查间隔不到 {period} 秒",
             )
-        return question(found)
+        return question(deployment)
 
-    return Simulated(scene["manifest"], MAY_CHANGE, asked, draw)
+    return Simulated(scene["manifest"], MAY_CHANGE, find_fault, draw)
 
 
 def sets_probes(scene: Mapping[str, Any]) -> Judge:
     """Return a judge that checks whether the manifest differs from the given one only in the three
     probes.
     """
-    return _probes_of(scene)
+    return _build_manifest_judge(scene)
 
 
-def _rollout(scene: Mapping[str, Any], seed: int) -> Plan:
+def _plan_rollout(scene: Mapping[str, Any], seed: int) -> Plan:
     """Return a rollout in which the new version starts as slowly as the task allows."""
     slowest = scene["starts"][1]
     port = scene["port"]
@@ -171,12 +171,12 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether the new version replaces the old one, and every request is
     answered.
     """
-    plan = _rollout(scene, seed)
+    plan = _plan_rollout(scene, seed)
 
-    def question(found: ApiObject) -> str:
-        if _waits_for_responses(pod_of(found), scene, seed):
+    def find_fault(deployment: ApiObject) -> str:
+        if _waits_for_responses(pod_of(deployment), scene, seed):
             return ""
-        cost = cost_of(found, plan)
+        cost = cost_of(deployment, plan)
         if isinstance(cost, str):
             return cost
         if cost.seconds is None:
@@ -188,20 +188,24 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
             return told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
         return ""
 
-    return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1, ("lost", 0)))
+    return _build_manifest_judge(
+        scene, find_fault, lambda deployment: film_of(deployment, plan, BEGIN_S - 1, ("lost", 0))
+    )
 
 
-def _asked(
-    scene: Mapping[str, Any], question: Callable[[str], str], draw: Callable[[str], str]
+def _build_pod_judge(
+    scene: Mapping[str, Any], find_fault: Callable[[str], str], draw: Callable[[str], str]
 ) -> Judge:
-    return _probes_of(
-        scene, lambda found: question(pod_of(found)), lambda found: draw(pod_of(found))
+    return _build_manifest_judge(
+        scene,
+        lambda deployment: find_fault(pod_of(deployment)),
+        lambda deployment: draw(pod_of(deployment)),
     )
 
 
 def _draw_life(app: str, states: States, life: Life, mistake: tuple[float, Words]) -> str:
     """Draw an application above its Pod, until shortly after a mistake."""
-    at_s, words = mistake
+    at_s, description = mistake
     looks = [(since, POD_LOOKS["Ready" if ready else "Running"]) for since, ready in life.ready]
     rows: dict[Words, States] = {both(app): states, both("Pod"): looks}
     if life.restarts:
@@ -209,7 +213,7 @@ def _draw_life(app: str, states: States, life: Life, mistake: tuple[float, Words
         for name, row in rows.items():
             earlier = [(since, look) for since, look in row if since < restart_s]
             rows[name] = [*earlier, (restart_s, RESTARTED)]
-    caption = say("After {t:.0f} s, {what}.", "第 {t:.0f} 秒，{what}。", t=at_s, what=words)
+    caption = say("After {t:.0f} s, {what}.", "第 {t:.0f} 秒，{what}。", t=at_s, what=description)
     return side_by_side(Picture(draw_states(rows, at_s + 5, at_s), YOURS, caption))
 
 
@@ -218,10 +222,10 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
     starts is restarted.
     """
     slowest = scene["starts"][1]
-    patience = scene["patience"]
+    deadline_s = scene["patience"]
     day = Day.of(scene, seed)
 
-    def question(pod: str) -> str:
+    def find_fault(pod: str) -> str:
         restarts = day.live(pod, scene, seed).restarts
         # a program that starts faster fails fewer probes, so it also survives
         if restarts and restarts[0] < day.busy:
@@ -229,12 +233,12 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
                 f"kills an application that needs {slowest} s to start",
                 f"杀死了一个需要 {slowest} 秒才能启动的程序",
             )
-        again = lived(pod, does(scene, "hangs at 0s"), patience + 5, seed).restarts
+        hung_restarts = lived(pod, does(scene, "hangs at 0s"), deadline_s + 5, seed).restarts
         late = told(
-            f"still waits after {patience} s for an application that never starts",
-            f"{patience} 秒后还在等一个永远起不来的程序",
+            f"still waits after {deadline_s} s for an application that never starts",
+            f"{deadline_s} 秒后还在等一个永远起不来的程序",
         )
-        if not again or again[0] > patience:
+        if not hung_restarts or hung_restarts[0] > deadline_s:
             return late
         # if `busy` is very short, a delayed liveness probe is in time, but only for this student
         missing = told("has no startupProbe", "没有 startupProbe")
@@ -243,12 +247,12 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
     def draw(pod: str) -> str:
         if min(day.live(pod, scene, seed).restarts, default=math.inf) < day.busy:
             return day.draw(pod, scene, seed)
-        life = lived(pod, does(scene, "hangs at 0s"), patience + 5, seed)
-        if min(life.restarts, default=math.inf) <= patience:
+        life = lived(pod, does(scene, "hangs at 0s"), deadline_s + 5, seed)
+        if min(life.restarts, default=math.inf) <= deadline_s:
             return ""
-        return _draw_life(scene["app"], [(0, HANGING)], life, (patience, TOO_LATE))
+        return _draw_life(scene["app"], [(0, HANGING)], life, (deadline_s, TOO_LATE))
 
-    return _asked(scene, question, draw)
+    return _build_pod_judge(scene, find_fault, draw)
 
 
 class Day(NamedTuple):
@@ -309,15 +313,15 @@ class Day(NamedTuple):
 
     def fault(self, life: Life) -> str:
         """Check that the container was restarted in time, and only when necessary."""
-        first = life.restarts[0] if life.restarts else self.end + 1
-        if first < self.busy:
+        restart_s = life.restarts[0] if life.restarts else self.end + 1
+        if restart_s < self.busy:
             return told("kills an application that starts", "杀死了一个正在启动的程序")
-        if first < self.hangs:
+        if restart_s < self.hangs:
             return told(
                 f"kills an application that is busy for {self.free - self.busy} s",
                 f"杀死了一个忙了 {self.free - self.busy} 秒的程序",
             )
-        if first > self.end:
+        if restart_s > self.end:
             hung_s = self.end - self.hangs
             english = f"does not restart an application that has hung for {hung_s} s"
             return told(english, f"程序已经卡死 {hung_s} 秒，还没有重启")
@@ -332,14 +336,14 @@ def restarts_the_hung(
     """
     day = Day.of(scene, seed)
 
-    def question(pod: str) -> str:
+    def find_fault(pod: str) -> str:
         fault = day.fault(day.live(pod, scene, seed))
-        return fault or (_fault_with_bad_luck(pod, scene) if with_any_timing else "")
+        return fault or (_check_worst_case_timing(pod, scene) if with_any_timing else "")
 
-    return _asked(scene, question, lambda pod: day.draw(pod, scene, seed))
+    return _build_pod_judge(scene, find_fault, lambda pod: day.draw(pod, scene, seed))
 
 
-def _fault_with_bad_luck(pod: str, scene: Mapping[str, Any]) -> str:
+def _check_worst_case_timing(pod: str, scene: Mapping[str, Any]) -> str:
     """Check the liveness probe if responses stop just before a check, or just after one."""
     probe = json.loads(pod)["spec"]["containers"][0].get("livenessProbe", {})
     period_s = probe.get("periodSeconds") or 10
@@ -370,7 +374,7 @@ def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """
     day = Day.of(scene, seed)
 
-    def question(pod: str) -> str:
+    def find_fault(pod: str) -> str:
         life = day.live(pod, scene, seed)
         if fault := day.fault(life):
             return fault
@@ -386,4 +390,4 @@ def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
             "sends no requests to an application that responds", "程序能回答，却没有收到请求"
         )
 
-    return _asked(scene, question, lambda pod: day.draw(pod, scene, seed))
+    return _build_pod_judge(scene, find_fault, lambda pod: day.draw(pod, scene, seed))

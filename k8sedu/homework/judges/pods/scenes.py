@@ -95,9 +95,9 @@ def troubled(*, seed: int) -> tuple[str, str]:
     ends_s = random.randrange(6, 17)
     full_s = random.randrange(8, 17)
     hangs_s = random.randrange(12, 25)
-    away_s = random.randrange(10, 21)
+    unready_s = random.randrange(10, 21)
     growth = random.randrange(5, 31)
-    back_s = away_s + random.randrange(10, 21)
+    ready_again_s = unready_s + random.randrange(10, 21)
     ending = random.choice(("exits 1 at", "completes after"))
     failed_pulls = random.randrange(1, 3)
     exiting, leaking, hanging, unready, unpullable = apps
@@ -105,7 +105,7 @@ def troubled(*, seed: int) -> tuple[str, str]:
         exiting: f"{exiting}: {ending} {ends_s}s",
         leaking: f"{leaking}: leaks {growth}Mi/s",
         hanging: f"{hanging}: hangs at {hangs_s}s",
-        unready: f"{unready}: is unready from {away_s}s to {back_s}s",
+        unready: f"{unready}: is unready from {unready_s}s to {ready_again_s}s",
         unpullable: f"image {unpullable}:1: fails {failed_pulls} times",
     }
     settings = {

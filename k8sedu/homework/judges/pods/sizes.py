@@ -80,11 +80,11 @@ def pods_with(resources: Mapping[str, Any], known: Program) -> list[str]:
 def placed(pod: str, nodes: Iterable[Mapping[str, int]], most: int) -> Iterator[int]:
     """Yield for each node how many of these Pods fit on it, judged by their requests."""
     (created,) = read_pods(pod)[0].values()
-    asked = asked_by(created)
+    requests = asked_by(created)
     for node in nodes:
-        others = ([asked] * number for number in range(most))
-        fits = (insufficient_resource(asked, other, node) for other in others)
-        yield next((number for number, lacks in enumerate(fits) if lacks), most)
+        running_sets = ([requests] * number for number in range(most))
+        shortages = (insufficient_resource(requests, running, node) for running in running_sets)
+        yield next((number for number, shortage in enumerate(shortages) if shortage), most)
 
 
 class Outcome(NamedTuple):
@@ -102,22 +102,24 @@ class Outcome(NamedTuple):
 @remembered(lambda outcome: Outcome(tuple(outcome[0]), *outcome[1:]))
 def ran(pods: tuple[str, ...], known: Program, *, leaks: bool) -> Outcome:
     """Place as many Pods as fit on each node, and run them only if both numbers are right."""
-    memory, cpu = placed(pods[0], known.nodes, len(pods))
-    if (memory, cpu) != (known.copies, known.copies):
-        return Outcome((memory, cpu))
+    by_memory, by_cpu = placed(pods[0], known.nodes, len(pods))
+    if (by_memory, by_cpu) != (known.copies, known.copies):
+        return Outcome((by_memory, by_cpu))
     # without a leak, all Pods behave the same, so one Pod with its share of the node is enough
-    run = memory if leaks else 1
-    has = str(known.nodes[0]["memory"] * run // memory + KEPT_MI * 2**20)
+    simulated = by_memory if leaks else 1
+    node_memory = str(known.nodes[0]["memory"] * simulated // by_memory + KEPT_MI * 2**20)
     trace = simulate(
-        "\n---\n".join(pods[:run]),
+        "\n---\n".join(pods[:simulated]),
         known.does(leaks=leaks),
         duration_s=known.lasts_s,
-        memory=has,
+        memory=node_memory,
         frames=False,
     )
     killed = sum(step.detail.reason == "OOMKilled" for step in trace.where("exit"))
     evicted = len(trace.where("event", reason="Evicted"))
-    return Outcome((memory, cpu), killed * memory // run, evicted * memory // run)
+    return Outcome(
+        (by_memory, by_cpu), killed * by_memory // simulated, evicted * by_memory // simulated
+    )
 
 
 # -- checks ----------------------------------------------------------------------------------------
@@ -140,11 +142,11 @@ def another(scene: Mapping[str, Any], *, seed: int) -> dict[str, Any]:
     """Return a program that needs much less or much more memory than the given one, so that no
     answer fits both.
     """
-    own = Program(**program(seed=scene["seed"])).needs_mi
+    original_mi = Program(**program(seed=scene["seed"])).needs_mi
     return next(
         measure(seed=number)
         for number in count(seed)
-        if not 2 / 3 < Program(**program(seed=number)).needs_mi / own < 3 / 2
+        if not 2 / 3 < Program(**program(seed=number)).needs_mi / original_mi < 3 / 2
     )
 
 
@@ -167,32 +169,30 @@ class Sized(Judge):
             )
         try:
             pods = tuple(pods_with(value, self.known))
-            usual = _wrong(ran(pods, self.known, leaks=False), self.known)
-            return usual or self.question(ran(pods, self.known, leaks=self.leaks))
+            basic_fault = _describe_wrong_size(ran(pods, self.known, leaks=False), self.known)
+            return basic_fault or self.question(ran(pods, self.known, leaks=self.leaks))
         except (K8sEduError, ValueError) as error:
             return str(error)
 
 
-def _wrong(outcome: Outcome, known: Program) -> str:
+def _describe_wrong_size(outcome: Outcome, app: Program) -> str:
     """Return why some Pods on a full node do not run until they are replaced."""
     resources = (Words("memory", "内存"), Words("CPU", " CPU "))
-    for met, resource in zip(outcome.placed, resources, strict=True):
-        if met == known.copies:
+    for fitted, resource in zip(outcome.placed, resources, strict=True):
+        if fitted == app.copies:
             continue
-        if met > known.copies:
+        if fitted > app.copies:
             amount = Words("more", "放了更多")
         else:
-            amount = Words(f"only {met}", f"只放了 {met} 个")
-        pods = f"{amount.en} {inflected(met, 'Pod')}"
+            amount = Words(f"only {fitted}", f"只放了 {fitted} 个")
+        pods = f"{amount.en} {inflected(fitted, 'Pod')}"
         return told(
-            f"fits {pods} on a node with enough {resource.en} for {known.copies}",
-            f"在{resource.zh}够 {known.copies} 个 Pod 用的节点上{amount.zh}",
+            f"fits {pods} on a node with enough {resource.en} for {app.copies}",
+            f"在{resource.zh}够 {app.copies} 个 Pod 用的节点上{amount.zh}",
         )
     died = outcome.killed + outcome.evicted
-    english = (
-        f"is not enough memory: containers die {plural(died, 'time')} within {known.lasts_s} s"
-    )
-    return told(english, f"内存太少：{known.lasts_s} 秒内容器死了 {died} 次") if died else ""
+    english = f"is not enough memory: containers die {plural(died, 'time')} within {app.lasts_s} s"
+    return told(english, f"内存太少：{app.lasts_s} 秒内容器死了 {died} 次") if died else ""
 
 
 def runs_to_the_end(*, seed: int) -> Judge:
@@ -207,9 +207,9 @@ def stops_a_leak(*, seed: int) -> Judge:
     the node runs out of memory.
     """
 
-    def question(outcome: Outcome) -> str:
+    def find_fault(outcome: Outcome) -> str:
         english = "lets a leaking program take the memory of the whole node"
         chinese = "让内存泄漏的程序占用整个节点的内存"
         return told(english, chinese) if outcome.evicted or not outcome.killed else ""
 
-    return Sized(seed, question, leaks=True)
+    return Sized(seed, find_fault, leaks=True)

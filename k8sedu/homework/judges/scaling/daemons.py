@@ -94,15 +94,15 @@ def daemons(
     """
     tolerations = [{"key": key, "operator": "Exists"} for key in tolerated]
     pod = {"nodeSelector": dict(selector), "tolerations": tolerations}
-    return _places(DaemonSet.of({"spec": {"template": {"spec": pod}}}), nodes)
+    return _select_nodes(DaemonSet.of({"spec": {"template": {"spec": pod}}}), nodes)
 
 
-def _places(daemon_set: DaemonSet, nodes: Sequence[NodeScene]) -> list[str]:
+def _select_nodes(daemon_set: DaemonSet, nodes: Sequence[NodeScene]) -> list[str]:
     pattern = pattern_of(daemon_set)
-    return sorted(node["name"] for node in nodes if fit(pattern, _node(node)).runs)
+    return sorted(node["name"] for node in nodes if fit(pattern, _build_node(node)).runs)
 
 
-def _node(scene: NodeScene) -> Node:
+def _build_node(scene: NodeScene) -> Node:
     taints = [
         {"key": key, "value": "yes", "effect": effect} for key, effect in scene["taints"].items()
     ]
@@ -123,15 +123,15 @@ def draw_nodes(chosen: Any, nodes: Sequence[NodeScene]) -> Scene:
             TextRow("name", name, 20, left=10, weight=600),
             TextRow("labels", labels, 20, left=110),
         ]
-        for at, taint in enumerate(map(":".join, node["taints"].items())):
+        for index, taint in enumerate(map(":".join, node["taints"].items())):
             rows.append(
-                TextRow(taint, Words(f"taint {taint}", f"污点 {taint}"), 46 + 20 * at, left=10)
+                TextRow(taint, Words(f"taint {taint}", f"污点 {taint}"), 46 + 20 * index, left=10)
             )
-        high = 42 + 20 * len(node["taints"])
-        shapes += named_box(Rect(name, 0, y, 400, high, r=10, fill="card", stroke="line"), *rows)
+        height = 42 + 20 * len(node["taints"])
+        shapes += named_box(Rect(name, 0, y, 400, height, r=10, fill="card", stroke="line"), *rows)
         if type(chosen) is list and name in chosen:
             shapes.append(pod_box(f"{name}/pod", Box(330, y + 8, 60, 24), "Pod", "Ready", layer=2))
-        y += high + 8
+        y += height + 8
     return Scene(shapes=tuple(shapes), width=400, height=y)
 
 
@@ -149,29 +149,31 @@ def covers(
     task. With `is_strict`, its tolerations must be right for any other node, too.
     """
     key, value = scene["label"]
-    wanted = daemons({key: value}, [scene["taint"]], nodes)
+    right_nodes = daemons({key: value}, [scene["taint"]], nodes)
 
-    def question(found: ApiObject) -> str:
-        accepted = _accepted(found)
+    def find_fault(daemon_set: ApiObject) -> str:
+        accepted = _submit_to_api_server(daemon_set)
         if isinstance(accepted, str):
             return accepted
-        places = _places(accepted, nodes)
-        if places == wanted:
-            return _toleration_fault(accepted, scene["taint"]) if is_strict else ""
-        met, expected = (", ".join(names) or "–" for names in (places, wanted))
-        return told(f"runs on {met}, expected {expected}", f"运行在 {met} 上，应为 {expected}")
+        chosen = _select_nodes(accepted, nodes)
+        if chosen == right_nodes:
+            return _check_tolerations(accepted, scene["taint"]) if is_strict else ""
+        actual, expected = (", ".join(names) or "–" for names in (chosen, right_nodes))
+        return told(
+            f"runs on {actual}, expected {expected}", f"运行在 {actual} 上，应为 {expected}"
+        )
 
-    def draw(found: ApiObject) -> str:
-        accepted = _accepted(found)
-        if isinstance(accepted, str) or _places(accepted, nodes) == wanted:
+    def draw(daemon_set: ApiObject) -> str:
+        accepted = _submit_to_api_server(daemon_set)
+        if isinstance(accepted, str) or _select_nodes(accepted, nodes) == right_nodes:
             return ""
-        yours = Picture(draw_nodes(_places(accepted, nodes), nodes), YOURS)
-        return side_by_side(yours, Picture(draw_nodes(wanted, nodes), EXPECTED))
+        yours = Picture(draw_nodes(_select_nodes(accepted, nodes), nodes), YOURS)
+        return side_by_side(yours, Picture(draw_nodes(right_nodes, nodes), EXPECTED))
 
-    return Simulated(scene["manifest"], MAY_CHANGE, question, draw)
+    return Simulated(scene["manifest"], MAY_CHANGE, find_fault, draw)
 
 
-def _toleration_fault(daemon_set: DaemonSet, taint: str) -> str:
+def _check_tolerations(daemon_set: DaemonSet, taint: str) -> str:
     """Name a toleration for another taint, or one that expires."""
     allowed = {taint, *(toleration.key for toleration in ADDED)}
     for toleration in daemon_set.spec.template.spec.tolerations:
@@ -194,8 +196,8 @@ def _toleration_fault(daemon_set: DaemonSet, taint: str) -> str:
 def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:
     """Return a judge that checks whether every node has a running Pod during an update."""
 
-    def question(found: ApiObject) -> str:
-        accepted = _accepted(found)
+    def find_fault(daemon_set: ApiObject) -> str:
+        accepted = _submit_to_api_server(daemon_set)
         if isinstance(accepted, str):
             return accepted
         if accepted.spec.update_strategy.type != "RollingUpdate":
@@ -204,7 +206,7 @@ def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:
             return told("leaves nodes without a Pod during an update", "更新时会有节点上没有 Pod")
         return ""
 
-    return Manifest(scene["manifest"], MAY_CHANGE, question)
+    return Manifest(scene["manifest"], MAY_CHANGE, find_fault)
 
 
 def updates_half(scene: Mapping[str, Any]) -> Judge:
@@ -212,8 +214,8 @@ def updates_half(scene: Mapping[str, Any]) -> Judge:
     two Pods. A variant of the homework asks for this.
     """
 
-    def question(found: ApiObject) -> str:
-        accepted = _accepted(found)
+    def find_fault(daemon_set: ApiObject) -> str:
+        accepted = _submit_to_api_server(daemon_set)
         if isinstance(accepted, str):
             return accepted
         count = len(scene["nodes"])
@@ -222,22 +224,22 @@ def updates_half(scene: Mapping[str, Any]) -> Judge:
         larger = bounds_for(accepted, 2 * count + 1)
         if bounds.surge:
             return told("runs two Pods on a node during an update", "更新时一个节点上有两个 Pod")
-        met = bounds.unavailable
-        if met == (count + 1) // 2 and larger.unavailable == count + 1:
+        unavailable = bounds.unavailable
+        if unavailable == (count + 1) // 2 and larger.unavailable == count + 1:
             return ""
         return told(
-            f"updates {met} of {count} nodes at a time, but must update half, whatever the"
+            f"updates {unavailable} of {count} nodes at a time, but must update half, whatever the"
             " number of nodes",
-            f"每次更新 {count} 个节点中的 {met} 个，应当总是一半",
+            f"每次更新 {count} 个节点中的 {unavailable} 个，应当总是一半",
         )
 
-    return Manifest(scene["manifest"], MAY_CHANGE, question)
+    return Manifest(scene["manifest"], MAY_CHANGE, find_fault)
 
 
-def _accepted(found: ApiObject) -> DaemonSet | str:
+def _submit_to_api_server(daemon_set: ApiObject) -> DaemonSet | str:
     """Return the DaemonSet as the API server stores it, or its error message."""
     try:
-        stored = ApiServer(Random(0)).create(found, now_ms=0)
+        stored = ApiServer(Random(0)).create(daemon_set, now_ms=0)
     except K8sEduError as error:
         return told(f"is rejected by the API server: {error}", f"被 API 服务器拒绝：{error}")
     return DaemonSet.of(plain(stored))

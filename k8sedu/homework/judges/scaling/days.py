@@ -70,19 +70,19 @@ def billed(trace: Trace) -> Bill:
     )
 
 
-def _tried(scene: Mapping[str, Any], found: ApiObject, load: str) -> Trace | str:
+def _try_autoscaler(scene: Mapping[str, Any], autoscaler: ApiObject, load: str) -> Trace | str:
     """Run the day, unless the rule allows an unreasonable number of Pods."""
-    document = plain(found)
-    most = document["spec"].get("maxReplicas", 0)
-    if most > PODS_MAX:
+    document = plain(autoscaler)
+    max_replicas = document["spec"].get("maxReplicas", 0)
+    if max_replicas > PODS_MAX:
         return told(
-            f"allows {most} Pods, expected at most {PODS_MAX}",
-            f"允许 {most} 个 Pod，最多 {PODS_MAX} 个",
+            f"allows {max_replicas} Pods, expected at most {PODS_MAX}",
+            f"允许 {max_replicas} 个 Pod，最多 {PODS_MAX} 个",
         )
     return ran(to_text(document), load, scene["requests"], scene["limit"], scene["starts"])
 
 
-def _fault(scene: Mapping[str, Any], trace: Trace | str) -> str:
+def _check_bill(scene: Mapping[str, Any], trace: Trace | str) -> str:
     if isinstance(trace, str):
         return trace
     bill = billed(trace)
@@ -150,12 +150,12 @@ def bears(scene: Mapping[str, Any], *, seed: int = 0, is_faster: bool = False) -
     """
     load = day(scene, seed=seed, is_faster=is_faster) if seed else scene["load"]
 
-    def tried(found: ApiObject) -> Trace | str:
-        return _tried(scene, found, load)
+    def run_day(autoscaler: ApiObject) -> Trace | str:
+        return _try_autoscaler(scene, autoscaler, load)
 
     return Simulated(
         scene["manifest"],
         MAY_CHANGE,
-        lambda found: _fault(scene, tried(found)),
-        lambda found: _draw_day(scene, tried(found)),
+        lambda autoscaler: _check_bill(scene, run_day(autoscaler)),
+        lambda autoscaler: _draw_day(scene, run_day(autoscaler)),
     )

@@ -101,24 +101,24 @@ def ran(text: str, known: Database) -> Trace | str:
         go_on(live, now_s, planned([*known.given.lines, "at 1s apply -f database.yaml"]))
         for name, event in EVENTS.items():
             pod_frame = live.cluster.recording.frame().pods.get(f"default/{pod}")
-            words = {
+            placeholders = {
                 "pod": pod,
                 "node": pod_frame.node if pod_frame else "",
                 "app": known.app,
                 "fewer": known.replicas - 1,
                 "all": known.replicas,
             }
-            happens = (
-                line.format(**words).split(" ", 1)
+            disruptions = (
+                line.format(**placeholders).split(" ", 1)
                 for line in event.lines
-                if words["node"] or "{node}" not in line
+                if placeholders["node"] or "{node}" not in line
             )
-            writes = f"exec {pod} -- sh -c 'echo {name} > {FILE}'"
-            reads = f"exec {pod} -- cat {FILE}"
+            write_command = f"exec {pod} -- sh -c 'echo {name} > {FILE}'"
+            read_command = f"exec {pod} -- cat {FILE}"
             lines = [
-                (0, writes),
-                *((int(after_s), line) for after_s, line in happens),
-                (event.reads_s, reads),
+                (0, write_command),
+                *((int(after_s), line) for after_s, line in disruptions),
+                (event.reads_s, read_command),
             ]
             go_on(
                 live,
@@ -133,31 +133,33 @@ def ran(text: str, known: Database) -> Trace | str:
 
 def found_after(event: str, trace: Trace) -> str:
     """Return what the database read after an event, or kubectl's error message."""
-    steps = _steps_of(event, trace)
+    steps = _select_event_steps(event, trace)
     if not steps:
         return ""
     answer = steps[-1].detail
     return str(" ".join(answer.lines) or answer.problem.partition("\n")[0])
 
 
-def _steps_of(event: str, trace: Trace) -> list[Step]:
+def _select_event_steps(event: str, trace: Trace) -> list[Step]:
     """Return the steps from the write before an event to the result of the read after it."""
     names = list(EVENTS)
     events_so_far = names[: names.index(event) + 1]
     # Each event ends one second after its read.
-    at_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in events_so_far)
-    answers = (step.index for step in trace.where("answer") if step.time_us >= at_s * SECOND_US)
-    since_us = (at_s - EVENTS[event].reads_s) * SECOND_US
+    read_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in events_so_far)
+    answers = (step.index for step in trace.where("answer") if step.time_us >= read_s * SECOND_US)
+    since_us = (read_s - EVENTS[event].reads_s) * SECOND_US
     return [step for step in trace[: next(answers, -1) + 1] if step.time_us >= since_us]
 
 
-def _ran(scene: Mapping[str, Any], found: ApiObject) -> Trace | str:
-    return ran(to_text(plain(found)), Database(Given.of(scene), scene["app"], scene["replicas"]))
+def _simulate_answer(scene: Mapping[str, Any], stateful_set: ApiObject) -> Trace | str:
+    return ran(
+        to_text(plain(stateful_set)), Database(Given.of(scene), scene["app"], scene["replicas"])
+    )
 
 
 def _draw_event(event: str, trace: Trace | str) -> str:
     """Open the film where the PVC is deleted, or else where the Pod cannot read its data."""
-    if isinstance(trace, str) or not (steps := _steps_of(event, trace)):
+    if isinstance(trace, str) or not (steps := _select_event_steps(event, trace)):
         return ""
     film = ordinals_film(trace, start_s=BEGIN_S)
     during = [
@@ -165,7 +167,9 @@ def _draw_event(event: str, trace: Trace | str) -> str:
         for number, frame in enumerate(film.frames)
         if steps[0].time_us <= frame.time_us <= steps[-1].time_us
     ]
-    deletions = (at for at in during if film.frames[at].kind == "delete PersistentVolumeClaim")
+    deletions = (
+        index for index in during if film.frames[index].kind == "delete PersistentVolumeClaim"
+    )
     return page_part(replace(film, start=next(deletions, during[-1])))
 
 
@@ -181,19 +185,20 @@ def keeps(scene: Mapping[str, Any], event: str) -> Judge:
     `scale` or `node`).
     """
 
-    def question(found: ApiObject) -> str:
-        trace = _ran(scene, found)
-        met = trace if isinstance(trace, str) else found_after(event, trace)
-        if met == event:  # the Pod wrote the name of the event to its disk
+    def find_fault(stateful_set: ApiObject) -> str:
+        trace = _simulate_answer(scene, stateful_set)
+        output = trace if isinstance(trace, str) else found_after(event, trace)
+        if output == event:  # the Pod wrote the name of the event to its disk
             return ""
         name = EVENTS[event].name
         return told(
-            f"does not find its data after {name.en}: {met}", f"在{name.zh}之后找不到数据：{met}"
+            f"does not find its data after {name.en}: {output}",
+            f"在{name.zh}之后找不到数据：{output}",
         )
 
     return Simulated(
         scene["manifest"],
         MAY_CHANGE,
-        question,
-        lambda found: _draw_event(event, _ran(scene, found)),
+        find_fault,
+        lambda stateful_set: _draw_event(event, _simulate_answer(scene, stateful_set)),
     )

@@ -81,11 +81,11 @@ def _generate_cluster(taints: list[tuple[str, str]], random: Random) -> Argument
     """A node may lack a label or have two taints. With taints, the names are sorted and there is
     only one label, so that a mistake about either does not fail the rules on taints.
     """
-    known = list(LABELS)[:1] if taints else list(LABELS)
+    label_keys = list(LABELS)[:1] if taints else list(LABELS)
     numbers = [1, 2, 3] if taints else random.sample(range(1, 5), 3)
 
     def choose_labels(*counts: int) -> dict[str, str]:
-        keys = random.sample(known, min(random.choice(counts), len(known)))
+        keys = random.sample(label_keys, min(random.choice(counts), len(label_keys)))
         return {key: random.choice(LABELS[key]) for key in keys}
 
     def choose_taints() -> dict[str, str]:
@@ -154,7 +154,7 @@ def collector_checks(scene: Mapping[str, Any], *, in_halves: bool = False) -> li
     )
     later_nodes = Criterion(
         ("and on the right ones that join later", "以后加入的节点也一样"),
-        covers(scene, _later_nodes(scene), is_strict=True),
+        covers(scene, _list_later_nodes(scene), is_strict=True),
         (
             "require the label, and tolerate only one key, with any effect and no time limit",
             "要求节点有这个标签，并且只容忍一个键，不限效果和时间",
@@ -163,7 +163,7 @@ def collector_checks(scene: Mapping[str, Any], *, in_halves: bool = False) -> li
     return [Criterion(UNCHANGED, sets_places(scene), weight=0), current_nodes, later_nodes, update]
 
 
-def _later_nodes(scene: Mapping[str, Any]) -> list[NodeScene]:
+def _list_later_nodes(scene: Mapping[str, Any]) -> list[NodeScene]:
     """A message has only the names of nodes, so each name says what is special."""
     key, value = scene["label"]
     return [

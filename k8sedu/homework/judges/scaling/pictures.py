@@ -31,14 +31,16 @@ def five_moments(scene: Mapping[str, Any]) -> Picture:
     target = scene["requests"] * scene["target"] / 100
     shapes: list[Shape] = []
     floor = 0.0
-    for row, (pods, uses) in enumerate(scene["seen"]):
-        high = _TARGET_HEIGHT * uses / target
-        floor += max(high, _TARGET_HEIGHT) + _ROW_GAP
-        name = Words(f"{plural(pods, 'Pod')} × {uses}m", f"{pods} 个 Pod × {uses}m")
+    for row, (pods, usage) in enumerate(scene["seen"]):
+        height = _TARGET_HEIGHT * usage / target
+        floor += max(height, _TARGET_HEIGHT) + _ROW_GAP
+        name = Words(f"{plural(pods, 'Pod')} × {usage}m", f"{pods} 个 Pod × {usage}m")
         shapes.append(bold_text(f"{row}/name", 0, floor - 12, name, size=14))
         for pod in range(pods):
             x = _BARS_LEFT + _BAR_PITCH * pod
-            shapes.append(Rect(f"{row}/{x}", x, floor - high, _BAR_WIDTH, high, r=2, fill="blue"))
+            shapes.append(
+                Rect(f"{row}/{x}", x, floor - height, _BAR_WIDTH, height, r=2, fill="blue")
+            )
         y = floor - _TARGET_HEIGHT
         shapes.append(Line(f"{row}/target", _BARS_LEFT - 8, y, WIDTH, y, stroke="ink", dashed=True))
     title = Words("How many replicas does the HPA set?", "HPA 会把副本数设成多少？")

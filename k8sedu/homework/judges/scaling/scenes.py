@@ -32,22 +32,22 @@ def looks(*, seed: int) -> dict[str, Any]:
     random = Random(seed)
     requests = random.choice((200, 250, 400, 500))
     target = random.choice((50, 60, 70))
-    most = random.randrange(26, 46)
-    wanted = requests * target / 100
+    max_replicas = random.randrange(26, 46)
+    target_usage = requests * target / 100
 
-    def seen(pods: int, asked: float) -> list[int]:
-        return [pods, round(wanted * asked / pods)]
+    def build_sync(pods: int, needed_pods: float) -> list[int]:
+        return [pods, round(target_usage * needed_pods / pods)]
 
     few = random.randrange(4, 13)
     many = random.randrange(9, 21)
     idle = random.randrange(12, 21)
-    slightly_high = seen(few, few + random.choice((2.5, 3.5)))
-    barely_high = seen(many, many + 0.5)
-    far_too_high = seen(few - 1, 3 * few)
-    too_low = seen(idle, random.randrange(2, idle - 3) + 0.5)
-    above_maximum = seen(most - 3, most + 4)
+    slightly_high = build_sync(few, few + random.choice((2.5, 3.5)))
+    barely_high = build_sync(many, many + 0.5)
+    far_too_high = build_sync(few - 1, 3 * few)
+    too_low = build_sync(idle, random.randrange(2, idle - 3) + 0.5)
+    above_maximum = build_sync(max_replicas - 3, max_replicas + 4)
     syncs = [slightly_high, barely_high, far_too_high, too_low, above_maximum]
-    return {"requests": requests, "target": target, "least": 2, "most": most, "seen": syncs}
+    return {"requests": requests, "target": target, "least": 2, "most": max_replicas, "seen": syncs}
 
 
 # -- a shop and its rush ---------------------------------------------------------------------------
@@ -94,16 +94,16 @@ def shop(*, seed: int) -> dict[str, Any]:
     app = random.choice(APPS)
     limit = random.choice((200, 300, 400, 500))
     takes = random.choice((4, 5, 8, 10))
-    able = limit / takes  # requests per second
+    pod_rate = limit / takes  # requests per second
     calm_pods = random.uniform(1.2, 2.2)
     rush_pods = 14 * 8 ** random.random()  # 14 to 112, uniform on a logarithmic scale
-    calm = round(able * calm_pods / 10) * 10
-    rush = round(able * rush_pods / 10) * 10
+    calm = round(pod_rate * calm_pods / 10) * 10
+    rush = round(pod_rate * rush_pods / 10) * 10
     starts = random.randrange(10, 26, 5)
     pause = random.randrange(50, 301, 10)
     minutes = COST + (starts + 35) / 6 + pause / 45
     request = limit // random.choice((1, 2, 4, 8))
-    max_cost = ceil(minutes * rush / able) + COST_MORE
+    max_cost = ceil(minutes * rush / pod_rate) + COST_MORE
     scene = {
         "app": app,
         "manifest": HPA.format(app=app),

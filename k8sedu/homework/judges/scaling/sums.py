@@ -32,20 +32,22 @@ def count(scene: Mapping[str, Any], place: int) -> int:
     """Return the number of Pods after one sync. In a variant of the homework, the autoscaler adds
     at most `step` Pods at a time.
     """
-    replicas, uses = scene["seen"][place]
-    pods = tuple(_pod(f"web-{number}", f"{scene['requests']}m") for number in range(replicas))
-    used = {pod.name: Sample(uses, NOW_MS, 0) for pod in pods}
-    asked = by_utilization(
-        Workload(pods, replicas, replicas, NOW_MS), used, scene["target"], resource="cpu"
+    replicas, usage = scene["seen"][place]
+    pods = tuple(
+        _build_ready_pod(f"web-{number}", f"{scene['requests']}m") for number in range(replicas)
     )
-    wish = DesiredReplicas(
-        now=replicas, wanted=asked.replicas, least=scene["least"], most=scene["most"]
+    samples = {pod.name: Sample(usage, NOW_MS, 0) for pod in pods}
+    proposal = by_utilization(
+        Workload(pods, replicas, replicas, NOW_MS), samples, scene["target"], resource="cpu"
     )
-    behavior = _adding(scene["step"]) if "step" in scene else None
-    return allowed(wish, behavior, Memory(), now_ms=NOW_MS)[0].replicas
+    desired = DesiredReplicas(
+        now=replicas, wanted=proposal.replicas, least=scene["least"], most=scene["most"]
+    )
+    behavior = _limit_scale_up(scene["step"]) if "step" in scene else None
+    return allowed(desired, behavior, Memory(), now_ms=NOW_MS)[0].replicas
 
 
-def _adding(pods: int) -> ScalingBehavior:
+def _limit_scale_up(pods: int) -> ScalingBehavior:
     policy = {"type": "Pods", "value": pods, "periodSeconds": 15}
     down = {"type": "Percent", "value": 100, "periodSeconds": 15}
     return ScalingBehavior.of(
@@ -57,7 +59,7 @@ NOW_MS = 1_800_000_000_000
 """The time of the sync, long after all Pods have started."""
 
 
-def _pod(name: str, cpu: str) -> Pod:
+def _build_ready_pod(name: str, cpu: str) -> Pod:
     spec = {"containers": [{"name": "web", "resources": {"requests": {"cpu": cpu}}}]}
     status = {
         "phase": "Running",

@@ -39,7 +39,11 @@ manifest.
 def cluster(nodes: Sequence[PlainNode]) -> scheduler.Cluster:
     """Return the scheduler's view of these nodes and of the Pods that run there."""
     return scheduler.Cluster(
-        [placed for node in nodes for placed in (_node(node), *_running(node))]
+        [
+            api_object
+            for node in nodes
+            for api_object in (_build_node(node), *_build_running_pods(node))
+        ]
     )
 
 
@@ -47,11 +51,11 @@ def pod(asked: PlainPod) -> Pod:
     """Create a Pod with these requests."""
     built = builders.pod(
         "asked",
-        **_amounts(asked.get("requests", {})),
+        **_format_quantities(asked.get("requests", {})),
         nodeSelector=dict(asked.get("nodeSelector", {})),
     )
-    borne = tuple(Toleration.of(toleration) for toleration in asked.get("tolerations", ()))
-    return built.evolve(spec=built.spec.evolve(tolerations=borne))
+    tolerations = tuple(Toleration.of(toleration) for toleration in asked.get("tolerations", ()))
+    return built.evolve(spec=built.spec.evolve(tolerations=tolerations))
 
 
 def reasons(asked: PlainPod, node: PlainNode) -> list[str]:
@@ -89,7 +93,11 @@ def allowed(
     (['b'], ['b', 'c'])
     """
     nodes = [
-        {**_empty(zone), "labels": {builders.ZONE: zone}, "running": [{"app": "web"}] * count}
+        {
+            **_build_empty_node(zone),
+            "labels": {builders.ZONE: zone},
+            "running": [{"app": "web"}] * count,
+        }
         for zone, count in counts.items()
     ]
     constraint = {
@@ -99,15 +107,15 @@ def allowed(
         "minDomains": min_domains,
         "labelSelector": {"matchLabels": {"app": "web"}},
     }
-    asked = builders.pod(
+    new_pod = builders.pod(
         "asked",
         labels={"app": "web" if matches_itself else "other"},
         topologySpreadConstraints=[constraint],
     )
-    return sorted(scheduler.schedule(asked, cluster(nodes)).feasible)
+    return sorted(scheduler.schedule(new_pod, cluster(nodes)).feasible)
 
 
-def _empty(name: str) -> dict[str, Any]:
+def _build_empty_node(name: str) -> dict[str, Any]:
     return {
         "name": name,
         "allocatable": {"cpu": 64_000, "memory": 65_536, "pods": 200},
@@ -115,7 +123,7 @@ def _empty(name: str) -> dict[str, Any]:
     }
 
 
-def _node(node: PlainNode) -> Node:
+def _build_node(node: PlainNode) -> Node:
     amounts = node["allocatable"]
     taints = [
         f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
@@ -123,7 +131,7 @@ def _node(node: PlainNode) -> Node:
     ]
     return builders.node(
         node["name"],
-        **_amounts(amounts),
+        **_format_quantities(amounts),
         pods=amounts["pods"],
         labels=node.get("labels", {}),
         taints=taints,
@@ -131,21 +139,23 @@ def _node(node: PlainNode) -> Node:
     )
 
 
-def _running(node: PlainNode) -> Iterator[Pod]:
+def _build_running_pods(node: PlainNode) -> Iterator[Pod]:
     """Yield the Pods on a node: one that requests all used resources, others that only count toward
     the number of Pods, and those with labels.
     """
-    held = node["requested"]
+    requested = node["requested"]
     name = node["name"]
-    min_pods = 1 if held["cpu"] or held["memory"] else 0
-    for number in range(max(held["pods"], min_pods)):
+    min_pods = 1 if requested["cpu"] or requested["memory"] else 0
+    for number in range(max(requested["pods"], min_pods)):
         yield builders.pod(
-            f"held-{name}-{number}", node=name, **(_amounts(held) if number == 0 else {})
+            f"held-{name}-{number}",
+            node=name,
+            **(_format_quantities(requested) if number == 0 else {}),
         )
     for number, labels in enumerate(node.get("running", ())):
         yield builders.pod(f"labelled-{name}-{number}", node=name, labels=labels)
 
 
-def _amounts(amounts: Mapping[str, int]) -> dict[str, Any]:
+def _format_quantities(amounts: Mapping[str, int]) -> dict[str, Any]:
     units = {"cpu": "m", "memory": "Mi"}
     return {name: f"{amounts[name]}{unit}" for name, unit in units.items() if amounts.get(name)}

@@ -81,7 +81,9 @@ def scores(asked: Asked, nodes: Columns) -> list[int]:
     resources = [{"name": name, "weight": weight} for name, weight in WEIGHTS.items()]
     strategy = {"scoringStrategy": {"type": "MostAllocated", "resources": resources}}
     profile = scheduler.default_profile().with_args("NodeResourcesFit", strategy)
-    raw = scheduler.explain(_pod(asked), _cluster(nodes), profile).raw["NodeResourcesFit"]
+    raw = scheduler.explain(_build_pod(asked), _build_cluster(nodes), profile).raw[
+        "NodeResourcesFit"
+    ]
     return [raw[name] for name in nodes["name"]]
 
 
@@ -128,25 +130,28 @@ class Takes(Judge):
                 f"gave {shown(value)}, expected numbers from 0 to 100",
                 f"给出 {shown(value)}，应为 0 到 100 的数",
             ).in_()
-        met = self._explained(value).node
-        wanted = self._explained(scores(self.asked, self.nodes)).node
-        if met == wanted:
+        actual = self._schedule_with_scores(value).node
+        expected = self._schedule_with_scores(scores(self.asked, self.nodes)).node
+        if actual == expected:
             return ""
         return Words(
-            f"sends the Pod to {met} instead of {wanted}", f"把 Pod 送到 {met}，应为 {wanted}"
+            f"sends the Pod to {actual} instead of {expected}",
+            f"把 Pod 送到 {actual}，应为 {expected}",
         ).in_()
 
     def picture(self, value: Any) -> str:
         """Return the Pod's scheduling cycle as a film, in which the answer is one of the scores."""
-        return film(self._explained(value))
+        return film(self._schedule_with_scores(value))
 
-    def _explained(self, column: list[int]) -> Explanation:
-        own = dict(zip(self.nodes["name"], column, strict=True))
+    def _schedule_with_scores(self, column: list[int]) -> Explanation:
+        score_by_node = dict(zip(self.nodes["name"], column, strict=True))
         plugin = scheduler.score_plugin("Yours", weight=self.weight)(
-            lambda _, nodes: np.array([own[name] for name in nodes.names])
+            lambda _, nodes: np.array([score_by_node[name] for name in nodes.names])
         )
         return scheduler.explain(
-            _pod(self.asked), _cluster(self.nodes), scheduler.default_profile().with_plugin(plugin)
+            _build_pod(self.asked),
+            _build_cluster(self.nodes),
+            scheduler.default_profile().with_plugin(plugin),
         )
 
 
@@ -169,8 +174,8 @@ def gpu_cell(seed: int) -> dict[str, list[Any]]:
     """
     random = Random(seed)
     for _ in range(TRIES):
-        nodes = _drawn(random)
-        if _is_telling(nodes):
+        nodes = _generate_nodes(random)
+        if _exposes_common_mistakes(nodes):
             return nodes
     raise JudgeError(
         f"seed {seed} gave no nodes on which rounding matters, expected some within {TRIES} tries"
@@ -181,31 +186,31 @@ USUAL = {"gpus": 1, "models": [], "cpu": 4}
 """The Pod for which `gpu_cell` is generated."""
 
 
-def _is_telling(nodes: Columns) -> bool:
+def _exposes_common_mistakes(nodes: Columns) -> bool:
     """Return True if rounding only once gives different numbers, equal weights select a different
     node, and the best node has a clear lead.
     """
-    shares = [_shares(USUAL, nodes, place) for place in range(len(nodes["name"]))]
+    shares = [_compute_shares(USUAL, nodes, index) for index in range(len(nodes["name"]))]
     # The shares are fractions, which `// 1` rounds down.
-    right = [(3 * (100 * gpu // 1) + 100 * cpu // 1) // 4 for gpu, cpu in shares]
-    at_end = [(300 * gpu + 100 * cpu) / 4 // 1 for gpu, cpu in shares]
-    alike = [gpu + cpu for gpu, cpu in shares]
-    best = right.index(max(right))
-    (second, first) = sorted(right)[-2:]
+    correct = [(3 * (100 * gpu // 1) + 100 * cpu // 1) // 4 for gpu, cpu in shares]
+    rounded_once = [(300 * gpu + 100 * cpu) / 4 // 1 for gpu, cpu in shares]
+    unweighted = [gpu + cpu for gpu, cpu in shares]
+    best = correct.index(max(correct))
+    (second, first) = sorted(correct)[-2:]
     return (
         first - second > MARGIN
-        and at_end != right
-        and max(alike) - alike[best] > Fraction(MARGIN, 50)
+        and rounded_once != correct
+        and max(unweighted) - unweighted[best] > Fraction(MARGIN, 50)
     )
 
 
-def _shares(pod: Asked, nodes: Columns, place: int) -> tuple[Fraction, Fraction]:
+def _compute_shares(pod: Asked, nodes: Columns, index: int) -> tuple[Fraction, Fraction]:
     """Return the fractions of a node's GPUs and cores that would be used."""
-    gpus = Fraction(nodes["gpus_used"][place] + pod["gpus"], nodes["gpus"][place])
-    return gpus, Fraction(nodes["cpu_used"][place] + pod["cpu"], nodes["cpu"][place])
+    gpus = Fraction(nodes["gpus_used"][index] + pod["gpus"], nodes["gpus"][index])
+    return gpus, Fraction(nodes["cpu_used"][index] + pod["cpu"], nodes["cpu"][index])
 
 
-def _drawn(random: Random) -> dict[str, list[Any]]:
+def _generate_nodes(random: Random) -> dict[str, list[Any]]:
     gpus = [random.choice([4, 6, 8]) for _ in range(6)]
     cpu = [random.choice([24, 36, 48, 52]) for _ in gpus]
     gpus_used = [random.randrange(count) for count in gpus]
@@ -221,21 +226,21 @@ def _drawn(random: Random) -> dict[str, list[Any]]:
     }
 
 
-def _pod(pod: Asked) -> Pod:
+def _build_pod(pod: Asked) -> Pod:
     return builders.pod(
         "asked", cpu=str(pod["cpu"]), resources={GPU: pod["gpus"]} if pod["gpus"] else {}
     )
 
 
-def _cluster(nodes: Columns) -> scheduler.Cluster:
+def _build_cluster(nodes: Columns) -> scheduler.Cluster:
     objects: list[Any] = []
-    for place, name in enumerate(nodes["name"]):
-        gpus = nodes["gpus"][place]
-        used = nodes["gpus_used"][place]
+    for index, name in enumerate(nodes["name"]):
+        gpus = nodes["gpus"][index]
+        used = nodes["gpus_used"][index]
         objects.append(
             builders.node(
                 name,
-                cpu=str(nodes["cpu"][place]),
+                cpu=str(nodes["cpu"][index]),
                 memory="256Gi",
                 resources={GPU: gpus} if gpus else {},
             )
@@ -244,7 +249,7 @@ def _cluster(nodes: Columns) -> scheduler.Cluster:
             builders.pod(
                 f"held-{name}",
                 node=name,
-                cpu=str(nodes["cpu_used"][place]),
+                cpu=str(nodes["cpu_used"][index]),
                 resources={GPU: used} if used else {},
             )
         )

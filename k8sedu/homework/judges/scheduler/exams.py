@@ -30,7 +30,7 @@ TOLERATIONS = ("taints, fields", "taints, fields, exists")
 ALL_FILTERS = "cordon, soft taints, labels, room"
 
 
-def _pod_and_node(random: Random, topics: str) -> Arguments:
+def _generate_pod_and_node(random: Random, topics: str) -> Arguments:
     """Return a Pod and a node that only the filters of these topics can reject."""
     pod: dict[str, Any] = {"nodeSelector": {}, "tolerations": []}
     pod["requests"] = {"cpu": 500, "memory": 256}
@@ -54,12 +54,14 @@ def _pod_and_node(random: Random, topics: str) -> Arguments:
             effect = random.choice(EFFECTS if "soft" in topics else EFFECTS[:2])
             value = random.choice(("a", "a", "")) if "fields" in topics else "a"
             node["taints"].append({"key": key, "value": value, "effect": effect})
-            pod["tolerations"] += _tolerations(random, node["taints"][-1], topics)
+            pod["tolerations"] += _generate_tolerations(random, node["taints"][-1], topics)
         random.shuffle(pod["tolerations"])
     return pod, node
 
 
-def _tolerations(random: Random, taint: dict[str, str], topics: str) -> list[dict[str, str]]:
+def _generate_tolerations(
+    random: Random, taint: dict[str, str], topics: str
+) -> list[dict[str, str]]:
     if "fields" not in topics:
         return random.choice([[], [taint | {"operator": "Equal"}]])
     # At most one field differs from the taint, so that this field decides.
@@ -69,22 +71,24 @@ def _tolerations(random: Random, taint: dict[str, str], topics: str) -> list[dic
         fields |= {"operator": "Exists", "value": ""}
     else:
         fields["operator"] = random.choice(("Equal", ""))
-    own = [{name: value for name, value in fields.items() if value}]
+    tolerations = [{name: value for name, value in fields.items() if value}]
     # A toleration of the same key that does not match must not end the search.
     if "twice" in topics and random.random() < 0.5:
-        own.append(taint | {"value": "c"})
-    return own
+        tolerations.append(taint | {"value": "c"})
+    return tolerations
 
 
-def _needs(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool:
+def _exercises_rule(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool:
     """Return True if the filters consult a rule before one of them rejects the node."""
-    first = " ".join(reasons(pod, node))
-    operators = {one.get("operator", "Equal") for one in pod["tolerations"]}
-    wanted = pod["requests"] | {"pods": 1}
-    left = (node["allocatable"][name] - node["requested"][name] - wanted[name] for name in wanted)
-    has_taints = bool(node["taints"]) and "unschedulable" not in first
-    passes_taints = "unschedulable" not in first and "taint" not in first
-    is_tight = passes_taints and "selector" not in first and min(left) <= 0
+    rejection = " ".join(reasons(pod, node))
+    operators = {toleration.get("operator", "Equal") for toleration in pod["tolerations"]}
+    requests = pod["requests"] | {"pods": 1}
+    remaining = (
+        node["allocatable"][name] - node["requested"][name] - requests[name] for name in requests
+    )
+    has_taints = bool(node["taints"]) and "unschedulable" not in rejection
+    passes_taints = "unschedulable" not in rejection and "taint" not in rejection
+    is_tight = passes_taints and "selector" not in rejection and min(remaining) <= 0
     # Only the inputs of `ALL_FILTERS` have a cordon, or both labels and taints.
     is_mixed = node["unschedulable"] or bool(node["labels"] and node["taints"])
     is_exercised: dict[str, bool] = {
@@ -101,7 +105,7 @@ def _needs(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool
 REASONS = PublishedExam(
     lambda pod, node: any_order(reasons(pod, node)),
     {
-        topics: Rule(label, partial(_pod_and_node, topics=topics), hint, weight)
+        topics: Rule(label, partial(_generate_pod_and_node, topics=topics), hint, weight)
         for topics, label, hint, weight in (
             (
                 "room",
@@ -150,36 +154,40 @@ REASONS = PublishedExam(
     draw_beside(reasons, pictures.draw_reasons),
     count=32,
     exercises={
-        topics: partial(_needs, topics)
+        topics: partial(_exercises_rule, topics)
         for topics in ("room", "labels", "soft taints", *TOLERATIONS, ALL_FILTERS)
     },
     corrections={
-        "taints, fields": {"generate": partial(_pod_and_node, topics="taints, fields, twice")}
+        "taints, fields": {
+            "generate": partial(_generate_pod_and_node, topics="taints, fields, twice")
+        }
     },
 )
 
 
-def _rejections(random: Random, *, nodes: int, max_reasons: int) -> Arguments:
+def _generate_rejections(random: Random, *, nodes: int, max_reasons: int) -> Arguments:
     common = random.sample(SHORTAGES, 1)
     lists = [random.sample(SHORTAGES, random.randint(1, max_reasons)) for _ in range(5)]
     # Ten nodes with one reason show whether counts are sorted as numbers or as text.
     lists += [list(common) for _ in range(nodes - 5)]
-    return ({f"n{number}": own for number, own in enumerate(lists, 1)},)
+    return ({f"n{number}": node_reasons for number, node_reasons in enumerate(lists, 1)},)
 
 
-def _without_one_node(found: Mapping[str, Any]) -> Iterator[Arguments]:
-    if len(found) <= 1:
+def _remove_one_node(rejections: Mapping[str, Any]) -> Iterator[Arguments]:
+    if len(rejections) <= 1:
         return
-    for gone in found:
-        yield ({name: own for name, own in found.items() if name != gone},)
+    for removed in rejections:
+        yield (
+            {name: node_reasons for name, node_reasons in rejections.items() if name != removed},
+        )
 
 
-def _has_several_reasons(found: Mapping[str, Sequence[str]]) -> bool:
-    return any(len(own) > 1 for own in found.values())
+def _has_several_reasons(rejections: Mapping[str, Sequence[str]]) -> bool:
+    return any(len(node_reasons) > 1 for node_reasons in rejections.values())
 
 
-def _has_large_count(found: Mapping[str, Sequence[str]]) -> bool:
-    return max(Counter(map(tuple, found.values())).values()) >= 10
+def _has_large_count(rejections: Mapping[str, Sequence[str]]) -> bool:
+    return max(Counter(map(tuple, rejections.values())).values()) >= 10
 
 
 MESSAGE = PublishedExam(
@@ -187,40 +195,40 @@ MESSAGE = PublishedExam(
     {
         "one": Rule(
             ("one reason per node", "每个节点一条原因"),
-            partial(_rejections, nodes=5, max_reasons=1),
+            partial(_generate_rejections, nodes=5, max_reasons=1),
             ("compare the order of the parts, and the punctuation", "对照各部分的顺序和标点"),
         ),
         "several": Rule(
             ("several reasons per node", "每个节点多条原因"),
-            partial(_rejections, nodes=5, max_reasons=3),
+            partial(_generate_rejections, nodes=5, max_reasons=3),
             ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
             applies=_has_several_reasons,
         ),
         "many": Rule(
             ("counts with two digits", "两位数的计数"),
-            partial(_rejections, nodes=14, max_reasons=1),
+            partial(_generate_rejections, nodes=14, max_reasons=1),
             ("numbers and strings sort differently", "数字和文本的排序不同"),
             applies=_has_large_count,
         ),
     },
     pictures.draw_message,
-    _without_one_node,
+    _remove_one_node,
     count=8,
     exercises={"several": _has_several_reasons, "many": _has_large_count},
 )
 
 
-def _gpu_nodes(
+def _generate_gpu_nodes(
     random: Random, *, has_gpus: bool = True, models: int = 0, fits: bool = False
 ) -> Arguments:
     """Return a Pod and nodes as columns. With `fits`, each node has room for the Pod."""
-    wanted = random.randint(1, 3) if has_gpus else 0
+    pod_gpus = random.randint(1, 3) if has_gpus else 0
     pod = {
-        "gpus": wanted,
+        "gpus": pod_gpus,
         "models": random.sample(MODELS, random.randint(min(models, 1), models)),
         "cpu": random.randint(1, 6),
     }
-    reserved = wanted if fits else 0
+    reserved = pod_gpus if fits else 0
     sizes = [size for size in (0, 1, 3, 4, 6, 8) if size >= reserved]
     gpus = random.choices(sizes, k=random.randint(2, 4))
     # With these sizes, an answer that divides floats before it rounds down is exact, too.
@@ -238,12 +246,12 @@ def _gpu_nodes(
     }
 
 
-def _without_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
+def _remove_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
     count = len(nodes["name"])
     if count <= 1:
         return
-    for at in range(count):
-        yield pod, {name: [*column[:at], *column[at + 1 :]] for name, column in nodes.items()}
+    for index in range(count):
+        yield pod, {name: [*column[:index], *column[index + 1 :]] for name, column in nodes.items()}
 
 
 NO_GPUS = ("a Pod without GPUs", "不要 GPU 的 Pod")
@@ -252,24 +260,24 @@ PASSES = PublishedExam(
     {
         "free": Rule(
             ("enough free GPUs", "空闲的 GPU 够用"),
-            _gpu_nodes,
+            _generate_gpu_nodes,
             ("a Pod may take the last free ones, of any model", "最后几个空闲的也可以用，型号不限"),
             weight=2,
         ),
         "model": Rule(
             ("the right model", "型号符合"),
-            partial(_gpu_nodes, models=2),
+            partial(_generate_gpu_nodes, models=2),
             ("enough free GPUs of any listed model", "列出的任一型号有足够的空闲即可"),
             weight=2,
         ),
         "none": Rule(
             NO_GPUS,
-            partial(_gpu_nodes, has_gpus=False),
+            partial(_generate_gpu_nodes, has_gpus=False),
             ("which nodes have no GPUs at all?", "哪些节点根本没有 GPU？"),
         ),
     },
     draw_beside(passes, pictures.draw_column),
-    _without_one_row,
+    _remove_one_row,
     exercises={
         "free": lambda pod, _: pod["gpus"],
         "model": lambda pod, _: pod["models"],
@@ -281,7 +289,7 @@ SCORE = Exam(
     {
         "both": Rule(
             ("GPUs and CPU", "GPU 和 CPU"),
-            partial(_gpu_nodes, fits=True),
+            partial(_generate_gpu_nodes, fits=True),
             (
                 "include the Pod; round down each percentage, then their weighted mean",
                 "把这个 Pod 算上；先对每个百分比向下取整，再对加权平均向下取整",
@@ -290,7 +298,7 @@ SCORE = Exam(
         ),
         "none": Rule(
             NO_GPUS,
-            partial(_gpu_nodes, has_gpus=False),
+            partial(_generate_gpu_nodes, has_gpus=False),
             ("then only the CPU counts", "这时只看 CPU"),
             weight=2,
         ),
@@ -300,7 +308,7 @@ SCORE = Exam(
 )
 
 
-def _counts(random: Random, *, reverse: bool) -> Arguments:
+def _generate_counts(random: Random, *, reverse: bool) -> Arguments:
     return [random.randint(0, 9) for _ in range(4)], reverse
 
 
@@ -309,13 +317,13 @@ NORMALIZE = PublishedExam(
     {
         "plain": Rule(
             ("the highest count is 100", "最大的是 100"),
-            partial(_counts, reverse=False),
+            partial(_generate_counts, reverse=False),
             ("a whole percentage of the highest count", "占最大值的百分比，取整数"),
             applies=lambda counts, _: any(counts),
         ),
         "reverse": Rule(
             ("reversed", "反过来"),
-            partial(_counts, reverse=True),
+            partial(_generate_counts, reverse=True),
             ("round before you subtract", "先取整，再相减"),
             applies=lambda counts, _: any(counts),
         ),
@@ -331,7 +339,9 @@ NORMALIZE = PublishedExam(
 )
 
 
-def _zones(random: Random, *, matches: bool = True, has_minimum: bool = False) -> Arguments:
+def _generate_zones(
+    random: Random, *, matches: bool = True, has_minimum: bool = False
+) -> Arguments:
     names = random.sample("abcd", random.randint(2, 3))
     counts = {zone: random.randint(1 if has_minimum else 0, 4) for zone in names}
     if has_minimum:
@@ -347,7 +357,7 @@ ALLOWED = PublishedExam(
     {
         "skew": Rule(
             ("the skew", "偏差"),
-            _zones,
+            _generate_zones,
             (
                 "count the new Pod, allow a skew of max_skew, and sort the zones",
                 "新 Pod 也要算，偏差可以等于 max_skew，结果要排序",
@@ -356,12 +366,12 @@ ALLOWED = PublishedExam(
         ),
         "other": Rule(
             ("a Pod that does not match the selector", "不符合选择算符的 Pod"),
-            partial(_zones, matches=False),
+            partial(_generate_zones, matches=False),
             ("it does not change the count of a zone", "它不改变可用区的计数"),
         ),
         "domains": Rule(
             ("the minimum number of zones", "可用区的最少个数"),
-            partial(_zones, has_minimum=True),
+            partial(_generate_zones, has_minimum=True),
             ("measure from 0 only if there are fewer zones", "只有可用区更少时才从 0 量起"),
             weight=2,
         ),
@@ -380,7 +390,7 @@ ALLOWED = PublishedExam(
 
 def _message_by_frequency(found: Mapping[str, Sequence[str]]) -> str:
     # Students see the name `found`, as in `MESSAGE`.
-    counts = Counter(sorted(reason for own in found.values() for reason in own))
+    counts = Counter(sorted(reason for node_reasons in found.values() for reason in node_reasons))
     parts = ", ".join(f"{count} {reason}" for reason, count in counts.most_common())
     return f"0/{len(found)} nodes are available: {parts}."
 
@@ -406,7 +416,7 @@ ALLOWED_NEAR_AVERAGE = replace(ALLOWED, model=_allow_near_average, draw=None)
 # -- manifests -------------------------------------------------------------------------------------
 
 
-def _form_check(text: str) -> Criterion:
+def _build_form_check(text: str) -> Criterion:
     label = ("only the scheduling rules are changed", "只改了调度规则")
     return Criterion(label, wishes_only(text), weight=0)
 
@@ -430,14 +440,14 @@ def pending_checks(scene: Mapping[str, Any]) -> list[Criterion]:
         Criterion(("not on nodes in maintenance", "不去维护中的节点"), judge(never_on=planned)),
         Criterion(("not without an SSD", "没有 SSD 就不去"), judge(never_on=slow)),
     ]
-    return [_form_check(scene["manifest"]), scheduled, *restrictions]
+    return [_build_form_check(scene["manifest"]), scheduled, *restrictions]
 
 
 def spread_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of the Deployment that spreads its Pods."""
     judge = partial(runs, scene["manifest"])
-    stranger = {"running": [{"app": "other", "tier": "web"}]}
-    crowded = [node if node["requested"]["cpu"] else node | stranger for node in scene["nodes"]]
+    other_app = {"running": [{"app": "other", "tier": "web"}]}
+    crowded = [node if node["requested"]["cpu"] else node | other_app for node in scene["nodes"]]
     even_spread = Criterion(
         ("all six run, evenly spread", "六个都运行，分布均匀"),
         judge(scene["nodes"], running=6, skew=1),
@@ -459,7 +469,7 @@ def spread_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     other_pods = Criterion(
         ("other Pods do not count", "其他应用的 Pod 不计"), judge(crowded, running=6, skew=1)
     )
-    return [_form_check(scene["manifest"]), even_spread, one_per_node, full_zone, other_pods]
+    return [_build_form_check(scene["manifest"]), even_spread, one_per_node, full_zone, other_pods]
 
 
 def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
@@ -467,10 +477,12 @@ def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     nodes = scene["nodes"]
     judge = partial(runs, scene["manifest"])
     spot = [node["name"] for node in nodes if node["labels"]["lifecycle"] == "spot"]
-    home = {node["labels"][ZONE] for node in nodes if node.get("running")}
-    away = [node["name"] for node in nodes if node["labels"][ZONE] not in home]
+    cache_zones = {node["labels"][ZONE] for node in nodes if node.get("running")}
+    without_cache = [node["name"] for node in nodes if node["labels"][ZONE] not in cache_zones]
     # The cache moves to a full node, and new names defeat a manifest that lists nodes.
-    moved = [node | {"name": f"new-{at}", "running": []} for at, node in enumerate(nodes, 1)]
+    moved = [
+        node | {"name": f"new-{number}", "running": []} for number, node in enumerate(nodes, 1)
+    ]
     # The Pods that stay behind attract new ones whose selector is too broad.
     moved[0]["running"] = [{"app": "other"}]
     moved[1]["running"] = [{"app": scene["app"]}]
@@ -488,10 +500,10 @@ def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     )
     near_cache = Criterion(
         ("only in zones with the cache", "只在有缓存的可用区"),
-        judge(nodes, running=4, never_on=away, is_strict=True),
+        judge(nodes, running=4, never_on=without_cache, is_strict=True),
     )
     follows_cache = Criterion(
         ("the rules hold after the cache has moved", "缓存搬走后规则依然成立"),
         judge(moved, running=4, only_in=[moved[-1]["labels"][ZONE]], never_on=new_spot),
     )
-    return [_form_check(scene["manifest"]), all_run, avoids_spot, near_cache, follows_cache]
+    return [_build_form_check(scene["manifest"]), all_run, avoids_spot, near_cache, follows_cache]

@@ -52,8 +52,8 @@ def gives_up(given: str, found: ApiObject) -> bool:
     """Return True if the Pod has no rules left that select nodes, so that it can run anywhere."""
     document = plain(found)["spec"]
     pod = document.get("template", {}).get("spec", document)
-    is_choosy = pod.get("nodeSelector") or (pod.get("affinity") or {}).get("nodeAffinity")
-    return not is_choosy and ("nodeSelector:" in given or "nodeAffinity:" in given)
+    selects_nodes = pod.get("nodeSelector") or (pod.get("affinity") or {}).get("nodeAffinity")
+    return not selects_nodes and ("nodeSelector:" in given or "nodeAffinity:" in given)
 
 
 # -- a Pod -----------------------------------------------------------------------------------------
@@ -65,30 +65,38 @@ def lands(given: str, nodes: Sequence[PlainNode], *, never_on: Collection[str] =
     """
     forbidden = [node for node in nodes if node["name"] in never_on]
 
-    def find_forbidden_node(found: ApiObject) -> str:
-        return scheduler.schedule(_pod(found), cluster(forbidden)).node if forbidden else ""
+    def find_forbidden_node(answer: ApiObject) -> str:
+        return (
+            scheduler.schedule(_to_defaulted_pod(answer), cluster(forbidden)).node
+            if forbidden
+            else ""
+        )
 
-    def question(found: ApiObject) -> str:
-        if gives_up(given, found):
+    def find_fault(answer: ApiObject) -> str:
+        if gives_up(given, answer):
             return GIVEN_UP.in_()
-        decision = scheduler.schedule(_pod(found), cluster(nodes))
+        decision = scheduler.schedule(_to_defaulted_pod(answer), cluster(nodes))
         if not decision.node:
             return Words(
                 f"stays pending: {decision.message}", f"仍处于 Pending：{decision.message}"
             ).in_()
-        taken = find_forbidden_node(found)
-        return Words(f"would run on {taken}, too", f"也会在 {taken} 上运行").in_() if taken else ""
+        node_name = find_forbidden_node(answer)
+        return (
+            Words(f"would run on {node_name}, too", f"也会在 {node_name} 上运行").in_()
+            if node_name
+            else ""
+        )
 
-    def draw(found: ApiObject) -> str:
-        shown = forbidden if find_forbidden_node(found) else nodes
-        return film(scheduler.explain(_pod(found), cluster(shown)))
+    def draw(answer: ApiObject) -> str:
+        candidates = forbidden if find_forbidden_node(answer) else nodes
+        return film(scheduler.explain(_to_defaulted_pod(answer), cluster(candidates)))
 
-    return Manifest(given, MAY_CHANGE, question, draw)
+    return Manifest(given, MAY_CHANGE, find_fault, draw)
 
 
-def _pod(found: ApiObject) -> Pod:
-    assert isinstance(found, Pod)  # the answer has the same kind as the given manifest
-    return with_defaults(found)
+def _to_defaulted_pod(answer: ApiObject) -> Pod:
+    assert isinstance(answer, Pod)  # the answer has the same kind as the given manifest
+    return with_defaults(answer)
 
 
 # -- a Deployment ----------------------------------------------------------------------------------
@@ -131,56 +139,57 @@ def runs(given: str, nodes: Sequence[PlainNode], **wish: Any) -> Judge:
     """Return a judge that checks whether the Deployment's Pods run as required. `wish` has the
     fields of `Wish`, of which `running` is mandatory.
     """
-    wanted = Wish(**wish)
+    goal = Wish(**wish)
 
-    def find_fault(found: ApiObject) -> tuple[str, Sequence[PlainNode]]:
-        fault = next(_faults(place(found, nodes), wanted), "")
-        if fault or not wanted.is_strict:
+    def find_failing_cluster(answer: ApiObject) -> tuple[str, Sequence[PlainNode]]:
+        fault = next(_find_placement_faults(place(answer, nodes), goal), "")
+        if fault or not goal.is_strict:
             return fault, nodes
-        full = [node if node["name"] in wanted.never_on else _fill_node(node) for node in nodes]
-        for name in place(found, full).nodes:
+        full = [node if node["name"] in goal.never_on else _fill_node(node) for node in nodes]
+        for name in place(answer, full).nodes:
             english = f"runs on {name} when the other nodes are full"
             return Words(english, f"其他节点满了时，会在 {name} 上运行").in_(), full
         return "", nodes
 
-    def question(found: ApiObject) -> str:
-        return GIVEN_UP.in_() if gives_up(given, found) else find_fault(found)[0]
+    def check_answer(answer: ApiObject) -> str:
+        return GIVEN_UP.in_() if gives_up(given, answer) else find_failing_cluster(answer)[0]
 
-    def draw(found: ApiObject) -> str:
-        _, shown = find_fault(found)
-        return drawn(place(found, shown), shown)
+    def draw(answer: ApiObject) -> str:
+        _, candidates = find_failing_cluster(answer)
+        return drawn(place(answer, candidates), candidates)
 
-    return Manifest(given, MAY_CHANGE, question, draw)
+    return Manifest(given, MAY_CHANGE, check_answer, draw)
 
 
 def _fill_node(node: PlainNode) -> PlainNode:
     return {**node, "requested": {**node["allocatable"], "pods": 1}}
 
 
-def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
-    met = len(landed.nodes)
-    most = max(Counter(landed.nodes).values(), default=0)
-    counts = landed.zones
-    if met != wish.running:
-        why = f" ({landed.message})" if landed.message else ""
+def _find_placement_faults(placement: Landed, goal: Wish) -> Iterator[str]:
+    running = len(placement.nodes)
+    max_per_node = max(Counter(placement.nodes).values(), default=0)
+    counts = placement.zones
+    if running != goal.running:
+        reason = f" ({placement.message})" if placement.message else ""
         yield Words(
-            f"runs {plural(met, 'pod')}, expected {wish.running}{why}",
-            f"有 {met} 个 Pod 运行，应为 {wish.running} 个{why}",
+            f"runs {plural(running, 'pod')}, expected {goal.running}{reason}",
+            f"有 {running} 个 Pod 运行，应为 {goal.running} 个{reason}",
         ).in_()
-    if wish.skew is not None and max(counts.values()) - min(counts.values()) > wish.skew:
+    if goal.skew is not None and max(counts.values()) - min(counts.values()) > goal.skew:
         zones = ", ".join(f"{zone}: {number}" for zone, number in counts.items())
         yield Words(
-            f"puts {zones}, expected a skew of at most {wish.skew}",
-            f"分布为 {zones}，偏差最多 {wish.skew}",
+            f"puts {zones}, expected a skew of at most {goal.skew}",
+            f"分布为 {zones}，偏差最多 {goal.skew}",
         ).in_()
-    if wish.per_node is not None and most > wish.per_node:
+    if goal.per_node is not None and max_per_node > goal.per_node:
         yield Words(
-            f"puts {plural(most, 'Pod')} on one node", f"把 {most} 个 Pod 放在同一节点"
+            f"puts {plural(max_per_node, 'Pod')} on one node",
+            f"把 {max_per_node} 个 Pod 放在同一节点",
         ).in_()
-    for name in sorted(set(landed.nodes) & set(wish.never_on)):
+    for name in sorted(set(placement.nodes) & set(goal.never_on)):
         yield Words(f"runs on {name}", f"在 {name} 上运行").in_()
     for zone, number in counts.items():
-        if number and wish.only_in is not None and zone not in wish.only_in:
+        if number and goal.only_in is not None and zone not in goal.only_in:
             yield Words(f"runs in {zone}", f"在 {zone} 里运行").in_()
 
 
@@ -189,10 +198,10 @@ def place(found: ApiObject, nodes: Sequence[PlainNode]) -> Landed:
     state = cluster(nodes)
     assert isinstance(found, Deployment)  # like the given manifest
     decisions = scheduler.place([with_defaults(pod) for pod in pods_of(found)], state)
-    taken = tuple(decision.node for decision in decisions if decision.node)
+    chosen = tuple(decision.node for decision in decisions if decision.node)
     waiting = [decision.message for decision in decisions if not decision.node]
     zone_of = {node["name"]: node["labels"].get(ZONE, "") for node in nodes}
-    return Landed(taken, zone_of, len(waiting), waiting[0] if waiting else "")
+    return Landed(chosen, zone_of, len(waiting), waiting[0] if waiting else "")
 
 
 def drawn(landed: Landed, nodes: Sequence[PlainNode]) -> str:

@@ -34,8 +34,8 @@ REJECTED = Verdict("cross", (Words("rejected", "被排除"),))
 
 def one_node(scene: Mapping[str, Any]) -> Picture:
     """Draw the example of a node and a Pod."""
-    drawn = draw_reasons(None, scene["pod"], scene["node"])
-    return Picture(drawn, Words("Can the Pod run here?", "Pod 能在这里运行吗？"), drawn.caption)
+    drawing = draw_reasons(None, scene["pod"], scene["node"])
+    return Picture(drawing, Words("Can the Pod run here?", "Pod 能在这里运行吗？"), drawing.caption)
 
 
 def pending_pods(scene: Mapping[str, Any], count: int = 1) -> Picture:
@@ -55,7 +55,7 @@ def pending_pods(scene: Mapping[str, Any], count: int = 1) -> Picture:
 def gpu_nodes(nodes: Columns) -> Picture:
     """Draw the nodes that a plugin receives as columns."""
     queue = (section("active", [Task("Pod", state="acting")]),)
-    board = Board(BINDING, (GPU, "cpu"), tuple(_gpu_rows(nodes)), queue=queue)
+    board = Board(BINDING, (GPU, "cpu"), tuple(_build_gpu_rows(nodes)), queue=queue)
     title = Words("Which node should get the Pod?", "Pod 应该去哪个节点？")
     return Picture(_draw_board(board), title, _describe_gpu_pod(USUAL))
 
@@ -63,7 +63,7 @@ def gpu_nodes(nodes: Columns) -> Picture:
 def zones(counts: Mapping[str, int]) -> Picture:
     """Draw the matching Pods in each zone."""
     title = Words("Which zones can take the next Pod?", "下一个 Pod 可以去哪些可用区？")
-    return Picture(draw_cards(_zone_rows(counts), ()), title)
+    return Picture(draw_cards(_build_zone_rows(counts), ()), title)
 
 
 # -- answers ---------------------------------------------------------------------------------------
@@ -74,7 +74,7 @@ def draw_cluster(nodes: Sequence[PlainNode], chosen: Sequence[str], pending: int
     rows = []
     for node in nodes:
         numbers = [number for number, name in enumerate(chosen, 1) if name == node["name"]]
-        rows.append(_node_row(node, numbers))
+        rows.append(_build_node_row(node, numbers))
     pods = [
         Task(f"Pod {len(chosen) + number + 1}", state="acting", owner="Pod")
         for number in range(pending)
@@ -86,20 +86,22 @@ def draw_cluster(nodes: Sequence[PlainNode], chosen: Sequence[str], pending: int
 def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -> Scene:
     """Draw a node with the reasons against it; None leaves the verdict open."""
     verdict = Verdict("cross", (both(", ".join(answer)),)) if answer else FEASIBLE
-    row = _node_row(node)._replace(verdict=None if answer is None else verdict)
-    wishes: list[str | Words] = ["=".join(label) for label in pod["nodeSelector"].items()]
-    wishes += [
+    row = _build_node_row(node)._replace(verdict=None if answer is None else verdict)
+    constraints: list[str | Words] = ["=".join(label) for label in pod["nodeSelector"].items()]
+    constraints += [
         say("tolerates {it}", "容忍 {it}", it=" ".join(toleration.values()))
         for toleration in pod["tolerations"]
     ]
-    left = {name: amount - node["requested"][name] for name, amount in node["allocatable"].items()}
-    free = "{cpu}m CPU, {memory} MiB".format_map(left)
+    remaining = {
+        name: amount - node["requested"][name] for name, amount in node["allocatable"].items()
+    }
+    free = "{cpu}m CPU, {memory} MiB".format_map(remaining)
     requests = "{cpu}m CPU, {memory} MiB".format_map(pod["requests"])
     pod_count = f"{node['requested']['pods']}/{node['allocatable']['pods']} Pods"
     caption = say(
         "**Pod:** {pod}. **Node:** {node}.",
         "**Pod：** {pod}。**节点：** {node}。",
-        pod=separated([requests, *wishes]),
+        pod=separated([requests, *constraints]),
         node=separated([Words(f"{free} free", f"空闲 {free}"), pod_count, *_describe_node(node)]),
     )
     return draw_cards([row], RESOURCES, caption)
@@ -107,10 +109,12 @@ def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -
 
 def draw_message(answer: str, found: Mapping[str, Sequence[str]]) -> str:
     """Return the reasons against each node as HTML, above the first wrong part of the event."""
-    nodes = box_rows({both(name): [(one, "grey") for one in own] for name, own in found.items()})
+    nodes = box_rows(
+        {both(name): [(reason, "grey") for reason in reasons] for name, reasons in found.items()}
+    )
     parts = (re.split("(?<=[:,]) ", text) for text in (answer, message(found)))
     pairs = enumerate(zip_longest(*parts), 1)
-    number, (yours, right) = next((at, pair) for at, pair in pairs if pair[0] != pair[1])
+    number, (yours, right) = next((index, pair) for index, pair in pairs if pair[0] != pair[1])
     title = say("Your event differs in part {n}", "你的事件从第 {n} 部分开始不同", n=number)
     return Picture(with_answers(nodes, yours or [], right or [], "Kubernetes"), title).html()
 
@@ -118,7 +122,7 @@ def draw_message(answer: str, found: Mapping[str, Sequence[str]]) -> str:
 def draw_column(answer: Sequence[Any], pod: Asked, nodes: Columns) -> Scene:
     """Draw the nodes with the results of a filter, or with scores."""
     rows = []
-    for row, result in zip(_gpu_rows(nodes), answer, strict=True):
+    for row, result in zip(_build_gpu_rows(nodes), answer, strict=True):
         if isinstance(result, bool):
             rows.append(row._replace(verdict=FEASIBLE if result else REJECTED))
         else:
@@ -128,7 +132,7 @@ def draw_column(answer: Sequence[Any], pod: Asked, nodes: Columns) -> Scene:
 
 def draw_normalized(answer: Sequence[float], scores: Sequence[int], *_: bool) -> Scene:
     """Draw each node's count as blocks, beside its normalized score."""
-    blocks = tuple(Task(str(at), (1,), shown_as="1") for at in range(max(scores)))
+    blocks = tuple(Task(str(index), (1,), shown_as="1") for index in range(max(scores)))
     rows = []
     description = []
     for number, (count, score) in enumerate(zip(scores, answer, strict=True), 1):
@@ -143,17 +147,17 @@ def draw_normalized(answer: Sequence[float], scores: Sequence[int], *_: bool) ->
 
 def draw_zones(answer: Sequence[str], counts: Mapping[str, int], *_: int) -> Scene:
     """Draw the zones, and which of them may get the next Pod."""
-    rows = _zone_rows(counts)
+    rows = _build_zone_rows(counts)
     rows = [row._replace(verdict=FEASIBLE if row.name in answer else REJECTED) for row in rows]
     return draw_cards(rows, (), str(answer))
 
 
-def _zone_rows(counts: Mapping[str, int]) -> list[Row]:
+def _build_zone_rows(counts: Mapping[str, int]) -> list[Row]:
     pods = tuple(Task(f"Pod {number + 1}", owner="Pod") for number in range(max(counts.values())))
     return [Row(zone, (), pods[:count]) for zone, count in counts.items()]
 
 
-def _node_row(node: PlainNode, numbers: Sequence[int] = ()) -> Row:
+def _build_node_row(node: PlainNode, numbers: Sequence[int] = ()) -> Row:
     capacity, used = (
         (node[field]["cpu"], node[field]["memory"] * 2**20)
         for field in ("allocatable", "requested")
@@ -181,7 +185,7 @@ def _describe_node(node: PlainNode) -> Iterator[Words]:
         yield say("taint {key}={value}:{effect}", "污点 {key}={value}:{effect}", **taint)
 
 
-def _gpu_rows(nodes: Columns) -> Iterator[Row]:
+def _build_gpu_rows(nodes: Columns) -> Iterator[Row]:
     for values in zip(*nodes.values(), strict=True):
         node = dict(zip(nodes, values, strict=True))
         used = node["gpus_used"], 1000 * node["cpu_used"]

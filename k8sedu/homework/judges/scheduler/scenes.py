@@ -35,31 +35,31 @@ def pending(*, seed: int) -> dict[str, Any]:
     """
     random = Random(seed)
     owner, other = random.sample(TEAMS, 2)
-    key, wrong = random.choice(DISKS)
+    key, wrong_key = random.choice(DISKS)
     gib = random.choice([2, 4, 6])
-    mine = _taint("dedicated", owner)
-    theirs = _taint("dedicated", other)
+    owner_taint = _build_taint("dedicated", owner)
+    other_taint = _build_taint("dedicated", other)
     fast = {key: "ssd"}
     slow = {key: "hdd"}
-    maintenance = _taint("maintenance", "planned", "NoExecute")
+    maintenance = _build_taint("maintenance", "planned", "NoExecute")
     # Labels, taints, eighths of the memory in use, and whether the node is cordoned. Only the
     # first node is right.
     kinds: list[tuple[Mapping[str, str], list[dict[str, str]], int, bool]] = [
-        (fast, [mine], 2, False),
-        (fast, [theirs], 0, False),
+        (fast, [owner_taint], 2, False),
+        (fast, [other_taint], 0, False),
         (fast, [maintenance], 0, False),
-        (fast, [mine], 8, False),
-        (slow, [mine], 0, False),
-        (fast, [mine], 0, True),
+        (fast, [owner_taint], 8, False),
+        (slow, [owner_taint], 0, False),
+        (fast, [owner_taint], 0, True),
         (slow, [], 0, False),
-        ({}, [mine], 0, False),
+        ({}, [owner_taint], 0, False),
     ]
     random.shuffle(kinds)
     names = random.sample(range(10, 100), len(kinds))
     pod_mib = gib * 1024
     nodes = []
     for name, (labels, taints, eighths, cordoned) in zip(names, kinds, strict=True):
-        node = _node(
+        node = _build_node(
             f"node-{name}",
             labels,
             taints=taints,
@@ -68,7 +68,9 @@ def pending(*, seed: int) -> dict[str, Any]:
             cordoned=cordoned,
         )
         nodes.append(node)
-    text = PENDING.format(app=_app(random), key=wrong, value=f"team-{owner}", gib=gib)
+    text = PENDING.format(
+        app=_generate_app_name(random), key=wrong_key, value=f"team-{owner}", gib=gib
+    )
     return {"owner": owner, "nodes": nodes, "manifest": text}
 
 
@@ -104,9 +106,9 @@ def spreading(*, seed: int) -> dict[str, Any]:
     """
     random = Random(seed)
     region = random.choice(REGIONS)
-    app = _app(random)
+    app = _generate_app_name(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
-    nodes = _zoned(random, zones, used_cpu=(0, 12_000, 12_000), per_zone=3)
+    nodes = _generate_zoned_nodes(random, zones, used_cpu=(0, 12_000, 12_000), per_zone=3)
     return {"app": app, "nodes": nodes, "manifest": SPREADING.format(app=app, replicas=6)}
 
 
@@ -142,16 +144,16 @@ def following(*, seed: int) -> dict[str, Any]:
     """
     random = Random(seed)
     region = random.choice(REGIONS)
-    app = _app(random)
+    app = _generate_app_name(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
     cache = f"{app}-cache"
-    nodes = _zoned(random, zones, used_cpu=(0, 0, 0), per_zone=3)
-    for place, node in enumerate(nodes):
+    nodes = _generate_zoned_nodes(random, zones, used_cpu=(0, 0, 0), per_zone=3)
+    for index, node in enumerate(nodes):
         # A zone has an empty spot machine, one with room, and a full one.
-        is_spot = place % 3 == 0
-        held = (0, 8_000, 16_000)[place % 3]
+        is_spot = index % 3 == 0
+        used_cpu = (0, 8_000, 16_000)[index % 3]
         node["labels"]["lifecycle"] = "spot" if is_spot else "reserved"
-        node["requested"] = {"cpu": held, "memory": 0, "pods": 1 if held else 0}
+        node["requested"] = {"cpu": used_cpu, "memory": 0, "pods": 1 if used_cpu else 0}
     for node in (nodes[2], nodes[5]):
         node["running"] = [{"app": cache}]
     text = FOLLOWING.format(app=app, cache=f"{app}-cach")
@@ -208,19 +210,19 @@ def nodes_in(
     """
     places = [(zone, number) for zone in zones for number in range(1, each + 1)]
     return [
-        _node(f"{zone}-{number}", {ZONE: zone}, used_cpu=16_000 if zone in full else 0)
+        _build_node(f"{zone}-{number}", {ZONE: zone}, used_cpu=16_000 if zone in full else 0)
         for zone, number in places
     ]
 
 
-def _app(random: Random) -> str:
+def _generate_app_name(random: Random) -> str:
     """Return a name that is almost unique, so that a manifest copied from another student is
     noticed.
     """
     return f"{random.choice(APPS)}-{random.randrange(10, 100)}"
 
 
-def _zoned(
+def _generate_zoned_nodes(
     random: Random, zones: Sequence[str], *, used_cpu: Sequence[int], per_zone: int
 ) -> list[dict[str, Any]]:
     """Return this many nodes in each zone, with the given number of cores in use, zone by zone."""
@@ -229,12 +231,12 @@ def _zoned(
         (zone, cpu) for zone, cpu in zip(zones, used_cpu, strict=True) for _ in range(per_zone)
     ]
     return [
-        _node(f"node-{name}", {ZONE: zone}, used_cpu=cpu)
+        _build_node(f"node-{name}", {ZONE: zone}, used_cpu=cpu)
         for name, (zone, cpu) in zip(names, places, strict=True)
     ]
 
 
-def _node(
+def _build_node(
     name: str,
     labels: Mapping[str, str],
     *,
@@ -259,5 +261,5 @@ def _node(
     }
 
 
-def _taint(key: str, value: str, effect: str = "NoSchedule") -> dict[str, str]:
+def _build_taint(key: str, value: str, effect: str = "NoSchedule") -> dict[str, str]:
     return {"key": key, "value": value, "effect": effect}
