@@ -226,9 +226,9 @@ def _write_student_notes(
     *,
     is_same_edition: bool,
 ) -> Iterable[str]:
-    """Return notes on the notebook for the student. If `is_same_edition` is False, the instructor may have
-    changed the assignment after its release, so cells that are missing or different are not
-    mentioned.
+    """Return notes on the notebook for the student. If `is_same_edition` is False, the instructor
+    may have changed the assignment after its release, so cells that are missing or different are
+    not mentioned.
     """
     submitted_ids = [cell.grade_id for cell in submitted.cells if cell.grade_id]
     for name, cell in (

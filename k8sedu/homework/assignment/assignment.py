@@ -172,7 +172,7 @@ class Assignment(NamedTuple):
         """
         names: dict[str, Any] = {
             "__name__": "__main__",
-            HANDED_OUT: lambda generated: _handed_out(generated, given),
+            HANDED_OUT: lambda generated: _restore_parameters(generated, given),
         }
         for cell in prepared_cells(self.notebook.cells):
             name = cell.grade_id or cell.purpose
@@ -269,7 +269,7 @@ def changes_given(statement: ast.stmt) -> bool:
     )
 
 
-def _handed_out(generated: Any, released: Any) -> Any:
+def _restore_parameters(generated: Any, released: Any) -> Any:
     """Return the parameters that a student was given, with any that were added later."""
     return (
         generated | released

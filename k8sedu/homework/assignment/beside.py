@@ -319,7 +319,7 @@ def _expand_folders(entries: Mapping[str, Path]) -> dict[str, Path]:
 def _read_contents(
     entries: Mapping[str, Path], *, already_read: Mapping[str, bytes] = {}
 ) -> dict[str, bytes]:
-    """Return the contents of these files and of the files in these folders, with those `already_read`.
+    """Return the contents of these files and folders, together with those `already_read`.
 
     Raises:
         FilesError: the files are too large.

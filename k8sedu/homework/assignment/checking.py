@@ -21,10 +21,8 @@ Left out: counting attempts. Hints help students learn, and hidden checks make g
 from __future__ import annotations
 
 import re
-import sys
 from contextlib import contextmanager
 from contextvars import ContextVar
-from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import partial
 from html import escape
@@ -47,7 +45,12 @@ from k8sedu.homework.assignment.judging import (
     plain,
     verdict,
 )
-from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
+from k8sedu.homework.assignment.running_cell import (
+    find_shell,
+    is_in_hidden_tests,
+    isolate_arguments,
+    read_running_cell,
+)
 from k8sedu.homework.assignment.sent_values import Batch, sent
 from k8sedu.homework.assignment.unanswered import go_on
 from k8sedu.homework.remarks import Kind, Remark
@@ -367,7 +370,7 @@ def earned(question: str, points: float) -> Earned:
     findings = without_constants(with_blame(ledger.findings))
     ledger.findings = []
     if not ledger.records_only:
-        ledger.asked[question] = Asked(findings, _read_running_cell())
+        ledger.asked[question] = Asked(findings, read_running_cell())
     return Earned.of(question, points, findings)
 
 
@@ -410,7 +413,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
     result = Verdict()
     try:
         value = plain(
-            _isolate_arguments(call)() if callable(call) else call, is_labelled=judge.reads_labels
+            isolate_arguments(call)() if callable(call) else call, is_labelled=judge.reads_labels
         )
     except AnswerError as error:
         result = judge_failure(judge, Words(f"the value {error}", f"返回值 {error}").in_())
@@ -424,7 +427,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
         if result.fault and (judge.batch or judge.draws_in_notebook):
             draw = partial(picture_of, judge, excerpt_of(judge, value))
-    is_hidden = isinstance(written_call, FunctionType) and _is_hidden(written_call)
+    is_hidden = isinstance(written_call, FunctionType) and is_in_hidden_tests(written_call)
     return Finding(
         label,
         result.fault,
@@ -455,37 +458,6 @@ def _describe_error(error: Exception, *, is_call: bool) -> str:
     return Words(f"raised {text}", f"出错：{text}").in_()
 
 
-def _isolate_arguments(call: Any) -> Any:
-    """Copy the lists, dicts, arrays and tables that a call uses, because an answer may modify its
-    arguments, and the next check needs the original values.
-    """
-    if not isinstance(call, FunctionType):
-        return call
-    names = call.__globals__
-    copies = {
-        name: deepcopy(names[name])
-        for name in call.__code__.co_names
-        if _is_mutable(type(names.get(name)))
-    }
-    return FunctionType(
-        call.__code__, names | copies, call.__name__, call.__defaults__, call.__closure__
-    )
-
-
-def _is_mutable(kind: type) -> bool:
-    return kind in (list, dict, set) or kind.__module__.partition(".")[0] in ("numpy", "pandas")
-
-
-def _is_hidden(call: FunctionType) -> bool:
-    """Return True if a check is between the markers of hidden tests, as in nbgrader's own copy of a
-    notebook.
-    """
-    return any(
-        call.__code__.co_firstlineno in lines
-        for lines in region_lines(_read_running_cell(), HIDDEN)
-    )
-
-
 def ask_again(question: str) -> Report:
     """Run the checks of a question again with the current answers. Outside a notebook, return their
     last results.
@@ -501,24 +473,11 @@ def ask_again(question: str) -> Report:
             f" first{suffix}"
         )
     source = ledger.asked[question].source
-    shell = _find_shell()
+    shell = find_shell()
     if source and shell is not None:
         exec(compile(source, f"<checks of {question}>", "exec"), shell.user_ns)
         ledger.asked[question] = ledger.asked[question]._replace(source=source)
     return Report(question, ledger.asked[question].findings)
-
-
-def _find_shell() -> Any:
-    """Return the IPython shell, if this runs in a notebook."""
-    module = sys.modules.get("IPython")
-    return module.get_ipython() if module is not None else None
-
-
-def _read_running_cell() -> str:
-    """Return the text of the running cell, which IPython stores before it runs it."""
-    shell = _find_shell()
-    history = getattr(getattr(shell, "history_manager", None), "input_hist_raw", [])
-    return str(history[-1]) if history else ""
 
 
 def points_for(findings: tuple[Finding, ...], points: float) -> float:
@@ -616,4 +575,4 @@ def _render_row(finding: Finding) -> str:
     return f"<tr>{cells}</tr>"
 
 
-go_on(_find_shell())
+go_on(find_shell())

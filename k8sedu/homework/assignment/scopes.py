@@ -365,7 +365,7 @@ class _ScopeAnalyzer:
         *,
         is_hidden: bool,
     ) -> None:
-        """Record what a test leaves for later ones. `local_names` stay in the grader."""
+        """Record what a test leaves for later ones. Its `local_names` stay in the grader."""
         name = cell.grade_id
         for line in lines:
             self.note_import(line, cell)

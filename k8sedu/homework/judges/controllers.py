@@ -255,12 +255,9 @@ def _plan_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scrip
 
 def _plan_early_deletion(name: str, _other: str, _shops: Sequence[Document]) -> _Scripts:
     create = f"apply {name}.yaml"
-    scripts = [_build_script(create)]
-    for count in range(1, WRITES + 1):
-        scripts.append(
-            _build_script(create, fault=f"before write {count} of {NAME}: delete shop {name}")
-        )
-    return scripts
+    counts = range(1, WRITES + 1)
+    faults = (f"before write {count} of {NAME}: delete shop {name}" for count in counts)
+    return [_build_script(create), *(_build_script(create, fault=fault) for fault in faults)]
 
 
 STORIES: Mapping[str, Any] = {

@@ -526,13 +526,8 @@ def _render_election_film(
 def are_timeouts(value: Any, most_ms: int = TIMEOUT_MS_MAX) -> bool:
     """Return True if a group can run with this pair of timeouts.
 
-    >>> (
-    ...     are_timeouts([150, 300]),
-    ...     are_timeouts([300, 150]),
-    ...     are_timeouts([True, 300]),
-    ...     are_timeouts("150"),
-    ... )
-    (True, False, False, False)
+    >>> [are_timeouts(value) for value in ([150, 300], [300, 150], [True, 300], "150")]
+    [True, False, False, False]
     """
     if type(value) is not list or len(value) != 2 or not all(type(item) is int for item in value):
         return False
