@@ -174,7 +174,7 @@ class Walk:
         lab = eval(subject, names)
         count = len(lab.events)
         lab.resume(earlier)
-        before = lab._now()
+        before = lab._capture_beginning()
         miss = miss_in(lab, re.findall(r'"([^"]*)"', task.code.partition("controls=")[2]))
         return_to(lab, before)
         copy = Task(self._text(task), bool, lab, Progress(Path(), ""))

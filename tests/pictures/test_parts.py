@@ -80,7 +80,7 @@ def test_a_lab_shows_only_its_parts(name):
     assert f'"{part}"' in lab.recipe
     whole = open_lab()
     check_parts(whole.film)
-    assert lab._signature() == whole._signature()
+    assert lab._session_signature() == whole._session_signature()
     assert lab.show_parts().film.frames[-1] == whole.film.frames[-1]
 
 

@@ -51,7 +51,7 @@ def miss_in(lab: Explorer, needed: list[str] | None) -> Event:
     count = len(lab.events)
     for control, value in moves:
         place = {"time_us": lab.now_us, "step": lab.step}
-        lab._answered(None, {"control": control, "value": value, **place}, None)
+        lab._handle_browser_message(None, {"control": control, "value": value, **place}, None)
         if len(lab.events) > count:
             lab.step = lab.pause_step
             return lab.events[-1]

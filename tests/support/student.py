@@ -275,7 +275,7 @@ class Student:
     def _act_in_lab(self, task: Task, lab: Any) -> None:
         expect(Beside.of(lab).current.card is task.card, task.id, "the lab shows another card")
         expect_verdict(task, None, "before an attempt", has_point=False)
-        before = lab._now()
+        before = lab._capture_beginning()
         miss_in(lab, task.card.card["controls"])
         expect_verdict(task, "open", "after a wrong action", has_point=False)
         return_to(lab, before)
@@ -283,7 +283,7 @@ class Student:
         lab.step = lab.pause_step
         expect_verdict(task, "right", "with the solution", has_point=True)
         self.left[lab] = (task.id, task.card.state["reply"])
-        solved = lab._now()
+        solved = lab._capture_beginning()
         events = list(lab.events)
         return_to(lab, before)
         miss_in(lab, task.card.card["controls"])

@@ -224,10 +224,10 @@ class LeaseLaboratory(Explorer):
         self.show(replace(film, start=film.step_at(time_us), notice=notice))
         self._position = self.step, time_us
 
-    def _call(self, event: Event) -> Document | None:
+    def _replay_call(self, event: Event) -> Document | None:
         """Repeat a call at its time: the number of a step depends on the release."""
         self._position = min(event.step, len(self.film.frames) - 1), event.time_us
-        return super()._call(event)
+        return super()._replay_call(event)
 
     @told
     def start_as_before(self) -> None:
@@ -258,7 +258,7 @@ class LeaseLaboratory(Explorer):
         is_consecutive = first_call_us == example_us
         for event in self.events:
             time_us = self.now_us if is_consecutive else event.time_us
-            handle = self._call if event.action == TOLD else self._handle_lab_event
+            handle = self._replay_call if event.action == TOLD else self._handle_lab_event
             with suppress(K8sEduError):  # such as the crash of a leader that is not elected yet
                 handle(event._replace(time_us=time_us, step=self.step))
         self._show_time(self.now_us if is_consecutive else original_us)

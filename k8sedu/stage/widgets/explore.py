@@ -126,7 +126,7 @@ class Explorer(Player):
 
     def __init__(self, document: Document, on_action: OnAction, *, is_story: bool = False) -> None:
         """Show the first film and wait for events."""
-        self._own = vars(self).keys() - vars(traitlets.HasTraits()).keys()
+        self._own_attribute_names = vars(self).keys() - vars(traitlets.HasTraits()).keys()
         """The names of the laboratory's own attributes, which it sets before this call."""
         self.on_action = on_action
         self.opened: Recipe | None = None
@@ -145,7 +145,7 @@ class Explorer(Player):
         super().__init__(replace(document, plays=True) if is_story else document)
         if is_story:
             self.step = len(document.frames) - 1
-        self._beginning = self._now()
+        self._beginning = self._capture_beginning()
 
     @property
     def now_us(self) -> int:
@@ -229,8 +229,8 @@ class Explorer(Player):
         shows its message.
         """
         try:
-            with self._acting():
-                handle = self._call if event.action == TOLD else self.on_action
+            with self._handling_event():
+                handle = self._replay_call if event.action == TOLD else self.on_action
                 document = None if event.action == IGNORED else handle(event)
         except K8sEduError as error:
             self.send({"error": str(error)})
@@ -238,9 +238,9 @@ class Explorer(Player):
             if document is not None and not (self.is_resuming and document is self.film):
                 self.show(document)
             self.send({"done": True})
-            self._acted(event)
+            self._finish_event(event)
 
-    def _acted(self, event: Event) -> None:
+    def _finish_event(self, event: Event) -> None:
         """Record an event that has been handled, and call the listeners."""
         self.events.append(event)
         for listener in tuple(self.listeners):
@@ -265,7 +265,7 @@ class Explorer(Player):
         return self._is_acting
 
     @contextmanager
-    def _acting(self) -> Iterator[None]:
+    def _handling_event(self) -> Iterator[None]:
         """Mark that an event is being handled, so that its consequences do not count as separate
         events.
         """
@@ -281,7 +281,7 @@ class Explorer(Player):
         lab with `has_new_start` has its own version of this method, marked with `told`.
         """
 
-    def _call(self, event: Event) -> Document | None:
+    def _replay_call(self, event: Event) -> Document | None:
         """Repeat a recorded call of a method marked with `told`. The method shows its own film."""
         method: Any = getattr(type(self), event.shape or "", None)
         if not getattr(method, "is_told", False):
@@ -309,13 +309,13 @@ class Explorer(Player):
 
         if options or not live or formats.format_of(path) is not formats.HTML:
             return super().save(path, **options)
-        page, problem = self._page()
+        page, problem = self._build_saved_page()
         write_whole(Path(path), page)
         if problem:
             warnings.warn(f"{path} is only an animation: {problem}", stacklevel=2)
         return Path(path)
 
-    def _page(self) -> tuple[str, str]:
+    def _build_saved_page(self) -> tuple[str, str]:
         """Return the page to save, and the reason if it contains only a film."""
         from k8sedu import stage
 
@@ -329,8 +329,8 @@ class Explorer(Player):
         ) as error:  # a page cannot create pages itself
             return self.to_html(), str(error)
 
-    def _saved(self) -> dict[str, str]:
-        page, problem = self._page()
+    def _build_download(self) -> dict[str, str]:
+        page, problem = self._build_saved_page()
         return {"html": page, "name": "k8sedu.html", "error": problem}
 
     @property
@@ -352,8 +352,10 @@ class Explorer(Player):
         last = [(step.time_us, step.kind, step.actor) for step in steps[-DIGESTED_STEPS:]]
         return sha256(json.dumps([len(steps), last]).encode()).hexdigest()[:16]
 
-    def _answered(self, widget: object, content: dict[str, Any], buffers: object) -> None:
-        super()._answered(widget, content, buffers)
+    def _handle_browser_message(
+        self, widget: object, content: dict[str, Any], buffers: object
+    ) -> None:
+        super()._handle_browser_message(widget, content, buffers)
         if "card" in content and self.on_card is not None:
             self.on_card(content)
         elif content.get("control") == AFRESH:
@@ -402,7 +404,7 @@ class Explorer(Player):
     def _ipython_display_(self) -> None:
         """Show the laboratory. The first time, repeat the actions of an earlier session."""
         if self._session is None and (cell := cell_id()):
-            self._session = Session(f"{cell} {self._signature()}", Path.cwd())
+            self._session = Session(f"{cell} {self._session_signature()}", Path.cwd())
             actions = self._session.recall()
             if actions and self.has_new_start and self._session.is_from_before():
                 actions = [list(START_AS_BEFORE), *actions]
@@ -412,11 +414,11 @@ class Explorer(Player):
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
         super()._ipython_display_()
 
-    def _now(self) -> Beginning:
-        state = _copy_state({name: vars(self)[name] for name in self._own})
+    def _capture_beginning(self) -> Beginning:
+        state = _copy_state({name: vars(self)[name] for name in self._own_attribute_names})
         return Beginning(state, self.film, self.step, len(self.events))
 
-    def _signature(self) -> str:
+    def _session_signature(self) -> str:
         """Return a short text that is the same whenever the same code opens the laboratory."""
         # Times are left out, because a new version may change them.
         actions = [(event.action, event.shape, event.control, event.value) for event in self.events]
@@ -434,7 +436,7 @@ class Explorer(Player):
 
     def resume(self, actions: list[list[Any]]) -> None:
         """Repeat the actions of an earlier session, which "start afresh" undoes."""
-        self._beginning = self._now()
+        self._beginning = self._capture_beginning()
         for number, action in enumerate(actions, start=1):
             self.is_resuming = number < len(actions)
             self._actions.append(Event(*action))
@@ -502,9 +504,9 @@ def told(
             method.__name__,
             value=json.dumps([args, kwargs]),
         )
-        with laboratory._acting():
+        with laboratory._handling_event():
             result = method(laboratory, *args, **kwargs)
-        laboratory._acted(event)
+        laboratory._finish_event(event)
         return result
 
     wrapper.is_told = True  # type: ignore[attr-defined]  # marks it for `Explorer.act`, which calls only marked methods

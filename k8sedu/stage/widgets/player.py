@@ -120,7 +120,7 @@ class Player(anywidget.AnyWidget):
         # Sending a film draws all its frames, which a still or the short version does not need.
         self._is_unsent = self._can_wait and isinstance(document.frames, FramesOnDemand)
         super().__init__(model_id=key, key=key, step=first_step, layout=layout)
-        self.on_msg(self._answered)
+        self.on_msg(self._handle_browser_message)
         close_at_next_redraw(self)
 
     def open(self) -> None:
@@ -150,11 +150,11 @@ class Player(anywidget.AnyWidget):
         return [name for name in super().__dir__() if name not in hidden]
 
     @traitlets.default("_esm")
-    def _script(self) -> str:
+    def _default_script(self) -> str:
         return module()
 
     @traitlets.default("document")
-    def _encoded(self) -> dict[str, Any]:
+    def _default_document(self) -> dict[str, Any]:
         """Encode the first film only when the front end needs it. A notebook needs it immediately;
         a page with its own Python already contains it.
         """
@@ -425,7 +425,9 @@ class Player(anywidget.AnyWidget):
         encoded = self._encode_output() if picture else self.encoded()
         return page_part(self.film, attributes, encoded=encoded, script=script, picture=picture)
 
-    def _answered(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
+    def _handle_browser_message(
+        self, _widget: object, content: dict[str, Any], _buffers: object
+    ) -> None:
         """Handle a request from the browser."""
         self._is_on_phone |= bool(content.get("is_phone"))
         if not content.get("can_patch", True):  # the browser has the film that came with its page
@@ -437,7 +439,7 @@ class Player(anywidget.AnyWidget):
             self._send_film(replace(self.film, start=None, plays=False), is_whole=True)
         try:
             if content.get("save"):
-                self.send(self._saved())
+                self.send(self._build_download())
             if "stretch" in content:
                 self._send_stretch(content)
         except K8sEduError as error:
@@ -450,7 +452,7 @@ class Player(anywidget.AnyWidget):
         )
         self.send({"ticket": request["ticket"], "stretch": stretch})
 
-    def _saved(self) -> dict[str, str]:
+    def _build_download(self) -> dict[str, str]:
         """Return the file that the button "save" downloads."""
         return {"html": self.to_html(), "name": "k8sedu.html"}
 

@@ -52,7 +52,9 @@ class Lab(Explorer):
 
     def hear(self, **message):
         """Handle a message from the browser."""
-        self._answered(None, {"time_us": self.now_us, "step": self.step, **message}, None)
+        self._handle_browser_message(
+            None, {"time_us": self.now_us, "step": self.step, **message}, None
+        )
 
 
 def has_leader(lab):
@@ -170,7 +172,9 @@ def test_undo_keeps_what_the_lesson_has_prepared():
     lessons.task(TASK, has_leader, on=leases)
     prepared = leases.trace
     for control in ("undo", "longer", "undo", "undo"):
-        leases._answered(None, {"time_us": leases.now_us, "step": 0, "control": control}, None)
+        leases._handle_browser_message(
+            None, {"time_us": leases.now_us, "step": 0, "control": control}, None
+        )
         assert (leases.trace is prepared) == (control == "undo")
     stored = [list(event) for event in leases.events[1:]]
     leases.start_afresh()

@@ -26,7 +26,7 @@ def test_a_picture_changes_neither_the_run_nor_the_session(view: str) -> None:
     """Undo restores the picture, and the stored actions of an ordinary lab lead to the same one."""
     plain = kube.lab(prepared=[LOAD])
     lab = kube.lab(prepared=[LOAD], view=view)
-    assert lab._signature() == plain._signature()
+    assert lab._session_signature() == plain._session_signature()
     opening = tuple(lab.film.frames)
     plain.ask(5)
     lab.resume([list(event) for event in plain.events])

@@ -69,7 +69,7 @@ def test_a_patched_film_is_the_whole_film(seed):
     rng = Random(seed)
     films = [film(rng, 0)]
     player = Player(films[0])
-    player._answered(None, {"whole": "phone", "is_phone": True}, None)
+    player._handle_browser_message(None, {"whole": "phone", "is_phone": True}, None)
     for _ in range(12):
         if len(films) > 1 and rng.random() < 0.25:
             films.pop()
@@ -126,7 +126,7 @@ def test_a_page_with_its_own_copy_gets_the_whole_film():
     rng = Random(3)
     first = film(rng, 0)
     player = Player(first)
-    player._answered(None, {"can_patch": False}, None)
+    player._handle_browser_message(None, {"can_patch": False}, None)
     player.show(continued(first, film(rng, 500), kept=1))
     assert not player.patch
     assert decoded(player.document) == decoded(encode(player.film))
@@ -142,5 +142,5 @@ def test_close_ups_get_their_phone_layout_with_the_film(monkeypatch):
     assert not drawn
     assert "phone" in read_page_part(player.to_html())["close_ups"]["dots"]
     assert "phone" not in player.document["close_ups"]["dots"]
-    player._answered(player, {"whole": "phone", "is_phone": True}, [])
+    player._handle_browser_message(player, {"whole": "phone", "is_phone": True}, [])
     assert "phone" in player.document["close_ups"]["dots"]

@@ -40,7 +40,9 @@ def read_output(player):
 def ask_for(player, step):
     answers = []
     player.send = answers.append
-    player._answered(player, {"ticket": "a", "stretch": step, "words": 0, "for_phone": False}, [])
+    player._handle_browser_message(
+        player, {"ticket": "a", "stretch": step, "words": 0, "for_phone": False}, []
+    )
     return answers[0]
 
 

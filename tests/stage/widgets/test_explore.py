@@ -38,7 +38,9 @@ def test_the_browser_speaks_in_events() -> None:
     """A message from the browser is converted to an event with its position in the run."""
     events: list[Event] = []
     explorer = Explorer(specimen(), events.append)
-    explorer._answered(explorer, {"control": "loss", "value": 10, "time_us": 4_000, "step": 1}, [])
+    explorer._handle_browser_message(
+        explorer, {"control": "loss", "value": 10, "time_us": 4_000, "step": 1}, []
+    )
     assert events == [Event(4_000, 1, control="loss", value=10)]
 
 

@@ -39,7 +39,7 @@ def click(laboratory: Explorer, **action: Any) -> None:
     """Return the message that the browser sends after a click at the end of the film."""
     end = len(laboratory.film.frames) - 1
     place = {"time_us": laboratory.film.frames[end].time_us, "step": end}
-    laboratory._answered(laboratory, {**place, **action}, [])
+    laboratory._handle_browser_message(laboratory, {**place, **action}, [])
 
 
 RUN = {"control": "run", "value": True}
@@ -99,9 +99,9 @@ def test_an_action_while_the_opening_film_plays_follows_it(shown: Shown) -> None
     laboratory = kube.replicas_lab()
     shown(laboratory)
     early = {"time_us": 0, "step": 1, "control": "replicas"}
-    laboratory._answered(laboratory, {**early, "value": 5, "is_playing": True}, [])
+    laboratory._handle_browser_message(laboratory, {**early, "value": 5, "is_playing": True}, [])
     assert laboratory.orders == [3, "oldest", 5]
-    laboratory._answered(laboratory, {**early, "value": 2, "is_playing": True}, [])
+    laboratory._handle_browser_message(laboratory, {**early, "value": 2, "is_playing": True}, [])
     assert laboratory.orders == [3, 2]
 
 
