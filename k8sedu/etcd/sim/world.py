@@ -183,9 +183,9 @@ class Cluster(World):
 
     # -- requests ----------------------------------------------------------------------------------
 
-    def _deliver(self, server: Server, message: Message, number: int) -> None:
+    def _deliver_message(self, server: Server, message: Message, number: int) -> None:
         if message.kind != "propose":
-            super()._deliver(server, message, number)
+            super()._deliver_message(server, message, number)
             return
         server.node.now_ticks = server.ticks_at(self.now_us)
         waiting.take_forwarded_write(self, self.members[server.name], message, number)
@@ -353,7 +353,7 @@ class Cluster(World):
         super().carry_out(server, ready, cause, detail)
         self._follow_up(self.members[server.name])
 
-    def _apply(self, server: Server, ready: Ready) -> None:
+    def _apply_committed(self, server: Server, ready: Ready) -> None:
         # `_follow_up` applies the entries later, each as one step of the trace.
         self.members[server.name].pending.append(ready)
 

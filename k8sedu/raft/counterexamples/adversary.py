@@ -31,6 +31,7 @@ class Flavour(NamedTuple):
 
     name: str
     moves: dict[str, int]
+    """The name of each move → its weight; `Adversary._play_NAME` makes the move."""
     exchange: tuple[int, ...] = (1, 2, 3, 4, 6, 40, 40, 40)
     """Numbers of messages to deliver in one move, all equally likely."""
     moves_max: int = 5
@@ -42,7 +43,7 @@ class Flavour(NamedTuple):
     """Probability that most messages are lost after a round; the others arrive late."""
 
 
-_ALWAYS = {
+_BASE_WEIGHTS = {
     "elect": 8,
     "submit": 8,
     "speak": 6,
@@ -54,7 +55,9 @@ _ALWAYS = {
 }
 
 FLAVOURS = (
-    Flavour("elections", {**_ALWAYS, "elect": 12, "crash": 6, "restart": 4}, moves_max=3, hush=0.7),
+    Flavour(
+        "elections", {**_BASE_WEIGHTS, "elect": 12, "crash": 6, "restart": 4}, moves_max=3, hush=0.7
+    ),
     Flavour(
         "coups",
         {"elect": 10, "speak": 4, "submit": 2, "restart": 2, "crash": 1},
@@ -73,12 +76,12 @@ FLAVOURS = (
     ),
     Flavour(
         "membership and crashes",
-        {**_ALWAYS, "change": 8, "submit": 5, "transfer": 1},
+        {**_BASE_WEIGHTS, "change": 8, "submit": 5, "transfer": 1},
         moves_max=3,
         hush=0.6,
         uses_spares=True,
     ),
-    Flavour("snapshots", {**_ALWAYS, "compact": 6, "beat": 4, "transfer": 1}),
+    Flavour("snapshots", {**_BASE_WEIGHTS, "compact": 6, "beat": 4, "transfer": 1}),
 )
 """Each schedule has one flavour, because a mixture of all faults finds fewer violations."""
 
@@ -125,16 +128,18 @@ class Adversary:
     """An adversary that plays one schedule against a group."""
 
     def __init__(self, group: Group, random: Random, flavour: Flavour) -> None:
-        self.group, self.random, self._bits = group, random, random.getrandbits
-        self._flavour = flavour
+        self.group = group
+        self.random = random
+        self._draw_bits = random.getrandbits
+        self._flavor = flavour
         self._moves: list[Callable[[Adversary, list[str]], None]] = []
         """Each move, repeated according to its weight, so that a uniform choice respects the
         weights.
         """
         for move, weight in flavour.moves.items():
-            self._moves += [getattr(Adversary, f"_{move}")] * weight
+            self._moves += [getattr(Adversary, f"_play_{move}")] * weight
         self._names = group.names
-        self._written = 0
+        self._last_written_value = 0
         voters = group.nodes[self._names[0]].membership.voters
         self._rivals = random.sample(voters, min(2, len(voters)))
         self._rival = self._names[0]
@@ -142,47 +147,46 @@ class Adversary:
     def play(self, *, steps: int) -> None:
         """Act until an invariant is violated or `steps` actions have been carried out."""
         while self.group.violation is None and len(self.group.actions) < steps:
-            self._round()
+            self._play_round()
 
-    def _round(self) -> None:
+    def _play_round(self) -> None:
         """Play one round, in which only some servers reach each other."""
         random = self.random
-        self._rival, side = self._sides()
-        count = 1 + self._below(self._flavour.moves_max)
-        for move in [self._one(self._moves) for _ in range(count)]:
+        self._rival, side = self._choose_side()
+        count = 1 + self._draw_below(self._flavor.moves_max)
+        for move in [self._choose_one(self._moves) for _ in range(count)]:
             move(self, side)
             if self.group.violation is not None:
                 return
-        if random.random() < self._flavour.clears:
-            self._clear_the_air()
+        if random.random() < self._flavor.clears:
+            self._lose_most_messages()
 
-    def _sides(self) -> tuple[str, list[str]]:
+    def _choose_side(self) -> tuple[str, list[str]]:
         """Choose the leading server of a round, and the servers that reach each other: any subset,
         or one of two rivals with servers that are cut off from the other rival.
         """
         random = self.random
         if random.random() < 0.4:
-            side = self._some(self._names, smallest=1)
-            return self._one(side), side
-        rival = self._one(self._rivals)
+            side = self._choose_subset(self._names, min_size=1)
+            return self._choose_one(side), side
+        rival = self._choose_one(self._rivals)
         others = [name for name in self._names if name not in self._rivals]
-        side = [rival, *self._some(others, smallest=1)] if others else [rival]
+        side = [rival, *self._choose_subset(others, min_size=1)] if others else [rival]
         return rival, side
 
     # -- moves -------------------------------------------------------------------------------------
 
-    def _elect(self, side: list[str]) -> None:
+    def _play_elect(self, side: list[str]) -> None:
         """Start an election; often, the side stops delivering messages once the votes are
         counted.
         """
-        name = self._rival if self.random.random() < 0.7 else self._one(side)
+        name = self._rival if self.random.random() < 0.7 else self._choose_one(side)
         if name in self.group.nodes:
-            self._stand(name, side)
-            self._exchange(
-                side, kinds=VOTING if self.random.random() < self._flavour.hush else MESSAGE_NAMES
-            )
+            self._expire_election_timer(name, side)
+            stops_after_votes = self.random.random() < self._flavor.hush
+            self._exchange_messages(side, kinds=VOTING if stops_after_votes else MESSAGE_NAMES)
 
-    def _stand(self, name: str, side: list[str]) -> None:
+    def _expire_election_timer(self, name: str, side: list[str]) -> None:
         """Make a server's election timer expire, usually until its term is higher than the terms of
         all servers that it can reach.
         """
@@ -193,99 +197,105 @@ class Adversary:
             else 0
         )
         for _ in range(4):
-            if not self._do("timeout", name) or nodes[name].term > newest:
+            if not self._do_action("timeout", name) or nodes[name].term > newest:
                 return
 
-    def _submit(self, side: list[str]) -> None:
-        leaders = self._leaders(side)
-        name = self._one(leaders) if leaders and self.random.random() < 0.9 else self._one(side)
-        client = self._one(("c1", "c2", "c3"))
+    def _play_submit(self, side: list[str]) -> None:
+        """Let a client retry its pending request, or send a new one, usually to a leader."""
+        leaders = self._find_leaders(side)
+        name = (
+            self._choose_one(leaders)
+            if leaders and self.random.random() < 0.9
+            else self._choose_one(side)
+        )
+        client = self._choose_one(("c1", "c2", "c3"))
         waits = self.group.clientele.waiting(client) is not None
         luck = self.random.random()
         if waits:
-            self._do("retry", name, client)
+            self._do_action("retry", name, client)
         elif luck < 0.3:
-            self._do("read", name, f"{client} x")
+            self._do_action("read", name, f"{client} x")
         elif luck < 0.6:
-            self._do("request", name, f"{client} x+=1")
+            self._do_action("request", name, f"{client} x+=1")
         else:
-            self._written += 1
-            self._do("request", name, f"{client} x={self._written}")
-        self._exchange(side)
+            self._last_written_value += 1
+            self._do_action("request", name, f"{client} x={self._last_written_value}")
+        self._exchange_messages(side)
 
-    def _echo(self, side: list[str]) -> None:
+    def _play_echo(self, side: list[str]) -> None:
         """Submit two commands at once, and deliver the message with the first command twice."""
-        for leader in self._leaders(side)[:1]:
-            earlier = set(self.group.messages)
-            for _ in range(2):
-                self._written += 1
-                self._do("propose", leader, f"x={self._written}")
-            sent = [number for number in self.group.messages if number not in earlier]
-            if sent:
-                self._do("duplicate", text=str(self._one(sent)))
-            self._exchange(side, kinds=REPLICATION)
+        leaders = self._find_leaders(side)
+        if not leaders:
+            return
+        earlier = set(self.group.messages)
+        for _ in range(2):
+            self._last_written_value += 1
+            self._do_action("propose", leaders[0], f"x={self._last_written_value}")
+        sent = [number for number in self.group.messages if number not in earlier]
+        if sent:
+            self._do_action("duplicate", text=str(self._choose_one(sent)))
+        self._exchange_messages(side, kinds=REPLICATION)
 
-    def _speak(self, side: list[str]) -> None:
-        self._exchange(side)
+    def _play_speak(self, side: list[str]) -> None:
+        """Only deliver messages that are already in flight."""
+        self._exchange_messages(side)
 
-    def _beat(self, side: list[str]) -> None:
+    def _play_beat(self, side: list[str]) -> None:
         for name in side:
-            self._do("heartbeat", name)
-        self._exchange(side)
+            self._do_action("heartbeat", name)
+        self._exchange_messages(side)
 
-    def _crash(self, side: list[str]) -> None:
-        name = self._one(side)
-        if self._do("crash", name) and self.random.random() < 0.6:
-            self._do("restart", name)
+    def _play_crash(self, side: list[str]) -> None:
+        name = self._choose_one(side)
+        if self._do_action("crash", name) and self.random.random() < 0.6:
+            self._do_action("restart", name)
 
-    def _restart(self, _side: list[str]) -> None:
+    def _play_restart(self, _side: list[str]) -> None:
         for name in self._names:
             if name not in self.group.nodes and self.random.random() < 0.7:
-                self._do("restart", name)
+                self._do_action("restart", name)
 
-    def _wait(self, side: list[str]) -> None:
+    def _play_wait(self, side: list[str]) -> None:
         for name in side:
-            self._do("wait", name)
+            self._do_action("wait", name)
 
-    def _compact(self, side: list[str]) -> None:
-        self._do("compact", self._one(side))
+    def _play_compact(self, side: list[str]) -> None:
+        self._do_action("compact", self._choose_one(side))
 
-    def _transfer(self, side: list[str]) -> None:
-        if self.group.leader is not None and self._do(
-            "transfer", self.group.leader, self._one(side)
-        ):
-            self._exchange(side)
+    def _play_transfer(self, side: list[str]) -> None:
+        leader = self.group.leader
+        if leader is not None and self._do_action("transfer", leader, self._choose_one(side)):
+            self._exchange_messages(side)
 
-    def _change(self, side: list[str]) -> None:
-        for leader in self._leaders(side):
+    def _play_change(self, side: list[str]) -> None:
+        for leader in self._find_leaders(side):
             members = self.group.nodes[leader].membership.members
             new = [name for name in self._names if name not in members] or self._names
             old = [name for name in members if name != leader] or self._names
-            for _ in range(1 + self._below(2)):
-                self._do(
-                    "change",
-                    leader,
-                    self._one(CHANGES).format(new=self._one(new), old=self._one(old)),
+            for _ in range(1 + self._draw_below(2)):
+                change = self._choose_one(CHANGES).format(
+                    new=self._choose_one(new), old=self._choose_one(old)
                 )
-        self._exchange(side)
+                self._do_action("change", leader, change)
+        self._exchange_messages(side)
 
-    def _meddle(self, _side: list[str]) -> None:
+    def _play_meddle(self, _side: list[str]) -> None:
         """Deliver, drop and duplicate individual messages in random order."""
-        for _ in range(1 + self._below(5)):
+        for _ in range(1 + self._draw_below(5)):
             numbers = tuple(self.group.messages)
             if not numbers or self.group.violation is not None:
                 return
             kind = self.random.choices(("deliver", "duplicate", "drop"), (6, 2, 2))[0]
-            self._do(kind, text=str(self._one(numbers)))
+            self._do_action(kind, text=str(self._choose_one(numbers)))
 
     # -- messages ----------------------------------------------------------------------------------
 
-    def _exchange(self, side: list[str], *, kinds: Container[str] = MESSAGE_NAMES) -> None:
+    def _exchange_messages(self, side: list[str], *, kinds: Container[str] = MESSAGE_NAMES) -> None:
         """Deliver messages within one side of the partition: usually all, sometimes only a few."""
         random = self.random
         group = self.group
-        amounts = self._flavour.exchange
-        left = amounts[self._below(len(amounts))]
+        amounts = self._flavor.exchange
+        left = amounts[self._draw_below(len(amounts))]
         mixes = random.random() < 0.3
         receivers = [name for name in side if name in group.nodes]
         fresh: Iterable[tuple[int, Message]] = group.messages.items()
@@ -301,11 +311,12 @@ class Adversary:
             if not passing:
                 return
             number = passing.pop(int(random.random() * len(passing)) if mixes else 0)
+            # The next pass only needs to examine the messages that this delivery causes.
             first = group.next_number
             fresh = enumerate(group.deliver(number), first)
             left -= 1
 
-    def _clear_the_air(self) -> None:
+    def _lose_most_messages(self) -> None:
         """Lose most of the messages in flight."""
         random = self.random.random
         group = self.group
@@ -313,35 +324,36 @@ class Adversary:
             if random() < 0.85:
                 group.lose(number)
 
-    def _leaders(self, side: list[str]) -> list[str]:
+    def _find_leaders(self, side: list[str]) -> list[str]:
         nodes = self.group.nodes
         return [name for name in side if name in nodes and nodes[name].role == "leader"]
 
     # -- random choices ----------------------------------------------------------------------------
 
-    def _do(self, kind: str, node: str = "", text: str = "") -> bool:
+    def _do_action(self, kind: str, node: str = "", text: str = "") -> bool:
         return self.group.do(new(Action, (kind, node, text)))
 
-    def _one(self, things: Sequence[Any]) -> Any:
+    def _choose_one(self, things: Sequence[Any]) -> Any:
         return things[int(self.random.random() * len(things))]
 
-    def _some(self, names: Sequence[str], *, smallest: int) -> list[str]:
+    def _choose_subset(self, names: Sequence[str], *, min_size: int) -> list[str]:
         """Return a random subset of the servers, in their usual order."""
-        count = smallest + self._below(len(names) + 1 - smallest)
+        count = min_size + self._draw_below(len(names) + 1 - min_size)
         pool = list(names)
         chosen = []
+        # A partial Fisher-Yates shuffle: the last unchosen name fills the gap of each chosen one.
         for last in range(len(names) - 1, len(names) - 1 - count, -1):
-            place = self._below(last + 1)
+            place = self._draw_below(last + 1)
             chosen.append(pool[place])
             pool[place] = pool[last]
         return [name for name in names if name in chosen]
 
-    def _below(self, limit: int) -> int:
+    def _draw_below(self, limit: int) -> int:
         """Return a random whole number from 0 to limit - 1, in a third of the time that `randrange`
         takes.
         """
         bits = limit.bit_length()
-        number = self._bits(bits)
+        number = self._draw_bits(bits)
         while number >= limit:
-            number = self._bits(bits)
+            number = self._draw_bits(bits)
         return number

@@ -97,17 +97,16 @@ def _tell_violation(teller: _StoryRecorder, group: Group, verdict: Mapping[str, 
 
 def _parameters(group: Group) -> Frozen:
     members = next(iter(group.hosts.values())).storage.snapshot
+    changed_settings = {
+        name: value
+        for name, value in group.config._asdict().items()
+        if value != getattr(CONFIG, name)
+    }
     return Frozen(
         size=len(members.voters),
         servers=group.names,
         rules_off=group.rules.off,
-        config=Frozen(
-            {
-                name: value
-                for name, value in group.config._asdict().items()
-                if value != getattr(CONFIG, name)
-            }
-        ),
+        config=Frozen(changed_settings),
         schedule=tuple(str(action) for action in group.actions),
     )
 
@@ -121,7 +120,9 @@ class _StoryRecorder:
         self.now_us = 0
         self.scenes: list[Scene] = []
         self.sent: dict[int, tuple[Message, int]] = {}
+        """Message number → the message, and when it was sent."""
         self.ended: dict[int, tuple[int, bool]] = {}
+        """Message number → when its flight ended, and whether it was lost."""
         self._pending: list[tuple[str, str, Frozen]] = []
         self._frames: dict[str, Frozen] = {}
         self._flying: dict[int, bool] = {}
@@ -192,6 +193,7 @@ class _StoryRecorder:
 
     def _with_timers(self) -> Iterator[Frozen]:
         """Yield the servers of each scene, with the time at which each next times out."""
+        # Each server's latest frame, without and with its timer; scenes share unchanged frames.
         known: dict[str, tuple[Frozen, Frozen]] = {}
         for scene in self.scenes:
             for name, node in scene.nodes.items():

@@ -206,11 +206,10 @@ def find_violation(
         )
     if not isinstance(rules, Rules):
         raise SearchError(f"rules is {rules!r}, expected raft.Rules.without('RULE').")
-    judged = (
-        (PROMISES if rules.off else tuple(INVARIANTS))
-        if invariants is None
-        else known_names(invariants)
-    )
+    if invariants is None:
+        judged = PROMISES if rules.off else tuple(INVARIANTS)
+    else:
+        judged = known_names(invariants)
     search = Search(rules, size, seed, steps, config, invariants=judged)
     number = _first(search, schedules, executor, _reporter(progress))
     if number is None:

@@ -50,7 +50,7 @@ def _simplified(best: Schedule, attempt: Attempt) -> Schedule:
     """Simplify the schedule without making it longer."""
     for position in range(len(best)):
         if position >= len(best):
-            break
+            break  # a replacement has shortened the schedule
         for plainer in _plainer(best[position]):
             changed = attempt((*best[:position], plainer, *best[position + 1 :]))
             if changed is not None and len(changed) <= len(best):
@@ -114,7 +114,9 @@ def _renamed(schedule: Schedule, *, dense: bool) -> Schedule:
             old: f"{letter}{number}" if dense else ordered[number - 1]
             for number, old in enumerate(met, start=1)
         }
-        text = re.sub("|".join(rf"\b{name}\b" for name in met) or r"(?!)", _translate(new), text)
+        if met:
+            any_name = "|".join(rf"\b{name}\b" for name in met)
+            text = re.sub(any_name, _translate(new), text)
     return tuple(Action.parse(line) for line in text.splitlines())
 
 

@@ -63,11 +63,9 @@ class ClientSessions:
             return None
         client.serial += 1
         client.attempt = 0
-        client.command, client.is_log_entry, client.position = (
-            command,
-            is_log_entry,
-            len(self.operations),
-        )
+        client.command = command
+        client.is_log_entry = is_log_entry
+        client.position = len(self.operations)
         self.operations.append(
             Operation(client=name, key=parsed.key, verb=parsed.verb, value=parsed.value, called=now)
         )

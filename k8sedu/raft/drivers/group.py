@@ -122,12 +122,11 @@ class Group:
         self.actions: list[Action] = []
         """The actions that were carried out, without those that were ignored."""
         self.violation: Violation | None = None
-        self.listener: Callable[[str, str, Mapping[str, Any]], None] = _nobody_listens
+        self.listener: Callable[[str, str, Mapping[str, Any]], None] = _ignore_event
         """Called with (kind, actor, detail) for every event, to record a trace."""
         self.checker = Checker(self.nodes.values(), invariants=invariants)
-        self._judges_clients = (
-            "linearizability" in known_names(invariants) and not logs
-        )  # initial entries do not contain their clients
+        # Given logs do not say which clients wrote their entries, so answers cannot be checked.
+        self._checks_linearizability = "linearizability" in known_names(invariants) and not logs
         self.next_number = 1
 
     # -- one action --------------------------------------------------------------------------------
@@ -156,25 +155,25 @@ class Group:
             self.actions.pop()
         return happened
 
-    def _timeout(self, action: Action) -> bool:
+    def _do_timeout(self, action: Action) -> bool:
         node = self.nodes.get(action.node)
         if node is None or node.role == "leader" or not node.is_voter:
             return False
         return self._carry_out(node.id, node.tick(node.due_ticks()))
 
-    def _wait(self, action: Action) -> bool:
+    def _do_wait(self, action: Action) -> bool:
         node = self.nodes.get(action.node)
         if node is None or node.role == "leader" or not node.is_voter or node.due_ticks() <= 1:
             return False
         return self._carry_out(node.id, node.tick(node.due_ticks() - 1))
 
-    def _heartbeat(self, action: Action) -> bool:
+    def _do_heartbeat(self, action: Action) -> bool:
         node = self.nodes.get(action.node)
         if node is None or node.role != "leader":
             return False
         return self._carry_out(node.id, node.tick(node.due_ticks()))
 
-    def _crash(self, action: Action) -> bool:
+    def _do_crash(self, action: Action) -> bool:
         name = action.node
         if self.nodes.pop(name, None) is None:
             return False
@@ -187,7 +186,7 @@ class Group:
             self.listener("writes_lost", name, {"writes": lost, **storage.ends()})
         return True
 
-    def _unsafe_disk(self, action: Action) -> bool:
+    def _do_unsafe_disk(self, action: Action) -> bool:
         if not action.text.isdecimal():
             raise ActionError(
                 f"the action {str(action)!r} needs a number of writes after the server name."
@@ -196,26 +195,26 @@ class Group:
         self.listener("unsafe_disk", action.node, {"writes": int(action.text)})
         return True
 
-    def _restart(self, action: Action) -> bool:
+    def _do_restart(self, action: Action) -> bool:
         name = action.node
         if name in self.nodes:
             return False
         self.nodes[name] = self.hosts[name].boot()
         self.listener("restart", name, {})
-        self._found(self.checker.restarted(self.nodes[name]))
+        self._record_violation(self.checker.restarted(self.nodes[name]))
         return True
 
-    def _compact(self, action: Action) -> bool:
+    def _do_compact(self, action: Action) -> bool:
         node = self.nodes.get(action.node)
         if node is None or node.last_applied <= node.log.snapshot_index:
             return False
         snapshot = self.hosts[node.id].compact()
         self.listener("snapshot", node.id, {"index": snapshot.index, "term": snapshot.term})
-        self._found(self.checker.observe(node))
+        self._record_violation(self.checker.observe(node))
         return True
 
-    def _propose(self, action: Action) -> bool:
-        if not self._wish(
+    def _do_propose(self, action: Action) -> bool:
+        if not self._run_on_leader(
             action,
             "client_request",
             {"command": action.text},
@@ -225,22 +224,23 @@ class Group:
         self.clientele.record_command(action.text, now=len(self.actions))
         return True
 
-    def _change(self, action: Action) -> bool:
-        return self._wish(
+    def _do_change(self, action: Action) -> bool:
+        return self._run_on_leader(
             action,
             "propose_change",
             {"change": action.text},
             lambda node: node.propose_change(action.text),
         )
 
-    def _transfer(self, action: Action) -> bool:
-        return action.text in self.hosts and self._wish(
+    def _do_transfer(self, action: Action) -> bool:
+        return action.text in self.hosts and self._run_on_leader(
             action, "", {}, lambda node: node.transfer_leadership(action.text)
         )
 
-    def _wish(
+    def _run_on_leader(
         self, action: Action, kind: str, detail: Mapping[str, Any], wish: Callable[[Node], Ready]
     ) -> bool:
+        """Run an operation on the action's server; return False unless it leads and accepts it."""
         node = self.nodes.get(action.node)
         if node is None or node.role != "leader":
             return False
@@ -276,11 +276,10 @@ class Group:
             for other, message in self.messages.items()
             if other < number and (message.kind, message.sender, message.receiver) == way
         )
-        return f"{wanted.kind} {wanted.sender}->{wanted.receiver}" + (
-            f" #{older + 1}" if older else ""
-        )
+        position = f" #{older + 1}" if older else ""
+        return f"{wanted.kind} {wanted.sender}->{wanted.receiver}{position}"
 
-    def _deliver(self, action: Action) -> bool:
+    def _do_deliver(self, action: Action) -> bool:
         number = self.find(action.text)
         if number is None:
             return False
@@ -289,7 +288,7 @@ class Group:
         if node is None or (message.sender, message.receiver) in self.blocked:
             return False
         del self.messages[number]
-        if self.listener is _nobody_listens:
+        if self.listener is _ignore_event:
             return self._carry_out(node.id, node.step(message))
         detail: dict[str, Any] = {"message": number, "sender": message.sender, "term": message.term}
         if message.reject:
@@ -312,45 +311,46 @@ class Group:
     def lose(self, number: int) -> None:
         """Lose a message in flight, given its number; like `deliver`, this parses no line."""
         self.actions.append(new(Action, ("drop", "", str(number))))
-        self._lose(number)
+        self._lose_message(number)
 
-    def _drop(self, action: Action) -> bool:
+    def _do_drop(self, action: Action) -> bool:
         number = self.find(action.text)
         if number is None:
             return False
-        self._lose(number)
+        self._lose_message(number)
         return True
 
-    def _lose(self, number: int) -> None:
+    def _lose_message(self, number: int) -> None:
         lost = self.messages.pop(number)
-        if self.listener is not _nobody_listens:
+        if self.listener is not _ignore_event:
             self.listener(
                 "message_lost",
                 lost.receiver,
                 {"message": number, "message_kind": lost.kind, "sender": lost.sender, "why": LOST},
             )
 
-    def _duplicate(self, action: Action) -> bool:
+    def _do_duplicate(self, action: Action) -> bool:
         number = self.find(action.text)
         if number is None:
             return False
-        self._send(self.messages[number])
+        self._send_message(self.messages[number])
         self.listener("message_duplicated", self.messages[number].receiver, {"message": number})
         return True
 
-    def _send(self, message: Message) -> None:
+    def _send_message(self, message: Message) -> None:
         self.messages[self.next_number] = message
         self.next_number += 1
 
     # -- links -------------------------------------------------------------------------------------
 
-    def _cut(self, action: Action) -> bool:
+    def _do_cut(self, action: Action) -> bool:
         sender, _, receiver = action.text.partition("->")
-        return self._block([(sender, receiver)], {"sender": sender, "receiver": receiver})
+        return self._block_links([(sender, receiver)], {"sender": sender, "receiver": receiver})
 
-    def _partition(self, action: Action) -> bool:
+    def _do_partition(self, action: Action) -> bool:
         sides = [tuple(side.split()) for side in action.text.split("|")]
-        sides.append(tuple(name for name in self.names if not any(name in side for side in sides)))
+        unlisted = tuple(name for name in self.names if not any(name in side for side in sides))
+        sides.append(unlisted)
         links = [
             (a, b)
             for side in sides
@@ -359,9 +359,9 @@ class Group:
             for a in side
             for b in other
         ]
-        return self._block(links, {"groups": tuple(side for side in sides if side)})
+        return self._block_links(links, {"groups": tuple(side for side in sides if side)})
 
-    def _block(self, links: list[tuple[str, str]], detail: dict[str, Any]) -> bool:
+    def _block_links(self, links: list[tuple[str, str]], detail: dict[str, Any]) -> bool:
         for name in (name for link in links for name in link):
             if name not in self.hosts:
                 raise GroupError(
@@ -373,7 +373,7 @@ class Group:
             self.listener("partition", "", detail)
         return bool(news)
 
-    def _heal(self, _: Action) -> bool:
+    def _do_heal(self, _: Action) -> bool:
         if not self.blocked:
             return False
         self.blocked.clear()
@@ -382,24 +382,20 @@ class Group:
 
     # -- clients -----------------------------------------------------------------------------------
 
-    def _request(self, action: Action) -> bool:
-        client, _, command = action.text.partition(" ")
-        return self._ask(
-            self.clientele.begin(client, command, is_log_entry=True, now=len(self.actions)),
-            action.node,
-        )
+    def _do_request(self, action: Action) -> bool:
+        name, _, command = action.text.partition(" ")
+        client = self.clientele.begin(name, command, is_log_entry=True, now=len(self.actions))
+        return self._send_request(client, action.node)
 
-    def _read(self, action: Action) -> bool:
+    def _do_read(self, action: Action) -> bool:
         name, _, key = action.text.partition(" ")
-        return self._ask(
-            self.clientele.begin(name, f"{key}?", is_log_entry=False, now=len(self.actions)),
-            action.node,
-        )
+        client = self.clientele.begin(name, f"{key}?", is_log_entry=False, now=len(self.actions))
+        return self._send_request(client, action.node)
 
-    def _retry(self, action: Action) -> bool:
-        return self._ask(self.clientele.waiting(action.text), action.node)
+    def _do_retry(self, action: Action) -> bool:
+        return self._send_request(self.clientele.waiting(action.text), action.node)
 
-    def _ask(self, client: Client | None, server: str) -> bool:
+    def _send_request(self, client: Client | None, server: str) -> bool:
         """Send a client's request to a server; if the server is down or not the leader, the client
         keeps waiting.
         """
@@ -425,12 +421,9 @@ class Group:
             return True
         return self._carry_out(server, ready, "receive_client_request", detail)
 
-    def _tell(self, server: str, answer: Answer) -> None:
-        command = (
-            self.clientele.clients[answer.client].command
-            if answer.client in self.clientele.clients
-            else ""
-        )
+    def _answer_client(self, server: str, answer: Answer) -> None:
+        client = self.clientele.clients.get(answer.client)
+        command = "" if client is None else client.command
         now = len(self.actions)
         operation = self.clientele.answered(
             answer.client, server=server, serial=answer.serial, answer=answer.text, now=now
@@ -442,9 +435,9 @@ class Group:
             answer.client,
             {"serial": answer.serial, "command": command, "answer": answer.text, "by": server},
         )
-        if self._judges_clients and not self.clientele.explains(operation):
+        if self._checks_linearizability and not self.clientele.explains(operation):
             message = f'no order of the requests explains the answer to "{operation}".'
-            self._found(Violation("linearizability", message, (server,)))
+            self._record_violation(Violation("linearizability", message, (server,)))
 
     # -- after an action ---------------------------------------------------------------------------
 
@@ -456,19 +449,19 @@ class Group:
         for message in ready.messages:
             self.messages[self.next_number] = message
             self.next_number += 1
-        if self.listener is not _nobody_listens:
+        if self.listener is not _ignore_event:
             if kind:
                 self.listener(kind, name, detail)
             for event_kind, event_detail in ready.events:
                 self.listener(event_kind, name, event_detail)
         violation = self.checker.observe(host.node)
         if violation is not None:
-            self._found(violation)
+            self._record_violation(violation)
         for answer in answers:
-            self._tell(name, answer)
+            self._answer_client(name, answer)
         return True
 
-    def _found(self, violation: Violation | None) -> None:
+    def _record_violation(self, violation: Violation | None) -> None:
         if violation is not None and self.violation is None:
             self.violation = violation
 
@@ -482,14 +475,12 @@ class Group:
             name for name in (self.names if only is None else only) if name not in tuple(except_)
         ]
         for count in range(ROUNDS_MAX):
-            number = next(
-                (
-                    number
-                    for number, message in self.messages.items()
-                    if self._can_travel(message, awake)
-                ),
-                None,
+            deliverable = (
+                number
+                for number, message in self.messages.items()
+                if self._is_deliverable(message, awake)
             )
+            number = next(deliverable, None)
             if number is None:
                 return count
             self.do(Action("deliver", text=self.name_of(number)))
@@ -498,13 +489,12 @@ class Group:
             f" {plural(len(self.messages), 'is', 'are')} still in flight."
         )
 
-    def _can_travel(self, message: Message, awake: list[str]) -> bool:
-        link = (message.sender, message.receiver)
+    def _is_deliverable(self, message: Message, awake: list[str]) -> bool:
         return (
-            link[0] in awake
-            and link[1] in awake
-            and link[1] in self.nodes
-            and link not in self.blocked
+            message.sender in awake
+            and message.receiver in awake
+            and message.receiver in self.nodes
+            and (message.sender, message.receiver) not in self.blocked
         )
 
     def lose_all(self) -> None:
@@ -529,9 +519,9 @@ class Group:
         """Restore all links, and deliver messages until all logs equal the leader's."""
         self.do(Action("heal"))
         self.deliver_all()
-        for _ in range(
-            3
-        ):  # announce the commit index, find followers that lag behind, announce the new commit index
+        # Three heartbeats: announce the commit index, find followers that lag behind, and announce
+        # the new commit index.
+        for _ in range(3):
             if self.leader is not None:
                 self.do(Action("heartbeat", self.leader))
                 self.deliver_all()
@@ -558,11 +548,11 @@ class Group:
         ]
 
 
-def _nobody_listens(_kind: str, _actor: str, _detail: Mapping[str, Any]) -> None:
+def _ignore_event(_kind: str, _actor: str, _detail: Mapping[str, Any]) -> None:
     """The default listener, which ignores everything."""
 
 
 HANDLERS: dict[str, Callable[[Group, Action], bool]] = {
-    kind: getattr(Group, f"_{kind}") for kind in (*NODE_ACTIONS, *GROUP_ACTIONS)
+    kind: getattr(Group, f"_do_{kind}") for kind in (*NODE_ACTIONS, *GROUP_ACTIONS)
 }
 """Kind of action → the function that carries it out."""

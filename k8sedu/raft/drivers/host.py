@@ -147,6 +147,7 @@ class Host:
         answers = []
         for read in reads:
             if read.index <= last_applied:
+                # The context is the request with its session, such as `c1:3 x?`.
                 key = read.context.partition(" ")[2].rstrip("?")
                 answers += _answer(read.context, self.machine.read(key))
         return answers

@@ -30,12 +30,15 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
     """
     membership = leader.membership
     last = leader.log.last_index
-    return (
+    is_idle_leader = (
         leader.role == "leader"
         and leader.commit_index == last
         and leader.log.last_term == leader.term
         and leader.transferee is None
         and not leader.pending_reads
+    )
+    return (
+        is_idle_leader
         and not membership.outgoing
         and leader.is_voter
         and len(membership.voters) == len(leader.progress) == len(followers) + 1
@@ -46,10 +49,13 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
 
 def _follows(follower: Node, leader: Node, last: int) -> bool:
     progress = leader.progress.get(follower.id)
-    return (
+    follows_leader = (
         follower.role == "follower"
         and follower.term == leader.term
         and follower.leader == leader.id
+    )
+    return (
+        follows_leader
         and follower.commit_index == follower.log.last_index == last
         and progress is not None
         and progress.state == "replicate"

@@ -4,7 +4,7 @@ Messages are named by kind and link: `append_entries n1->n2` is the oldest one o
 link, `#2` the second oldest. So a schedule stays valid when earlier actions are removed, for
 example to shorten a counterexample; a sequential number would then refer to a different message.
 
-Left out: time. A schedule defines only the order of actions; `story` adds times for films.
+Left out: time. A schedule defines only the order of actions; `schedule_trace` adds times for films.
 """
 
 from __future__ import annotations
@@ -71,9 +71,9 @@ class Action(NamedTuple):
         """
         kind, _, rest = line.strip().partition(" ")
         if kind in GROUP_ACTIONS:
-            return cls(
-                kind, "", "->".join(part.strip() for part in " ".join(rest.split()).split("->"))
-            )
+            single_spaced = " ".join(rest.split())
+            around_arrows = [part.strip() for part in single_spaced.split("->")]
+            return cls(kind, "", "->".join(around_arrows))
         if kind not in NODE_ACTIONS:
             known = ", ".join((*NODE_ACTIONS, *GROUP_ACTIONS))
             raise ActionError(f"unknown action {line.strip()!r}, expected one of {known}.")
@@ -105,6 +105,7 @@ def parse_schedule(text: str) -> tuple[Action, ...]:
     """
     actions = []
     for number, line in enumerate(text.splitlines(), start=1):
+        # A comment's `#` is followed by a space or ends the line, unlike the `#2` of a message.
         body = f"{line} ".partition(" # ")[0].strip()
         if body and not body.startswith("#"):
             try:
@@ -127,7 +128,7 @@ def pick(text: str) -> tuple[str, str, str, int]:
     kind, _, rest = text.partition(" ")
     way, _, position = rest.partition(" #")
     sender, arrow, receiver = way.strip().partition("->")
-    if not arrow or not (position.isdecimal() or not position):
+    if not arrow or (position and not position.isdecimal()):
         raise ActionError(
             f"invalid message {text!r}, expected a form such as 'append_entries n1->n2' or"
             " 'append_entries n1->n2 #2'."

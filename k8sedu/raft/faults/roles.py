@@ -90,7 +90,9 @@ def find_holder(world: World, role: str, *, status: str, named: tuple[str, ...])
         if server.status == status and server.node.role == role
     ]
     if role == "follower":
-        servers = [each for each in servers if each.node.is_voter and each.name not in named]
+        servers = [
+            server for server in servers if server.node.is_voter and server.name not in named
+        ]
     return max(servers, key=lambda server: server.node.term).name if servers else ""
 
 

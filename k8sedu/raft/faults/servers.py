@@ -64,11 +64,13 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> None:
         server.paused_us = begun_us
         world.touch(server)
         world.record("pause", node)
-        schedule_end(
-            world,
-            until_us,
-            lambda: resume.do(world, node=node) if server.paused_us == begun_us else None,
-        )
+
+        def end_this_pause() -> None:
+            # The server may have been resumed and paused again in the meantime.
+            if server.paused_us == begun_us:
+                resume.do(world, node=node)
+
+        schedule_end(world, until_us, end_this_pause)
 
 
 @shared.resume.does
@@ -96,6 +98,7 @@ def resume(world: World, *, node: str) -> None:
 def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = None) -> None:
     """Slow down the node's disk; the server does nothing else until a write is complete."""
     server = world.servers[node]
+    # The index of this step identifies the slowdown, so that overlapping ones end separately.
     cause = len(world.recorder)
     server.change_disk(cause, write_us)
     world.record("slow_disk", node, write_us=write_us)

@@ -78,15 +78,10 @@ class Curve(NamedTuple):
         ordered = tuple(sorted(times_ms))
         trials = len(ordered) + unfinished
         all_known = bool(ordered) and not unfinished
-        return cls(
-            name,
-            trials,
-            math.fsum(ordered) / trials if all_known else None,
-            ordered[-1] if all_known else None,
-            tuple((share, _time_of(ordered, share, trials)) for share in SHARES),
-            ordered,
-            unfinished,
-        )
+        mean_ms = math.fsum(ordered) / trials if all_known else None
+        max_ms = ordered[-1] if all_known else None
+        quantiles = tuple((share, _time_of(ordered, share, trials)) for share in SHARES)
+        return cls(name, trials, mean_ms, max_ms, quantiles, ordered, unfinished)
 
     @property
     def median_ms(self) -> float | None:

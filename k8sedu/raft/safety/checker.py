@@ -46,13 +46,13 @@ class Checker:
     ) -> None:
         self.history = History()
         self.violation: Violation | None = None
-        self._by_flags = _by_flags(known_names(invariants))
+        self._invariants_by_flags = _by_flags(known_names(invariants))
         for server in servers:
             self.adopt(server)
 
     def restrict(self, invariants: Sequence[str]) -> None:
         """Check only these invariants from now on."""
-        self._by_flags = _by_flags(known_names(invariants))
+        self._invariants_by_flags = _by_flags(known_names(invariants))
 
     def adopt(self, server: Server) -> None:
         """Start to follow a server from its current state, without checking its history."""
@@ -61,7 +61,7 @@ class Checker:
             term=0,
             voted_for=None,
             last_index=0,
-            truncations=-1,
+            truncations=-1,  # matches no real log, so all entries count as new
             commit_index=0,
             last_applied=0,
             membership=server.membership,
@@ -82,10 +82,10 @@ class Checker:
 
     def _judge_beliefs(self, server: Server, now: Seen) -> Violation | None:
         """Check a leader after an event that changed only its view of the followers."""
-        if not self._by_flags[LEADING]:
+        if not self._invariants_by_flags[LEADING]:
             return None
         change = Change(server, before=now, new_entries=(), newly_committed=(), newly_applied=())
-        for invariant in self._by_flags[LEADING]:
+        for invariant in self._invariants_by_flags[LEADING]:
             message = invariant.predicate(self.history, change)
             if message:
                 return self._found(invariant.name, message, change, now)
@@ -109,7 +109,7 @@ class Checker:
         history = self.history
         if flags & ROLE or now.truncations != before.truncations:
             history.proven.clear()
-        invariants = self._by_flags[flags]
+        invariants = self._invariants_by_flags[flags]
         if not (invariants or flags & (LOG | COMMIT | OFFICE)):
             history.record_state(server.id, before, now)
             return None
@@ -122,6 +122,7 @@ class Checker:
         return None
 
     def _found(self, name: str, message: str, change: Change, now: Seen) -> Violation:
+        """Record a violation that involves the acting server and those that its message names."""
         words = frozenset(re.findall(r"\w+", message))
         actor = change.server.id
         others = tuple(other for other in self.history.servers if other in words and other != actor)
@@ -165,14 +166,18 @@ def _by_flags(names: tuple[str, ...]) -> tuple[tuple[Invariant, ...], ...]:
     """Return, for each combination of change flags, the invariants that such a change can
     violate.
     """
+    invariants = [INVARIANTS[name] for name in names]
+    all_combinations = range(2 * OFFICE)  # this is the highest flag
     return tuple(
-        tuple(
-            invariant
-            for invariant in (INVARIANTS[name] for name in names)
-            if invariant.watches & flags and (flags & LEADING or not invariant.of_leaders)
-        )
-        for flags in range(2 * OFFICE)
+        tuple(invariant for invariant in invariants if _can_violate(flags, invariant))
+        for flags in all_combinations
     )
+
+
+def _can_violate(flags: int, invariant: Invariant) -> bool:
+    if invariant.of_leaders and not flags & LEADING:
+        return False
+    return bool(invariant.watches & flags)
 
 
 def _flags(before: Seen, now: Seen) -> int:

@@ -81,7 +81,9 @@ def _log(frame: Frozen, before: FrameServer | None) -> Log:
         entries(frame), snapshot_index=frame["snapshot_index"], snapshot_term=frame["snapshot_term"]
     )
     if before is not None:
-        log.truncations = before.log.truncations + (not _continues(before.log, log))
+        log.truncations = before.log.truncations
+        if not _continues(before.log, log):
+            log.truncations += 1
     return log
 
 

@@ -3,9 +3,8 @@
 Most of Raft's guarantees concern the whole history of a run: *never* two leaders in one term,
 *never* two different commands at one index. Comparing all servers after every step would be slow,
 and would miss entries that were overwritten in between. So a `History` grows by one server's change
-at a
-time, and keeps only what is needed: the leader of each term, the order of entries, and what was
-committed and applied.
+at a time, and keeps only what is needed: the leader of each term, the order of entries, and what
+was committed and applied.
 
 Log Matching shows why that is enough. If an (index, term) pair has only one predecessor and one
 content in all logs ever written, then two logs that share the pair also share the previous entry,
@@ -155,10 +154,11 @@ class Change(NamedTuple):
         """Compare a server with its previous state."""
         log = server.log
         grown = log.truncations == before.truncations
-        if grown and (log.last_index, server.commit_index, server.last_applied) == (
-            before.last_index,
-            before.commit_index,
-            before.last_applied,
+        if (
+            grown
+            and log.last_index == before.last_index
+            and server.commit_index == before.commit_index
+            and server.last_applied == before.last_applied
         ):
             return new(cls, (server, before, (), (), (), ()))
         commit_index = server.commit_index
@@ -173,17 +173,8 @@ class Change(NamedTuple):
             applied = _from(log, before.last_applied + 1, last_applied)
         if not grown or log.last_index != before.last_index:
             entries = _from(log, before.last_index + 1 if grown else 0, log.last_index)
-        return new(
-            cls,
-            (
-                server,
-                before,
-                entries,
-                committed,
-                applied,
-                with_previous(log, entries) if entries else (),
-            ),
-        )
+        links = with_previous(log, entries) if entries else ()
+        return new(cls, (server, before, entries, committed, applied, links))
 
     @property
     def took_office(self) -> bool:

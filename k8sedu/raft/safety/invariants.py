@@ -61,10 +61,17 @@ class Invariant(NamedTuple):
     """Whether only a leader can violate the invariant."""
 
 
-ROLE, LOG, COMMIT, LEADING, OFFICE = 1, 2, 4, 8, 16
-"""The kinds of change, in this order: role, term, vote or a candidate's tally; log; commit index or
-applied index; any event at a leader; a server became leader of a term.
-"""
+# The kinds of change, as bit flags.
+ROLE = 1
+"""The role, the term, the vote or a candidate's tally has changed."""
+LOG = 2
+"""The log has changed."""
+COMMIT = 4
+"""The commit index or the applied index has changed."""
+LEADING = 8
+"""Any event at a leader."""
+OFFICE = 16
+"""A server has become the leader of a term."""
 
 
 # -- Figure 3 --------------------------------------------------------------------------------------
@@ -98,15 +105,17 @@ def log_matching(history: History, change: Change) -> str:
         known = history.written.get((entry.index, entry.term))
         if known is None:
             continue
-        if known[1] != entry:
+        other_previous_term, other_entry = known
+        if other_entry != entry:
             return (
                 f'index {entry.index}, term {entry.term} is "{entry.data}" on {change.server.id}'
-                f' and "{known[1].data}" elsewhere.'
+                f' and "{other_entry.data}" elsewhere.'
             )
-        if known[0] != previous_term:
+        if other_previous_term != previous_term:
             return (
                 f"the entry before index {entry.index}, term {entry.term} is of term"
-                f" {previous_term} on {change.server.id} and of term {known[0]} elsewhere."
+                f" {previous_term} on {change.server.id} and of term {other_previous_term}"
+                " elsewhere."
             )
     return ""
 
@@ -159,8 +168,8 @@ def state_machine_safety(history: History, change: Change) -> str:
         known = history.applied.get(entry.index)
         if known is not None and known != entry:
             return (
-                f'{change.server.id} applied "{entry}" at index {entry.index}, where "{known}" had'
-                " been applied."
+                f'{change.server.id} applied "{entry}" at index {entry.index}, where "{known}"'
+                " had been applied."
             )
     known = history.applied.get(log.snapshot_index)
     if known is not None and known.term != log.snapshot_term:
@@ -215,9 +224,8 @@ def leader_won_election(history: History, change: Change) -> str:
     server = change.server
     if not change.took_office:
         return ""
-    membership = (
-        change.before.membership
-    )  # the configuration used in the election: a new one takes effect only afterwards
+    # The election used the old configuration; a new one takes effect only afterwards.
+    membership = change.before.membership
     ballots = history.ballots
     names = dict.fromkeys(membership.voters + membership.outgoing)
     votes = {
@@ -260,16 +268,11 @@ def commit_index_consistent(_: History, change: Change) -> str:
     """
     server = change.server
     before = change.before
-    chain = (
-        server.log.snapshot_index,
-        server.last_applied,
-        server.commit_index,
-        server.log.last_index,
-    )
-    if not chain[0] <= chain[1] <= chain[2] <= chain[3]:
+    log = server.log
+    if not log.snapshot_index <= server.last_applied <= server.commit_index <= log.last_index:
         return (
-            f"{server.id} has snapshot {chain[0]}, applied {chain[1]}, committed {chain[2]}, last"
-            f" {chain[3]}: not in this order."
+            f"{server.id} has snapshot {log.snapshot_index}, applied {server.last_applied},"
+            f" committed {server.commit_index}, last {log.last_index}: not in this order."
         )
     if server.commit_index < before.commit_index or server.last_applied < before.last_applied:
         return (

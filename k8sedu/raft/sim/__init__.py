@@ -146,6 +146,7 @@ def simulate(
         faults = chain(situation.faults, each_fault(faults))
     starts = instance(Mapping)("logs", logs or {})
     duration_ms = read_duration_ms(duration, duration_ms)
+    frozen_logs = tuple((name, tuple(terms)) for name, terms in starts.items())
     parameters = gather(
         Parameters,
         "raft",
@@ -159,7 +160,7 @@ def simulate(
         tick_us=tick_us,
         disk_ms=disk_ms,
         spares=spares,
-        logs=tuple((name, tuple(terms)) for name, terms in starts.items()),
+        logs=frozen_logs,
         situation=situation.lines() if situation else (),
     )
     config = change_config(
@@ -245,20 +246,25 @@ def _create_server(name: str, storage: Storage, parameters: Parameters, seed: in
 
 
 def _match_reply(_: World, request: Fault) -> Callable[[Step], bool]:
-    """A write in a script has no client, so it ends when its leader commits it, or cannot."""
-    accepted: list[Step] = []
+    """Return the test for the step that ends a request.
+
+    A write in a script has no client, so it ends when its leader commits it, or cannot.
+    """
+    request_step: Step | None = None
 
     def ends_request(step: Step) -> bool:
-        if not accepted:
+        nonlocal request_step
+        if request_step is None:
             if step.kind != "client_request" or "accepted" not in step.detail:
                 return False
-            if step.detail.command == request.arguments.data:
-                accepted.append(step)
-            return bool(accepted) and not step.detail.accepted
-        if step.actor != accepted[0].actor:
+            if step.detail.command != request.arguments.data:
+                return False
+            request_step = step
+            return not step.detail.accepted
+        if step.actor != request_step.actor:
             return False
         if step.kind == "commit":
-            return bool(step.detail["index"] >= accepted[0].detail["index"])
+            return bool(step.detail["index"] >= request_step.detail["index"])
         return step.kind in ("become_follower", "crash")
 
     return ends_request

@@ -77,12 +77,12 @@ class Pacing(NamedTuple):
         with recorder.running(end_us):
             world.start()
             schedule_faults(world, self.kinds, parameters.faults)
-            faults = self._rehearse(world, lines, start_us=start_us, patience_us=patience_us)
+            faults = self._rehearse(world, lines, start_us=start_us, max_wait_us=patience_us)
         world.clear()
         return faults
 
     def _rehearse(
-        self, world: World, lines: list[Fault | str], *, start_us: int, patience_us: int
+        self, world: World, lines: list[Fault | str], *, start_us: int, max_wait_us: int
     ) -> tuple[Fault, ...]:
         """Run the world until every line has its time."""
         planned: dict[int, tuple[Fault, ...]] = {}
@@ -104,7 +104,7 @@ class Pacing(NamedTuple):
             now_us, first_us = waiting.pop(number)
             world.run(now_us)
             faults = read_faults([lines[number]], self.system, start_us=now_us)
-            if now_us - first_us >= patience_us or self._can_run(world, faults):
+            if now_us - first_us >= max_wait_us or self._can_run(world, faults):
                 plan(number, faults)
             else:
                 waiting[number] = now_us + self.gap_us, first_us

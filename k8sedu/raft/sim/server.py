@@ -243,14 +243,15 @@ class Server(Host):
     def _build_frame(self, node: Node) -> Frozen:
         is_up = self.status == "up"
         runs_timer = is_up and node.role != "leader" and node.is_voter
+        sends_heartbeats = is_up and node.role == "leader"
+        timer_due_us = self.true_us(node.deadline_ticks) if runs_timer else None
+        heartbeat_due_us = self.true_us(node.heartbeat_due_ticks) if sends_heartbeats else None
         return node_frame(
             node,
             status=self.status,
-            timer_due_us=self.true_us(node.deadline_ticks) if runs_timer else None,
+            timer_due_us=timer_due_us,
             timer_total_us=node.timeout_ticks * self.tick_us,
-            heartbeat_due_us=(
-                self.true_us(node.heartbeat_due_ticks) if is_up and node.role == "leader" else None
-            ),
+            heartbeat_due_us=heartbeat_due_us,
             machine=self.values if is_up and self.values else EMPTY,
             log=self.cached_log,
             disk_busy_until_us=self.busy_until_us,

@@ -152,7 +152,7 @@ class World(Agenda):
             # The partition began while the message was in flight.
             self.lose(flight, "partition")
         elif server.is_free:
-            self._deliver(server, message, number)
+            self._deliver_message(server, message, number)
         elif server.status == "stopped":
             self.lose(flight, "receiver is down")
         else:
@@ -196,7 +196,7 @@ class World(Agenda):
 
     # -- a server receives a message ---------------------------------------------------------------
 
-    def _deliver(self, server: Server, message: Message, number: int) -> None:
+    def _deliver_message(self, server: Server, message: Message, number: int) -> None:
         # Idle servers are not ticked, so the clock has to catch up first.
         server.node.now_ticks = server.ticks_at(self.now_us)
         if message.kind == "client_request":
@@ -293,7 +293,7 @@ class World(Agenda):
             return
         self.send(ready.messages)
         if ready.committed or ready.reads or server.reads or ready.snapshot is not None:
-            self._apply(server, ready)
+            self._apply_committed(server, ready)
         # Most messages postpone the election timer, which needs no new alarm: `_on_alarm` notices
         # that it is early. Only a shorter timeout or a new role brings a timer forward.
         may_be_earlier = node.deadline_ticks < server.alarm_ticks or node.role != server.alarm_role
@@ -357,7 +357,9 @@ class World(Agenda):
                 self.send(ready.messages)
             count = sum(1 for entry in ready.committed if entry.index < first_unsaved)
             if count or ready.reads:
-                self._apply(server, Ready(committed=ready.committed[:count], reads=ready.reads))
+                self._apply_committed(
+                    server, Ready(committed=ready.committed[:count], reads=ready.reads)
+                )
             messages = () if is_leader else ready.messages
             rest.append(
                 ready._replace(messages=messages, committed=ready.committed[count:], reads=())
@@ -371,9 +373,9 @@ class World(Agenda):
                 self.send(ready.messages)
         for ready in readies:
             if ready.committed or ready.reads or server.reads or ready.snapshot is not None:
-                self._apply(server, ready)
+                self._apply_committed(server, ready)
 
-    def _apply(self, server: Server, ready: Ready) -> None:
+    def _apply_committed(self, server: Server, ready: Ready) -> None:
         """Apply committed entries to the state machine, and reply to the clients."""
         for client, serial, text in server.apply(ready):
             self.reply(server, client, serial, text=text)
@@ -431,7 +433,7 @@ class World(Agenda):
             request()
         else:
             number, message = server.inbox.popleft()
-            self._deliver(server, message, number)
+            self._deliver_message(server, message, number)
 
     def _process_batch(self, server: Server) -> None:
         """Process all messages that have arrived, and write the result at once. A new term or vote

@@ -33,7 +33,8 @@ class Naive(Checker):
 
     def __init__(self, *arguments: Any, **named: Any) -> None:
         super().__init__(*arguments, **named)
-        self._by_flags = (tuple(INVARIANTS.values()),) * len(self._by_flags)
+        all_invariants = tuple(INVARIANTS.values())
+        self._invariants_by_flags = (all_invariants,) * len(self._invariants_by_flags)
 
     def observe(self, server: Server) -> Violation | None:
         """Check a server, whether it has changed or not."""
@@ -42,7 +43,7 @@ class Naive(Checker):
         if before is None:
             self.adopt(server)
             return None
-        return self._judge(server, before, Seen.of(server))
+        return self._check_change(server, before, Seen.of(server))
 
 
 def first_violations(

@@ -58,6 +58,7 @@ class Group:
         self.now_us = 0
         self._delay_us = delay_us
         self._inflight: list[tuple[int, int, Message]] = []
+        """A heap of (time of arrival, sequence number, message)."""
         self._sent = 0
         self._timers_us = {name: node.due_ticks() for name, node in nodes.items()}
 
@@ -75,9 +76,8 @@ class Group:
             node.now_ticks = due_us
             ready = node.step(message)
         else:
-            node = self.nodes[
-                next(name for name, timer_us in timers_us.items() if timer_us == due_us)
-            ]
+            due_name = next(name for name, timer_us in timers_us.items() if timer_us == due_us)
+            node = self.nodes[due_name]
             ready = node.tick(due_us - node.now_ticks)
         self.now_us = due_us
         timers_us[node.id] = due_us + node.due_ticks()

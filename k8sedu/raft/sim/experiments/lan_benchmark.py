@@ -179,9 +179,9 @@ def _trial_us(config: Config, lan: Lan, streams: dict[str, Random], limit_us: in
     def delay_us(message: Message) -> int:
         # A voter writes its vote to disk before it replies.
         is_grant = message.kind == "request_vote_reply" and not message.reject
-        return _draw_between(network, lan.delay_us) + (
-            _draw_between(disk, lan.persist_us) if is_grant else 0
-        )
+        network_us = _draw_between(network, lan.delay_us)
+        disk_us = _draw_between(disk, lan.persist_us) if is_grant else 0
+        return network_us + disk_us
 
     # Time 0 is the last heartbeat; the leader crashes at some point before the next one.
     crash_us = int(streams["crash"].random() * config.heartbeat_ticks)

@@ -71,7 +71,7 @@ def measure(
     """Call `function(block, job, seed=…)` for every block of every curve; return one result per
     trial, in order.
 
-    >>> measure(_numbers, {"a": 2, "b": 3}, trials=3, seed=7)
+    >>> measure(_run_example_block, {"a": 2, "b": 3}, trials=3, seed=7)
     {'a': [14, 14, 14], 'b': [21, 21, 21]}
     """
     blocks = [block for name in jobs for block in cut(name, trials)]
@@ -104,7 +104,7 @@ def cut(name: str, trials: int) -> list[Block]:
     ]
 
 
-def _numbers(block: Block, job: int, *, seed: int) -> list[int]:
+def _run_example_block(block: Block, job: int, *, seed: int) -> list[int]:
     """A function for the example above."""
     return [job * seed] * block.trials
 

@@ -31,15 +31,15 @@ class EvenStart(Random):
 
     def __init__(self, seed: int) -> None:
         super().__init__(seed)
-        self._given: list[float] = []
+        self._preset_values: list[float] = []
 
     def begin(self, values: Sequence[float]) -> None:
         """Return these values next, and drop unused ones of the last trial."""
-        self._given = list(reversed(values))
+        self._preset_values = list(reversed(values))
 
     def random(self) -> float:
         """Return the next number in [0, 1)."""
-        return self._given.pop() if self._given else super().random()
+        return self._preset_values.pop() if self._preset_values else super().random()
 
 
 def even_points(

@@ -174,6 +174,9 @@ class SplitCount(NamedTuple):
         """
         model = self.model
         means = {"terms_mean": model.terms_mean, "election_mean": model.election_mean}
+        finite_means = {name: mean if math.isfinite(mean) else None for name, mean in means.items()}
+        rates = {"split_rate": self.rate, "split_rate_error": self.standard_error}
+        curves = {self.elections.name: self.elections.as_json() | rates}
         return {
             "n": model.size,
             "s": model.available,
@@ -182,16 +185,8 @@ class SplitCount(NamedTuple):
             "split_probability": model.split_probability,
             "first_timeout_mean": model.first_timeout_mean,
             "election_mean_without_split": model.election_mean_without_split,
-            **{name: value if math.isfinite(value) else None for name, value in means.items()},
-            "curves": {
-                self.elections.name: (
-                    self.elections.as_json()
-                    | {
-                        "split_rate": self.rate,
-                        "split_rate_error": self.standard_error,
-                    }
-                ),
-            },
+            **finite_means,
+            "curves": curves,
         }
 
 

@@ -117,6 +117,7 @@ def run_block(block: Block, job: tuple[int, str, int], *, seed: int) -> list[flo
     for point in even_points(
         EVEN_TIMEOUTS * len(timers), shifts, start=block.first_trial, count=block.trials
     ):
+        # A point holds the first timeout of every server, then the second timeout of every server.
         for number, timer in enumerate(timers.values()):
             timer.begin(point[number :: len(timers)])
         times_ms.append(_trial_us(logs, heartbeats, timers, streams) / 1000)
