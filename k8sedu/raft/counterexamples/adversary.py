@@ -191,13 +191,13 @@ class Adversary:
         all servers that it can reach.
         """
         nodes = self.group.nodes
-        newest = (
+        term_to_exceed = (
             max(nodes[other].term for other in side if other in nodes)
             if self.random.random() < 0.7
             else 0
         )
         for _ in range(4):
-            if not self._do_action("timeout", name) or nodes[name].term > newest:
+            if not self._do_action("timeout", name) or nodes[name].term > term_to_exceed:
                 return
 
     def _play_submit(self, side: list[str]) -> None:
@@ -209,13 +209,13 @@ class Adversary:
             else self._choose_one(side)
         )
         client = self._choose_one(("c1", "c2", "c3"))
-        waits = self.group.clientele.waiting(client) is not None
-        luck = self.random.random()
-        if waits:
+        is_waiting = self.group.clientele.waiting(client) is not None
+        draw = self.random.random()
+        if is_waiting:
             self._do_action("retry", name, client)
-        elif luck < 0.3:
+        elif draw < 0.3:
             self._do_action("read", name, f"{client} x")
-        elif luck < 0.6:
+        elif draw < 0.6:
             self._do_action("request", name, f"{client} x+=1")
         else:
             self._last_written_value += 1
@@ -227,13 +227,13 @@ class Adversary:
         leaders = self._find_leaders(side)
         if not leaders:
             return
-        earlier = set(self.group.messages)
+        old_numbers = set(self.group.messages)
         for _ in range(2):
             self._last_written_value += 1
             self._do_action("propose", leaders[0], f"x={self._last_written_value}")
-        sent = [number for number in self.group.messages if number not in earlier]
-        if sent:
-            self._do_action("duplicate", text=str(self._choose_one(sent)))
+        new_numbers = [number for number in self.group.messages if number not in old_numbers]
+        if new_numbers:
+            self._do_action("duplicate", text=str(self._choose_one(new_numbers)))
         self._exchange_messages(side, kinds=REPLICATION)
 
     def _play_speak(self, side: list[str]) -> None:
@@ -295,26 +295,26 @@ class Adversary:
         random = self.random
         group = self.group
         amounts = self._flavor.exchange
-        left = amounts[self._draw_below(len(amounts))]
-        mixes = random.random() < 0.3
+        remaining = amounts[self._draw_below(len(amounts))]
+        is_shuffled = random.random() < 0.3
         receivers = [name for name in side if name in group.nodes]
-        fresh: Iterable[tuple[int, Message]] = group.messages.items()
-        passing: list[int] = []
-        while left and group.violation is None:
-            for number, message in fresh:
+        unexamined: Iterable[tuple[int, Message]] = group.messages.items()
+        deliverable: list[int] = []
+        while remaining and group.violation is None:
+            for number, message in unexamined:
                 if (
                     message.receiver in receivers
                     and message.sender in side
                     and message.kind in kinds
                 ):
-                    passing.append(number)
-            if not passing:
+                    deliverable.append(number)
+            if not deliverable:
                 return
-            number = passing.pop(int(random.random() * len(passing)) if mixes else 0)
+            number = deliverable.pop(int(random.random() * len(deliverable)) if is_shuffled else 0)
             # The next pass only needs to examine the messages that this delivery causes.
-            first = group.next_number
-            fresh = enumerate(group.deliver(number), first)
-            left -= 1
+            first_new_number = group.next_number
+            unexamined = enumerate(group.deliver(number), first_new_number)
+            remaining -= 1
 
     def _lose_most_messages(self) -> None:
         """Lose most of the messages in flight."""
@@ -333,8 +333,8 @@ class Adversary:
     def _do_action(self, kind: str, node: str = "", text: str = "") -> bool:
         return self.group.do(new(Action, (kind, node, text)))
 
-    def _choose_one(self, things: Sequence[Any]) -> Any:
-        return things[int(self.random.random() * len(things))]
+    def _choose_one(self, options: Sequence[Any]) -> Any:
+        return options[int(self.random.random() * len(options))]
 
     def _choose_subset(self, names: Sequence[str], *, min_size: int) -> list[str]:
         """Return a random subset of the servers, in their usual order."""
@@ -343,9 +343,9 @@ class Adversary:
         chosen = []
         # A partial Fisher-Yates shuffle: the last unchosen name fills the gap of each chosen one.
         for last in range(len(names) - 1, len(names) - 1 - count, -1):
-            place = self._draw_below(last + 1)
-            chosen.append(pool[place])
-            pool[place] = pool[last]
+            index = self._draw_below(last + 1)
+            chosen.append(pool[index])
+            pool[index] = pool[last]
         return [name for name in names if name in chosen]
 
     def _draw_below(self, limit: int) -> int:

@@ -70,19 +70,21 @@ def retell(
     """
     schedule = parse_schedule(actions) if isinstance(actions, str) else tuple(actions)
     group = make()
-    teller = _StoryRecorder(group)
-    teller.note("start", "", {})
-    teller.close()
+    recorder = _ScheduleRecorder(group)
+    recorder.note("start", "", {})
+    recorder.close()
     for action in schedule:
         if group.do(action):
-            teller.close()
+            recorder.close()
         if group.violation is not None:
-            _tell_violation(teller, group, verdict)
+            _record_violation(recorder, group, verdict)
             break
-    return Trace("raft", seed, _parameters(group), tuple(teller.steps()))
+    return Trace("raft", seed, _collect_parameters(group), tuple(recorder.steps()))
 
 
-def _tell_violation(teller: _StoryRecorder, group: Group, verdict: Mapping[str, Any]) -> None:
+def _record_violation(
+    recorder: _ScheduleRecorder, group: Group, verdict: Mapping[str, Any]
+) -> None:
     violation = group.violation
     assert violation is not None
     detail = {
@@ -91,19 +93,19 @@ def _tell_violation(teller: _StoryRecorder, group: Group, verdict: Mapping[str, 
         "servers": violation.servers,
         "rules_off": group.rules.off,
     }
-    teller.note("violation", violation.servers[0], {**detail, **verdict})
-    teller.close(pause_us=0)
+    recorder.note("violation", violation.servers[0], {**detail, **verdict})
+    recorder.close(pause_us=0)
 
 
-def _parameters(group: Group) -> Frozen:
-    members = next(iter(group.hosts.values())).storage.snapshot
+def _collect_parameters(group: Group) -> Frozen:
+    snapshot = next(iter(group.hosts.values())).storage.snapshot
     changed_settings = {
         name: value
         for name, value in group.config._asdict().items()
         if value != getattr(CONFIG, name)
     }
     return Frozen(
-        size=len(members.voters),
+        size=len(snapshot.voters),
         servers=group.names,
         rules_off=group.rules.off,
         config=Frozen(changed_settings),
@@ -111,7 +113,7 @@ def _parameters(group: Group) -> Frozen:
     )
 
 
-class _StoryRecorder:
+class _ScheduleRecorder:
     """A listener of a group, which creates a frame after each action."""
 
     def __init__(self, group: Group) -> None:
@@ -146,8 +148,8 @@ class _StoryRecorder:
             if number not in group.messages:
                 self.ended.setdefault(number, (now_us, False))
         self._flying = dict.fromkeys(group.messages, True)
-        nodes = Frozen({name: self._node(name) for name in group.names})
-        clients = Frozen({name: self._client(name) for name in group.clientele.clients})
+        nodes = Frozen({name: self._build_node_frame(name) for name in group.names})
+        clients = Frozen({name: self._build_client_frame(name) for name in group.clientele.clients})
         self.scenes.append(
             Scene(
                 time_us=now_us,
@@ -163,7 +165,7 @@ class _StoryRecorder:
 
     def steps(self) -> Iterable[Step]:
         """Return all steps, now that the fate of every message is known."""
-        flights = {number: self._flight(number) for number in self.sent}
+        flights = {number: self._build_flight(number) for number in self.sent}
         frames = {
             number: message_frame(
                 flight.message,
@@ -175,15 +177,15 @@ class _StoryRecorder:
             for number, flight in flights.items()
         }
         index = 0
-        for scene, nodes in zip(self.scenes, self._with_timers(), strict=True):
-            seen = {
+        for scene, nodes in zip(self.scenes, self._add_timers(), strict=True):
+            in_flight = {
                 str(number): frames[number]
                 for number in scene.flying
                 if flights[number].due_us > scene.time_us
             }
             frame = Frozen(
                 nodes=nodes,
-                messages=Frozen(seen),
+                messages=Frozen(in_flight),
                 blocked=scene.blocked,
                 clients=scene.clients,
             )
@@ -191,26 +193,30 @@ class _StoryRecorder:
                 yield Step(index, scene.time_us, kind, actor, detail, frame)
                 index += 1
 
-    def _with_timers(self) -> Iterator[Frozen]:
+    def _add_timers(self) -> Iterator[Frozen]:
         """Yield the servers of each scene, with the time at which each next times out."""
         # Each server's latest frame, without and with its timer; scenes share unchanged frames.
-        known: dict[str, tuple[Frozen, Frozen]] = {}
+        latest_frames: dict[str, tuple[Frozen, Frozen]] = {}
         for scene in self.scenes:
             for name, node in scene.nodes.items():
-                later = (each for each in self._timeouts.get(name, ()) if each > scene.time_us)
+                future_timeouts = (
+                    timeout_us
+                    for timeout_us in self._timeouts.get(name, ())
+                    if timeout_us > scene.time_us
+                )
                 is_waiting = node["status"] == "up" and node["role"] != "leader"
-                due_us = next(later, None) if is_waiting else None
-                plain, timed = known.get(name, (EMPTY, EMPTY))
-                if plain is not node or timed["timer_due_us"] != due_us:
-                    known[name] = node, node.evolve(timer_due_us=due_us)
-            yield Frozen({name: timed for name, (_, timed) in known.items()})
+                due_us = next(future_timeouts, None) if is_waiting else None
+                without_timer, with_timer = latest_frames.get(name, (EMPTY, EMPTY))
+                if without_timer is not node or with_timer["timer_due_us"] != due_us:
+                    latest_frames[name] = node, node.evolve(timer_due_us=due_us)
+            yield Frozen({name: with_timer for name, (_, with_timer) in latest_frames.items()})
 
-    def _flight(self, number: int) -> Flight:
+    def _build_flight(self, number: int) -> Flight:
         message, sent_us = self.sent[number]
         end_us, lost = self.ended.get(number, (sent_us + 2 * STEP_US, True))
         return Flight(message, sent_us, end_us, lost)
 
-    def _node(self, name: str) -> Frozen:
+    def _build_node_frame(self, name: str) -> Frozen:
         host = self.group.hosts[name]
         node = host.node
         is_up = name in self.group.nodes
@@ -228,10 +234,14 @@ class _StoryRecorder:
             self._frames[name] = frame
         return self._frames[name]
 
-    def _client(self, name: str) -> Frozen:
+    def _build_client_frame(self, name: str) -> Frozen:
         client = self.group.clientele.clients[name]
         status = "waiting" if client.command else "idle"
-        asked = next(reversed(client.asked), "")
+        last_server = next(reversed(client.asked), "")
         return Frozen(
-            status=status, request=client.command, session=name, serial=client.serial, leader=asked
+            status=status,
+            request=client.command,
+            session=name,
+            serial=client.serial,
+            leader=last_server,
         )

@@ -119,23 +119,23 @@ class Search(NamedTuple):
         """Choose the open settings at random: a flavour, a length, and the number of entries per
         message.
         """
-        all_on = not (self.rules.off or self.flavours)
+        all_rules_on = not (self.rules.off or self.flavours)
         names = self.flavours or tuple(
             name for rule in self.rules.off for name in LOOK_FIRST.get(rule, ())
         )
-        liked = [flavour for flavour in (*FLAVOURS, *LATE) if flavour.name in names]
-        flavour = random.choice(liked or FLAVOURS)
+        preferred = [flavor for flavor in (*FLAVOURS, *LATE) if flavor.name in names]
+        flavor = random.choice(preferred or FLAVOURS)
         steps = random.choice((40, 60, 120))
         config = CONFIG._replace(entries_per_append_max=random.choice((1, 64)))
-        if all_on:
+        if all_rules_on:
             config = config._replace(
                 pre_vote=random.random() < 0.3, check_quorum=random.random() < 0.3
             )
-        size = random.choice((1, 2, 3, 3, 3, 4, 5, 5)) if all_on else 3
+        size = random.choice((1, 2, 3, 3, 3, 4, 5, 5)) if all_rules_on else 3
         return Plan(
             self.rules,
             size=self.size or size,
-            flavour=flavour,
+            flavour=flavor,
             config=self.config or config,
             steps=self.steps or steps,
             invariants=self.invariants,
@@ -207,11 +207,11 @@ def find_violation(
     if not isinstance(rules, Rules):
         raise SearchError(f"rules is {rules!r}, expected raft.Rules.without('RULE').")
     if invariants is None:
-        judged = PROMISES if rules.off else tuple(INVARIANTS)
+        invariant_names = PROMISES if rules.off else tuple(INVARIANTS)
     else:
-        judged = known_names(invariants)
-    search = Search(rules, size, seed, steps, config, invariants=judged)
-    number = _first(search, schedules, executor, _reporter(progress))
+        invariant_names = known_names(invariants)
+    search = Search(rules, size, seed, steps, config, invariants=invariant_names)
+    number = _find_first_violation(search, schedules, executor, _choose_reporter(progress))
     if number is None:
         return None
     with doing(SHORTENING):
@@ -226,7 +226,7 @@ def explain(search: Search, number: int, *, further: int = FURTHER) -> Trace:
         SearchError: the schedule violates no invariant.
     """
     last = number + (max(further, number) if further else 0)
-    findings = _findings(search, range(number, last + 1))
+    findings = _generate_findings(search, range(number, last + 1))
     first = next(findings, None)
     if first is None or first.number != number:
         raise SearchError(
@@ -242,17 +242,19 @@ def explain(search: Search, number: int, *, further: int = FURTHER) -> Trace:
     return retell(best.schedule, best.plan.group, seed=search.seed, verdict=verdict)
 
 
-def _findings(search: Search, numbers: Iterable[int]) -> Iterator[Finding]:
+def _generate_findings(search: Search, numbers: Iterable[int]) -> Iterator[Finding]:
     for number in numbers:
         plan, group = search.play(number)
         if group.violation is not None:
             name = group.violation.name
             plan = plan._replace(invariants=(name,))
-            schedule = shrink(_named(plan, group.actions), partial(_attempt, plan))
-            yield Finding(number, _without_spares(plan, schedule), name, schedule)
+            schedule = shrink(
+                _name_messages(plan, group.actions), partial(_play_until_violation, plan)
+            )
+            yield Finding(number, _drop_unused_spares(plan, schedule), name, schedule)
 
 
-def _named(plan: Plan, actions: Iterable[Action]) -> Schedule:
+def _name_messages(plan: Plan, actions: Iterable[Action]) -> Schedule:
     """Refer to messages by names instead of numbers: names stay valid when actions are removed."""
     group = plan.group()
     for action in actions:
@@ -262,16 +264,16 @@ def _named(plan: Plan, actions: Iterable[Action]) -> Schedule:
     return tuple(group.actions)
 
 
-def _without_spares(plan: Plan, schedule: Schedule) -> Plan:
+def _drop_unused_spares(plan: Plan, schedule: Schedule) -> Plan:
     """Leave out the servers that never join, if the run stays the same without them."""
     spares = plan.group().names[plan.size :]
     if not spares or any(name in str(action) for action in schedule for name in spares):
         return plan
     smaller = plan._replace(flavour=plan.flavour._replace(uses_spares=False))
-    return smaller if _attempt(smaller, schedule) == schedule else plan
+    return smaller if _play_until_violation(smaller, schedule) == schedule else plan
 
 
-def _attempt(plan: Plan, actions: Sequence[Action]) -> Schedule | None:
+def _play_until_violation(plan: Plan, actions: Sequence[Action]) -> Schedule | None:
     """Play these actions; if they violate the invariant, return those up to the violation."""
     group = plan.group()
     for action in actions:
@@ -281,14 +283,16 @@ def _attempt(plan: Plan, actions: Sequence[Action]) -> Schedule | None:
     return None
 
 
-def _first(
+def _find_first_violation(
     search: Search, schedules: int, executor: Executor | None, report: Callable[[int, int], None]
 ) -> int | None:
     batches = [range(start, min(start + BATCH, schedules)) for start in range(0, schedules, BATCH)]
     futures = [executor.submit(search.first_in, batch) for batch in batches] if executor else []
     try:
-        wanted = None if report is _keep_quiet else False  # the caller has its own report
-        with counting(SEARCHING, schedules, SCHEDULES, wanted=wanted) as advance:
+        show_progress = (
+            None if report is _ignore_progress else False
+        )  # the caller has its own report
+        with counting(SEARCHING, schedules, SCHEDULES, wanted=show_progress) as advance:
             for position, batch in enumerate(batches):
                 number = futures[position].result() if futures else search.first_in(batch)
                 advance(len(batch))
@@ -301,18 +305,18 @@ def _first(
     return None
 
 
-def _reporter(
+def _choose_reporter(
     progress: bool | Callable[[int, int], None],  # noqa: FBT001  # handed on as it came
 ) -> Callable[[int, int], None]:
     if callable(progress):
         return progress
-    return _tell if progress else _keep_quiet
+    return _print_progress if progress else _ignore_progress
 
 
-def _tell(tried: int, schedules: int) -> None:
+def _print_progress(tried: int, schedules: int) -> None:
     sys.stderr.write(f"\r{tried:,} of {schedules:,} schedules")
     sys.stderr.flush()
 
 
-def _keep_quiet(_tried: int, _schedules: int) -> None:
+def _ignore_progress(_tried: int, _schedules: int) -> None:
     """Do not report the progress."""

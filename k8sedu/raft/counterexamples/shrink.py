@@ -40,50 +40,50 @@ def shrink(schedule: Sequence[Action], attempt: Attempt) -> Schedule:
         raise ValueError("cannot shrink a schedule that violates no invariant.")
     while True:
         shorter = without_pairs(without_pieces(best, attempt), attempt)
-        simpler = _simplified(shorter, attempt)
+        simpler = _simplify_schedule(shorter, attempt)
         if len(simpler) == len(best):
             return simpler
         best = simpler
 
 
-def _simplified(best: Schedule, attempt: Attempt) -> Schedule:
+def _simplify_schedule(best: Schedule, attempt: Attempt) -> Schedule:
     """Simplify the schedule without making it longer."""
     for position in range(len(best)):
         if position >= len(best):
             break  # a replacement has shortened the schedule
-        for plainer in _plainer(best[position]):
-            changed = attempt((*best[:position], plainer, *best[position + 1 :]))
+        for simpler_action in _suggest_simpler_actions(best[position]):
+            changed = attempt((*best[:position], simpler_action, *best[position + 1 :]))
             if changed is not None and len(changed) <= len(best):
                 best = changed
                 break
-    best = _asked_at_once(best, attempt)
+    best = _merge_retries(best, attempt)
     for is_dense in (True, False):
-        renamed = attempt(_renamed(best, dense=is_dense))
+        renamed = attempt(_renumber_actors(best, dense=is_dense))
         if renamed is not None and len(renamed) <= len(best):
             return renamed
     return best
 
 
-def _asked_at_once(best: Schedule, attempt: Attempt) -> Schedule:
+def _merge_retries(best: Schedule, attempt: Attempt) -> Schedule:
     """Send a client's request directly to the server where its retry succeeds."""
     for first, second in combinations(range(len(best)), 2):
-        asks = best[first]
-        again = best[second]
+        request = best[first]
+        retry = best[second]
         if (
-            asks.kind in ("request", "read")
-            and again.kind == "retry"
-            and again.text == asks.text.partition(" ")[0]
+            request.kind in ("request", "read")
+            and retry.kind == "retry"
+            and retry.text == request.text.partition(" ")[0]
         ):
-            moved = Action(asks.kind, again.node, asks.text)
+            moved = Action(request.kind, retry.node, request.text)
             changed = attempt(
                 (*best[:first], *best[first + 1 : second], moved, *best[second + 1 :])
             )
             if changed is not None and len(changed) < len(best):
-                return _asked_at_once(changed, attempt)
+                return _merge_retries(changed, attempt)
     return best
 
 
-def _plainer(action: Action) -> Iterator[Action]:
+def _suggest_simpler_actions(action: Action) -> Iterator[Action]:
     """Return simpler actions to try in place of this one, simplest first."""
     kind, node, text = action
     client, _, command = text.partition(" ")
@@ -102,23 +102,23 @@ def _plainer(action: Action) -> Iterator[Action]:
             yield Action(kind, node, part)
 
 
-def _renamed(schedule: Schedule, *, dense: bool) -> Schedule:
+def _renumber_actors(schedule: Schedule, *, dense: bool) -> Schedule:
     """Renumber servers and clients in the order in which they first act: as 1, 2, 3, … if `dense`,
     otherwise with the numbers that are already in use.
     """
     text = "\n".join(str(action) for action in schedule)
     for letter in "nc":
-        met = list(dict.fromkeys(re.findall(rf"\b{letter}\d+\b", text)))
-        ordered = sorted(met, key=lambda name: int(name[1:]))
-        new = {
-            old: f"{letter}{number}" if dense else ordered[number - 1]
-            for number, old in enumerate(met, start=1)
+        by_appearance = list(dict.fromkeys(re.findall(rf"\b{letter}\d+\b", text)))
+        by_number = sorted(by_appearance, key=lambda name: int(name[1:]))
+        new_names = {
+            old: f"{letter}{number}" if dense else by_number[number - 1]
+            for number, old in enumerate(by_appearance, start=1)
         }
-        if met:
-            any_name = "|".join(rf"\b{name}\b" for name in met)
-            text = re.sub(any_name, _translate(new), text)
+        if by_appearance:
+            any_name = "|".join(rf"\b{name}\b" for name in by_appearance)
+            text = re.sub(any_name, _make_replacer(new_names), text)
     return tuple(Action.parse(line) for line in text.splitlines())
 
 
-def _translate(words: dict[str, str]) -> Callable[[re.Match[str]], str]:
-    return lambda match: words[match[0]]
+def _make_replacer(replacements: dict[str, str]) -> Callable[[re.Match[str]], str]:
+    return lambda match: replacements[match[0]]

@@ -102,12 +102,12 @@ class Group:
         self.config = config
         self.rules = rules
         self.names = (*names, *spares)
-        first = Snapshot(
+        initial_snapshot = Snapshot(
             0, 0, tuple(name for name in names if name not in learners), learners=tuple(learners)
         )
-        disks = {name: disk_with(first) for name in self.names}
+        disks = {name: disk_with(initial_snapshot) for name in self.names}
         if logs or terms:
-            disks = given_disks(first, self.names, logs or {}, terms or {}, rules=rules)
+            disks = given_disks(initial_snapshot, self.names, logs or {}, terms or {}, rules=rules)
         self.hosts = {
             name: make_host(name, disk, config=config, rules=rules, generator=EVEN)
             for name, disk in disks.items()
@@ -238,14 +238,18 @@ class Group:
         )
 
     def _run_on_leader(
-        self, action: Action, kind: str, detail: Mapping[str, Any], wish: Callable[[Node], Ready]
+        self,
+        action: Action,
+        kind: str,
+        detail: Mapping[str, Any],
+        operation: Callable[[Node], Ready],
     ) -> bool:
         """Run an operation on the action's server; return False unless it leads and accepts it."""
         node = self.nodes.get(action.node)
         if node is None or node.role != "leader":
             return False
         try:
-            return self._carry_out(node.id, wish(node), kind, detail)
+            return self._carry_out(node.id, operation(node), kind, detail)
         except (NotLeaderError, MembershipError):
             return False
 
@@ -269,15 +273,15 @@ class Group:
         """Return the current name of a message in a schedule, such as
         `append_entries n1->n2 #2`.
         """
-        wanted = self.messages[number]
-        way = (wanted.kind, wanted.sender, wanted.receiver)
-        older = sum(
+        target = self.messages[number]
+        kind_and_link = (target.kind, target.sender, target.receiver)
+        older_count = sum(
             1
             for other, message in self.messages.items()
-            if other < number and (message.kind, message.sender, message.receiver) == way
+            if other < number and (message.kind, message.sender, message.receiver) == kind_and_link
         )
-        position = f" #{older + 1}" if older else ""
-        return f"{wanted.kind} {wanted.sender}->{wanted.receiver}{position}"
+        position = f" #{older_count + 1}" if older_count else ""
+        return f"{target.kind} {target.sender}->{target.receiver}{position}"
 
     def _do_deliver(self, action: Action) -> bool:
         number = self.find(action.text)
@@ -352,12 +356,12 @@ class Group:
         unlisted = tuple(name for name in self.names if not any(name in side for side in sides))
         sides.append(unlisted)
         links = [
-            (a, b)
+            (sender, receiver)
             for side in sides
             for other in sides
             if other is not side
-            for a in side
-            for b in other
+            for sender in side
+            for receiver in other
         ]
         return self._block_links(links, {"groups": tuple(side for side in sides if side)})
 
@@ -367,11 +371,11 @@ class Group:
                 raise GroupError(
                     f"unknown server {name!r} on a link, expected one of {', '.join(self.names)}."
                 )
-        news = {link: True for link in links if link not in self.blocked}
-        self.blocked.update(news)
-        if news:
+        newly_blocked = {link: True for link in links if link not in self.blocked}
+        self.blocked.update(newly_blocked)
+        if newly_blocked:
             self.listener("partition", "", detail)
-        return bool(news)
+        return bool(newly_blocked)
 
     def _do_heal(self, _: Action) -> bool:
         if not self.blocked:
@@ -471,14 +475,14 @@ class Group:
         """Deliver all messages between these servers, including replies, until none are left;
         return the number of delivered messages.
         """
-        awake = [
+        participants = [
             name for name in (self.names if only is None else only) if name not in tuple(except_)
         ]
         for count in range(ROUNDS_MAX):
             deliverable = (
                 number
                 for number, message in self.messages.items()
-                if self._is_deliverable(message, awake)
+                if self._is_deliverable(message, participants)
             )
             number = next(deliverable, None)
             if number is None:
@@ -489,10 +493,10 @@ class Group:
             f" {plural(len(self.messages), 'is', 'are')} still in flight."
         )
 
-    def _is_deliverable(self, message: Message, awake: list[str]) -> bool:
+    def _is_deliverable(self, message: Message, participants: list[str]) -> bool:
         return (
-            message.sender in awake
-            and message.receiver in awake
+            message.sender in participants
+            and message.receiver in participants
             and message.receiver in self.nodes
             and (message.sender, message.receiver) not in self.blocked
         )

@@ -131,7 +131,7 @@ class Host:
         """Return the answers to a command; here, every server that applies it answers the
         client.
         """
-        return _answer(entry.data, outcome)
+        return _address_answer(entry.data, outcome)
 
     def compact(self) -> Snapshot:
         """Replace the applied part of the log with a snapshot."""
@@ -139,23 +139,23 @@ class Host:
         self.storage.compact(snapshot)
         return snapshot
 
-    def _serve_reads(self, new: tuple[Read, ...]) -> list[Answer]:
+    def _serve_reads(self, new_reads: tuple[Read, ...]) -> list[Answer]:
         """Answer confirmed reads whose index has been applied."""
         last_applied = self.node.last_applied
-        reads = [*self.reads, *new]
+        reads = [*self.reads, *new_reads]
         self.reads = [read for read in reads if read.index > last_applied]
         answers = []
         for read in reads:
             if read.index <= last_applied:
                 # The context is the request with its session, such as `c1:3 x?`.
                 key = read.context.partition(" ")[2].rstrip("?")
-                answers += _answer(read.context, self.machine.read(key))
+                answers += _address_answer(read.context, self.machine.read(key))
         return answers
 
 
-def _answer(text: str, answer: str) -> list[Answer]:
+def _address_answer(request: str, answer: str) -> list[Answer]:
     """Return the answer for the client; none for commands without a session."""
-    session, space, _ = text.partition(" ")
+    session, space, _ = request.partition(" ")
     client, _, serial = session.partition(":")
     return [Answer(client, int(serial), answer)] if space else []
 

@@ -29,10 +29,10 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
     False
     """
     membership = leader.membership
-    last = leader.log.last_index
+    last_index = leader.log.last_index
     is_idle_leader = (
         leader.role == "leader"
-        and leader.commit_index == last
+        and leader.commit_index == last_index
         and leader.log.last_term == leader.term
         and leader.transferee is None
         and not leader.pending_reads
@@ -43,11 +43,11 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
         and leader.is_voter
         and len(membership.voters) == len(leader.progress) == len(followers) + 1
         and leader.config.appends_inflight_max > 1
-        and all(_follows(follower, leader, last) for follower in followers)
+        and all(_is_caught_up(follower, leader, last_index) for follower in followers)
     )
 
 
-def _follows(follower: Node, leader: Node, last: int) -> bool:
+def _is_caught_up(follower: Node, leader: Node, last_index: int) -> bool:
     progress = leader.progress.get(follower.id)
     follows_leader = (
         follower.role == "follower"
@@ -56,10 +56,10 @@ def _follows(follower: Node, leader: Node, last: int) -> bool:
     )
     return (
         follows_leader
-        and follower.commit_index == follower.log.last_index == last
+        and follower.commit_index == follower.log.last_index == last_index
         and progress is not None
         and progress.state == "replicate"
-        and progress.match_index == last
+        and progress.match_index == last_index
         and not progress.inflight
     )
 
@@ -79,10 +79,10 @@ def follow(follower: Node, leader: Node, entries: Sequence[Entry]) -> None:
     for _ in entries:
         follower.on_leader_message(leader.id)  # the entry,
         follower.on_leader_message(leader.id)  # and its commit: each restarts the timer
-    last = entries[-1].index
+    last_index = entries[-1].index
     follower.log.extend(entries)
-    follower.note("commit", index=last, by="leader", term=leader.term)
-    follower.commit_index = last
+    follower.note("commit", index=last_index, by="leader", term=leader.term)
+    follower.commit_index = last_index
     progress = leader.progress[follower.id]
     progress.recent_active = True
-    progress.acknowledge(last)
+    progress.acknowledge(last_index)

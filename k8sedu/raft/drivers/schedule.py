@@ -69,15 +69,15 @@ class Action(NamedTuple):
         Raises:
             ActionError: the kind is unknown, or a server is missing.
         """
-        kind, _, rest = line.strip().partition(" ")
+        kind, _, arguments = line.strip().partition(" ")
         if kind in GROUP_ACTIONS:
-            single_spaced = " ".join(rest.split())
+            single_spaced = " ".join(arguments.split())
             around_arrows = [part.strip() for part in single_spaced.split("->")]
             return cls(kind, "", "->".join(around_arrows))
         if kind not in NODE_ACTIONS:
-            known = ", ".join((*NODE_ACTIONS, *GROUP_ACTIONS))
-            raise ActionError(f"unknown action {line.strip()!r}, expected one of {known}.")
-        node, _, text = rest.strip().partition(" ")
+            known_kinds = ", ".join((*NODE_ACTIONS, *GROUP_ACTIONS))
+            raise ActionError(f"unknown action {line.strip()!r}, expected one of {known_kinds}.")
+        node, _, text = arguments.strip().partition(" ")
         if not node:
             raise ActionError(
                 f"incomplete action {line.strip()!r}, expected a server name after {kind!r}."
@@ -125,9 +125,9 @@ def pick(text: str) -> tuple[str, str, str, int]:
     Raises:
         ActionError: the name does not have that form.
     """
-    kind, _, rest = text.partition(" ")
-    way, _, position = rest.partition(" #")
-    sender, arrow, receiver = way.strip().partition("->")
+    kind, _, link_and_position = text.partition(" ")
+    link, _, position = link_and_position.partition(" #")
+    sender, arrow, receiver = link.strip().partition("->")
     if not arrow or (position and not position.isdecimal()):
         raise ActionError(
             f"invalid message {text!r}, expected a form such as 'append_entries n1->n2' or"

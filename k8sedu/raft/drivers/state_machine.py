@@ -89,10 +89,10 @@ class Machine:
         """
         command = Command.parse(text)
         if not command.client:
-            return self._execute(command)
+            return self._execute_command(command)
         serial, answer = self.sessions.get(command.client, (0, ""))
         if command.serial > serial or not self.remembers_sessions:
-            answer = self._execute(command)
+            answer = self._execute_command(command)
             self.sessions[command.client] = (command.serial, answer)
         return answer
 
@@ -100,11 +100,15 @@ class Machine:
         """Return the value of a key; empty if it was never set."""
         return self.values.get(key, "")
 
-    def _execute(self, command: Command) -> str:
+    def _execute_command(self, command: Command) -> str:
         old = self.values.get(command.key, "")
         if command.is_read:
             return old
-        value = str(_number(old) + int(command.value)) if command.verb == "+=" else command.value
+        value = (
+            str(_parse_int_or_zero(old) + int(command.value))
+            if command.verb == "+="
+            else command.value
+        )
         self.values[command.key] = value
         return value
 
@@ -121,5 +125,5 @@ class Machine:
         }
 
 
-def _number(text: str) -> int:
+def _parse_int_or_zero(text: str) -> int:
     return int(text) if text.removeprefix("-").isdecimal() else 0

@@ -86,15 +86,15 @@ def _change_one_member(world: World, server: str, *, kind: str) -> None:
     if leader is None:
         world.record("client_request", "", command=line, accepted=False, why="no leader")
         return
-    group = leader.node.membership
-    voters = tuple(name for name in group.voters if name != server)
-    learners = tuple(name for name in group.learners if name != server)
+    membership = leader.node.membership
+    voters = tuple(name for name in membership.voters if name != server)
+    learners = tuple(name for name in membership.learners if name != server)
     if kind == "add_voter":
         voters += (server,)
     elif kind == "add_learner":
         learners += (server,)
     # A change without operations would mean "leave the joint configuration".
-    is_same = set(voters) == set(group.voters) and set(learners) == set(group.learners)
+    is_same = set(voters) == set(membership.voters) and set(learners) == set(membership.learners)
     if voters and not is_same:
         _find_kind(world, "change").do(world, voters=voters, learners=learners)
 

@@ -46,10 +46,12 @@ def waits_for_disk(server: Server | None, order: Callable[[], object]) -> bool:
     return True
 
 
-def _refuse(world: World, server: Server | None, command: str, *, node: str = "") -> None:
+def _record_refusal(world: World, server: Server | None, command: str, *, node: str = "") -> None:
     """Record that no server can accept a command now."""
-    why = "no leader" if server is None else BUSY.format(server=server.name, status=server.status)
-    world.record("client_request", node, command=command, accepted=False, why=why)
+    reason = (
+        "no leader" if server is None else BUSY.format(server=server.name, status=server.status)
+    )
+    world.record("client_request", node, command=command, accepted=False, why=reason)
 
 
 @shared.request.does
@@ -59,7 +61,7 @@ def request(world: World, *, data: str, node: str | None = None) -> None:
     if waits_for_disk(server, lambda: request.do(world, data=data, node=node)):
         return
     if server is None or not server.is_free:
-        _refuse(world, server, data, node=node or "")
+        _record_refusal(world, server, data, node=node or "")
         return
     server.node.now_ticks = server.ticks_at(world.now_us)
     world.propose(
@@ -84,7 +86,7 @@ def transfer(world: World, *, to: str) -> None:
     if waits_for_disk(server, lambda: transfer.do(world, to=to)):
         return
     if server is None or not server.is_free:
-        _refuse(world, server, f"transfer to {to}")
+        _record_refusal(world, server, f"transfer to {to}")
         return
     server.node.now_ticks = server.ticks_at(world.now_us)
     world.carry_out(server, server.node.transfer_leadership(to), "", {})
@@ -100,21 +102,21 @@ def transfer(world: World, *, to: str) -> None:
 def change(world: World, *, voters: tuple[str, ...], learners: tuple[str, ...] = ()) -> None:
     """Change the members of the group to these voters and learners."""
     server = current_leader(world)
-    again = partial(change.do, world, voters=voters, learners=learners)
-    if waits_for_disk(server, again):
+    retry = partial(change.do, world, voters=voters, learners=learners)
+    if waits_for_disk(server, retry):
         return
     if server is None or not server.is_free:
-        _refuse(world, server, f"change {' '.join(voters)}")
+        _record_refusal(world, server, f"change {' '.join(voters)}")
         return
-    wanted = change_to(
+    membership_change = change_to(
         server.node.membership.members, voters, learners, server.node.membership.voters
     )
     server.node.now_ticks = server.ticks_at(world.now_us)
     try:
-        ready = server.node.propose_change(wanted)
+        ready = server.node.propose_change(membership_change)
     except NotLeaderError:
         ready = Ready()
-    world.carry_out(server, ready, "propose_change", {"change": str(wanted)})
+    world.carry_out(server, ready, "propose_change", {"change": str(membership_change)})
 
 
 def change_to(

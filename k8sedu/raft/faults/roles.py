@@ -33,8 +33,8 @@ class GroupFaults(Kinds):
         ['at 1000 request x=4', 'at 1000 request x=4']
         """
         match words(text):
-            case ["put", key, value, *rest]:
-                return " ".join(["request", quote(f"{unquote(key)}={unquote(value)}"), *rest])
+            case ["put", key, value, *options]:
+                return " ".join(["request", quote(f"{unquote(key)}={unquote(value)}"), *options])
             case [command, *_] if "=" in command or command.endswith("?"):
                 return f"request {text}"
         return text
@@ -49,9 +49,9 @@ class GroupFaults(Kinds):
         """
         kind = self[fault.kind]
         holders = self.find_holders(world, fault)
-        if why := _find_obstacle(fault, holders):
+        if obstacle := _find_obstacle(fault, holders):
             line = kind.words(fault)
-            world.record("client_request", "", command=line, accepted=False, why=why)
+            world.record("client_request", "", command=line, accepted=False, why=obstacle)
             return
         arguments = dict(fault.arguments)
         for part in kind.parts:

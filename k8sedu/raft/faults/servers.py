@@ -42,10 +42,10 @@ def restart(world: World, *, node: str) -> None:
     """Restart a crashed server from its disk."""
     server = world.servers[node]
     if server.status == "stopped":
-        world.report_violation(server, _boot(world, server))
+        world.report_violation(server, _boot_server(world, server))
 
 
-def _boot(world: World, server: Server) -> Violation | None:
+def _boot_server(world: World, server: Server) -> Violation | None:
     """Start a stopped server, and return the invariant that its disk violates, if any."""
     server.boot(now_us=world.now_us)
     world.touch(server)
@@ -59,15 +59,15 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> None:
     """Pause a server: it keeps its memory, and messages to it wait."""
     server = world.servers[node]
     if server.status == "up":
-        begun_us = world.now_us
+        start_us = world.now_us
         server.status = "paused"
-        server.paused_us = begun_us
+        server.paused_us = start_us
         world.touch(server)
         world.record("pause", node)
 
         def end_this_pause() -> None:
             # The server may have been resumed and paused again in the meantime.
-            if server.paused_us == begun_us:
+            if server.paused_us == start_us:
                 resume.do(world, node=node)
 
         schedule_end(world, until_us, end_this_pause)
@@ -143,16 +143,16 @@ def force_new_cluster(world: World, *, node: str) -> None:
     crash.do(world, node=node)
     server = world.servers[node]
     storage = server.storage
-    committed = server.node.commit_index
-    del storage.entries[committed - storage.snapshot.index :]
+    commit_index = server.node.commit_index
+    del storage.entries[commit_index - storage.snapshot.index :]
     members = Membership.replay(storage.snapshot, storage.entries).members
     changes = [f"remove {name}" for name in members if name != node]
     changes.append(f"add {node}")  # changes nothing: all changes but the last count as committed
     term = storage.hard_state.term + 1  # so that no other log has entries like these
     storage.hard_state = HardState(term)
-    for index, change in enumerate(changes, start=committed + 1):
+    for index, change in enumerate(changes, start=commit_index + 1):
         storage.entries.append(Entry(term, index, "change", change))
-    violation = _boot(world, server)
+    violation = _boot_server(world, server)
     world.record("force_new_cluster", node)
     world.report_violation(server, violation)
 

@@ -37,7 +37,7 @@ def timeout(world: World, *, node: str) -> None:
 ).does
 def set_timer(world: World, *, node: str, in_us: int) -> None:
     """Set the node's election timer to expire after this time."""
-    _wind(world, world.servers[node], in_us)
+    _set_election_timer(world, world.servers[node], in_us)
     world.record("set_timer", node, in_us=in_us)
 
 
@@ -92,9 +92,9 @@ def set_priority(world: World, *, node: str, priority: int) -> None:
 ).does
 def align_timers(world: World) -> None:
     """Set all election timers to expire together, so that the vote is split."""
-    timers = _timers(world)
-    for server in timers:
-        _wind(world, server, server.config.election_ticks_min * server.tick_us)
+    servers = _list_servers_by_deadline(world)
+    for server in servers:
+        _set_election_timer(world, server, server.config.election_ticks_min * server.tick_us)
     world.record("align_timers", "")
 
 
@@ -110,18 +110,18 @@ def align_timers(world: World) -> None:
 ).does
 def spread_timers(world: World) -> None:
     """Set the election timers far apart, so that no vote is split."""
-    timers = _timers(world)
-    for position, server in enumerate(timers):
+    servers = _list_servers_by_deadline(world)
+    for position, server in enumerate(servers):
         config = server.config
         spread = max(
             config.election_ticks_max - config.election_ticks_min, config.election_ticks_min
         )
-        ticks = config.election_ticks_min + spread * position // max(len(timers) - 1, 1)
-        _wind(world, server, ticks * server.tick_us)
+        ticks = config.election_ticks_min + spread * position // max(len(servers) - 1, 1)
+        _set_election_timer(world, server, ticks * server.tick_us)
     world.record("spread_timers", "")
 
 
-def _timers(world: World) -> list[Server]:
+def _list_servers_by_deadline(world: World) -> list[Server]:
     """Return the running servers with an election timer, in order of expiry."""
     running = [
         server
@@ -139,7 +139,7 @@ def _restart_timer(world: World, server: Server) -> None:
             world.arm(server)
 
 
-def _wind(world: World, server: Server, in_us: int) -> None:
+def _set_election_timer(world: World, server: Server, in_us: int) -> None:
     node = server.node
     if server.status == "stopped":
         return

@@ -75,13 +75,13 @@ class Curve(NamedTuple):
     @classmethod
     def measured(cls, name: str, times_ms: Sequence[float], *, unfinished: int = 0) -> Curve:
         """Build the curve of our own trials. O(n log n)."""
-        ordered = tuple(sorted(times_ms))
-        trials = len(ordered) + unfinished
-        all_known = bool(ordered) and not unfinished
-        mean_ms = math.fsum(ordered) / trials if all_known else None
-        max_ms = ordered[-1] if all_known else None
-        quantiles = tuple((share, _time_of(ordered, share, trials)) for share in SHARES)
-        return cls(name, trials, mean_ms, max_ms, quantiles, ordered, unfinished)
+        sorted_ms = tuple(sorted(times_ms))
+        trials = len(sorted_ms) + unfinished
+        all_finished = bool(sorted_ms) and not unfinished
+        mean_ms = math.fsum(sorted_ms) / trials if all_finished else None
+        max_ms = sorted_ms[-1] if all_finished else None
+        quantiles = tuple((share, _find_quantile(sorted_ms, share, trials)) for share in SHARES)
+        return cls(name, trials, mean_ms, max_ms, quantiles, sorted_ms, unfinished)
 
     @property
     def median_ms(self) -> float | None:
@@ -101,7 +101,7 @@ class Curve(NamedTuple):
         unknown.
         """
         if self.times_ms:
-            return _time_of(self.times_ms, share, self.trials)
+            return _find_quantile(self.times_ms, share, self.trials)
         return dict(self.quantiles).get(share)
 
     def points(self) -> tuple[tuple[float, float], ...]:
@@ -112,8 +112,10 @@ class Curve(NamedTuple):
             return tuple(
                 (time_ms, (index + 1) / self.trials) for index, time_ms in enumerate(self.times_ms)
             )
-        known = tuple((time_ms, share) for share, time_ms in self.quantiles if time_ms is not None)
-        return known if self.max_ms is None else (*known, (self.max_ms, 1.0))
+        quantile_points = tuple(
+            (time_ms, share) for share, time_ms in self.quantiles if time_ms is not None
+        )
+        return quantile_points if self.max_ms is None else (*quantile_points, (self.max_ms, 1.0))
 
     def as_json(self) -> dict[str, Any]:
         """Return the object that `k8sedu raft experiment … --json` writes for a curve."""
@@ -126,7 +128,7 @@ class Curve(NamedTuple):
         return values | ({"unfinished": self.unfinished} if self.unfinished else {})
 
 
-def _time_of(ordered: Sequence[float], share: float, trials: int) -> float | None:
+def _find_quantile(sorted_ms: Sequence[float], share: float, trials: int) -> float | None:
     """Return the smallest time that `share` of the trials did not exceed."""
     rank = max(math.ceil(share * trials - 1e-9), 1)  # 0.1 * 30 is a little more than 3
-    return ordered[rank - 1] if rank <= len(ordered) else None
+    return sorted_ms[rank - 1] if rank <= len(sorted_ms) else None

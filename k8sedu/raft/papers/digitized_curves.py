@@ -31,7 +31,7 @@ WIDE_AREA = (
 MEDIAN_AND_P90 = (0.5, 0.9)
 
 
-def _curve(
+def _build_curve(
     name: str, trials: int, mean_ms: float, max_ms: float | None, *times_ms: float | None
 ) -> Curve:
     """Build a curve from the times in a figure: one for each of SHARES, or only the median and the
@@ -44,7 +44,7 @@ def _curve(
 PAPER = {
     curve.name: curve
     for curve in (
-        _curve(
+        _build_curve(
             "150-150",
             100,
             54558,
@@ -74,7 +74,7 @@ PAPER = {
             528050.2,
             None,
         ),
-        _curve(
+        _build_curve(
             "150-155",
             1_000,
             345,
@@ -104,7 +104,7 @@ PAPER = {
             1373.7,
             2143.0,
         ),
-        _curve(
+        _build_curve(
             "150-200",
             1_000,
             156,
@@ -134,7 +134,7 @@ PAPER = {
             378.2,
             512.5,
         ),
-        _curve(
+        _build_curve(
             "150-300",
             1_000,
             181,
@@ -164,7 +164,7 @@ PAPER = {
             430.0,
             603.3,
         ),
-        _curve(
+        _build_curve(
             "12-24",
             1_000,
             34.7,
@@ -194,7 +194,7 @@ PAPER = {
             101.3,
             151.7,
         ),
-        _curve(
+        _build_curve(
             "50-100",
             1_000,
             71.4,
@@ -224,7 +224,7 @@ PAPER = {
             182.6,
             253.3,
         ),
-        _curve(
+        _build_curve(
             "0_failed_same",
             10_000,
             430.0,
@@ -254,7 +254,7 @@ PAPER = {
             885.7,
             1219.4,
         ),
-        _curve(
+        _build_curve(
             "1_failed_same",
             10_000,
             468.7,
@@ -262,7 +262,7 @@ PAPER = {
             423.3,
             564,
         ),
-        _curve(
+        _build_curve(
             "2_failed_same",
             10_000,
             631.6,
@@ -292,7 +292,7 @@ PAPER = {
             2169.0,
             None,
         ),
-        _curve(
+        _build_curve(
             "0_failed_diff",
             10_000,
             492.6,
@@ -322,7 +322,7 @@ PAPER = {
             1010.9,
             1387.1,
         ),
-        _curve(
+        _build_curve(
             "1_failed_diff",
             10_000,
             550.5,
@@ -352,7 +352,7 @@ PAPER = {
             1476.4,
             1795.7,
         ),
-        _curve(
+        _build_curve(
             "2_failed_diff",
             10_000,
             714.7,

@@ -46,13 +46,13 @@ class Checker:
     ) -> None:
         self.history = History()
         self.violation: Violation | None = None
-        self._invariants_by_flags = _by_flags(known_names(invariants))
+        self._invariants_by_flags = _group_by_flags(known_names(invariants))
         for server in servers:
             self.adopt(server)
 
     def restrict(self, invariants: Sequence[str]) -> None:
         """Check only these invariants from now on."""
-        self._invariants_by_flags = _by_flags(known_names(invariants))
+        self._invariants_by_flags = _group_by_flags(known_names(invariants))
 
     def adopt(self, server: Server) -> None:
         """Start to follow a server from its current state, without checking its history."""
@@ -77,10 +77,10 @@ class Checker:
             return None
         now = Seen.of(server)
         if before == now and now.role != "candidate":
-            return self._judge_beliefs(server, before) if now.role == "leader" else None
-        return self._judge(server, before, now)
+            return self._check_leader_progress(server, before) if now.role == "leader" else None
+        return self._check_change(server, before, now)
 
-    def _judge_beliefs(self, server: Server, now: Seen) -> Violation | None:
+    def _check_leader_progress(self, server: Server, now: Seen) -> Violation | None:
         """Check a leader after an event that changed only its view of the followers."""
         if not self._invariants_by_flags[LEADING]:
             return None
@@ -88,7 +88,7 @@ class Checker:
         for invariant in self._invariants_by_flags[LEADING]:
             message = invariant.predicate(self.history, change)
             if message:
-                return self._found(invariant.name, message, change, now)
+                return self._record_violation(invariant.name, message, change, now)
         return None
 
     def crashed(self, name: str) -> None:
@@ -104,8 +104,8 @@ class Checker:
         self.history.servers[server.id] = server
         return self.observe(server)
 
-    def _judge(self, server: Server, before: Seen, now: Seen) -> Violation | None:
-        flags = _flags(before, now)
+    def _check_change(self, server: Server, before: Seen, now: Seen) -> Violation | None:
+        flags = _compute_change_flags(before, now)
         history = self.history
         if flags & ROLE or now.truncations != before.truncations:
             history.proven.clear()
@@ -117,11 +117,11 @@ class Checker:
         for invariant in invariants:
             message = invariant.predicate(history, change)
             if message:
-                return self._found(invariant.name, message, change, now)
+                return self._record_violation(invariant.name, message, change, now)
         history.record(change, now)
         return None
 
-    def _found(self, name: str, message: str, change: Change, now: Seen) -> Violation:
+    def _record_violation(self, name: str, message: str, change: Change, now: Seen) -> Violation:
         """Record a violation that involves the acting server and those that its message names."""
         words = frozenset(re.findall(r"\w+", message))
         actor = change.server.id
@@ -162,7 +162,7 @@ def _observe_frame(checker: Checker, server: FrameServer) -> Violation | None:
 
 
 @cache
-def _by_flags(names: tuple[str, ...]) -> tuple[tuple[Invariant, ...], ...]:
+def _group_by_flags(names: tuple[str, ...]) -> tuple[tuple[Invariant, ...], ...]:
     """Return, for each combination of change flags, the invariants that such a change can
     violate.
     """
@@ -180,12 +180,12 @@ def _can_violate(flags: int, invariant: Invariant) -> bool:
     return bool(invariant.watches & flags)
 
 
-def _flags(before: Seen, now: Seen) -> int:
+def _compute_change_flags(before: Seen, now: Seen) -> int:
     role, term, voted_for, last_index, truncations, commit_index, last_applied, _ = now
     flags = 0
     if role == "leader":
-        took_office = before.role != "leader" or term != before.term
-        flags = LEADING | OFFICE if took_office else LEADING
+        became_leader = before.role != "leader" or term != before.term
+        flags = LEADING | OFFICE if became_leader else LEADING
     if (
         role == "candidate"
         or role != before.role

@@ -60,7 +60,7 @@ class FrameServer:
         self.votes: dict[str, bool] = frame["votes"]
         self.commit_index: int = frame["commit_index"]
         self.last_applied: int = frame["last_applied"]
-        self.log = _log(frame, before)
+        self.log = _read_log(frame, before)
         self.membership = Membership(
             tuple(frame["voters"]), tuple(frame["outgoing"]), tuple(frame["learners"])
         )
@@ -70,7 +70,7 @@ class FrameServer:
         }
 
 
-def _log(frame: Frozen, before: FrameServer | None) -> Log:
+def _read_log(frame: Frozen, before: FrameServer | None) -> Log:
     if (
         before is not None
         and before.frame["log"] is frame["log"]
@@ -82,12 +82,12 @@ def _log(frame: Frozen, before: FrameServer | None) -> Log:
     )
     if before is not None:
         log.truncations = before.log.truncations
-        if not _continues(before.log, log):
+        if not _keeps_all_entries(before.log, log):
             log.truncations += 1
     return log
 
 
-def _continues(old: Log, new: Log) -> bool:
+def _keeps_all_entries(old: Log, new: Log) -> bool:
     """Return whether the new log still contains all entries of the old one, apart from those in its
     snapshot.
     """

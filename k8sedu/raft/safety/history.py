@@ -153,9 +153,9 @@ class Change(NamedTuple):
     def between(cls, before: Seen, server: Server) -> Change:
         """Compare a server with its previous state."""
         log = server.log
-        grown = log.truncations == before.truncations
+        is_append_only = log.truncations == before.truncations
         if (
-            grown
+            is_append_only
             and log.last_index == before.last_index
             and server.commit_index == before.commit_index
             and server.last_applied == before.last_applied
@@ -166,13 +166,15 @@ class Change(NamedTuple):
         committed: Sequence[Entry] = ()
         entries: Sequence[Entry] = ()
         if commit_index != before.commit_index:
-            committed = _from(log, before.commit_index + 1, commit_index)
+            committed = _slice_log(log, before.commit_index + 1, commit_index)
         if before.commit_index == before.last_applied and commit_index == last_applied:
             applied = committed
         else:
-            applied = _from(log, before.last_applied + 1, last_applied)
-        if not grown or log.last_index != before.last_index:
-            entries = _from(log, before.last_index + 1 if grown else 0, log.last_index)
+            applied = _slice_log(log, before.last_applied + 1, last_applied)
+        if not is_append_only or log.last_index != before.last_index:
+            entries = _slice_log(
+                log, before.last_index + 1 if is_append_only else 0, log.last_index
+            )
         links = with_previous(log, entries) if entries else ()
         return new(cls, (server, before, entries, committed, applied, links))
 
@@ -238,9 +240,9 @@ class History:
         candidate = now.voted_for
         term = now.term
         if candidate is not None and (candidate != before.voted_for or term != before.term):
-            known = self.ballots.get((term, name), ())
-            if candidate not in known:
-                self.ballots[term, name] = (*known, candidate)
+            earlier_votes = self.ballots.get((term, name), ())
+            if candidate not in earlier_votes:
+                self.ballots[term, name] = (*earlier_votes, candidate)
 
 
 def with_previous(log: Log, entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
@@ -258,7 +260,7 @@ def with_previous(log: Log, entries: Sequence[Entry]) -> list[tuple[Entry, int]]
     return pairs
 
 
-def _from(log: Log, start: int, last: int) -> Sequence[Entry]:
+def _slice_log(log: Log, start: int, last: int) -> Sequence[Entry]:
     """Return the entries from `start` to `last` that this log still has."""
     first = log.snapshot_index + 1
     return log.entries[max(start - first, 0) : max(last + 1 - first, 0)] if last >= start else ()

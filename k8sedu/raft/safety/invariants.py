@@ -102,10 +102,10 @@ def leader_append_only(_: History, change: Change) -> str:
 def log_matching(history: History, change: Change) -> str:
     """Two logs with an entry of the same index and term are identical up to that entry."""
     for entry, previous_term in change.new_links:
-        known = history.written.get((entry.index, entry.term))
-        if known is None:
+        first_write = history.written.get((entry.index, entry.term))
+        if first_write is None:
             continue
-        other_previous_term, other_entry = known
+        other_previous_term, other_entry = first_write
         if other_entry != entry:
             return (
                 f'index {entry.index}, term {entry.term} is "{entry.data}" on {change.server.id}'
@@ -123,13 +123,13 @@ def log_matching(history: History, change: Change) -> str:
 def leader_completeness(history: History, change: Change) -> str:
     """An entry committed in a term is in the logs of the leaders of all higher terms."""
     if change.took_office:
-        return _lacks_committed(history, change.server)
+        return _check_new_leader(history, change.server)
     if change.newly_committed and change.server.term < max(history.elected, default=0):
-        return _commits_too_late(history, change)
+        return _check_late_commit(history, change)
     return ""
 
 
-def _lacks_committed(history: History, server: Server) -> str:
+def _check_new_leader(history: History, server: Server) -> str:
     log = server.log
     index = server.log.first_index
     while (commitment := history.committed.get(index)) is not None:
@@ -142,7 +142,7 @@ def _lacks_committed(history: History, server: Server) -> str:
     return ""
 
 
-def _commits_too_late(history: History, change: Change) -> str:
+def _check_late_commit(history: History, change: Change) -> str:
     """Check a commit by a deposed leader: newer leaders must have the entry."""
     term = change.server.term
     for entry in change.newly_committed:
@@ -165,16 +165,16 @@ def state_machine_safety(history: History, change: Change) -> str:
     """No two servers ever apply different commands at the same index."""
     log = change.server.log
     for entry in change.newly_applied:
-        known = history.applied.get(entry.index)
-        if known is not None and known != entry:
+        applied = history.applied.get(entry.index)
+        if applied is not None and applied != entry:
             return (
-                f'{change.server.id} applied "{entry}" at index {entry.index}, where "{known}"'
+                f'{change.server.id} applied "{entry}" at index {entry.index}, where "{applied}"'
                 " had been applied."
             )
-    known = history.applied.get(log.snapshot_index)
-    if known is not None and known.term != log.snapshot_term:
+    applied = history.applied.get(log.snapshot_index)
+    if applied is not None and applied.term != log.snapshot_term:
         snapshot = f"a snapshot of index {log.snapshot_index}, term {log.snapshot_term}"
-        return f"{change.server.id} has {snapshot}, where term {known.term} had been applied."
+        return f"{change.server.id} has {snapshot}, where term {applied.term} had been applied."
     return ""
 
 
@@ -196,10 +196,10 @@ def votes_consistent(history: History, change: Change) -> str:
     """
     server = change.server
     before = change.before
-    cast = history.ballots.get((server.term, server.id), ())
-    if cast and server.voted_for not in cast:
+    past_votes = history.ballots.get((server.term, server.id), ())
+    if past_votes and server.voted_for not in past_votes:
         return (
-            f"{server.id} voted for {' and '.join(cast)} in term {server.term}, and now for"
+            f"{server.id} voted for {' and '.join(past_votes)} in term {server.term}, and now for"
             f" {server.voted_for or 'nobody'}."
         )
     if before.voted_for is not None and before.term == server.term and server.voted_for is None:
@@ -286,10 +286,14 @@ def committed_entries_agreement(history: History, change: Change) -> str:
     """Up to its commit index, every log contains exactly the committed entries."""
     server = change.server
     for entry in (*change.newly_committed, *change.new_entries):
-        known = history.committed.get(entry.index)
-        if known is not None and known.entry != entry and entry.index <= server.commit_index:
+        commitment = history.committed.get(entry.index)
+        if (
+            commitment is not None
+            and commitment.entry != entry
+            and entry.index <= server.commit_index
+        ):
             return (
-                f'{server.id} holds "{entry}" at index {entry.index}, where "{known.entry}" is'
+                f'{server.id} holds "{entry}" at index {entry.index}, where "{commitment.entry}" is'
                 " committed."
             )
     return ""
@@ -304,7 +308,7 @@ def commits_are_stored(history: History, change: Change) -> str:
     holders = {
         name: True
         for name, other in history.servers.items()
-        if _stores(other, last.index, last.term)
+        if _has_entry(other, last.index, last.term)
     }
     if _is_quorum(server.membership, holders) or _is_quorum(change.before.membership, holders):
         return ""
@@ -324,32 +328,32 @@ def leader_peers_consistent(history: History, change: Change) -> str:
     log = leader.log
     end = leader.log.last_index + 1
     servers = history.servers
-    proven = history.proven[leader.id]
-    looked_up = 0
+    verified_indexes = history.proven[leader.id]
+    cached_index = 0
     term = None
     for name, peer in leader.progress.items():
         index = peer.match_index
-        following = peer.next_index
-        if not index < following <= end:
-            return f"{leader.id} has match_index {index} and next_index {following} for {name}."
-        if proven.get(name) == index:
+        next_index = peer.next_index
+        if not index < next_index <= end:
+            return f"{leader.id} has match_index {index} and next_index {next_index} for {name}."
+        if verified_indexes.get(name) == index:
             continue
-        other = servers.get(name)
-        if other is None or other is leader or not index or other.term > leader.term:
+        follower = servers.get(name)
+        if follower is None or follower is leader or not index or follower.term > leader.term:
             continue
-        if index != looked_up:  # most followers store the same entries
-            looked_up = index
+        if index != cached_index:  # most followers store the same entries
+            cached_index = index
             term = log.term_at(index)
-        if term and index > other.log.snapshot_index and other.log.term_at(index) != term:
+        if term and index > follower.log.snapshot_index and follower.log.term_at(index) != term:
             return (
                 f"{leader.id} believes that {name} stores entry {index} of term {term}, but {name}"
                 " does not."
             )
-        proven[name] = index
+        verified_indexes[name] = index
     return ""
 
 
-def _stores(server: Server, index: int, term: int) -> bool:
+def _has_entry(server: Server, index: int, term: int) -> bool:
     return index <= server.log.snapshot_index or server.log.term_at(index) == term
 
 

@@ -144,9 +144,9 @@ def simulate(
             situation = Situation(situation, rules=rules)
         size = len(situation.servers)
         faults = chain(situation.faults, each_fault(faults))
-    starts = instance(Mapping)("logs", logs or {})
+    initial_logs = instance(Mapping)("logs", logs or {})
     duration_ms = read_duration_ms(duration, duration_ms)
-    frozen_logs = tuple((name, tuple(terms)) for name, terms in starts.items())
+    frozen_logs = tuple((name, tuple(terms)) for name, terms in initial_logs.items())
     parameters = gather(
         Parameters,
         "raft",
@@ -177,7 +177,7 @@ def simulate(
     parameters, until_us = add_process_lines(
         processes, PACING, parameters, seed=seed, frames=frames, check=check
     )
-    trace = _run(parameters, seed=seed, frames=frames, check=check)
+    trace = _run_simulation(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
     return replace(trace, processes_until_us=until_us)
 
@@ -196,7 +196,7 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     return write_settings(Parameters.thaw(trace.parameters), "raft", seed=trace.seed, name=name)
 
 
-def _run(
+def _run_simulation(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
     recorder = Recorder("raft", seed=seed, parameters=parameters.frozen(), frames=frames)
@@ -207,17 +207,17 @@ def _run(
 
 
 def _create_world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> World:
-    given = parameters.given
+    initial_states = parameters.given
     servers = {
         name: _create_server(name, storage, parameters, seed)
-        for name, storage in create_disks(given, parameters.voters).items()
+        for name, storage in create_disks(initial_states, parameters.voters).items()
     }
-    assign_roles(servers, given)
+    assign_roles(servers, initial_states)
     checker = None
     if checks:
         nodes = [server.node for server in servers.values()]
         checker = Checker(nodes, invariants=judged_invariants(parameters.faults))
-    for name in (each.name for each in given if each.is_down):
+    for name in (state.name for state in initial_states if state.is_down):
         servers[name].crash()
         if checker is not None:
             checker.crashed(name)
@@ -285,8 +285,8 @@ RERUNS = Reruns(
     "raft",
     Parameters.thaw,
     partial(read_settings, kind=Parameters, system="raft"),
-    _run,
-    Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
+    _run_simulation,
+    Resumable(_run_simulation, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
 )

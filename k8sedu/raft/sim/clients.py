@@ -61,14 +61,14 @@ class Client:
             self.target = text if text and text != self.target else self._next_server()
             # Wait at least 1 ms, so that the client does not flood a group without a leader.
             backoff_us = int(self.settings.think_ms_min * 1000) + 1_000
-            self.world.after(backoff_us, self._retry, (self.serial, self.attempt))
+            self.world.after(backoff_us, self._retry_request, (self.serial, self.attempt))
             return
         command = self.command
         self.command = ""
         # The answer to a follower read does not reveal which server leads.
         if not self.reads_anywhere(command):
             self.target = message.sender
-        self._touch()
+        self._invalidate_frame()
         self.world.record(
             "client_reply",
             self.name,
@@ -101,26 +101,26 @@ class Client:
         self.serial += 1
         self.command = self._next_command()
         self.attempt = 0
-        self._send()
+        self._send_request()
 
     def _is_pending(self, serial_and_attempt: tuple[int, int]) -> bool:
         """Return whether a timer's attempt is the latest one, and still unanswered."""
         return bool(self.command) and serial_and_attempt == (self.serial, self.attempt)
 
-    def _retry(self, serial_and_attempt: tuple[int, int]) -> None:
+    def _retry_request(self, serial_and_attempt: tuple[int, int]) -> None:
         if self._is_pending(serial_and_attempt):
-            self._send()
+            self._send_request()
 
     def _on_timeout(self, serial_and_attempt: tuple[int, int]) -> None:
         if self._is_pending(serial_and_attempt):
             self.target = self._next_server()
-            self._send()
+            self._send_request()
 
-    def _send(self) -> None:
+    def _send_request(self) -> None:
         self.attempt += 1
         if self.reads_anywhere(self.command):
             self.target = self.target_rng.choice(self.servers)
-        self._touch()
+        self._invalidate_frame()
         world = self.world
         request = f"{self.name}:{self.serial} {self.command}"
         world.send([Message("client_request", self.name, self.target, context=request)])
@@ -136,7 +136,7 @@ class Client:
             int(self.settings.retry_ms * 1000), self._on_timeout, (self.serial, self.attempt)
         )
 
-    def _touch(self) -> None:
+    def _invalidate_frame(self) -> None:
         self.frame = None
         self.world.touch_clients()
 

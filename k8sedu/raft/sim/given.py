@@ -40,10 +40,10 @@ def _is_command(text: str) -> bool:
 def create_disks(servers: Sequence[Given], voters: tuple[str, ...]) -> dict[str, Storage]:
     """Return the disk of each server, with its log, its term and its vote."""
     outsiders = [server.name for server in servers if server.name not in voters]
-    start = at_start(servers, outsiders=outsiders)
+    terms_and_votes = at_start(servers, outsiders=outsiders)
     disks = {server.name: Storage(Snapshot(index=0, term=0, voters=voters)) for server in servers}
     for server in servers:
-        disks[server.name].hard_state = HardState(*start[server.name])
+        disks[server.name].hard_state = HardState(*terms_and_votes[server.name])
         disks[server.name].entries = [
             Entry(term, index, data=server.command(index))
             for index, term in enumerate(server.log, start=1)
@@ -53,16 +53,16 @@ def create_disks(servers: Sequence[Given], voters: tuple[str, ...]) -> dict[str,
 
 def assign_roles(servers: Mapping[str, Server], given: Sequence[Given]) -> None:
     """Set what is not on the disks: roles and commit indexes."""
-    leaders = {each.term: each.name for each in given if each.is_leader}
-    for each in given:
-        server = servers[each.name]
+    leaders = {state.term: state.name for state in given if state.is_leader}
+    for state in given:
+        server = servers[state.name]
         node = server.node
         node.leader = leaders.get(node.term)
-        if each.is_leader:
+        if state.is_leader:
             # Only a candidate can become leader (Figure 4).
             node.role = "candidate"
             node.voted_for = node.id
             node.become_leader()
-        if each.is_leader or each.commit_index:
-            node.commit_index = each.commit_index or 0
+        if state.is_leader or state.commit_index:
+            node.commit_index = state.commit_index or 0
             server.carry_out(node.output())

@@ -68,20 +68,20 @@ class Pacing(NamedTuple):
         if all(map(_is_timed, lines)):
             return earliest
         end_us = max(parameters.duration_us, *(fault.at_us for fault in earliest))
-        whole = parameters._replace(faults=parameters.faults + earliest, duration_us=end_us)
-        whole = whole.checked()
-        recorder = Recorder(self.system, seed=seed, parameters=whole.frozen(), frames=False)
-        check_steps(whole, recorder.step_limit)
-        world = self.create_world(whole, recorder, seed=seed, checks=False)
-        patience_us = PATIENCE_TIMEOUTS * whole.config.election_ticks_max * whole.tick_us
+        combined = parameters._replace(faults=parameters.faults + earliest, duration_us=end_us)
+        combined = combined.checked()
+        recorder = Recorder(self.system, seed=seed, parameters=combined.frozen(), frames=False)
+        check_steps(combined, recorder.step_limit)
+        world = self.create_world(combined, recorder, seed=seed, checks=False)
+        max_wait_us = PATIENCE_TIMEOUTS * combined.config.election_ticks_max * combined.tick_us
         with recorder.running(end_us):
             world.start()
             schedule_faults(world, self.kinds, parameters.faults)
-            faults = self._rehearse(world, lines, start_us=start_us, max_wait_us=patience_us)
+            faults = self._rehearse_script(world, lines, start_us=start_us, max_wait_us=max_wait_us)
         world.clear()
         return faults
 
-    def _rehearse(
+    def _rehearse_script(
         self, world: World, lines: list[Fault | str], *, start_us: int, max_wait_us: int
     ) -> tuple[Fault, ...]:
         """Run the world until every line has its time."""

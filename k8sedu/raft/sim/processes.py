@@ -72,8 +72,8 @@ class Controls:
         """
         for kind in kinds:
             if kind not in self._step_kinds:
-                end = did_you_mean(kind, self._step_kinds) or ", expected one such as 'commit'"
-                raise ProcessError(f"no step has the kind {kind!r}{end}")
+                hint = did_you_mean(kind, self._step_kinds) or ", expected one such as 'commit'"
+                raise ProcessError(f"no step has the kind {kind!r}{hint}")
         actors = (*self.nodes, *self._world.clients)
         if actor and actor not in actors:
             raise ProcessError(f"actor is {actor!r}, expected one of {', '.join(actors)}")
@@ -99,9 +99,9 @@ class Controls:
                 raise ProcessError(f"{fault.format(system)!r} is in the past; leave out its time")
         LINES.check("the number of lines", len(self._faults) + len(faults))
         # An earlier request may have introduced a client that these lines name.
-        known = self._requests + faults
-        self._parameters = self._parameters._replace(faults=known).checked()
-        self._requests = _pick_requests(known)
+        faults_to_check = self._requests + faults
+        self._parameters = self._parameters._replace(faults=faults_to_check).checked()
+        self._requests = _pick_requests(faults_to_check)
         self._pacing.add_clients(world, self._parameters)
         self._faults += faults
         if world.checker is not None and (invariants := judged_invariants(faults)):

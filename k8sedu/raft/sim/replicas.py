@@ -119,11 +119,11 @@ class Replicas:
             )
             for name in names
         }
-        self.on_applied: Callable[[str, int, str, object], None] = _ignore
+        self.on_applied: Callable[[str, int, str, object], None] = _do_nothing
         """Called with (server, index, entry, result of the state machine) for each entry that a
         server applies.
         """
-        self.on_event: Callable[[str, str, Mapping[str, Any]], None] = _ignore
+        self.on_event: Callable[[str, str, Mapping[str, Any]], None] = _do_nothing
         """Called with (server, kind, detail) for internal events: `become_leader`,
         `become_follower`, `election_timeout`, …
         """
@@ -141,12 +141,12 @@ class Replicas:
         """The running leader with the highest term. This leader may not know yet that it has lost
         its followers.
         """
-        leading = [
+        leaders = [
             member
             for member in self.members.values()
             if member.is_up and member.node.role == "leader"
         ]
-        return max(leading, key=lambda member: member.node.term).name if leading else None
+        return max(leaders, key=lambda member: member.node.term).name if leaders else None
 
     @property
     def has_quorum(self) -> bool:
@@ -202,7 +202,7 @@ class Replicas:
         member.epoch = member.epoch + 1
         member.wake_us = None
         member.started_us = int(self.env.now)
-        self._arm(member)
+        self._set_alarm(member)
 
     def _call_node(self, member: Member, call: Callable[[Node], Ready]) -> None:
         """Update a server's clock, call it, and carry out the result."""
@@ -213,11 +213,11 @@ class Replicas:
         """Write, send, apply. A callback may crash the server; the rest is then skipped."""
         member.write(ready)
         for message in ready.messages:
-            self._send(message)
+            self._send_message(message)
         if ready.snapshot is not None:
             member.restore(ready.snapshot)
         epoch = member.epoch
-        self._arm(member)
+        self._set_alarm(member)
         for kind, detail in ready.events:
             self.on_event(member.name, kind, detail)
         if member.epoch != epoch:
@@ -231,21 +231,21 @@ class Replicas:
         if self.compact_every and applied_count >= self.compact_every:
             member.compact()
 
-    def _send(self, message: Message) -> None:
+    def _send_message(self, message: Message) -> None:
         self.messages += 1
         now_us = int(self.env.now)
         generator = self.network_rng[message.sender]
         for delivery in self.wire.plan(message.sender, message.receiver, now_us, generator):
             if not delivery.lost:
-                self.env.process(self._deliver(message, delivery.due_us - now_us))
+                self.env.process(self._deliver_message(message, delivery.due_us - now_us))
 
-    def _deliver(self, message: Message, delay_us: int) -> Any:
+    def _deliver_message(self, message: Message, delay_us: int) -> Any:
         yield self.env.timeout(delay_us)
         member = self.members[message.receiver]
         if member.is_up and not self.wire.is_blocked(message.sender, message.receiver):
             self._call_node(member, lambda node: node.step(message))
 
-    def _arm(self, member: Member) -> None:
+    def _set_alarm(self, member: Member) -> None:
         """Schedule a call for the server's next timer."""
         wait_ticks = member.node.due_ticks()
         if wait_ticks >= NEVER_TICKS:
@@ -254,9 +254,9 @@ class Replicas:
         # A postponed timer keeps its pending call: `_wake` notices that it is early.
         if member.wake_us is None or due_us < member.wake_us or member.wake_us <= int(self.env.now):
             member.wake_us = due_us
-            self.env.process(self._wake(member, member.epoch, due_us))
+            self.env.process(self._run_alarm(member, member.epoch, due_us))
 
-    def _wake(self, member: Member, epoch: int, due_us: int) -> Any:
+    def _run_alarm(self, member: Member, epoch: int, due_us: int) -> Any:
         yield self.env.timeout(max(0, due_us - int(self.env.now)))
         # The server may have crashed in the meantime, or another call may have replaced this one.
         if member.epoch != epoch or member.wake_us != due_us:
@@ -264,10 +264,10 @@ class Replicas:
         member.wake_us = None
         member.node.now_ticks = (int(self.env.now) - member.started_us) // self.tick_us
         if member.node.due_ticks() > 0:
-            self._arm(member)
+            self._set_alarm(member)
         else:
             self._call_node(member, lambda node: node.tick(0))
 
 
-def _ignore(*_: object) -> None:
+def _do_nothing(*_: object) -> None:
     """The default callback, which does nothing."""

@@ -131,12 +131,12 @@ class World(Agenda):
                 message, number, sent_us=self.now_us, due_us=due_us, lost=why_lost != ""
             )
             self._frame = None
-        self.after(due_us - self.now_us, self._arrive, flight)
+        self.after(due_us - self.now_us, self._on_arrival, flight)
 
     def _why_lost(self, sender: str, receiver: str) -> str:
         return "partition" if self.wire.is_blocked(sender, receiver) else "lost by the network"
 
-    def _arrive(self, flight: Flight) -> None:
+    def _on_arrival(self, flight: Flight) -> None:
         message = flight.message
         number = flight.number
         if self.flights.get(number) is not flight:
@@ -180,7 +180,7 @@ class World(Agenda):
                 due_us=flight.due_us
             )
             self._frame = None
-        self.after(flight.due_us - self.now_us, self._arrive, flight)
+        self.after(flight.due_us - self.now_us, self._on_arrival, flight)
 
     def lose(self, flight: Flight, why: str, *, kind: str = "message_lost") -> None:
         """Record that a message is lost."""
@@ -286,7 +286,7 @@ class World(Agenda):
         node = server.node
         if self.has_frames:
             self.touch(server)
-        if not self._store(server, ready):
+        if not self._write_or_batch(server, ready):
             # A vote or an acknowledgment must not leave before it is on disk (Figure 2).
             # `_finish_write` or `_process_batch` does the rest.
             self._record_steps(server, ready, cause, detail)
@@ -316,7 +316,7 @@ class World(Agenda):
         for event in ready.events:
             self.recorder.record(self.now_us, event.kind, server.name, event.detail, frame)
 
-    def _store(self, server: Server, ready: Ready) -> bool:
+    def _write_or_batch(self, server: Server, ready: Ready) -> bool:
         """Write to disk now, or together with the rest of the inbox; return whether it is done."""
         if server.write_batch is not None:
             # Even a reply that writes nothing may depend on entries earlier in the batch.
@@ -324,9 +324,9 @@ class World(Agenda):
             return False
         if not ready.must_sync:
             return True
-        return self._write(server, [ready])
+        return self._write_to_disk(server, [ready])
 
-    def _write(self, server: Server, readies: Sequence[Ready]) -> bool:
+    def _write_to_disk(self, server: Server, readies: Sequence[Ready]) -> bool:
         """Write to disk; return False if the rest has to wait for the disk."""
         delay_us = self._disk_delay_us(server) if server.has_slow_disk else 0
         if not delay_us:
@@ -351,7 +351,7 @@ class World(Agenda):
         if any(ready.snapshot is not None for ready in readies):
             # No entry can be applied before the snapshot that it follows.
             first_unsaved = 0
-        rest = []
+        deferred = []
         for ready in readies:
             if is_leader and ready.messages:
                 self.send(ready.messages)
@@ -361,10 +361,10 @@ class World(Agenda):
                     server, Ready(committed=ready.committed[:count], reads=ready.reads)
                 )
             messages = () if is_leader else ready.messages
-            rest.append(
+            deferred.append(
                 ready._replace(messages=messages, committed=ready.committed[count:], reads=())
             )
-        return tuple(rest)
+        return tuple(deferred)
 
     def _send_and_apply(self, server: Server, readies: Sequence[Ready]) -> None:
         """Send the messages of results that are now on disk, and apply their committed entries."""
@@ -447,7 +447,7 @@ class World(Agenda):
                 break
         server.write_batch = None
         must_sync = any(ready.must_sync for ready in batch)
-        if not must_sync or self._write(server, batch):
+        if not must_sync or self._write_to_disk(server, batch):
             self._send_and_apply(server, batch)
             self._check_invariants(server)
             self._count_own_log(server)

@@ -83,10 +83,10 @@ class Group:
         timers_us[node.id] = due_us + node.due_ticks()
         for message in ready.messages:
             if message.receiver in timers_us:
-                self._send(message)
+                self._send_message(message)
         return node, ready
 
-    def _send(self, message: Message) -> None:
+    def _send_message(self, message: Message) -> None:
         delay_us = self._delay_us(message)
         if delay_us is not None:
             self._sent += 1

@@ -107,7 +107,7 @@ def fig16(
         )
     ranges = {name: parse_range(name) for name in curves}
     jobs = {
-        name: (low_us, high_us, lan, _limit_us(low_us, high_us, limit_ms))
+        name: (low_us, high_us, lan, _choose_limit_us(low_us, high_us, limit_ms))
         for name, (low_us, high_us) in ranges.items()
     }
     return curves_of(
@@ -160,11 +160,13 @@ def run_block(block: Block, job: tuple[int, int, Lan, int], *, seed: int) -> lis
         actor: stream(seed, "fig16", block.name, block.number, actor)
         for actor in (*server_names(lan.size), "network", "disk", "crash")
     }
-    times_us = [_trial_us(config, lan, streams, limit_us) for _ in range(block.trials)]
+    times_us = [_run_trial_us(config, lan, streams, limit_us) for _ in range(block.trials)]
     return [None if time_us is None else time_us / 1000 for time_us in times_us]
 
 
-def _trial_us(config: Config, lan: Lan, streams: dict[str, Random], limit_us: int) -> int | None:
+def _run_trial_us(
+    config: Config, lan: Lan, streams: dict[str, Random], limit_us: int
+) -> int | None:
     """Measure the time from the crash until the last server receives a message from the new
     leader.
     """
@@ -201,7 +203,7 @@ def _draw_between(generator: Random, limits: tuple[int, int]) -> int:
     return low + int(generator.random() * (high - low))
 
 
-def _limit_us(low_us: int, high_us: int, limit_ms: float | None) -> int:
+def _choose_limit_us(low_us: int, high_us: int, limit_ms: float | None) -> int:
     if limit_ms is not None:
         if not 0 < limit_ms < math.inf:
             raise ExperimentError(

@@ -51,7 +51,7 @@ def even_points(
     >>> [round(x, 2) for (x,) in even_points(1, Random(7), start=0, count=5)]
     [0.32, 0.94, 0.56, 0.18, 0.8]
     """
-    steps = _steps(dimensions)
+    steps = _compute_steps(dimensions)
     offsets = [shifts.random() for _ in steps]
     for index in range(start, start + count):
         yield tuple(
@@ -59,7 +59,7 @@ def even_points(
         )
 
 
-def _steps(dimensions: int) -> list[float]:
+def _compute_steps(dimensions: int) -> list[float]:
     """Return the powers of 1/x, where x solves x^(d+1) = x + 1; for one dimension, x is the golden
     ratio.
     """

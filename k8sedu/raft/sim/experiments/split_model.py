@@ -267,7 +267,7 @@ def run_block(
             nodes, delay_us=lambda _: low_us + int(streams["network"].random() * (high_us - low_us))
         )
         is_split = _is_split(group, needed=majority(size))
-        leader_ticks = _leader_ticks(group)
+        leader_ticks = _run_until_leader(group)
         crash_ticks = streams["crash"].random() * config.heartbeat_ticks
         results.append(
             (is_split, None if leader_ticks is None else (leader_ticks - crash_ticks) / UNIT_TICKS)
@@ -286,7 +286,7 @@ def _is_split(group: Group, *, needed: int) -> bool:
     return max(votes.values()) < needed
 
 
-def _leader_ticks(group: Group) -> int | None:
+def _run_until_leader(group: Group) -> int | None:
     """Return the time until there is a leader, over any number of terms."""
     while not any(node.role == "leader" for node in group.nodes.values()):
         if group.now_us > UNITS_MAX * UNIT_TICKS:

@@ -83,11 +83,13 @@ def wan(
                 f"{count} of {SIZE} servers fail, but the number must be from 0 to {SIZE // 2},"
                 " because a majority must be up."
             )
-    for word in logs:
-        if word not in LOGS:
-            raise ExperimentError(f"the logs are {word!r}, expected 'same' or 'diff'.")
+    for log_kind in logs:
+        if log_kind not in LOGS:
+            raise ExperimentError(f"the logs are {log_kind!r}, expected 'same' or 'diff'.")
     jobs = {
-        f"{count}_failed_{word}": (count, word, heartbeats) for word in logs for count in failed
+        f"{count}_failed_{log_kind}": (count, log_kind, heartbeats)
+        for log_kind in logs
+        for count in failed
     }
     return curves_of(
         measure(
@@ -120,29 +122,29 @@ def run_block(block: Block, job: tuple[int, str, int], *, seed: int) -> list[flo
         # A point holds the first timeout of every server, then the second timeout of every server.
         for number, timer in enumerate(timers.values()):
             timer.begin(point[number :: len(timers)])
-        times_ms.append(_trial_us(logs, heartbeats, timers, streams) / 1000)
+        times_ms.append(_run_trial_us(logs, heartbeats, timers, streams) / 1000)
     return times_ms
 
 
-def _trial_us(
+def _run_trial_us(
     logs: str, heartbeats: int, timers: Mapping[str, Random], streams: dict[str, Random]
 ) -> int:
     """Return the time at which the lasting leader was elected."""
     group = _create_group(logs, timers, streams)
     elected_us = 0
-    beats: dict[str, int] = {}
+    heartbeat_counts: dict[str, int] = {}
     while True:
         node, ready = group.advance()
         for event in ready.events:
             if event.kind == "become_leader":
                 elected_us = group.now_us
-                beats[node.id] = 0
+                heartbeat_counts[node.id] = 0
             elif event.kind == "heartbeat_timeout":
-                beats[node.id] += 1
+                heartbeat_counts[node.id] += 1
         if (
             node.leader is not None
             and _is_followed_by_all(group, node)
-            and beats[node.leader] >= heartbeats
+            and heartbeat_counts[node.leader] >= heartbeats
         ):
             return elected_us
 
