@@ -80,14 +80,18 @@ def on_a_majority(servers: Sequence[Given]) -> Terms:
     """Return the longest log that a majority has. Two majorities overlap, so there is only one."""
     needed = majority(len(servers))
     logs = sorted(server.log for server in servers)
-    # In sorted order, the logs that begin alike stand together.
-    return max((shared(a, b) for a, b in zip(logs, logs[needed - 1 :], strict=False)), key=len)
+    # In sorted order, logs with a common prefix are adjacent. So the prefix that the first and the
+    # last log of a window have in common is on every server in that window.
+    windows = zip(logs, logs[needed - 1 :], strict=False)
+    return max((shared(first, last) for first, last in windows), key=len)
 
 
 def shared(one: Terms, other: Terms) -> Terms:
     """Return the entries with which both logs begin."""
-    pairs = enumerate(zip(one, other, strict=False))
-    return one[: next((at for at, (a, b) in pairs if a != b), min(len(one), len(other)))]
+    for position, (term, other_term) in enumerate(zip(one, other, strict=False)):
+        if term != other_term:
+            return one[:position]
+    return one[: len(other)]
 
 
 class Reign(NamedTuple):
@@ -164,7 +168,8 @@ def _plausible_terms(servers: Sequence[Given]) -> range:
     is_fixed = any(server.is_leader and server.term == lowest for server in servers)
     unknown = sum(server.term is None for server in servers)
     tries = 1 if is_fixed or unknown < majority(len(servers)) else 3
-    lowest = max(lowest, int(any(server.is_leader for server in servers)))
+    if any(server.is_leader for server in servers):
+        lowest = max(lowest, 1)  # term 0 has no leader
     return range(lowest, lowest + tries)
 
 
@@ -173,12 +178,12 @@ def _in_term(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
     leaders = [server for server in servers if server.is_leader]
     newest = max(leaders, key=lambda server: server.current_term, default=None)
     deposed = [server for server in leaders if server is not newest]
-    return tuple(
-        server._replace(term=max(server.current_term, server.is_leader))
-        if server.term is not None or server in deposed
-        else server._replace(term=term)
-        for server in servers
-    )
+    filled = []
+    for server in servers:
+        keeps_term = server.term is not None or server in deposed
+        own_term = max(server.current_term, server.is_leader)  # at least 1 for a leader
+        filled.append(server._replace(term=own_term if keeps_term else term))
+    return tuple(filled)
 
 
 def at_start(
@@ -201,9 +206,11 @@ def at_start(
         behind = [each for each in voters if each.term is None and terms[each.name] < newest]
         for server in sorted(behind, key=lambda server: recency(server.log))[: max(missing, 0)]:
             terms[server.name] = newest
-        for server in voters if min(terms.values()) < newest else ():
+        # Only a server in an earlier term can still become a candidate of the newest term.
+        can_have_candidate = min(terms.values()) < newest
+        for server in voters:
             # A server with an entry of the term refuses such a candidate anyway, for its log.
-            if terms[server.name] == newest and newest not in server.log:
+            if can_have_candidate and terms[server.name] == newest and newest not in server.log:
                 was_rival = recency(server.log) > recency(reign.before)
                 votes[server.name] = server.name if was_rival else reign.witness.name
     return {name: (term, votes.get(name)) for name, term in terms.items()}
@@ -213,6 +220,7 @@ def at_start(
 
 
 def _own_faults(server: Given) -> Iterator[Words]:
+    """Yield the reasons why one server's state is impossible, whatever the others have."""
     name = server.name
     log = server.log
     if min(log, default=1) < 1:
@@ -259,6 +267,7 @@ def _own_faults(server: Given) -> Iterator[Words]:
 
 
 def _conflicts(servers: Sequence[Given]) -> Iterator[Words]:
+    """Yield the contradictions between the servers' logs and roles."""
     first: dict[int, Reign] = {}
     for server in servers:
         for term, reign in _reigns_in(server._replace(is_leader=False)):
@@ -359,23 +368,6 @@ def _not_elected(term: int, led: dict[int, Reign], voters: Sequence[Given]) -> I
     ]
     if len(voters) - len(known) - len(hidden) >= needed:
         return
-    causes = [
-        say("{n} never reached that term", "{n} 从未进入该任期", n=_names(early))
-        if early
-        else None,
-        say("{n} already had a more up-to-date log", "{n} 当时已有更新的日志", n=_names(ahead))
-        if ahead
-        else None,
-        *(
-            say(
-                "the server with entry {i} of term {t} would have refused",
-                "存有条目 {i}（任期 {t}）的服务器会拒绝投票",
-                i=len(entry),
-                t=entry[-1],
-            )
-            for entry in hidden
-        ),
-    ]
     who = say("the leader of term {t}", "任期 {t} 的领导者", t=term)
     is_current = reign.witness.is_leader and reign.witness.term == term
     yield say(
@@ -385,17 +377,42 @@ def _not_elected(term: int, led: dict[int, Reign], voters: Sequence[Given]) -> I
         k=needed,
         s=len(voters),
         log=_ending(reign.before),
-        why=Words(*map(str.join, (", and ", "，而且 "), zip(*filter(None, causes), strict=True))),
+        why=_explain_missing_votes(early, ahead, hidden),
     )
+
+
+def _explain_missing_votes(
+    in_older_term: Sequence[Given], ahead: Sequence[Given], rival_entries: Sequence[Terms]
+) -> Words:
+    causes = []
+    if in_older_term:
+        causes.append(
+            say("{n} never reached that term", "{n} 从未进入该任期", n=_names(in_older_term))
+        )
+    if ahead:
+        causes.append(
+            say("{n} already had a more up-to-date log", "{n} 当时已有更新的日志", n=_names(ahead))
+        )
+    causes += [
+        say(
+            "the server with entry {i} of term {t} would have refused",
+            "存有条目 {i}（任期 {t}）的服务器会拒绝投票",
+            i=len(entry),
+            t=entry[-1],
+        )
+        for entry in rival_entries
+    ]
+    english, chinese = zip(*causes, strict=True)
+    return Words(", and ".join(english), "，而且 ".join(chinese))
 
 
 def _was_ahead(server: Given, term: int, led: dict[int, Reign], voters: Sequence[Given]) -> bool:
     """Return whether a server's log was already too up to date for the leader of this term."""
-    if (
-        not recency(led[term].before) < recency(server.log) < (term, 0)
-        or server.current_term < term
-    ):
+    # The log beats the leader's, although it ends before the leader's term.
+    beats_leader = recency(led[term].before) < recency(server.log) < (term, 0)
+    if not beats_leader or server.current_term < term:
         return False
+    # No term can have had a leader unless a majority has reached it.
     quorum_term = sorted(each.current_term for each in voters)[-majority(len(voters))]
     # Any later leader that had these entries may have sent them after the vote.
     later = range(term + 1, min(server.current_term, quorum_term) + 1)
@@ -403,8 +420,10 @@ def _was_ahead(server: Given, term: int, led: dict[int, Reign], voters: Sequence
 
 
 def _rival_branches(term: int, led: dict[int, Reign]) -> list[Terms]:
-    """Return the older entries that a term's leader lost to. No log can hold two of them, and each
-    was on some server during the election, or it would not exist today.
+    """Return the last entries of older logs that were more up to date than a term's leader.
+
+    No log can hold two of them, and each was on some server during the election, or it would not
+    exist today.
     """
     own = recency(led[term].before)
     ends = [led[each].after for each in led if each < term and recency(led[each].after) > own]

@@ -71,11 +71,10 @@ def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
     refused = [server for server in servers if server not in willing and not server.is_down]
     needed = majority(len(servers))
     asleep = [server for server in willing if server not in granted]
-    reason = sentences(
-        _votes(candidate, granted, len(servers)),
-        *_refusals(candidate, refused),
-        *([_after_restart(asleep, len(willing))] if len(granted) < needed <= len(willing) else []),
-    )
+    reasons = [_votes(candidate, granted, len(servers)), *_refusals(candidate, refused)]
+    if len(granted) < needed <= len(willing):
+        reasons.append(_after_restart(asleep, len(willing)))
+    reason = sentences(*reasons)
     can_win = len(granted) >= needed and not candidate.is_down
     return Ballot(
         candidate=candidate.name,
@@ -203,6 +202,7 @@ def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
     [(1, 1, 'safe'), (2, 2, 'open'), (2, 3, 'open'), (3, 4, 'open')]
     """
     leaders = sorted(_future_leaders(servers))
+    # The common prefix of the first and the last log in sorted order is common to all of them.
     safe = shared(leaders[0], leaders[-1])
     committed, why_committed = _committed(servers)
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}

@@ -38,6 +38,7 @@ _WORDS = {
     "commit_index": rf"{_COMMIT}{_IS}(\d+)",
     "is_leader": rf"(?:is\s+(?:the\s+)?|是)?{_LEADER}",
     "is_down": rf"(?:(?:is|are|has|have)\s+)?{_DOWN}",
+    # Filler words, which are removed without setting a field.
     "": r"followers?|跟随者|log\s*[:=]?|日志\s*[:=]?|empty|空",
 }
 _FACTS = {
@@ -49,6 +50,7 @@ _NAME = re.compile(
     r"\((?P<enclosed>\w[\w-]*)\)|(?P<spaced>[^\W\d]+ (?:\d+|[A-Z]))(?=\s*(?:[:=|](?![^\W\d])|\())"
     r"|(?P<plain>[^\W\d][\w-]*|\d+(?=\s*[:=|](?![^\W\d]\w*[=←])))"
 )
+"""A server's name: in parentheses as in `(c)`, with a space as in `Server 2`, or plain."""
 _COMMAND = r"""[^\s,;()\[\]{}|"'*\\]+"""
 _ENTRY = re.compile(
     rf"\(\s*t?(\d+)\s*,\s*(?!t?\d+\s*\))({_COMMAND})\s*\)"
@@ -56,6 +58,7 @@ _ENTRY = re.compile(
     r"(?=[\s,;()\[\]{}|]|\.?$)",
     re.IGNORECASE,
 )
+"""An entry: `(2, x=5)` in groups 1 and 2; `2`, `2:x=5` or `2 (x=5)` in groups 3 to 5."""
 _BETWEEN = re.compile(r"[\s,;:=()\[\]{}|]|[-–—∅_]+(?![^\s,;|\])])(?![\s,|–—_-]*\d)|\.\s*$")
 """Punctuation, or the dash of an empty cell; a log has no gaps, so no entry may follow that."""
 _SKIPPED = re.compile(
@@ -95,6 +98,7 @@ def read(text: str) -> Sheet:
     names = [_name(line)[0] for _, line in lines]
     servers: dict[str, Given] = {}
     about_group: dict[str, Any] = {}
+    # Lines about the group come last, because they refer to the servers.
     for number, line in sorted(lines, key=lambda each: _is_about_group(each[1], names)):
         try:
             check_digits(line)
@@ -114,11 +118,17 @@ def _lines(text: str) -> Iterator[tuple[int, str]]:
     about the only server of its line follow.
     """
     for number, typed in enumerate(_plain(text).splitlines(), start=1):
-        line = re.sub(r"(?:^|\s)#.*|^\s*[-*•]\s+(?=\S)", "", typed)
+        line = re.sub(r"(?:^|\s)#.*|^\s*[-*•]\s+(?=\S)", "", typed)  # comments and bullets
         pieces = [piece.strip(" \t|") for piece in line.split(";")]
-        if not any(_name(_facts(piece)[1].strip(" ,:()"))[0] for piece in pieces[1:]):
+        if not any(_names_a_server(piece) for piece in pieces[1:]):
             pieces = [", ".join(filter(None, pieces))]
         yield from ((number, piece) for piece in pieces if not _is_decoration(piece))
+
+
+def _names_a_server(statement: str) -> bool:
+    _, without_facts = _facts(statement)
+    name, _ = _name(without_facts.strip(" ,:()"))
+    return bool(name)
 
 
 def _is_decoration(line: str) -> bool:
@@ -185,7 +195,9 @@ def _entries(text: str) -> Iterator[tuple[int, str]]:
     position = 0
     while position < len(text):
         if entry := _ENTRY.match(text, position):
-            yield int(entry[1] or entry[3]), entry[2] or entry[4] or entry[5] or ""
+            term = int(entry[1] or entry[3])
+            command = entry[2] or entry[4] or entry[5] or ""
+            yield term, command
             position = entry.end()
             if _GAP.match(text, position):
                 raise SheetError("got an empty cell between entries, expected a log without gaps.")
@@ -215,14 +227,16 @@ def written(server: Given) -> str:
         f"{term}:{server.command(index)}" if server.command(index) else str(term)
         for index, term in enumerate(server.log, start=1)
     )
-    parts = (
-        " ".join(entries) or "empty",
-        "" if server.term is None else f"term {server.term}",
-        "" if server.commit_index is None else f"commit {server.commit_index}",
-        "leader" if server.is_leader else "",
-        "crashed" if server.is_down else "",
-    )
-    return ", ".join(filter(None, parts))
+    parts = [" ".join(entries) or "empty"]
+    if server.term is not None:
+        parts.append(f"term {server.term}")
+    if server.commit_index is not None:
+        parts.append(f"commit {server.commit_index}")
+    if server.is_leader:
+        parts.append("leader")
+    if server.is_down:
+        parts.append("crashed")
+    return ", ".join(parts)
 
 
 # -- the whole group -------------------------------------------------------------------------------
@@ -234,9 +248,11 @@ def _is_about_group(line: str, names: Sequence[str]) -> bool:
         return True
     role = re.match(rf"(?:{_LEADER}|{_DOWN})(?![a-z\d_]){_IS}", line, re.IGNORECASE)
     if role is None:
+        # A sentence such as "S2 and S3 are down".
         return bool(re.fullmatch(r"[^:=\[]*\b(?:is|are|has|have)\s[^:\d]*", line))
     # Figure 7 has a server that is called "leader", so only a name after the word makes it a role.
-    listed = _listed(_facts(line[role.end() :])[1], names)
+    _, after_role = _facts(line[role.end() :])
+    listed = _listed(after_role, names)
     if not listed:
         return role.end() == len(line)
     return listed[0] in names or not _ENTRY.match(listed[0])
@@ -288,8 +304,11 @@ def with_group_facts(
     entry = on_a_majority(servers)[:commit_index]
     knowers = [each for each in servers if holds(each.log, entry) and len(each.log) >= commit_index]
     leaders = sorted((each for each in servers if each.is_leader), key=lambda s: s.current_term)
-    # If no server qualifies, the longest log gets the index, and the check says what is wrong.
-    knowers = leaders[-1:] or knowers or [max(servers, key=lambda each: len(each.log))]
+    if leaders:
+        knowers = [leaders[-1]]
+    elif not knowers:
+        # If no server qualifies, the longest log gets the index, and the check says what is wrong.
+        knowers = [max(servers, key=lambda each: len(each.log))]
     return tuple(
         each._replace(commit_index=commit_index)
         if each in knowers and each.commit_index is None

@@ -74,7 +74,7 @@ class Situation:
             named[leader] = sheet.known(leader, named)._replace(is_leader=True)
         _check_sizes(typed, term=term, commit_index=commit_index)
         self.typed = sheet.with_group_facts(
-            (*named.values(),), term=term, commit_index=commit_index
+            tuple(named.values()), term=term, commit_index=commit_index
         )
         """The servers with only the facts that were given."""
         self.servers = _with_commands(checked(self.typed, rules=rules))
@@ -183,7 +183,7 @@ QUESTIONS = (
 
 
 def _alike(fate: Fate) -> tuple[Words, int]:
-    """Return what entries have in common that share a line of the answers."""
+    """Return the key by which adjacent entries share one line of the answers."""
     return fate.reason, fate.term if fate.status in ("open", "doomed") else 0
 
 
@@ -209,7 +209,7 @@ def _line(fates: Sequence[Fate]) -> Words:
 
 
 def name_in_run(name: str) -> str:
-    """Return a name that can stand in a line of a scenario: one word that begins with a letter.
+    """Return a name that is valid in a line of a scenario: one word that begins with a letter.
 
     >>> [name_in_run(name) for name in ("S1", "甲", "Server 2", "3")]
     ['S1', '甲', 'S2', 'S3']

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import lru_cache, wraps
-from typing import Any, NamedTuple, cast
+from typing import Any, Final, NamedTuple, cast
 
 from k8sedu.language import Words, say
 from k8sedu.raft.algorithm.messages import Message, read_line
@@ -19,6 +19,12 @@ from k8sedu.raft.frames import GroupFrame, MessageFrame, NodeFrame, frame_of
 from k8sedu.raft.views.words import label_values
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.trace import Frozen, Step, Trace
+
+# The positions in a log row. A loaded trace has plain tuples, whose fields have no names.
+ROW_TERM: Final = 0
+ROW_INDEX: Final = 1
+ROW_KIND: Final = 2
+ROW_DATA: Final = 3
 
 NOBODY = cast(
     "NodeFrame",
@@ -124,7 +130,7 @@ def _label_entries(trace: Trace) -> Labels:
     for step in requests if trace.system == "raft" else trace:
         if step.actor in nodes:
             rows += frame_of(step)["nodes"][step.actor]["log"][-8:]
-    return label_values((row[3] for row in rows if row[2] == "normal"), len(nodes))
+    return label_values((data for _, _, kind, data in rows if kind == "normal"), len(nodes))
 
 
 def _votes(trace: Trace) -> Iterator[Vote]:
@@ -191,9 +197,8 @@ class Moment(NamedTuple):
         flying = self.before["messages"]
         named = self.get("message")
         if isinstance(named, int):
-            message: MessageFrame | None = flying.get(str(named)) or self.after["messages"].get(
-                str(named)
-            )
+            key = str(named)
+            message: MessageFrame | None = flying.get(key) or self.after["messages"].get(key)
             return message
         taken = (
             m
@@ -243,8 +248,14 @@ def explained(
 def last_entry(node: NodeFrame) -> tuple[int, int]:
     """Return the index and term of a server's last log entry; (0, 0) for an empty log."""
     if node["log"]:
-        return node["log"][-1][1], node["log"][-1][0]
+        term, index, _, _ = node["log"][-1]
+        return index, term
     return node["snapshot_index"], node["snapshot_term"]
+
+
+def last_log_index(node: NodeFrame) -> int:
+    """Return the index of a server's last log entry; 0 for an empty log."""
+    return node["log"][-1][ROW_INDEX] if node["log"] else node["snapshot_index"]
 
 
 def entry_at(node: NodeFrame, index: int) -> Any:
@@ -359,7 +370,11 @@ def configuration(frame: GroupFrame) -> NodeFrame:
     nodes = [node for node in frame["nodes"].values() if node["voters"]]
     return max(
         nodes,
-        key=lambda n: (n["role"] == "leader" and n["status"] == "up", n["term"], n["commit_index"]),
+        key=lambda node: (
+            node["role"] == "leader" and node["status"] == "up",
+            node["term"],
+            node["commit_index"],
+        ),
         default=NOBODY,
     )
 
@@ -369,4 +384,4 @@ def leader_of(frame: GroupFrame) -> NodeFrame | None:
     leaders = [
         n for n in frame["nodes"].values() if n["role"] == "leader" and n["status"] != "stopped"
     ]
-    return max(leaders, key=lambda n: n["term"], default=None)
+    return max(leaders, key=lambda node: node["term"], default=None)

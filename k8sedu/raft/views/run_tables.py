@@ -148,6 +148,9 @@ def _commitment(trace: Trace, sent: Step) -> Row:
     index = sent.detail["index"]
     for step in trace.where("commit"):
         if step.detail["index"] >= index:
-            own, won = (entry_at(frame_of(at)["nodes"][at.actor], index) for at in (sent, step))
-            return ending(sent, step, "ok") if own == won else {"outcome": "lost"}
+            requested_entry = entry_at(frame_of(sent)["nodes"][sent.actor], index)
+            committed_entry = entry_at(frame_of(step)["nodes"][step.actor], index)
+            if requested_entry != committed_entry:
+                return {"outcome": "lost"}
+            return ending(sent, step, "ok")
     return {}

@@ -87,7 +87,7 @@ def _row(step: Step) -> tuple[Any, ...]:
     state = (
         (node["term"], node["role"], node["leader"], _last_index(node), node["commit_index"])
         if node
-        else (detail.get("term"), *[None] * 4)
+        else (detail.get("term"), None, None, None, None)
     )
     return (
         step.index,
@@ -105,12 +105,11 @@ def _worth_telling(step: Step) -> Iterator[tuple[str, Any]]:
     """Yield the details of a step that no other column shows. They include the `message` of a
     violation, which is a sentence and not the number of a message.
     """
-    return (
-        (key, value)
-        for key, value in step.detail.items()
-        if (key not in SHOWN_ELSEWHERE or (step.kind, key) == ("violation", "message"))
-        and (key, value) not in UNSAID.items()
-    )
+    for key, value in step.detail.items():
+        is_violation_text = step.kind == "violation" and key == "message"
+        has_own_column = key in SHOWN_ELSEWHERE and not is_violation_text
+        if not has_own_column and (key, value) not in UNSAID.items():
+            yield key, value
 
 
 def _actor(step: Step) -> NodeFrame | None:
@@ -202,11 +201,13 @@ def _quorum_row(size: int, language: str | None) -> tuple[Any, ...]:
         raise GroupSizeError(f"got a group of {size} servers, expected at least 1.")
     rounded_down = (size + 1) // 2
     overlaps = 2 * rounded_down > size
-    why = (
-        (EMPTY_GROUP if size == 1 else OVERLAP if overlaps else DISJOINT)
-        .in_(language)
-        .format(rounded_down, rounded_down)
-    )
+    if size == 1:
+        template = EMPTY_GROUP
+    elif overlaps:
+        template = OVERLAP
+    else:
+        template = DISJOINT
+    why = template.in_(language).format(rounded_down, rounded_down)
     return (
         size,
         majority(size),

@@ -75,6 +75,11 @@ LONGEST = 50
 """Maximum number of characters in a command on a slide that no log has."""
 WIDEST = 84.0
 """The room for the label of a server or a value: enough for Amsterdam, or for balance=100."""
+_SLIDE_ROW_WIDTH = 680
+_MAX_SERVERS_PER_ROW = 9
+_NAME_GAP = 7
+_VALUE_GAP = 24
+_MIN_VALUE_WIDTH = 51
 
 
 def word(data: object) -> str:
@@ -92,10 +97,14 @@ def word(data: object) -> str:
     return f"{kind.removeprefix('lease_').partition('_')[0]} {request.get('key', '')}".rstrip()
 
 
+def _column_width(server_count: int) -> float:
+    return _SLIDE_ROW_WIDTH / min(server_count, _MAX_SERVERS_PER_ROW)
+
+
 @lru_cache(maxsize=64)
 def label_servers(names: tuple[str, ...]) -> Labels:
     """Return the labels of all servers of a run. Up to nine of them share a row on a slide."""
-    return label_names(names, min(WIDEST / BOLD, 680 / min(len(names), 9) - 7))
+    return label_names(names, min(WIDEST / BOLD, _column_width(len(names)) - _NAME_GAP))
 
 
 def label_values(entries: Iterable[str], servers: int) -> Labels:
@@ -106,9 +115,12 @@ def label_values(entries: Iterable[str], servers: int) -> Labels:
     """
     commands = [word(data) for data in dict.fromkeys(entries) if data]
     parts = [text.partition("=") for text in commands]
-    room = min(WIDEST, 680 / min(servers, 9) - 24)
-    if len({key for key, _, _ in parts}) == 1 and all(value[:1].isalpha() for *_, value in parts):
-        room = min(room, max(51, *(text_width(value) for *_, value in parts)))
+    keys = {key for key, _, _ in parts}
+    values = [value for _, _, value in parts]
+    room = min(WIDEST, _column_width(servers) - _VALUE_GAP)
+    if len(keys) == 1 and all(value[:1].isalpha() for value in values):
+        # With room for the values only, the labels drop the key.
+        room = min(room, max(_MIN_VALUE_WIDTH, *map(text_width, values)))
     return label_commands(commands, room)
 
 

@@ -70,32 +70,41 @@ class Account(NamedTuple):
             return self._replicated(event, past)
         frame = frame_of(event.last)
         kinds = event.kinds
-        if event.steps[0].kind == "start" and not self.led[1] and headlines.leaders(frame):
+        _, last_leader = self.led
+        if event.steps[0].kind == "start" and not last_leader and headlines.leaders(frame):
             return self._with_given_leaders(frame).after(event, past)
         races = counted(self.races, event)
-        wins = (step for step in event.steps if step.kind == "become_leader")
-        won = next(((step.actor, step.detail["term"]) for step in wins), None)
         is_asking = "become_candidate" in kinds or "become_pre_candidate" in kinds
         is_settled = bool(races) and not is_asking and not are_votes_pending(frame)
         group = configuration(frame)
         sides = self._sides(event)
         is_past = "crash" in kinds or ("restart" in kinds and group["role"] == "leader")
+        shows_votes = is_asking or (self.shows_votes and not is_past)
+        has_logs = self.has_logs or has_entries(event, past)
         news, back = self._news(event, races)
-        return self._replace(
+        newsmaker = self.newsmaker if news is self.news else event.last.actor
+        account = self._record_winner(event)._replace(
             races=races,
             is_settled=is_settled,
-            shows_votes=is_asking or (self.shows_votes and not is_past),
+            shows_votes=shows_votes,
             group=group,
-            led=max(self.led, (won[1], won[0])) if won else self.led,
-            reigns=Frozen([*self.reigns.items(), won]) if won else self.reigns,
             silent_since_us=self._silence(event),
-            has_logs=self.has_logs or has_entries(event, past),
+            has_logs=has_logs,
             sides=sides,
             back=back,
             network=self._update_network(event),
             news=news,
-            newsmaker=self.newsmaker if news is self.news else event.last.actor,
-        )._titled(frame, past, is_broken="violation" in kinds)
+            newsmaker=newsmaker,
+        )
+        return account._titled(frame, past, is_violation="violation" in kinds)
+
+    def _record_winner(self, event: Event) -> Account:
+        win = next((step for step in event.steps if step.kind == "become_leader"), None)
+        if win is None:
+            return self
+        term = win.detail["term"]
+        led_terms = Frozen([*self.reigns.items(), (win.actor, term)])
+        return self._replace(led=max(self.led, (term, win.actor)), reigns=led_terms)
 
     def _with_given_leaders(self, frame: GroupFrame) -> Account:
         """Return the account of a run that starts from a situation with a leader."""
@@ -132,8 +141,8 @@ class Account(NamedTuple):
             return account._replace(news=news, back=())._titled(frame_of(event.last), past)
         return account
 
-    def _titled(self, frame: GroupFrame, past: Past, *, is_broken: bool = False) -> Account:
-        if is_broken:
+    def _titled(self, frame: GroupFrame, past: Past, *, is_violation: bool = False) -> Account:
+        if is_violation:
             return self._replace(headline=self.news)
         known = headlines.Known(self.races, self.is_settled, self.group, self.led, self.news)
         return self._replace(headline=headlines.headline(known, frame, past))
@@ -170,4 +179,5 @@ def has_entries(event: Event, past: Past) -> bool:
     if node is None or not node["log"]:
         return False
     is_about_logs = past.has_mistakes or not VOTING_RULES.issuperset(past.off)
-    return is_about_logs or node["log"][-1][2] != "no_op"
+    _, _, last_kind, _ = node["log"][-1]
+    return is_about_logs or last_kind != "no_op"

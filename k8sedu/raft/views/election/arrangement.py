@@ -1,4 +1,4 @@
-"""Where the parts of Raft's picture stand on a page, on a slide and on a phone.
+"""The layout of Raft's picture on a page, on a slide and on a phone.
 
 The parts are the same everywhere: servers, votes, logs and lanes. When logs appear, the ring gives
 up its labels to make room. A slide with logs puts the servers in a row, each above its log. A phone
@@ -39,17 +39,58 @@ MEDIUM_RING = 360
 """The least width of a ring with text beside its servers. Long names need `WIDE_RING`."""
 WIDTH_PER_LABEL = 48
 
+MAX_RADIUS = 23.0
+MIN_RADIUS = 3.0
+MIN_ESTIMATED_RADIUS = 2.5
+"""The minimum for the first estimate of the radius, which only determines the margins."""
+RING_WIDTH_PER_RADIUS = 11
+ESTIMATED_MARGINS = 70
+"""About how much of a box's width plus height is outside the ellipse of servers."""
+LABEL_MARGINS = {"beside": 74, "below": 10, "": 0}
+"""The position of the labels → the room that they need left and right of the discs."""
+PLATE_LABEL_MARGIN = 86
+LABEL_HEIGHT = 13
+MAX_HALF_WIDTH = 190
+MAX_HALF_WIDTH_WITH_LABELS = 104
+LETTER_SIZE_PER_RADIUS = 0.65
+FIRST_CLIENT_OFFSET = (22, 14)
+MAX_ARROW_INSET_SHARE = 0.4
+
+ROW_MAX_RADIUS = 36.0
+ROW_DISC_MARGIN = 10
+ROW_NAME_PADDING = 4
+ROW_LARGE_RADIUS = 30
+ROW_LARGE_LETTER = 18.0
+ROW_SMALL_LETTER = 15.0
+
 PAGE_RIGHT = 751
 PAGE_LANES_LEFT = 126
+PAGE_LANES_TOP = 270
+PAGE_LANES_HEIGHT = 148
 PAGE_RING = Box(0, 0, 456, 232)
 PAGE_VOTES = Box(471, 1, 280, 228)
 PAGE_LOGS_WIDTH = 276
+PAGE_SMALL_RING_WIDTH = 240
+PAGE_SMALL_RING_WIDTH_FOR_LONG_NAMES = 296
+PAGE_SMALL_RING_RADIUS = 20
+PAGE_GAP_BEFORE_LOGS = 6
+PAGE_GAP_BEFORE_VOTES = 7
+
 PHONE_RIGHT = 365
 PHONE_LANES_LEFT = 44
 PHONE_LANE_PITCH = 18
+PHONE_MIN_LANES_HEIGHT = 107
+PHONE_ROOM_ABOVE_LANES = 36
+PHONE_ROOM_BELOW_LANES = 26
+PHONE_EMPTY_PANEL = Box(1, 204, 364, 70)
+"""The panel for votes or logs between the ring and the lanes, before its rows are added."""
 PHONE_RING = Box(0, 0, 366, 198)
 PHONE_SMALL_RING = Box(0, 0, 156, 198)
 PHONE_SMALL_VOTES = Box(159, 1, 206, 196)
+
+SLIDE_RING_RADIUS = 26
+SLIDE_ROW = Box(6, 22, ROW_WIDTH, 92)
+SLIDE_LOGS = Box(6, 120, ROW_WIDTH, 132)
 SLIDE_RING = Box(0, 0, 400, 226)
 SLIDE_VOTES = Box(411, 1, 280, 222)
 SLIDE_LANE = Box(8, 250, 683, 26)
@@ -74,7 +115,7 @@ class Ring(NamedTuple):
         return hash((self.box, self.radius, self.labels))
 
     @classmethod
-    def around(cls, names: tuple[str, ...], box: Box, *, largest: float = 23.0) -> Ring:
+    def around(cls, names: tuple[str, ...], box: Box, *, largest: float = MAX_RADIUS) -> Ring:
         """Place the servers clockwise on an ellipse that fills a box, the first one on top.
 
         >>> ring = Ring.around(("n1", "n2", "n3"), Box(0, 0, 456, 228))
@@ -84,30 +125,17 @@ class Ring(NamedTuple):
         count = len(names)
         texts = label_servers(names)
         labels = _label_position(count, box, has_long_names=name_overhang(names) > 0)
-        perimeter = math.pi * (box.w + box.h - 70) / 2
-        radius = max(min(largest, box.w / 11 + 2, perimeter / count / 2 - TIMER - 1), 2.5)
-        edge = radius + TIMER + CLEARANCE
-        side = {"beside": edge + 74, "below": edge + 10, "": edge}[labels]
-        if name_overhang(names):
-            side = max(side, _name_width(texts) / 2 + (86 if labels == "beside" else 4))
-        wide = min(box.w / 2 - side, 104 if labels == "beside" else 190)
-        high = box.h - 2 * edge - (13 if labels == "below" else 0)
-        units = _unit_points(count)
-        places = {
-            name: (round(box.middle + x * wide, 1), round(box.y + edge + y * high, 1))
-            for name, (x, y) in zip(names, units, strict=True)
-        }
+        perimeter = math.pi * (box.w + box.h - ESTIMATED_MARGINS) / 2
+        radius_by_width = box.w / RING_WIDTH_PER_RADIUS + 2
+        radius_by_count = perimeter / count / 2 - TIMER - 1
+        radius = max(min(largest, radius_by_width, radius_by_count), MIN_ESTIMATED_RADIUS)
+        places = _place_on_ellipse(names, box, radius, labels)
         # Equal angles give unequal distances on an ellipse, so the discs may have to shrink.
-        closest = min(map(math.dist, places.values(), list(places.values())[1:]), default=math.inf)
-        radius = max(min(radius, closest / 2 - TIMER - 2), 3.0)
-        return cls(
-            box,
-            places,
-            round(radius, 1),
-            labels,
-            _letter_size(texts, radius, round(radius * 0.65)),
-            texts,
-        )
+        centers = list(places.values())
+        closest = min(map(math.dist, centers, centers[1:]), default=math.inf)
+        radius = max(min(radius, closest / 2 - TIMER - 2), MIN_RADIUS)
+        size = _letter_size(texts, radius, round(radius * LETTER_SIZE_PER_RADIUS))
+        return cls(box, places, round(radius, 1), labels, size, texts)
 
     @classmethod
     def row(cls, names: tuple[str, ...], box: Box) -> Ring:
@@ -117,9 +145,10 @@ class Ring(NamedTuple):
             name: (round(box.x + (number + 0.5) * column, 1), box.level)
             for number, name in enumerate(names)
         }
-        radius = min(36.0, round(column / 2 - 10, 1))
+        radius = min(ROW_MAX_RADIUS, round(column / 2 - ROW_DISC_MARGIN, 1))
         texts = label_servers(names)
-        size = _letter_size(texts, radius - 4, 18.0 if radius > 30 else 15.0)
+        max_size = ROW_LARGE_LETTER if radius > ROW_LARGE_RADIUS else ROW_SMALL_LETTER
+        size = _letter_size(texts, radius - ROW_NAME_PADDING, max_size)
         return cls(box, places, radius, "inside", size, texts)
 
     @property
@@ -143,7 +172,8 @@ class Ring(NamedTuple):
     @property
     def corner(self) -> Point:
         """The place of the first client, in the upper left corner."""
-        return self.box.x + 22, self.box.y + 14
+        dx, dy = FIRST_CLIENT_OFFSET
+        return self.box.x + dx, self.box.y + dy
 
     def place(self, name: str) -> Point:
         """Return the place of a server or a client."""
@@ -156,11 +186,32 @@ class Ring(NamedTuple):
         length = math.hypot(x2 - x1, y2 - y1) or 1.0
         dx = (x2 - x1) / length
         dy = (y2 - y1) / length
-        edge = min(self.radius + TIMER + CLEARANCE, length * 0.4)
-        return (
-            (round(x1 + dx * edge - dy * aside, 1), round(y1 + dy * edge + dx * aside, 1)),
-            (round(x2 - dx * edge - dy * aside, 1), round(y2 - dy * edge + dx * aside, 1)),
-        )
+        edge = min(self.radius + TIMER + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
+        shift_x = -dy * aside
+        shift_y = dx * aside
+        start = round(x1 + dx * edge + shift_x, 1), round(y1 + dy * edge + shift_y, 1)
+        end = round(x2 - dx * edge + shift_x, 1), round(y2 - dy * edge + shift_y, 1)
+        return start, end
+
+
+def _place_on_ellipse(
+    names: tuple[str, ...], box: Box, radius: float, label_position: str
+) -> dict[str, Point]:
+    """Return the centers of the servers, with room for their timers and labels inside the box."""
+    has_side_labels = label_position == "beside"
+    margin = radius + TIMER + CLEARANCE
+    side_margin = margin + LABEL_MARGINS[label_position]
+    if name_overhang(names):
+        beside_plate = PLATE_LABEL_MARGIN if has_side_labels else PLATE_PADDING
+        side_margin = max(side_margin, _name_width(label_servers(names)) / 2 + beside_plate)
+    max_half_width = MAX_HALF_WIDTH_WITH_LABELS if has_side_labels else MAX_HALF_WIDTH
+    half_width = min(box.w / 2 - side_margin, max_half_width)
+    height = box.h - 2 * margin - (LABEL_HEIGHT if label_position == "below" else 0)
+    top = box.y + margin
+    places = {}
+    for name, (x, y) in zip(names, _unit_points(len(names)), strict=True):
+        places[name] = round(box.middle + x * half_width, 1), round(top + y * height, 1)
+    return places
 
 
 def between(start: Point, end: Point, share: float) -> Point:
@@ -188,9 +239,9 @@ def _name_width(texts: Labels) -> float:
     return BOLD * texts.width if _fits_in_bold(texts) else texts.width
 
 
-def _letter_size(texts: Labels, radius: float, largest: float) -> float:
+def _letter_size(texts: Labels, radius: float, max_size: float) -> float:
     fills_disc = SMALLEST_LETTER * 2 * radius // (BOLD * texts.width)
-    return max(SMALLEST_LETTER, min(largest, fills_disc))
+    return max(SMALLEST_LETTER, min(max_size, fills_disc))
 
 
 def _label_position(count: int, box: Box, *, has_long_names: bool) -> str:
@@ -233,15 +284,15 @@ def arrange(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangemen
         return _arrange_slide(form, names, has_logs=has_logs)
     overhang = name_overhang(names)
     left = PAGE_LANES_LEFT + overhang
-    lanes = Box(left, 270, PAGE_RIGHT - left, 148)
+    lanes = Box(left, PAGE_LANES_TOP, PAGE_RIGHT - left, PAGE_LANES_HEIGHT)
     if not has_logs:
         ring = Ring.around(names, PAGE_RING)
         return Arrangement(form, ring, votes=PAGE_VOTES, logs=None, lanes=lanes)
-    wide = 296 if overhang else 240
-    ring = Ring.around(names, PAGE_RING._replace(w=wide), largest=20)
+    wide = PAGE_SMALL_RING_WIDTH_FOR_LONG_NAMES if overhang else PAGE_SMALL_RING_WIDTH
+    ring = Ring.around(names, PAGE_RING._replace(w=wide), largest=PAGE_SMALL_RING_RADIUS)
     # The logs are next to the ring, so that the two fill the view while the votes are hidden.
-    logs = PAGE_VOTES._replace(x=wide + 6, w=PAGE_LOGS_WIDTH)
-    votes_left = logs.x + logs.w + 7
+    logs = PAGE_VOTES._replace(x=wide + PAGE_GAP_BEFORE_LOGS, w=PAGE_LOGS_WIDTH)
+    votes_left = logs.x + logs.w + PAGE_GAP_BEFORE_VOTES
     votes = PAGE_VOTES._replace(x=votes_left, w=PAGE_RIGHT - votes_left)
     return Arrangement(form, ring, votes, logs, lanes)
 
@@ -274,12 +325,12 @@ def with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
 
 def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
     rows = min(len(names), MOST_LANES)
-    high = max(rows * PHONE_LANE_PITCH, 107)
-    middle = Box(1, 204, 364, high + 70)
+    high = max(rows * PHONE_LANE_PITCH, PHONE_MIN_LANES_HEIGHT)
+    middle = PHONE_EMPTY_PANEL._replace(h=PHONE_EMPTY_PANEL.h + high)
     overhang = name_overhang(names)
     left = PHONE_LANES_LEFT + overhang
-    lanes = Box(left, middle.y + middle.h + 36, PHONE_RIGHT - left, high)
-    paper = form._replace(height=lanes.y + lanes.h + 26)
+    lanes = Box(left, middle.y + middle.h + PHONE_ROOM_ABOVE_LANES, PHONE_RIGHT - left, high)
+    paper = form._replace(height=lanes.y + lanes.h + PHONE_ROOM_BELOW_LANES)
     if not has_logs:
         return Arrangement(
             form=paper, ring=Ring.around(names, PHONE_RING), votes=middle, logs=None, lanes=lanes
@@ -294,7 +345,7 @@ def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arr
 
 def _arrange_slide(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
     if has_logs and len(names) <= MOST_LANES:
-        ring = Ring.row(names, Box(6, 22, ROW_WIDTH, 92))
-        return Arrangement(form, ring, votes=None, logs=Box(6, 120, ROW_WIDTH, 132), lanes=None)
-    ring = Ring.around(names, SLIDE_RING, largest=26)
+        ring = Ring.row(names, SLIDE_ROW)
+        return Arrangement(form, ring, votes=None, logs=SLIDE_LOGS, lanes=None)
+    ring = Ring.around(names, SLIDE_RING, largest=SLIDE_RING_RADIUS)
     return Arrangement(form, ring, votes=SLIDE_VOTES, logs=None, lanes=SLIDE_LANE)

@@ -46,16 +46,19 @@ def bands(
     """Return one band per term and leader; it is faint while the term has no leader yet. `led` is
     the term and the name of the last leader before these events.
     """
-    terms: list[tuple[int, int, str]] = []
+    terms: list[tuple[int, int, str]] = []  # the start, the term and the leader of each band
+    previous_term, previous_leader = led
     for event in shown:
-        if event.last.frame is not None and not (terms and event.kinds <= REPLICATION):
-            term, leader = reign(frame_of(event.last))
-            if not terms and term == led[0]:
-                leader = led[1]
-            if terms and terms[-1][1] == term and not leader:
-                leader = terms[-1][2]  # a leader that crashed or stepped down still led this term
-            if not terms or terms[-1][1:] != (term, leader):
-                terms.append((event.last.time_us, term, leader))
+        is_first = not terms
+        if event.last.frame is None or (not is_first and event.kinds <= REPLICATION):
+            continue
+        term, leader = reign(frame_of(event.last))
+        if term == previous_term and (is_first or not leader):
+            leader = previous_leader  # a leader that crashed or stepped down still led this term
+        if is_first or (term, leader) != (previous_term, previous_leader):
+            terms.append((event.last.time_us, term, leader))
+        previous_term = term
+        previous_leader = leader
     ends = [*(start for start, *_ in terms[1:]), end_us]
     return tuple(
         _band(start, max(end, start), term, leader)
@@ -94,21 +97,9 @@ def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tupl
         step: (kind.icon, kind.caption) for step, kind in FAULTS.by_step().items() if kind.icon
     }
     looks = {**by_hand, **LOOKS}
-    ranked = sorted(
-        looks, key=lambda kind: IMPORTANT.index(kind) if kind in IMPORTANT else len(IMPORTANT)
-    )
-    wanted = sorted(
-        (
-            (rank, event.last.time_us, kind, event)
-            for event, kinds in ((event, event.kinds) for event in shown)
-            if not kinds.isdisjoint(looks)
-            for rank, kind in enumerate(ranked)
-            if kind in kinds and _is_notable(event, kind)
-        ),
-        key=lambda icon: icon[:2],
-    )
     kept: list[Mark] = []
-    for _, time_us, kind, event in wanted:
+    for kind, event in _rank_notable_events(shown, list(looks)):
+        time_us = event.last.time_us
         room = COMMIT_GAP if kind == "commit" else MARK_GAP
         # A step-down follows its cause at once. The player hides its icon, but still stops there.
         is_kept = is_live or kind == "become_follower"
@@ -116,6 +107,23 @@ def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tupl
         if is_apart and not (is_live and kind == "commit"):
             kept.append(_mark(event, kind, *looks[kind]))
     return tuple(sorted(kept, key=lambda mark: mark.time_us))
+
+
+def _rank_notable_events(events: Sequence[Event], kinds: list[str]) -> list[tuple[str, Event]]:
+    """Return the events of these kinds, each with its kind: by importance, then by time."""
+    ranked_kinds = sorted(
+        kinds, key=lambda kind: IMPORTANT.index(kind) if kind in IMPORTANT else len(IMPORTANT)
+    )
+    by_kind: dict[str, list[Event]] = {kind: [] for kind in ranked_kinds}
+    for event in events:
+        for kind in event.kinds:
+            if kind in by_kind and _is_notable(event, kind):
+                by_kind[kind].append(event)
+    return [
+        (kind, event)
+        for kind in ranked_kinds
+        for event in sorted(by_kind[kind], key=lambda event: event.last.time_us)
+    ]
 
 
 def _is_notable(event: Event, kind: str) -> bool:
@@ -146,21 +154,17 @@ def jumps(shown: Sequence[Event], *, is_live: bool = False) -> tuple[Jump, ...]:
     notable = [
         (number, event) for number, event in enumerate(shown) if not event.kinds <= HEARTBEATS
     ]
-    wanted: tuple[tuple[Words, Callable[[Event], bool]], ...] = (
-        (Words("violation", "违反"), lambda event: "violation" in event.kinds),
-        (Words("election", "选举"), lambda event: bool(event.kinds & ELECTIONS)),
-        (Words("fault", "故障"), lambda event: not event.kinds.isdisjoint(faults)),
-        (Words("commit", "提交"), _is_by_majority),
-        (Words("request", "请求"), lambda event: "client_request" in event.kinds),
-    )
-    buttons = (
-        Jump(
-            Words(f"next {name.en}", f"下个{name.zh}"),
-            tuple(number for number, event in notable if stops(event)),
-            name,
-        )
-        for name, stops in wanted
-    )
+
+    def build_jump(name: Words, stops_at: Callable[[Event], bool]) -> Jump:
+        stops = tuple(number for number, event in notable if stops_at(event))
+        return Jump(Words(f"next {name.en}", f"下个{name.zh}"), stops, name)
+
+    election = build_jump(Words("election", "选举"), lambda event: bool(event.kinds & ELECTIONS))
+    fault = build_jump(Words("fault", "故障"), lambda event: not event.kinds.isdisjoint(faults))
     if is_live:
-        return tuple(buttons)[1:3]  # election and fault
+        return election, fault
+    violation = build_jump(Words("violation", "违反"), lambda event: "violation" in event.kinds)
+    commit = build_jump(Words("commit", "提交"), _is_by_majority)
+    request = build_jump(Words("request", "请求"), lambda event: "client_request" in event.kinds)
+    buttons = (violation, election, fault, commit, request)
     return tuple(jump for jump in buttons if jump.steps)[:JUMPS_MAX]

@@ -21,10 +21,20 @@ MOST_FIGURES = 3
 FIGURE_WIDTH = 38
 FIGURE_HEIGHT = 16
 NAME_WIDTH = 48
+ICON_X = -10
+ICON_SIZE = 18
+NAME_X = 2
 DROPS = (40, 20, 80)
 """How far below the first client another one may stand, from the best place to the worst."""
 COLUMN_PITCH = 72
 COLUMN_NAME_WIDTH = 100
+COLUMN_ICON_Y = -10
+COLUMN_ICON_SIZE = 40
+COLUMN_NAME_Y = 22
+COLUMN_TEXT_SIZE = 17
+SINGLE_ICON_Y = -6
+SINGLE_ICON_SIZE = 58
+SINGLE_NAME_Y = 40
 
 
 def seat_clients(parts: Arrangement, names: Sequence[str]) -> Arrangement:
@@ -38,6 +48,7 @@ def seat_clients(parts: Arrangement, names: Sequence[str]) -> Arrangement:
 
 
 def _share_figures(names: Sequence[str], most: int) -> list[Sequence[str]]:
+    """Return the clients of each figure: one each, and all remaining ones for the last figure."""
     last = min(len(names), most) - 1
     return [*([name] for name in names[:last]), names[last:]]
 
@@ -82,8 +93,8 @@ def draw_clients(frame: GroupFrame, ring: Ring) -> Group:
 def _draw_figure(names: Sequence[str], place: Point) -> Group:
     own = f"clients/{names[0]}"
     parts = (
-        Icon(f"{own}/person", -10, 0, "person", size=18, fill="purple"),
-        muted_text(f"{own}/name", 2, 0, fit(_name_figure(names), NAME_WIDTH)),
+        Icon(f"{own}/person", ICON_X, 0, "person", size=ICON_SIZE, fill="purple"),
+        muted_text(f"{own}/name", NAME_X, 0, fit(_name_figure(names), NAME_WIDTH)),
     )
     return Group(own, *place, parts)
 
@@ -97,14 +108,16 @@ def _describe_activity(name: str, client: ClientFrame) -> Detail:
 def draw_client_column(names: Sequence[str], x: float, y: float) -> Group:
     """Draw the clients beside a slide's row of servers, one below the other."""
     if len(names) < 2:
-        person = Icon("client/person", 0, -6, "person", size=58)
-        noun = Label("client/name", 0, 40, Words("client", "客户端"), size=17)
+        person = Icon("client/person", 0, SINGLE_ICON_Y, "person", size=SINGLE_ICON_SIZE)
+        noun = Label(
+            "client/name", 0, SINGLE_NAME_Y, Words("client", "客户端"), size=COLUMN_TEXT_SIZE
+        )
         return Group("client", x, y, (person, noun))
     parts: list[Shape] = []
     for number, sharing in enumerate(_share_figures(names, MOST_FIGURES)):
         own = f"client/{sharing[0]}"
         top = number * COLUMN_PITCH
-        text = fit(_name_figure(sharing), COLUMN_NAME_WIDTH, 17)
-        parts.append(Icon(f"{own}/person", 0, top - 10, "person", size=40))
-        parts.append(Label(f"{own}/name", 0, top + 22, text, size=17))
+        text = fit(_name_figure(sharing), COLUMN_NAME_WIDTH, COLUMN_TEXT_SIZE)
+        parts.append(Icon(f"{own}/person", 0, top + COLUMN_ICON_Y, "person", size=COLUMN_ICON_SIZE))
+        parts.append(Label(f"{own}/name", 0, top + COLUMN_NAME_Y, text, size=COLUMN_TEXT_SIZE))
     return Group("client", x, y, tuple(parts))

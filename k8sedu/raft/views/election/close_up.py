@@ -27,8 +27,15 @@ from k8sedu.stage.scenes.shapes import Group, Label, Line, Path, Rect, Shape
 
 NARROWEST = 84.0
 WIDEST = 250.0
-ABOVE, BELOW, PADDING = 30.0, 23.0, 6.0
-"""The room between the lanes of a close-up and its frame."""
+# The room between the lanes of a close-up and its frame.
+ABOVE = 30.0
+BELOW = 23.0
+PADDING = 6.0
+BEAM_OVERLAP = 6
+"""How far the beam from the vote reaches under the frame, to meet its rounded corners."""
+BAR_HEIGHT = 16
+GAPS_PER_AXIS = 9
+"""On a long axis, the gap before a close-up grows to the axis divided by this number."""
 NAME = Words("close-up", "放大")
 
 LEAST_GAP = 54.0
@@ -49,7 +56,7 @@ def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
     """Yield a close-up for each short round of a window that has room to its right."""
     axis = grid.axis
     kinds = FAULTS.by_step()
-    gap = max(LEAST_GAP, grid.box.w / 9)
+    gap = max(LEAST_GAP, grid.box.w / GAPS_PER_AXIS)
     for vote in rounds(course.window.beats):
         left = round(max(grid.x(vote.end_us) + gap, axis.right - WIDEST), 1)
         if not vote.is_short(axis.end_us - axis.start_us) or axis.right - left < NARROWEST:
@@ -74,19 +81,17 @@ def with_close_up(
     x = grid.x(start_us)
     top = grid.box.y
     bottom = grid.box.y + grid.box.h
-    outline = f"M{x},{top}L{box.x + 6},{box.y}v{box.h}L{x},{bottom}Z"
+    outline = f"M{x},{top}L{box.x + BEAM_OVERLAP},{box.y}v{box.h}L{x},{bottom}Z"
     beam = Path("close-up/beam", outline, fill="grey", opacity=0.14)
     margin_us = (end_us - start_us) // 12
     part = course.between(start_us - margin_us, end_us + 2 * margin_us)
+    # Blue arrows are heartbeats and entries, which would only hide the votes.
     part = part._replace(messages=[m for m in part.messages if ARROWS[m["kind"]] != "blue"])
     area = Box(box.x + PADDING, top, box.w - 2 * PADDING, grid.box.h)
     own = Lanes.of(part.window, area, 0)._replace(pitch=grid.pitch)
-    parts = (
-        Rect("close-up/box", *box, r=8, fill="paper", stroke="grey", width=1),
-        *map(_prefix_id, draw_lanes(part, own, full_us).shapes),
-        *_draw_marks(part, own),
-        *_draw_labels(near, part, own),
-    )
+    border = Rect("close-up/box", *box, r=8, fill="paper", stroke="grey", width=1)
+    lanes = map(_prefix_id, draw_lanes(part, own, full_us).shapes)
+    parts = (border, *lanes, *_draw_marks(part, own), *_draw_labels(near, part, own))
     return (
         *(_delay_if_covered(shape, near) for shape in shapes),
         Group("close-up/light", 0, 0, (beam,), layer=CURTAIN, opacity=shown),
@@ -136,7 +141,7 @@ def _draw_labels(near: CloseUp, part: Course, grid: Lanes) -> Iterator[Label]:
         for run in (run for role, run in by_role(stretches) if role == "candidate"):
             left = grid.x(run[0].start_us)
             y = grid.y(name)
-            bar = Box(left, y - 8, grid.x(run[-1].end_us) - left, 16)
+            bar = Box(left, y - BAR_HEIGHT / 2, grid.x(run[-1].end_us) - left, BAR_HEIGHT)
             spots = [Spot(left + away, y, within=bar) for away in CANDIDATE_OFFSETS]
             own = f"close-up/candidate/{name}/{run[0].start_us}"
             if label := notes.write(own, [ROLES["candidate"]], spots, halo="tint:orange"):

@@ -11,12 +11,12 @@ RETURNS = ("restart", "resume")
 SETTLING = frozenset(
     {"commit", "truncate", "become_follower", "restore_snapshot", "snapshot", "change_membership"}
 )
-"""The kinds of steps with which a group works off a request or a repair."""
+"""The kinds of steps that complete a request or a repair."""
 PATIENCE = 7
-"""For how many longest election timeouts a lab looks for a new leader."""
+"""How long a lab waits for a new leader, in multiples of the longest election timeout."""
 WATCHING = 1.25
-"""For how many it plays on if nothing comes of an action: every timer can run out, and the action
-is still on the time axis.
+"""How long a lab plays if an action has no effect, in the same unit: every timer can expire, and
+the action is still on the time axis.
 """
 
 

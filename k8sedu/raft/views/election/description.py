@@ -22,7 +22,13 @@ from k8sedu.raft.views.election.history import ROLE_WORDS, format_time
 from k8sedu.raft.views.election.races import VOTE_MESSAGES, Race, Races, by_term, is_split
 from k8sedu.raft.views.election.servers import Look, role_of
 from k8sedu.raft.views.election.windows import MOST_WATCHED, Beat
-from k8sedu.raft.views.moment import Past, quorums
+from k8sedu.raft.views.moment import (
+    ROW_DATA,
+    ROW_INDEX,
+    ROW_TERM,
+    Past,
+    quorums,
+)
 from k8sedu.raft.views.words import MESSAGE_WORDS
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
@@ -69,7 +75,7 @@ class Describer:
         self._server_keys: dict[str, object] = {}
         self._server_rows: dict[str, StateRow] = {}
         self._log_rows: dict[str, StateRow] = {}
-        self._newest: Description = ()
+        self._newest_rows: Description = ()
 
     def describe(self, beat: Beat, parts: Arrangement, lanes: tuple[str, ...]) -> Description:
         """Return all rows except the timeline. `lanes` are the servers that are shown in detail."""
@@ -80,14 +86,11 @@ class Describer:
             self._group_rows = tuple(self._describe_group(frame, account, parts, lanes))
             self._forget_servers((_read_group(account.group), account.reigns, parts, lanes))
         self._update_servers(frame, account, parts, lanes)
-        return (
-            *self._server_rows.values(),
-            *self._group_rows,
-            *self._log_rows.values(),
-            *self._newest,
-            *(describe_network(frame) if frame["blocked"] else ()),
-            *self._describe_traffic(beat, parts, lanes),
-        )
+        server_rows = self._server_rows.values()
+        log_rows = (*self._log_rows.values(), *self._newest_rows)
+        network_rows = describe_network(frame) if frame["blocked"] else ()
+        traffic_rows = self._describe_traffic(beat, parts, lanes)
+        return (*server_rows, *self._group_rows, *log_rows, *network_rows, *traffic_rows)
 
     def _forget_servers(self, basis: object) -> None:
         """Drop the kept rows if something has changed on which all of them depend."""
@@ -130,11 +133,11 @@ class Describer:
                 self._log_rows[name] = describe_log(node, commit_index, most_values)
                 has_new_log = True
         if parts.logs is None:
-            self._newest = ()
+            self._newest_rows = ()
         elif has_new_log:
             everyone = list(nodes.values())
             voters = [node for node in everyone if node["id"] in account.group["voters"]]
-            self._newest = _describe_newest(logs.newest(voters, everyone), len(voters))
+            self._newest_rows = _describe_newest(logs.newest(voters, everyone), len(voters))
 
     def _write_note(self, node: NodeFrame) -> str | Words:
         assert self._note is not None
@@ -288,12 +291,15 @@ def describe_log(node: NodeFrame, commit_index: int, most_values: int) -> StateR
     values = 0
     while start and values < most_values and len(tail) - start < MOST_ENTRIES:
         start -= 1
-        values += bool(tail[start][3])
+        _, _, _, command = tail[start]
+        if command:
+            values += 1
     facts = []
     if index := node["snapshot_index"]:
         facts.append(Fact(Words(f"snapshot up to index {index}", f"快照到索引 {index}")))
     if start:
-        facts.append(_describe_fold(*tail[start - 1][:2]))
+        folded_term, folded_index, _, _ = tail[start - 1]
+        facts.append(_describe_fold(folded_term, folded_index))
     facts += _describe_entries(tail[start:])
     if not facts:
         facts.append(Fact(Words("empty", "空")))
@@ -319,9 +325,11 @@ def _describe_commit(index: int) -> Fact:
 @lru_cache(maxsize=64)
 def _describe_entries(rows: Sequence[Row]) -> tuple[Fact, ...]:
     facts = []
-    for _, alike in groupby(rows, key=itemgetter(0, 3)):
+    term_and_command = itemgetter(ROW_TERM, ROW_DATA)
+    for _, alike in groupby(rows, key=term_and_command):
         entries = list(alike)
-        facts.append(_describe_equal_entries(entries[0], entries[-1][1]))
+        _, last_index, _, _ = entries[-1]
+        facts.append(_describe_equal_entries(entries[0], last_index))
     return tuple(facts)
 
 
@@ -336,13 +344,14 @@ def _describe_equal_entries(first: Row, last_index: int) -> Fact:
 
 
 def _name_value(row: Row) -> str | Words:
-    return Words("a membership change", "成员变更") if row[2] == "change" else logs.value_of(row)
+    _, _, kind, _ = row
+    return Words("a membership change", "成员变更") if kind == "change" else logs.value_of(row)
 
 
 def _find_committed(node: NodeFrame, frame: GroupFrame) -> int:
     """A slide shows an entry as committed as soon as any server knows that it is."""
     everyone = list(frame["nodes"].values())
-    indexes = (row[1] for row in reversed(node["log"]) if logs.is_committed(row, everyone))
+    indexes = (row[ROW_INDEX] for row in reversed(node["log"]) if logs.is_committed(row, everyone))
     return next(indexes, node["snapshot_index"])
 
 

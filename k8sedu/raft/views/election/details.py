@@ -20,6 +20,7 @@ CONTENT = Words("content", "内容")
 IN_FLIGHT = Words("in flight", "途中")
 WILL_BE_LOST = Words("will be lost", "将会丢失")
 ARRIVES = Words("arrives in {} ms", "{} ms 后到达")
+MAX_STATE_PAIRS = 4
 
 
 def node_details(node: NodeFrame, note: Words | None = None) -> tuple[Detail, ...]:
@@ -27,9 +28,11 @@ def node_details(node: NodeFrame, note: Words | None = None) -> tuple[Detail, ..
     same, so the panel does not jump. `note` is for servers without a vote.
     """
     index, term = last_entry(node)
+    role = _role(node["status"], node["role"], node["term"], note)
+    votes_label = Words("votes", "选票") if node["votes"] else Words("voted for", "投票给")
     return (
-        (node["id"], _role(node["status"], node["role"], node["term"], note)),
-        (Words("votes", "选票") if node["votes"] else Words("voted for", "投票给"), _votes(node)),
+        (node["id"], role),
+        (votes_label, _votes(node)),
         (LOG, _log(index, term, node["commit_index"])),
         (STATE, state_text(node["machine"])),
     )
@@ -73,7 +76,10 @@ def state_text(machine: Any) -> str:
     ('x=4, y=2', '–')
     """
     pairs = [f"{key}={value}" for key, value in machine.items()]
-    return ", ".join(pairs[:4]) + (" …" if len(pairs) > 4 else "") if pairs else NONE
+    if not pairs:
+        return NONE
+    ellipsis = " …" if len(pairs) > MAX_STATE_PAIRS else ""
+    return ", ".join(pairs[:MAX_STATE_PAIRS]) + ellipsis
 
 
 def message_details(message: MessageFrame) -> tuple[Detail, ...]:
@@ -82,12 +88,9 @@ def message_details(message: MessageFrame) -> tuple[Detail, ...]:
     """
     kind = MESSAGE_WORDS.get(message["kind"], message["kind"])
     fate: Text = WILL_BE_LOST if message["lost"] else Countdown(message["due_us"], ARRIVES)
-    return (
-        (f"{message['sender']} → {message['receiver']}", kind),
-        (TERM, str(message["term"]) if message["term"] else NONE),
-        (CONTENT, _says(message)),
-        (IN_FLIGHT, fate),
-    )
+    link = f"{message['sender']} → {message['receiver']}"
+    term = str(message["term"]) if message["term"] else NONE
+    return (link, kind), (TERM, term), (CONTENT, _says(message)), (IN_FLIGHT, fate)
 
 
 def _says(message: MessageFrame) -> Text:
@@ -137,15 +140,12 @@ def entry_details(name: str, row: Any, *, is_committed: bool) -> tuple[Detail, .
         "no_op": Words("empty entry of a new leader", "新领导者的空条目"),
         "change": say("membership: {d}", "成员变更：{d}", d=data),
     }.get(kind, shortened(command(data)) or Words("empty", "空"))
+    position = say("index {i}, term {t}", "索引 {i}，任期 {t}", i=index, t=term)
+    status = (
+        Words("committed", "已提交") if is_committed else Words("not committed yet", "尚未提交")
+    )
     return (
-        (f"{name}[{index}]", say("index {i}, term {t}", "索引 {i}，任期 {t}", i=index, t=term)),
+        (f"{name}[{index}]", position),
         (Words("command", "命令"), texts),
-        (
-            Words("status", "状态"),
-            (
-                Words("committed", "已提交")
-                if is_committed
-                else Words("not committed yet", "尚未提交")
-            ),
-        ),
+        (Words("status", "状态"), status),
     )

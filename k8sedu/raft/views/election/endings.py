@@ -11,6 +11,7 @@ from k8sedu.raft.views.election.logs import newest, value_of
 from k8sedu.raft.views.election.races import Races, are_votes_pending, is_split, rivals
 from k8sedu.raft.views.moment import (
     NO_PAST,
+    ROW_TERM,
     Past,
     configuration,
     count,
@@ -96,7 +97,7 @@ def explain_end(
     if value and not value.is_committed and (obstacle or leading):
         how = say("{v} is not committed", "{v} 没有提交", v=text)
         why = obstacle or Words("no majority has confirmed it yet", "多数派还没有确认")
-        if not obstacle and value.row[0] < leading[-1]["term"]:
+        if not obstacle and value.row[ROW_TERM] < leading[-1]["term"]:
             why = Words("it is from an earlier term", "它属于更早的任期")
     elif obstacle:
         how = (

@@ -101,15 +101,10 @@ def film(
         script.has_headlines = title is None or is_live or extras is not NO_EXTRAS
         name = title or default_title(trace)
         is_shortened = has_short and not is_live
-        return replace(
-            script.document(name),
-            source=source or scenario_text(trace),
-            language=language,
-            theme=theme,
-            lecture=lecture_film(name, script.beats, setting, script.story)
-            if is_shortened
-            else None,
-        )
+        document = script.document(name)
+        source = source or scenario_text(trace)
+        lecture = lecture_film(name, script.beats, setting, script.story) if is_shortened else None
+        return replace(document, source=source, language=language, theme=theme, lecture=lecture)
 
 
 play = player_of(film, "play")
@@ -191,7 +186,8 @@ def _cut(
     if not setting.is_live and span_us <= SINGLE * cutter.width_us:
         # The mark of the last step needs a little room before the edge.
         is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
-        cutter = cutter._replace(width_us=span_us + is_tight * span_us // 25, is_single=True)
+        margin_us = span_us // 25 if is_tight else 0
+        cutter = cutter._replace(width_us=span_us + margin_us, is_single=True)
     *windows, last = cutter.windows(shown, account, start_us)
     if not (cutter.is_single or setting.is_live):
         last = _looking_back(last, windows, cutter)
@@ -238,17 +234,20 @@ class Script:
         first_us = self.beats[0].time_us
         terms = bands(shown, end_us=self.end_us, led=self.windows[0].before.led)
         signs = marks(shown, end_us=self.end_us, is_live=is_live)
+        first_band = terms[0]._replace(start_us=first_us)
+        visible_marks = tuple(mark for mark in signs if mark.time_us >= first_us)
+        key_steps = frozenset(point.place for point in self.story)
         return Document(
             title=title,
             spotlight=False,
             frames=self.frames(PAGE),
             phone=self.frames(PHONE),
-            bands=(terms[0]._replace(start_us=first_us), *terms[1:]),
-            marks=tuple(mark for mark in signs if mark.time_us >= first_us),
+            bands=(first_band, *terms[1:]),
+            marks=visible_marks,
             jumps=self._jumps(shown),
             legend=LEGEND,
             parts=PARTS,
-            key_steps=frozenset(point.place for point in self.story),
+            key_steps=key_steps,
             slowdown=50,
             end_us=self.end_us,
         )
@@ -342,10 +341,11 @@ def _rejoining(beat: Beat) -> Words | None:
         return None
     facts = {"n": name, "l": node["leader"], "t": node["term"]}
     if event.step.kind == "refuse_entries":
+        index, _ = log_position(Moment.of(event.step, event.before, event.last.frame).message)
         return say(
             "**{n} is back and follows {l},** but rejects its entries: their logs differ at index {i}.",
             "**{n} 回来了，跟随 {l}，**但拒绝了它的条目：两份日志在索引 {i} 处不一致。",
-            i=log_position(Moment.of(event.step, event.before, event.last.frame).message)[0],
+            i=index,
             **facts,
         )
     if event.step.kind not in (*HEARD, "commit", "become_follower"):

@@ -79,15 +79,15 @@ def _rivals(leading: list[str], frame: GroupFrame) -> Words:
     return say("Two leaders: {n}", "两个领导者：{n}", n=joined(leading))
 
 
-def _no_quorum(up: int, size: int) -> Words:
-    if not up:
+def _no_quorum(running_count: int, size: int) -> Words:
+    if not running_count:
         return Words("No server is running", "没有服务器在运行")
     return say(
         "No quorum: only {k} of {s} servers {verb} running",
         "不足法定人数：{s} 台服务器中只有 {k} 台在运行",
-        k=up,
+        k=running_count,
         s=size,
-        verb=inflected(up, "is", "are"),
+        verb=inflected(running_count, "is", "are"),
     )
 
 
@@ -112,7 +112,7 @@ def _election(races: Races, *, is_settled: bool) -> Words:
 
 
 def _leaderless(known: Known, frame: GroupFrame) -> Words:
-    name = known.led[1]
+    _, name = known.led
     if not name:
         return Words(
             "No leader yet: the election timers run down", "还没有领导者：选举定时器在倒计时"

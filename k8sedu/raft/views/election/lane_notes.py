@@ -15,9 +15,11 @@ from typing import Any
 from k8sedu.language import Words, both, joined, say
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import frame_of
+from k8sedu.raft.views.election import lane_spots
 from k8sedu.raft.views.election.lanes import TERMS, Course, Cut, Lanes, Stretch, by_role, crossings
 from k8sedu.raft.views.election.races import ASKING
 from k8sedu.raft.views.election.windows import rounds
+from k8sedu.raft.views.moment import ROW_TERM
 from k8sedu.raft.views.words import label_servers
 from k8sedu.sim.network_faults import name_network_fault
 from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
@@ -58,6 +60,20 @@ TERM_HEIGHT = 24
 LABEL_HEIGHT = 16
 SIGN_RADIUS = 8
 SIGN_TO_LABEL = 11
+SIGN_TO_LABEL_ABOVE = 16
+SIGN_ABOVE_LANES = 3
+SIGN_CLEARANCE = 6
+"""Half the side of the square around a sign that labels must avoid."""
+ICON_SIZE = 14
+CROWN_SIZE = 12
+CROWN_TO_EDGE = 4
+DOT_RADIUS = 4
+DOT_CLEARANCE = 3
+DOT_TO_LABEL = 9
+LABEL_GAP = 5
+BAR_PADDING = 2
+TERM_LABEL_INDENT = 3
+TERM_LABEL_RISE = 11
 BRACKET_HEIGHT = 5
 BRACKET_INSET = 1.5
 SIMULTANEOUS_US = 50
@@ -81,7 +97,9 @@ def draw_sign(own: str, at: tuple[float, float], icon: str, color: str, **more: 
     ground, ink = ("blue", "on:blue") if icon == "crown" else ("paper", color)
     parts = (
         Circle(f"{own}/disc", 0, 0, SIGN_RADIUS, fill=ground),
-        Icon(f"{own}/sign", 0, 0, icon, size=12 if icon == "crown" else 14, fill=ink),
+        Icon(
+            f"{own}/sign", 0, 0, icon, size=CROWN_SIZE if icon == "crown" else ICON_SIZE, fill=ink
+        ),
     )
     return Group(own, *at, parts, **more)
 
@@ -90,7 +108,7 @@ def draw_timeout_dot(step: Step, at: tuple[float, float]) -> Circle:
     """Draw the dot at which a server begins to ask for votes."""
     own = f"timeout/{step.index}"
     opacity = since(step.time_us)
-    return Circle(own, *at, 4, fill="orange", stroke="ink", width=1, opacity=opacity)
+    return Circle(own, *at, DOT_RADIUS, fill="orange", stroke="ink", width=1, opacity=opacity)
 
 
 class Annotator:
@@ -149,7 +167,7 @@ class Annotator:
     def _at(self, step: Step) -> tuple[float, float]:
         """Return the place of a step: in its server's lane, or else on the line of the terms."""
         grid = self.grid
-        y = grid.y(step.actor) if step.actor in grid.names else grid.box.y - 3
+        y = grid.y(step.actor) if step.actor in grid.names else grid.box.y - SIGN_ABOVE_LANES
         return grid.x(step.time_us), y
 
     def _mark(self, name: str, step: Step, icon: str, says: Words | None, least: float = 0) -> None:
@@ -160,7 +178,7 @@ class Annotator:
         self.shapes.append(
             draw_sign(own, (x, y), icon, color, opacity=since(step.time_us), label=says)
         )
-        self.notes.keep_clear(Box(x - 6, y - 6, 12, 12))
+        self.notes.keep_clear(_square_around(x, y, SIGN_CLEARANCE))
 
     def _mark_fault(self, step: Step, icon: str) -> None:
         if not step.actor:
@@ -182,16 +200,14 @@ class Annotator:
                     "{n} wins term {t}", "{n} 赢得任期 {t}", n=step.actor, t=step.detail["term"]
                 )
                 later = (f for f in faults if f.actor == step.actor and f.index > step.index)
-                edge = next(
-                    (self.grid.x(f.time_us) - 2 * SIGN_RADIUS for f in later),
-                    self.grid.axis.right - 4,
-                )
+                limits = (self.grid.x(f.time_us) - 2 * SIGN_RADIUS for f in later)
+                edge = next(limits, self.grid.axis.right - CROWN_TO_EDGE)
                 self._mark("leader", step, "crown", says, min(beside.get(step.actor, 0), edge))
             elif step.kind in ASKING and step.actor in self.grid.names:
                 x, y = self._at(step)
                 beside[step.actor] = round(x + BESIDE, 1)
                 self.shapes.append(draw_timeout_dot(step, (x, y)))
-                self.notes.keep_clear(Box(x - 3, y - 3, 6, 6))
+                self.notes.keep_clear(_square_around(x, y, DOT_CLEARANCE))
 
     # -- labels ------------------------------------------------------------------------------------
 
@@ -220,20 +236,19 @@ class Annotator:
         """Label the bracket of each term. A term is leaderless once a later one has begun."""
         grid = self.grid
         terms = list(terms_of(self.course))
+        starts_us = [start_us for _, start_us, _ in terms]
         top = grid.box.y - TERMS + 2
         for number, (term, start_us, has_leader) in enumerate(terms):
             is_last = number == len(terms) - 1
-            end_us = self.course.window.until_us if is_last else terms[number + 1][1]
+            end_us = self.course.window.until_us if is_last else starts_us[number + 1]
             left = grid.x(start_us)
-            right = grid.x(end_us)
-            room = Box(
-                left, top - TERM_HEIGHT, (grid.axis.right if is_last else right) - left, TERM_HEIGHT
-            )
-            spot = Spot(left + 3, top - 11, within=room)
+            right = grid.axis.right if is_last else grid.x(end_us)
+            room = Box(left, top - TERM_HEIGHT, right - left, TERM_HEIGHT)
+            spot = Spot(left + TERM_LABEL_INDENT, top - TERM_LABEL_RISE, within=room)
             wordings: list[str | Words] = [say("term {t}", "任期 {t}", t=term), str(term)]
             label = self._write(f"term/{term}", start_us, wordings, [spot], waits=False, weight=600)
             if label is not None and not has_leader and not is_last:
-                after = [spot._replace(x=right_of(label) + 5)]
+                after = [spot._replace(x=right_of(label) + LABEL_GAP)]
                 none = [Words("no leader", "没有领导者")]
                 self._write(f"term/{term}/lost", end_us, none, after, fill="text:orange")
 
@@ -244,20 +259,17 @@ class Annotator:
             for run in (run for each, run in by_role(stretches) if each == role):
                 left = grid.x(run[0].start_us)
                 right = grid.x(run[-1].end_us)
-                yield (
-                    name,
-                    run,
-                    Box(left, grid.y(name) - LABEL_HEIGHT / 2, right - left - 2, LABEL_HEIGHT),
-                )
+                top = grid.y(name) - LABEL_HEIGHT / 2
+                yield name, run, Box(left, top, right - left - BAR_PADDING, LABEL_HEIGHT)
 
     def _label_roles(self, role: str, text: Words) -> None:
         for name, run, bar in self._bars(role):
-            spots = [Spot(bar.middle, bar.level, "middle", bar), *_from_left(bar)]
+            spots = [Spot(bar.middle, bar.level, "middle", bar), *lane_spots.list_bar_spots(bar)]
             own = f"lane/{name}/{run[0].start_us}/{role}"
             self._write(own, run[0].start_us, [text], spots, halo="tint:orange")
 
     def _label_leaders(self) -> None:
-        """Name a leader from its win on. The label has a ground of its own, because the playhead
+        """Name a leader from its win on. The label has its own background, because the playhead
         has yet to uncover the bar.
         """
         for name, run, bar in self._bars("leader"):
@@ -267,10 +279,10 @@ class Annotator:
             if self._has_rival(name, start_us, run[-1].end_us):
                 wordings.insert(0, say("leader of term {t}", "任期 {t} 的领导者", t=run[0].term))
             own = f"lane/{name}/{start_us}/leader"
-            if label := self.notes.write(
-                own, wordings, _from_left(bar), fill="on:blue", weight=600
-            ):
-                area = bar.x, round(bar.level - high / 2, 1), round(right_of(label) + 2 - bar.x, 1)
+            spots = lane_spots.list_bar_spots(bar)
+            if label := self.notes.write(own, wordings, spots, fill="on:blue", weight=600):
+                width = round(right_of(label) + BAR_PADDING - bar.x, 1)
+                area = bar.x, round(bar.level - high / 2, 1), width
                 opacity = since(start_us)
                 ground = Rect(f"{own}/ground", *area, high, fill="blue", opacity=opacity)
                 self.shapes = [ground, *self.shapes, replace(label, opacity=opacity)]
@@ -281,9 +293,8 @@ class Annotator:
             short = Words("old leader", "旧领导者")
             wordings = [short] if self.grid.box.w < NARROW else [long, short]
             own = f"lane/{name}/{run[0].start_us}/old"
-            self._write(
-                own, run[0].start_us, wordings, _from_left(bar), waits=False, halo="tint:blue"
-            )
+            spots = lane_spots.list_bar_spots(bar)
+            self._write(own, run[0].start_us, wordings, spots, waits=False, halo="tint:blue")
 
     def _label_step_downs(self) -> None:
         """Say why the bar of an old leader ends."""
@@ -293,7 +304,7 @@ class Annotator:
                     continue
                 why = say("steps down: learns of term {t}", "退位：得知任期 {t}", t=new.term)
                 wordings = [why, Words("steps down", "退位")]
-                spots = [Spot(self.grid.x(new.start_us) + 5, self.grid.y(name))]
+                spots = [Spot(self.grid.x(new.start_us) + LABEL_GAP, self.grid.y(name))]
                 own = f"lane/{name}/{new.start_us}/steps-down"
                 self._write(own, new.start_us, wordings, spots, waits=False, fill="text:blue")
 
@@ -317,7 +328,7 @@ class Annotator:
             own_place = (
                 Spot(x + SIGN_TO_LABEL, y)
                 if step.actor in grid.names
-                else Spot(x, y - 16, "middle")
+                else Spot(x, y - SIGN_TO_LABEL_ABOVE, "middle")
             )
             # In a lane, the name of a partition would seem to be about one of its sides.
             names = () if step.kind in ("partition", "heal") else grid.names
@@ -386,8 +397,7 @@ class Annotator:
                 style: dict[str, Any] = {"fill": ink}
                 if not free:
                     style = {"fill": "on:blue", "halo": "blue"}
-                ys = map(grid.y, free or names)
-                spots = [Spot(left + away, y, within=room) for y in ys for away in (8, 48, 88)]
+                spots = lane_spots.list_side_spots(free or names, room, grid)
                 own = f"cut/{cut.start_us}/side/{number}"
                 long, short = _side_words(side, cut)
                 wordings = [short] if grid.box.w < NARROW else [long, short]
@@ -402,23 +412,11 @@ class Annotator:
         return all(each.role == "stopped" for each in during)
 
     def _label_silences(self) -> None:
-        grid = self.grid
-        for silence in (each for each in self.course.silences if each.is_over):
+        for silence in self.course.silences:
+            if not silence.is_over:
+                continue
             length = duration(silence.end_us - silence.start_us)
-            left = grid.x(silence.start_us)
-            right = grid.x(silence.end_us)
-            room = Box(left, grid.box.y, right - left + 4, grid.box.h)
-            quiet = [
-                step.actor
-                for step in self.steps
-                if step.time_us == silence.crash_us and step.actor in grid.names
-            ]
-            crash = grid.x(silence.crash_us)
-            spots = [
-                Spot(x, grid.y(name), within=room)
-                for name in (*quiet[-1:], *grid.names)
-                for x in (crash + 54, crash + 58, crash + 66, crash + 6)
-            ]
+            spots = lane_spots.list_silence_spots(silence, self.steps, self.grid)
             wordings: list[str | Words] = [say("{d} of silence", "沉默 {d}", d=length), length]
             own = f"silence/{silence.start_us}/length"
             self._write(own, silence.end_us, wordings, spots, waits=False, fill="text:bad")
@@ -446,7 +444,7 @@ class Annotator:
                 later = duration(late_us)
                 wordings = [say("and here, {d} later", "这里晚了 {d}", d=later), f"+{later}"]
             x, y = self._at(step)
-            spots = [Spot(x - 9, y, "end")]
+            spots = [Spot(x - DOT_TO_LABEL, y, "end")]
             if self._write(f"note/{step.index}", step.time_us, wordings, spots):
                 explained.add(term)
 
@@ -463,19 +461,8 @@ class Annotator:
         for step in self._legible_steps("grant_vote"):
             if step.detail.get("pre"):
                 continue
-            x, y = self._at(step)
             wordings = [say("voted for {c}", "投给了 {c}", c=step.detail.get("to"))]
-            # The label must end before the server leaves the term of this vote.
-            state = "follower", frame_of(step)["nodes"][step.actor]["term"]
-            later = (s for s in self.course.stretches[step.actor] if s.end_us > step.time_us)
-            ends = (s.start_us for s in later if (s.role, s.term) != state)
-            room = Box(
-                x,
-                y - LABEL_HEIGHT / 2,
-                self.grid.x(next(ends, self.grid.axis.end_us)) - x,
-                LABEL_HEIGHT,
-            )
-            spots = [Spot(x + away, y, within=room) for away in (self.grid.box.w / 12, 30, 60, 90)]
+            spots = lane_spots.list_vote_spots(step, self.course, self.grid, height=LABEL_HEIGHT)
             own = f"note/{step.index}"
             self._write(own, step.time_us, wordings, spots, waits=False, fill="text:green")
 
@@ -484,16 +471,7 @@ class Annotator:
         asked = next(self._legible_steps("become_candidate"), None)
         if asked is None:
             return
-        grid = self.grid
-        x = self.grid.x(asked.time_us)
-        spots = [
-            Spot(
-                x + 8, grid.y(name), within=Box(x, grid.box.y, grid.x(each.end_us) - x, grid.box.h)
-            )
-            for name, stretches in self.course.stretches.items()
-            for each in stretches
-            if each.role == "stopped" and each.start_us <= asked.time_us
-        ]
+        spots = lane_spots.list_request_spots(asked.time_us, self.course, self.grid)
         term = asked.detail["term"]
         rivals = [each for each in self._legible_steps(asked.kind) if each.detail["term"] == term]
         names = joined(each.actor for each in rivals)
@@ -506,18 +484,7 @@ class Annotator:
 
     def _label_last_heartbeats(self) -> None:
         for silence in self.course.silences:
-            heard = [
-                message
-                for message in self.course.messages
-                if message["kind"] in ("heartbeat", "append_entries")
-                and not message["lost"]
-                and message["sent_us"] <= silence.crash_us
-            ]
-            spots = [
-                Spot(self.grid.x(message["due_us"]) + 7, self.grid.y(message["receiver"]))
-                for message in reversed(heard)
-                if message["sent_us"] == heard[-1]["sent_us"]
-            ]
+            spots = lane_spots.list_last_heartbeat_spots(silence, self.course, self.grid)
             own = f"silence/{silence.start_us}/heard"
             wordings = [Words("last heartbeat", "最后的心跳")]
             self._write(own, silence.crash_us, wordings, spots, fill="text:blue")
@@ -530,8 +497,8 @@ def _side_words(side: tuple[str, ...], cut: Cut) -> list[Words]:
     return [say("{k}: {s}", "{k}：{s}", k=kind, s=" ".join(side)), kind]
 
 
-def _from_left(bar: Box) -> list[Spot]:
-    return [Spot(bar.x + away, bar.level, within=bar) for away in (6, 13, 26, 40)]
+def _square_around(x: float, y: float, half_side: float) -> Box:
+    return Box(x - half_side, y - half_side, 2 * half_side, 2 * half_side)
 
 
 def right_of(shape: Label | Rect) -> float:
@@ -549,9 +516,10 @@ def terms_of(course: Course) -> Iterator[tuple[int, int, bool]]:
     steps = course.steps
     nodes = frame_of(steps[0])["nodes"].values()
     starts = {max(node["term"] for node in nodes): window.start_us}
-    won = {window.before.led[0], *(race.term for race in window.before.races if race.is_won)}
+    last_led_term, _ = window.before.led
+    won = {last_led_term, *(race.term for race in window.before.races if race.is_won)}
     # Only the leader of a term can have written its entries, even if that was before the run.
-    won |= {row[0] for node in nodes for row in node["log"]}
+    won |= {row[ROW_TERM] for node in nodes for row in node["log"]}
     for step in steps:
         if step.kind == "become_leader":
             won.add(step.detail["term"])

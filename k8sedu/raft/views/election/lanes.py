@@ -71,6 +71,11 @@ TERMS = 9.0
 """The room of the terms' brackets above the lanes."""
 
 MAX_PITCH = 40
+LANE_GAP = 2
+MIN_LANE_HEIGHT = 16
+LANE_HEIGHT_PER_PITCH = 0.72
+HEAD_OVERHANG = 3
+CROSS_SIZE = 6
 SHADES = {"follower": 0.1, "pre_candidate": 0.18, "candidate": 0.4}
 """Role → the opacity of its lane."""
 HEAD_LENGTH = 5
@@ -287,7 +292,9 @@ class Lanes(NamedTuple):
     @classmethod
     def of(cls, window: Window, box: Box, servers: int) -> Lanes:
         """Divide a box. If servers are left out, the last line says how many."""
-        lines = len(window.lanes) + (servers > len(window.lanes))
+        lines = len(window.lanes)
+        if servers > lines:
+            lines += 1
         axis = TimeAxis(
             window.start_us, window.end_us, box.x, box.x + box.w, box.y - TERMS, box.y + box.h
         )
@@ -296,7 +303,8 @@ class Lanes(NamedTuple):
     @property
     def high(self) -> float:
         """The height of a lane."""
-        return round(min(self.pitch - 2, max(self.pitch * 0.72, 16)), 1)
+        preferred = max(self.pitch * LANE_HEIGHT_PER_PITCH, MIN_LANE_HEIGHT)
+        return round(min(self.pitch - LANE_GAP, preferred), 1)
 
     def x(self, time_us: float) -> float:
         """Return the place of a time."""
@@ -326,12 +334,12 @@ def draw_band(silence: Silence, axis: TimeAxis, box: Box) -> Path:
     """Draw the peach band of a time without a leader."""
     left = round(axis.x(silence.start_us), 1)
     right = round(axis.x(silence.end_us), 1)
-    outline = f"M{left},{box.y}H{right}V{box.y + box.h - 2}H{left}Z"
+    outline = f"M{left},{box.y}H{right}V{box.y + box.h - LANE_GAP}H{left}Z"
     return Path(f"silence/{silence.start_us}", outline, fill="tint:vermillion", opacity=0.5)
 
 
 def _draw_partition(cut: Cut, grid: Lanes) -> Iterator[Shape]:
-    """Draw the line between two sides, and a peach ground below the lanes without a majority."""
+    """Draw the line between two sides, and a peach background for the lanes without a majority."""
     left = grid.x(cut.start_us)
     right = grid.x(cut.end_us)
     side_of = {name: side for side in cut.sides for name in side}
@@ -378,12 +386,12 @@ def _draw_lane(name: str, stretches: list[Stretch], grid: Lanes, full_us: int) -
 
 
 def _slope(stretch: Stretch, grid: Lanes, bottom: float, full_us: int) -> str:
+    """Return the outline of a wedge whose height is the time left on the election timer."""
     if stretch.due_us is None or stretch.end_us <= stretch.start_us:
         return ""
-    first, last = (
-        round(bottom - grid.high * min(max((stretch.due_us - time_us) / full_us, 0), 1), 1)
-        for time_us in (stretch.start_us, stretch.end_us)
-    )
+    times_left_us = (stretch.due_us - stretch.start_us, stretch.due_us - stretch.end_us)
+    shares = (min(max(left_us / full_us, 0), 1) for left_us in times_left_us)
+    first, last = (round(bottom - grid.high * share, 1) for share in shares)
     left = grid.x(stretch.start_us)
     right = grid.x(stretch.end_us)
     return f"M{left},{bottom}V{first}L{right},{last}V{bottom}Z"
@@ -455,14 +463,12 @@ def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> I
             crowd.append(outline)
             continue
         ink = color if color == "green" else f"text:{color}"
+        width = 1.6 if color == "green" and not course.sequence else 0.9
+        opacity = 0.9 if color == "blue" else 1.0
+        tooltip = spoken(message["kind"], message["sender"], message["receiver"])
+        shape_id = f"arrow/{message['id']}"
         yield Path(
-            f"arrow/{message['id']}",
-            outline,
-            fill=ink,
-            stroke=ink,
-            width=1.6 if color == "green" and not course.sequence else 0.9,
-            opacity=0.9 if color == "blue" else 1.0,
-            label=spoken(message["kind"], message["sender"], message["receiver"]),
+            shape_id, outline, fill=ink, stroke=ink, width=width, opacity=opacity, label=tooltip
         )
     if crowd:
         ink = "text:blue"
@@ -531,14 +537,20 @@ def _arrow_outlines(message: MessageFrame, grid: Lanes, course: Course) -> tuple
     """Return the outline of an arrow, and that of the cross at its end if the message is lost."""
     x1, y1, x2, y2, is_cut = _arrow_ends(message, grid, course)
     line = f"M{x1},{y1}L{x2},{y2}"
-    if is_cut or x2 > grid.axis.right - 3:  # the curtain does not hide a head past the edge
+    # The curtain does not hide a head past the edge.
+    if is_cut or x2 > grid.axis.right - HEAD_OVERHANG:
         return line, ""
     if message["lost"]:
-        return line, f"M{x2 - 3:.1f},{y2 - 3:.1f}l6,6m0,-6l-6,6"
+        size = CROSS_SIZE
+        top_left = f"{x2 - size / 2:.1f},{y2 - size / 2:.1f}"
+        return line, f"M{top_left}l{size},{size}m0,-{size}l-{size},{size}"
     angle = math.atan2(y2 - y1, x2 - x1)
-    left, right = (
-        f"{x2 - HEAD_LENGTH * math.cos(angle + turn):.1f},"
-        f"{y2 - HEAD_LENGTH * math.sin(angle + turn):.1f}"
-        for turn in (HEAD_ANGLE, -HEAD_ANGLE)
-    )
+    left = _format_head_corner(x2, y2, angle + HEAD_ANGLE)
+    right = _format_head_corner(x2, y2, angle - HEAD_ANGLE)
     return f"{line}M{x2},{y2}L{left}L{right}Z", ""
+
+
+def _format_head_corner(tip_x: float, tip_y: float, angle: float) -> str:
+    x = tip_x - HEAD_LENGTH * math.cos(angle)
+    y = tip_y - HEAD_LENGTH * math.sin(angle)
+    return f"{x:.1f},{y:.1f}"

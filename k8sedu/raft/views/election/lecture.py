@@ -38,6 +38,13 @@ MOST_ON_CARDS = 2
 """So few servers would be lost on a slide, so each stands on a card with its log."""
 
 CARD_WIDTH = 200
+CARD_TOP = 8
+CARD_HEIGHT = 246
+ARROW_TO_CARD = 6
+CLIENT_TO_ARROW = 40
+HALO_WIDTH_IN_ROW = 10
+HALO_WIDTH_IN_RING = 12
+AXIS_ABOVE_LANE = 4
 
 
 def lecture_film(
@@ -70,7 +77,8 @@ class Slide:
         if self.parts.logs is not None:
             self._line_up(_order_by_side(beats), self.parts.logs, last)
         start_us = beats[0].time_us
-        self.range_us = start_us, last.time_us + max((last.time_us - start_us) // 12, 1_000)
+        margin_us = max((last.time_us - start_us) // 12, 1_000)
+        self.range_us = start_us, last.time_us + margin_us
         steps = (step for beat in beats for step in beat.event.steps)
         self.turns = [s for s in steps if s.kind in summaries.TURNS and s.time_us >= start_us]
         events = list_events(self.first, self.turns, self.stage.names)
@@ -97,7 +105,7 @@ class Slide:
         actor = beat.event.step.actor
         # The receiver of a lost message does nothing.
         if actor in ring.places and beat.event.step.kind != "message_lost":
-            glow = ring.radius + (10 if self.parts.logs else 12)
+            glow = ring.radius + (HALO_WIDTH_IN_ROW if self.parts.logs else HALO_WIDTH_IN_RING)
             shapes.append(Circle("halo", *ring.places[actor], glow, fill="tint:orange", layer=-1))
         names = self.stage.names if len(ring.places) <= MOST_WATCHED else ()
         rows = self.stage.describer.describe(beat, self.parts, names)
@@ -106,7 +114,9 @@ class Slide:
             return SLIDE.scene(shapes, caption=caption, description=rows)
         box = self.parts.lanes
         assert box is not None
-        axis = TimeAxis(*self.range_us, box.x, box.x + box.w, box.y - 4, box.y + box.h)
+        axis = TimeAxis(
+            *self.range_us, box.x, box.x + box.w, box.y - AXIS_ABOVE_LANE, box.y + box.h
+        )
         turns = [step for step in self.turns if step.index <= beat.event.last.index]
         shapes += self._draw_ring(beat)
         shapes += summaries.draw_group_lane(self.first, turns, axis, box, beat.time_us)
@@ -153,14 +163,13 @@ class Slide:
 
 def _draw_cards(ring: Ring, client: Group | None) -> Iterator[Shape]:
     for name, (x, _) in ring.places.items():
-        area = x - CARD_WIDTH / 2, 8, CARD_WIDTH, 246
+        area = x - CARD_WIDTH / 2, CARD_TOP, CARD_WIDTH, CARD_HEIGHT
         yield Rect(f"card/{name}", *area, r=14, fill="card", stroke="line", layer=-2)
     if client is not None:
         y = ring.box.level
-        door = min(x for x, _ in ring.places.values()) - (CARD_WIDTH / 2 + 6)
-        yield Line(
-            "client/way", number_at(client.x, 0) + 40, y, door, y, stroke="muted", arrow=True
-        )
+        start_x = number_at(client.x, 0) + CLIENT_TO_ARROW
+        end_x = min(x for x, _ in ring.places.values()) - (CARD_WIDTH / 2 + ARROW_TO_CARD)
+        yield Line("client/way", start_x, y, end_x, y, stroke="muted", arrow=True)
 
 
 def _order_by_side(beats: Sequence[Beat]) -> tuple[str, ...]:
@@ -173,8 +182,7 @@ def _order_by_side(beats: Sequence[Beat]) -> tuple[str, ...]:
 
 def _transition_scene(before: Scene, after: Scene, beat: Beat) -> Scene | None:
     """Return the picture between two steps, in which new copies of a value are still at the
-    leader or its client. The player moves them to their logs, and
-    changes the caption only after that.
+    leader or its client. The player moves them to their logs, and only then changes the caption.
     """
     leader = leader_of(framed(beat.event.last))
     known = {shape.id for shape in before.shapes}
@@ -184,7 +192,8 @@ def _transition_scene(before: Scene, after: Scene, beat: Beat) -> Scene | None:
         kind, _, entry = own.partition("/")
         if leader is None or kind != "entry" or own in known:
             continue
-        source = places.get(f"entry/{leader['id']}/{entry.partition('/')[2]}", shape)
+        _, _, index_and_term = entry.partition("/")  # the ID is entry/SERVER/INDEX/TERM
+        source = places.get(f"entry/{leader['id']}/{index_and_term}", shape)
         if source is shape:
             source = places.get("client", shape)
         if source is not shape:

@@ -16,6 +16,10 @@ from k8sedu.raft.views.election.endings import describe_reach
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.scene import Setting, framed
 from k8sedu.raft.views.moment import (
+    ROW_DATA,
+    ROW_INDEX,
+    ROW_KIND,
+    ROW_TERM,
     Moment,
     Past,
     entry_at,
@@ -60,11 +64,12 @@ def opening(event: Event, past: Past) -> Words:
     """Describe the state in which a film begins."""
     frame = framed(event.last)
     if past.off:
+        count = len(past.off)
         return say(
             "**{rules} off:** {instead}.",
             "**少了{k}条规则：**{instead}。",
-            rules="One rule is" if len(past.off) == 1 else f"{len(past.off)} rules are",
-            k="一" if len(past.off) == 1 else f" {len(past.off)} ",
+            rules="One rule is" if count == 1 else f"{count} rules are",
+            k="一" if count == 1 else f" {count} ",
             instead=instead(past),
         )
     leader = leader_of(frame)
@@ -158,12 +163,13 @@ def _votes(m: Moment) -> Words:
 
 
 def _refuses(m: Moment) -> Words:
-    why = {
+    reasons = {
         "voted for another": Words("it has already voted.", "它已经投过票了。"),
         "log is behind": Words("that log is out of date.", "对方的日志缺少内容。"),
         "has a leader": Words("it has a leader.", "它已经有领导者。"),
         "stale term": Words("that term is over.", "那个任期已经过去。"),
-    }.get(str(m.get("why")), Words("a rule forbids it.", "规则不允许。"))
+    }
+    why = reasons.get(str(m.get("why")), Words("a rule forbids it.", "规则不允许。"))
     return say(
         "**{n} does not vote for {c}:** {why}",
         "**{n} 不投给 {c}：**{why}",
@@ -233,11 +239,11 @@ def _receives(m: Moment) -> Words | None:
 
 
 def _name_rows(rows: Sequence[Any]) -> Words:
-    if len(rows) <= 2 and all(row[3] for row in rows):
-        return joined(word(row[3]) for row in rows)
+    if len(rows) <= 2 and all(row[ROW_DATA] for row in rows):
+        return joined(word(row[ROW_DATA]) for row in rows)
     if len(rows) == 1:
-        return say("entry {i}", "条目 {i}", i=rows[0][1])
-    return say("entries {a}–{b}", "条目 {a}–{b}", a=rows[0][1], b=rows[-1][1])
+        return say("entry {i}", "条目 {i}", i=rows[0][ROW_INDEX])
+    return say("entries {a}–{b}", "条目 {a}–{b}", a=rows[0][ROW_INDEX], b=rows[-1][ROW_INDEX])
 
 
 def explain_commit(m: Moment, rows: Sequence[Any]) -> Words:
@@ -249,26 +255,27 @@ def explain_commit(m: Moment, rows: Sequence[Any]) -> Words:
         words = Words(
             "**{v} {verb} stored,** on one server only.", "**{v} 已保存，**只在一台服务器上。"
         )
-    elif rows[0][0] < m.node["term"] or "no_op_on_election" in m.past.off:
+    elif rows[0][ROW_TERM] < m.node["term"] or "no_op_on_election" in m.past.off:
         # Copies alone commit only an entry of the leader's own term (§5.4.2).
         words = Words(
             "**{v} {verb} committed:** a majority has a term {t} entry.",
             "**{v} 已提交：**多数派有本任期（{t}）的条目。",
         )
-        if rows[-1][0] < m.node["term"] and not (m.past.off or m.past.has_mistakes):
+        if rows[-1][ROW_TERM] < m.node["term"] and not (m.past.off or m.past.has_mistakes):
             words = Words(
                 "**{v} {verb} committed** with term {t}’s empty entry (not drawn).",
                 "**{v} 已提交：**随任期 {t} 的空条目（未画出）一起提交。",
             )
     verb, it = ("is", "it") if len(rows) == 1 else ("are", "them")
     en, zh = say(*words, v=_name_rows(rows), verb=verb, it=it, t=m.node["term"])
+    # The sentence starts with a capital only for "entry" or "entries"; values keep their case.
     return Words(re.sub(r"^\*\*entr(?=y |ies )", "**Entr", en), zh)
 
 
 def explain_old_majority(m: Moment, row: Any) -> Words | None:
     """Say that an entry of an earlier term is on a majority, as in Figure 8; None if it is not."""
     voters = m.node["voters"]
-    holders = sum(entry_at(m.server(name), row[1]) == row for name in voters)
+    holders = sum(entry_at(m.server(name), row[ROW_INDEX]) == row for name in voters)
     if holders < m.past.quorum(len(voters)) or "commit_only_own_term" in m.past.off:
         return None
     return say(
@@ -280,13 +287,19 @@ def explain_old_majority(m: Moment, row: Any) -> Words | None:
 
 def dropped_rows(m: Moment) -> list[Any]:
     """Return the entries of clients that the actor has just removed from the end of its log."""
-    rows = (row for row in m.old["log"] if row[1] > m.node["snapshot_index"])
-    return [tuple(row) for row in rows if row[2] == "normal" and entry_at(m.node, row[1]) != row]
+    rows = (row for row in m.old["log"] if row[ROW_INDEX] > m.node["snapshot_index"])
+    return [
+        tuple(row)
+        for row in rows
+        if row[ROW_KIND] == "normal" and entry_at(m.node, row[ROW_INDEX]) != row
+    ]
 
 
 def _rejects(m: Moment) -> Words:
-    index = log_position(m.message)[0] or m.get("index", 0)
-    if index > last_entry(m.node)[0]:
+    message_index, _ = log_position(m.message)
+    index = message_index or m.get("index", 0)
+    last_index, _ = last_entry(m.node)
+    if index > last_index:
         why = say("it has no entry {i}", "它没有条目 {i}", i=index)
     else:
         why = say("its entry {i} has another term", "它的条目 {i} 属于另一个任期", i=index)
@@ -309,7 +322,7 @@ def _drops(m: Moment) -> Words | None:
     )
 
 
-# -- accidents -------------------------------------------------------------------------------------
+# -- faults and violations -------------------------------------------------------------------------
 
 
 def _stops(m: Moment) -> Words:
@@ -321,11 +334,12 @@ def _stops(m: Moment) -> Words:
         return say(
             "**{n} stops.** There is no leader.", "**{n} 停止了。**没有领导者了。", n=m.actor
         )
+    left = len(running(m.after))
     return say(
         "**{n} stops:** {k} of {s} servers {verb} left.",
         "**{n} 停止了：**{s} 台服务器还剩 {k} 台。",
         n=m.actor,
-        k=(left := len(running(m.after))),
+        k=left,
         s=len(m.after["nodes"]),
         verb=inflected(left, "is", "are"),
     )

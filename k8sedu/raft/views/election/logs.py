@@ -16,7 +16,15 @@ from k8sedu.language import Words, say
 from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.raft.views.election.arrangement import Ring
 from k8sedu.raft.views.election.details import entry_details
-from k8sedu.raft.views.moment import entry_at, last_entry
+from k8sedu.raft.views.moment import (
+    ROW_DATA,
+    ROW_INDEX,
+    ROW_KIND,
+    ROW_TERM,
+    entry_at,
+    last_entry,
+    last_log_index,
+)
 from k8sedu.raft.views.words import label_commands, term_role, word
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, fit_sentence
 from k8sedu.stage.layout.text_styles import body_text, bold_text
@@ -24,30 +32,50 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
 
-NARROW, WIDE, FOLD = 23.0, 55.0, 48.0
-"""The widths of an index without a value, of one with a value, and of the folded entries."""
+NARROW = 23.0
+"""The width of an index without a value."""
+WIDE = 55.0
+"""The minimum width of an index with a value."""
+FOLD = 48.0
+"""The width of the box for folded entries."""
 NAMES = 42.0
 HEADER = 32.0
 FOOTER = 38.0
 MOST_LINES = 6
 """The boxes below a server on a slide."""
+MAX_LINES_WITH_VALUES = 4
 DOWN = ("down", "down, pending")
 
+TITLE_X = 8
 TITLE_Y = 19
 PADDING = 10
 NAMES_GAP = 4
 ENTRY_GAP = 3
 DIGIT_WIDTH = 8
 MAX_ROW_PITCH = 34
+ROW_GAP = 5
+TIGHT_ROW_GAP = 3
+MAX_TIGHT_PITCH = 22
+VALUE_PADDING = 14
+STATUS_ICON_X = 37
+MAX_NAME_WIDTH_WITH_ICON = 21
+SIDE_INSET = 4
+DIVIDER_INSET = 6
+FOOTER_MARGINS = 14
+FOOTER_TO_BOTTOM = 13
 FOOTER_LINE = 16
 SLIDE_MAX_PITCH = 48
 SLIDE_MAX_WIDTH = 170
+SLIDE_COLUMN_GAP = 22
 SHORT_TERM_WIDTH = 60
 """Up to this width, an entry says "t2" and not "term 2"."""
 LARGE_TERM_WIDTH = 40
 LARGE_ENTRY_HEIGHT = 28
 LARGE_ENTRY_WIDTH = 90
 """An entry gets large, bold letters if it is high enough and wider than this."""
+TEXT_SIZE = 13.0
+LARGE_TEXT_SIZE = 17.0
+BOLD_WIDTH_RATIO = 1.13
 
 
 class Newest(NamedTuple):
@@ -83,41 +111,40 @@ def _draw_box(
 ) -> tuple[Shape, ...]:
     """Draw an entry around the origin. `state` is a result of `_choose_state`."""
     w, h = size
-    color = "grey" if state in DOWN else term_role(row[0])
+    color = "grey" if state in DOWN else term_role(row[ROW_TERM])
     is_full = state == "committed"
     is_wide = w > max(LARGE_ENTRY_WIDTH, 1.5 * values.width)
-    if not values and not row[3] and w <= SHORT_TERM_WIDTH:
+    if not values and not row[ROW_DATA] and w <= SHORT_TERM_WIDTH:
         is_wide = w >= LARGE_TERM_WIDTH
     is_large = is_wide and h >= LARGE_ENTRY_HEIGHT and not (with_term and values.width)
-    letters = 17.0 if is_large else 13.0
-    term = Words(f"term {row[0]}", f"任期 {row[0]}") if w > SHORT_TERM_WIDTH else f"t{row[0]}"
-    text = fit(value_of(row, values) or term, w / (1.13 if is_large else 1.0) - 1, letters)
+    letters = LARGE_TEXT_SIZE if is_large else TEXT_SIZE
+    weight = 600 if is_large else 400
+    short_term = f"t{row[ROW_TERM]}"
+    term = (
+        Words(f"term {row[ROW_TERM]}", f"任期 {row[ROW_TERM]}")
+        if w > SHORT_TERM_WIDTH
+        else short_term
+    )
+    room = w / (BOLD_WIDTH_RATIO if is_large else 1.0) - 1
+    text = fit(value_of(row, values) or term, room, letters)
     fill = color if is_full else f"tint:{color}"
     ink = f"on:{color}" if is_full else "ink"
     is_pending = state in ("pending", "down, pending")
-    shapes = (
-        Rect(f"{own}/box", -w / 2, -h / 2, w, h, r=4, fill=fill, stroke=color, dashed=is_pending),
-        Label(
-            f"{own}/text",
-            0,
-            0,
-            text,
-            size=letters,
-            weight=600 if is_large else 400,
-            fill=ink,
-            label=values.tooltip(word(row[3])),
-        ),
-    )
-    short_term = f"t{row[0]}"
-    if with_term and row[3] and widest(short_term) + 2 * ENTRY_GAP <= (w - widest(text)) / 2:
-        return (*shapes, body_text(f"{own}/term", ENTRY_GAP - w / 2, 0, short_term, fill=ink))
-    return shapes
+    tooltip = values.tooltip(word(row[ROW_DATA]))
+    area = -w / 2, -h / 2, w, h
+    border = Rect(f"{own}/box", *area, r=4, fill=fill, stroke=color, dashed=is_pending)
+    label = Label(f"{own}/text", 0, 0, text, size=letters, weight=weight, fill=ink, label=tooltip)
+    if with_term and row[ROW_DATA] and widest(short_term) + 2 * ENTRY_GAP <= (w - widest(text)) / 2:
+        return border, label, body_text(f"{own}/term", ENTRY_GAP - w / 2, 0, short_term, fill=ink)
+    return border, label
 
 
 @lru_cache(maxsize=1024)
 def _entry_tooltips(name: str, row: Any, state: str) -> dict[str, Any]:
     details = entry_details(name, row, is_committed=state == "committed")
-    label = say("{n}: {e}", "{n}：{e}", n=name, e=details[0][1])
+    _, position = details[0]
+    label = say("{n}: {e}", "{n}：{e}", n=name, e=position)
+    # A stopped server omits the last row, which says whether the entry is committed.
     return {"label": label, "details": details[:-1] if state in DOWN else details}
 
 
@@ -125,7 +152,7 @@ def _entry_tooltips(name: str, row: Any, state: str) -> dict[str, Any]:
 def _draw_entry(
     name: str, row: Any, box: Box, state: str, values: Labels, *, with_term: bool = False
 ) -> Group:
-    own = f"entry/{name}/{row[1]}/{row[0]}"
+    own = f"entry/{name}/{row[ROW_INDEX]}/{row[ROW_TERM]}"
     parts = _draw_box(own, row, (box.w, box.h), state, values, with_term=with_term)
     return Group(own, box.middle, box.level, parts, layer=2, **_entry_tooltips(name, row, state))
 
@@ -142,8 +169,11 @@ class Folded(NamedTuple):
 def _draw_fold(node: NodeFrame, last: int, box: Box) -> Group:
     """Draw the entries up to an index as one box, in the color of the last of them."""
     row = entry_at(node, last)
-    term = row[0] if row else node["snapshot_term"]
-    folded = Folded(last, term, last <= node["snapshot_index"], last >= last_entry(node)[0])
+    term = row[ROW_TERM] if row else node["snapshot_term"]
+    log_end, _ = last_entry(node)
+    folded = Folded(
+        last, term, is_snapshot=last <= node["snapshot_index"], is_whole_log=last >= log_end
+    )
     return _draw_folded_box(node["id"], folded, box)
 
 
@@ -188,7 +218,7 @@ def draw_panel(
     title = Words("Logs", "日志")
     parts: list[Shape] = [
         Rect("logs/box", *box, r=10, stroke="line", width=1),
-        bold_text("logs/title", box.x + 8, box.y + TITLE_Y, title, size=14),
+        bold_text("logs/title", box.x + TITLE_X, box.y + TITLE_Y, title, size=14),
     ]
     for number, name in enumerate(names):
         y = _row_box(box, number, len(names)).level
@@ -201,20 +231,22 @@ def draw_panel(
 def draw_walls(
     box: Box, names: tuple[str, ...], sides: Sequence[tuple[str, ...]], majority: tuple[str, ...]
 ) -> Iterator[Shape]:
-    """Draw a ground below the logs of each side of a partition, and a dashed line between them."""
+    """Tint the logs of each side of a partition, and draw a dashed line between the sides."""
     side_of = {name: side for side in sides for name in side}
     runs = groupby(range(len(names)), lambda row: side_of[names[row]]) if len(sides) > 1 else ()
     pitch = _pitch(box, len(names))
     for side, run in runs:
         rows = list(run)
         top = round(_row_box(box, rows[0], len(names)).level - pitch / 2, 1)
+        bottom = top + len(rows) * pitch
+        left = box.x + SIDE_INSET
+        right = box.x + box.w - SIDE_INSET
         # A walkthrough would take a rectangle for the box of the first name in it.
-        left = box.x + 4
-        outline = f"M{left},{top}H{box.x + box.w - 4}V{top + len(rows) * pitch:.1f}H{left}Z"
+        outline = f"M{left},{top}H{right}V{bottom:.1f}H{left}Z"
         color = "wash:green" if side == majority else "wash:vermillion"
         yield Path(f"logs/side/{rows[0]}", outline, fill=color, layer=-2)
         if rows[0]:
-            ends = box.x + 6, top, box.x + box.w - 6, top
+            ends = box.x + DIVIDER_INSET, top, box.x + box.w - DIVIDER_INSET, top
             yield Line(f"logs/wall/{rows[0] - 1}", *ends, stroke="bad", width=2, dashed=True)
 
 
@@ -224,7 +256,7 @@ def _pitch(box: Box, count: int) -> float:
 
 def _row_box(box: Box, number: int, count: int) -> Box:
     pitch = _pitch(box, count)
-    gap = 5 if pitch > 22 else 3
+    gap = ROW_GAP if pitch > MAX_TIGHT_PITCH else TIGHT_ROW_GAP
     return Box(box.x, round(box.y + HEADER + number * pitch, 1), box.w, round(pitch - gap, 1))
 
 
@@ -234,18 +266,21 @@ def columns(
     """Return the newest indexes that have room, each with its left edge and its width."""
     room = box.w - NAMES - PADDING
     widths: list[tuple[int, float]] = []
-    for index in range(max(last_entry(node)[0] for node in nodes), 0, -1):
+    for index in range(max(last_log_index(node) for node in nodes), 0, -1):
         rows = [row for node in nodes if (row := entry_at(node, index))]
         # A term is written with a "t" in front, so the index has room for one more digit.
-        digits = len(str(max([index // 10, *(row[0] for row in rows)])))
-        needed = [round(widest(value_of(row, values))) + 14 for row in rows if row[3]]
+        digits = len(str(max([index // 10, *(row[ROW_TERM] for row in rows)])))
+        needed = [
+            round(widest(value_of(row, values))) + VALUE_PADDING for row in rows if row[ROW_DATA]
+        ]
         wide = max(WIDE, *needed) if needed else NARROW + DIGIT_WIDTH * (digits - 1)
         wide = max(wide, least_width)
         room -= wide
         if room < (FOLD if index > 1 else 0) or not rows:
             break
         widths.append((index, wide))
-    left = box.x + NAMES + NAMES_GAP + (FOLD if not widths or widths[-1][0] > 1 else 0)
+    shows_first_index = any(index == 1 for index, _ in widths)
+    left = box.x + NAMES + NAMES_GAP + (0 if shows_first_index else FOLD)
     places = []
     for index, wide in reversed(widths):
         places.append((index, left, wide - ENTRY_GAP))
@@ -275,13 +310,16 @@ def draw_log_row(
     rows.
     """
     line = _row_box(box, *place)
-    has_room = widest(node["id"]) < 21
+    has_room = widest(node["id"]) < MAX_NAME_WIDTH_WITH_ICON
+    icon_x = box.x + STATUS_ICON_X
     if node["status"] == "stopped" and has_room:
-        yield Icon(f"logs/{node['id']}/cross", box.x + 37, line.level, "cross", size=11, fill="bad")
+        yield Icon(f"logs/{node['id']}/cross", icon_x, line.level, "cross", size=11, fill="bad")
     if (node["role"], node["status"]) == ("leader", "up") and has_room:
-        yield Icon(f"logs/{node['id']}/crown", box.x + 37, line.level, "crown", size=13, fill="ink")
-    last = last_entry(node)[0]
-    folded = min(shown[0][0] - 1, last) if shown else last
+        yield Icon(f"logs/{node['id']}/crown", icon_x, line.level, "crown", size=13, fill="ink")
+    folded, _ = last_entry(node)
+    if shown:
+        first_visible_index, _, _ = shown[0]
+        folded = min(first_visible_index - 1, folded)
     if folded:
         yield _draw_fold(
             node, folded, Box(box.x + NAMES + NAMES_GAP, line.y, FOLD - ENTRY_GAP, line.h)
@@ -305,15 +343,16 @@ def draw_footer(
     latest = newest(nodes, everyone)
     lines = [_draw_count("logs/count", latest, len(nodes), box, values)]
     if latest is None:
-        has_dashes = any(last_entry(node)[0] > node["commit_index"] for node in nodes)
+        has_dashes = any(last_log_index(node) > node["commit_index"] for node in nodes)
         return lines if has_dashes else []
     # Entries of one term never conflict.
-    ends = [row for node in nodes for row in node["log"][-1:] if row[3] and row[0] != latest.row[0]]
+    last_rows = [node["log"][-1] for node in nodes if node["log"]]
+    ends = [row for row in last_rows if row[ROW_DATA] and row[ROW_TERM] != latest.row[ROW_TERM]]
     if not ends:
         return lines
-    source = next(node for node in nodes if entry_at(node, latest.row[1]) == latest.row)
+    source = next(node for node in nodes if entry_at(node, latest.row[ROW_INDEX]) == latest.row)
     if rival := max((row for row in ends if not _holds(source, row)), default=None):
-        holders = sum(entry_at(node, rival[1]) == rival for node in nodes)
+        holders = sum(entry_at(node, rival[ROW_INDEX]) == rival for node in nodes)
         other = Newest(tuple(rival), holders, is_committed(rival, everyone))
         lines.append(
             _draw_count(
@@ -343,30 +382,33 @@ def _draw_count(own: str, latest: Newest | None, size: int, box: Box, values: La
             s=size,
             c=state,
         )
-        if widest(text) > box.w - 14:
-            text = fit_sentence(text, values, box.w - 14)
-    at = box.x + PADDING, box.y + box.h - 13
+        if widest(text) > box.w - FOOTER_MARGINS:
+            text = fit_sentence(text, values, box.w - FOOTER_MARGINS)
+    at = box.x + PADDING, box.y + box.h - FOOTER_TO_BOTTOM
     return body_text(own, *at, text, fill=ink)
 
 
 def newest(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame]) -> Newest | None:
     """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
     # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
-    ends = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[3]]
+    ends = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[ROW_DATA]]
     if not ends:
         return None
-    row = max(ends, key=lambda row: (row[0], row[1]))
+    row = max(ends, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
     holders = sum(_holds(node, row) for node in nodes)
     return Newest(tuple(row), holders, is_committed(row, everyone))
 
 
 def _holds(node: NodeFrame, row: Any) -> bool:
-    return bool(entry_at(node, row[1]) == row or row[1] <= node["snapshot_index"])
+    return bool(entry_at(node, row[ROW_INDEX]) == row or row[ROW_INDEX] <= node["snapshot_index"])
 
 
 def is_committed(row: Any, nodes: Sequence[NodeFrame]) -> bool:
     """Return whether some server knows that an entry is committed."""
-    return any(row[1] <= node["commit_index"] and entry_at(node, row[1]) == row for node in nodes)
+    return any(
+        row[ROW_INDEX] <= node["commit_index"] and entry_at(node, row[ROW_INDEX]) == row
+        for node in nodes
+    )
 
 
 # -- columns, on a slide ---------------------------------------------------------------------------
@@ -386,25 +428,28 @@ def draw_log_columns(
     left out.
     """
     nodes = list(frame["nodes"].values())
-    kept = [[row for row in n["log"] if with_empty or row[2] != "no_op"] for n in nodes]
+    kept = [
+        [row for row in node["log"] if with_empty or row[ROW_KIND] != "no_op"] for node in nodes
+    ]
     longest = max(
-        len(rows) + bool(n["snapshot_index"]) for n, rows in zip(nodes, kept, strict=True)
+        len(rows) + (1 if node["snapshot_index"] else 0)
+        for node, rows in zip(nodes, kept, strict=True)
     )
-    has_words = any(row[3] for rows in kept for row in rows)
-    lines = min(longest, 4 if has_words else MOST_LINES)
+    has_words = any(row[ROW_DATA] for rows in kept for row in rows)
+    lines = min(longest, MAX_LINES_WITH_VALUES if has_words else MOST_LINES)
     pitch = min(box.h / max(lines, 1), SLIDE_MAX_PITCH)
-    wide = round(min(box.w / len(nodes) - 22, SLIDE_MAX_WIDTH), 1)
+    wide = round(min(box.w / len(nodes) - SLIDE_COLUMN_GAP, SLIDE_MAX_WIDTH), 1)
+    height = round(pitch - ROW_GAP, 1)
     values = _widen_labels(values, wide - PADDING)
     for node, rows in zip(nodes, kept, strict=True):
         x = ring.places[node["id"]][0] - wide / 2
-        boxes = [
-            Box(x, round(box.y + n * pitch, 1), wide, round(pitch - 5, 1)) for n in range(lines)
-        ]
+        boxes = [Box(x, round(box.y + line * pitch, 1), wide, height) for line in range(lines)]
         skipped = 0
         if longest > lines:
             # The folded box takes a line, unless the log already has one for its snapshot.
             skipped = longest - lines + (0 if node["snapshot_index"] else 1)
-        folded = rows[:skipped][-1][1] if rows[:skipped] else node["snapshot_index"]
+        folded_rows = rows[:skipped]
+        folded = folded_rows[-1][ROW_INDEX] if folded_rows else node["snapshot_index"]
         if folded:
             yield _draw_fold(node, folded, boxes.pop(0))
         for row, at in zip(rows[skipped:], boxes, strict=False):

@@ -5,7 +5,7 @@ This module contains only names and labels; the lab implements the actions.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from k8sedu.language import Words
@@ -48,10 +48,10 @@ _OF_SERVERS = {
 }
 
 MENUS: Mapping[str, tuple[Action, ...]] = {
-    **{name: _menu(*actions) for name, actions in _OF_SERVERS.items()},
+    **{state: _menu(*actions) for state, actions in _OF_SERVERS.items()},
     **{
-        f"{name}-cut": _menu(*("reconnect" if each == "isolate" else each for each in actions))
-        for name, actions in _OF_SERVERS.items()
+        f"{state}-cut": _menu(*("reconnect" if name == "isolate" else name for name in actions))
+        for state, actions in _OF_SERVERS.items()
     },
     "message": _menu("drop", "delay"),
     "stop": (Action("stop", ""),),
@@ -79,48 +79,39 @@ def controls(
     parameters: Mapping[str, Any], scenes: Mapping[str, Words], *, loss: float = 0.0
 ) -> tuple[Control, ...]:
     """Return the controls with the settings of the current run, the important ones first."""
-    config = parameters["config"]
-    delay_ms = parameters["network"]["delay_ms"]
-    longest = delay_ms[1] if isinstance(delay_ms, list | tuple) else delay_ms
     options = (("free", Words("your run", "自己的运行")), *scenes.items())
-    lost = Words("loss from now on", "从现在起的丢失率")
-    checks = Words("CheckQuorum", "CheckQuorum 多数检查")
-    size = Slider(
-        id="size",
-        label=Words("servers", "服务器数"),
-        low=1,
-        high=9,
-        step=1,
-        value=parameters["size"],
-    )
     return (
         _timeouts(parameters),
         *BUTTONS,
-        Choice("scene", Words("scenario", "场景"), tuple(options), "free"),
-        *(() if "situation" in parameters else (size,)),
-        Slider(
-            id="delay",
-            label=Words("delay up to", "最大延迟"),
-            low=1,
-            high=60,
-            step=1,
-            value=longest,
-            form="{} ms",
-        ),
-        Slider(id="loss", label=lost, low=0, high=60, step=5, value=round(100 * loss), form="{} %"),
-        Slider(
-            id="spares",
-            label=Words("spare servers", "组外服务器"),
-            low=0,
-            high=3,
-            step=1,
-            value=parameters["spares"],
-        ),
-        Toggle("pre_vote", Words("PreVote", "PreVote 预投票"), config["pre_vote"]),
-        Toggle("check_quorum", checks, config["check_quorum"]),
-        Toggle("clients", Words("clients", "客户端"), parameters["clients"]["count"] > 0),
+        Choice("scene", Words("scenario", "场景"), options, "free"),
+        *_build_sliders(parameters, loss),
+        *_build_toggles(parameters),
         *MORE_BUTTONS,
     )
+
+
+def _build_sliders(parameters: Mapping[str, Any], loss: float) -> Iterator[Slider]:
+    if "situation" not in parameters:  # a situation fixes the servers
+        label = Words("servers", "服务器数")
+        yield Slider(id="size", label=label, low=1, high=9, step=1, value=parameters["size"])
+    delay_ms = parameters["network"]["delay_ms"]
+    max_delay_ms = delay_ms[1] if isinstance(delay_ms, list | tuple) else delay_ms
+    label = Words("delay up to", "最大延迟")
+    yield Slider(id="delay", label=label, low=1, high=60, step=1, value=max_delay_ms, form="{} ms")
+    label = Words("loss from now on", "从现在起的丢失率")
+    percent = round(100 * loss)
+    yield Slider(id="loss", label=label, low=0, high=60, step=5, value=percent, form="{} %")
+    label = Words("spare servers", "组外服务器")
+    yield Slider(id="spares", label=label, low=0, high=3, step=1, value=parameters["spares"])
+
+
+def _build_toggles(parameters: Mapping[str, Any]) -> Iterator[Toggle]:
+    config = parameters["config"]
+    yield Toggle("pre_vote", Words("PreVote", "PreVote 预投票"), config["pre_vote"])
+    yield Toggle(
+        "check_quorum", Words("CheckQuorum", "CheckQuorum 多数检查"), config["check_quorum"]
+    )
+    yield Toggle("clients", Words("clients", "客户端"), parameters["clients"]["count"] > 0)
 
 
 def _timeouts(parameters: Mapping[str, Any]) -> Range:

@@ -35,6 +35,13 @@ RING = (255.0, 112.0)
 SERVER = 48.0
 LEADER = 58.0
 DOT = 11.0
+RING_DROP = 12
+"""How far the center of the ellipse is below the center of the picture."""
+NAME_SIZE = 34
+ICON_SIZE = 34
+LEADER_NAME_Y = 10
+CROWN_Y = -26
+CROSS_OFFSET_PER_RADIUS = 0.72
 LOST_AT = 0.55
 """The share of its path after which a message to a stopped server disappears."""
 TITLE = Words("Five servers elect a leader", "五台服务器选出领导者")
@@ -210,10 +217,10 @@ def _draw_scene(part: Part) -> Scene:
     actor = part.event.step.actor
     places = _places(tuple(nodes))
     center = leader["id"] if leader else actor
+    running = [name for name, node in nodes.items() if node["status"] == "up"]
+    linked = [name for name in running if name != center] if center in running else []
     shapes: list[Shape] = [
-        Line(f"link/{name}", *places[center], *places[name], layer=-2)
-        for name, node in nodes.items()
-        if name != center and node["status"] == "up" and nodes[center]["status"] == "up"
+        Line(f"link/{name}", *places[center], *places[name], layer=-2) for name in linked
     ]
     if nodes[actor]["status"] == "up":
         radius = LEADER if leader and leader["id"] == actor else SERVER
@@ -242,14 +249,14 @@ def _describe(part: Part) -> Iterator[StateRow]:
 
 def _places(names: Sequence[str]) -> dict[str, Place]:
     """Put the servers on an ellipse, with the first one on top."""
-    turns = {name: 2 * math.pi * number / len(names) for number, name in enumerate(names)}
-    return {
-        name: (
-            round(WIDTH / 2 + RING[0] * math.sin(turn), 1),
-            round(HEIGHT / 2 + 12 - RING[1] * math.cos(turn), 1),
-        )
-        for name, turn in turns.items()
-    }
+    radius_x, radius_y = RING
+    places = {}
+    for number, name in enumerate(names):
+        angle = 2 * math.pi * number / len(names)
+        x = WIDTH / 2 + radius_x * math.sin(angle)
+        y = HEIGHT / 2 + RING_DROP - radius_y * math.cos(angle)
+        places[name] = round(x, 1), round(y, 1)
+    return places
 
 
 def _draw_server(node: NodeFrame, place: Place) -> Group:
@@ -258,24 +265,20 @@ def _draw_server(node: NodeFrame, place: Place) -> Group:
     is_up = node["status"] == "up"
     leads = is_up and node["role"] == "leader"
     role = term_role(node["term"]) if is_up else "muted"
-    r, ink = (LEADER, f"on:{role}") if leads else (SERVER, "ink" if is_up else "muted")
-    parts: list[Shape] = [
-        Circle(
-            f"{name}/disc",
-            0,
-            0,
-            r,
-            fill=role if leads else "paper",
-            stroke=role,
-            width=5,
-            dashed=not is_up,
-        ),
-        Label(f"{name}/name", 0, 10 if leads else 0, name, size=34, weight=700, fill=ink),
-    ]
+    r = LEADER if leads else SERVER
+    fill = role if leads else "paper"
+    ink = "ink" if is_up else "muted"
     if leads:
-        parts.append(Icon(f"{name}/crown", 0, -26, "crown", size=34, fill=ink))
+        ink = f"on:{role}"
+    name_y = LEADER_NAME_Y if leads else 0
+    disc = Circle(f"{name}/disc", 0, 0, r, fill=fill, stroke=role, width=5, dashed=not is_up)
+    label = Label(f"{name}/name", 0, name_y, name, size=NAME_SIZE, weight=700, fill=ink)
+    parts: list[Shape] = [disc, label]
+    if leads:
+        parts.append(Icon(f"{name}/crown", 0, CROWN_Y, "crown", size=ICON_SIZE, fill=ink))
     if not is_up:
-        parts.append(Icon(f"{name}/cross", r * 0.72, -r * 0.72, "cross", size=34, fill="bad"))
+        offset = r * CROSS_OFFSET_PER_RADIUS
+        parts.append(Icon(f"{name}/cross", offset, -offset, "cross", size=ICON_SIZE, fill="bad"))
     return Group(name, *place, tuple(parts), layer=1)
 
 

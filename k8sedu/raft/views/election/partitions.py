@@ -1,4 +1,4 @@
-"""Draw a network partition: a ground for each side of the ring and walls between them, or a box
+"""Draw a network partition: a background for each side of the ring and walls between them, or a box
 around each side of a row.
 
 The frame lists only blocked links. Servers that reach each other form a side. A link that is cut
@@ -30,6 +30,13 @@ WALL_REACH = 1.35
 PAIR_WALL_REACH = 60
 WALL_SAMPLES = 20
 """How many points of a wall are checked for text."""
+SHORT_WALL_SHARE = 0.4
+"""How far toward the center a wall goes if the sides alternate around the ring."""
+JUNCTION_SHARE_FOR_ONE = 0.42
+JUNCTION_SHARE_FOR_SEVERAL = 0.2
+"""Where the walls meet, as a share of the way from the center to the smaller side's servers."""
+BACKGROUND_MARGIN = 8
+BLOCKED_LINK_OFFSET = 5
 SIDE_MARGIN_X = 5
 SIDE_MARGIN_Y = 3
 BOW_SHIFT = 22
@@ -79,6 +86,7 @@ def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, 
     >>> by_sides(("a", "b", "c"), [(("a", "c"), ("b",)), (("a",), ("b", "c"))])
     ('a', 'c', 'b')
     """
+    # For each partition: server → the number of its side.
     places = [
         {name: number for number, side in enumerate(sides) for name in side}
         for sides in dict.fromkeys(partitions)
@@ -92,6 +100,7 @@ def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, 
     def walls_in(order: tuple[str, ...]) -> list[int]:
         return [sum(place[a] != place[b] for a, b in pairwise(order)) for place in places]
 
+    # Sort by the partitions in every order and direction, and keep the result with the fewest walls.
     choices = product(permutations(places), product((1, -1), repeat=len(places)))
     return min((ordered(*choice) for choice in choices), key=walls_in)
 
@@ -151,13 +160,13 @@ def draw_walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
 
 
 def _draw_grounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> Iterator[Shape]:
-    """Draw a green ground below the majority, and a peach one below each other side."""
+    """Draw a green background for the majority, and a peach one for each other side."""
     for number, side in enumerate(sides):
         corners = [f"{x},{y}" for x, y in map(ring.place, (*side, side[0]))]
         # Each edge is a line of its own, so that its round ends make the corners.
         outline = "M" + "L".join(corners) + "".join(f"M{a}L{b}" for a, b in pairwise(corners))
         color = "wash:green" if side == majority else "wash:vermillion"
-        width = 2 * (ring.radius + TIMER + 8)
+        width = 2 * (ring.radius + TIMER + BACKGROUND_MARGIN)
         yield Path(f"side/{number}", outline, fill=color, stroke=color, width=width, layer=-2)
 
 
@@ -169,7 +178,7 @@ def _corner(sides: Sides, ring: Ring) -> Point:
     if len(sides) > 2 or 2 * len(small) == len(ring.places):
         return ring.center
     xs, ys = zip(*(ring.places[name] for name in small), strict=True)
-    share = 0.42 if len(small) == 1 else 0.2
+    share = JUNCTION_SHARE_FOR_ONE if len(small) == 1 else JUNCTION_SHARE_FOR_SEVERAL
     return between(ring.center, (sum(xs) / len(xs), sum(ys) / len(ys)), share)
 
 
@@ -182,10 +191,13 @@ def _draw_wall(
     ends = [_wall_end(between(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps]
     if len(ring.places) == 2:
         # The gap between two servers is the center itself, which gives the wall no direction.
-        ends = [(center[0], center[1] - PAIR_WALL_REACH), (center[0], center[1] + PAIR_WALL_REACH)]
-    starts = (between(end, center, 1.0 if is_whole else 0.4) for end in ends)
-    pieces = [(a, _before_text(a, b, ring)) for a, b in zip(starts, ends, strict=True)]
-    outline = "".join(f"M{a[0]},{a[1]}L{b[0]},{b[1]}" for a, b in pieces)
+        x, y = center
+        ends = [(x, y - PAIR_WALL_REACH), (x, y + PAIR_WALL_REACH)]
+    starts = (between(end, center, 1.0 if is_whole else SHORT_WALL_SHARE) for end in ends)
+    pieces = [
+        (start, _before_text(start, end, ring)) for start, end in zip(starts, ends, strict=True)
+    ]
+    outline = "".join(f"M{x1},{y1}L{x2},{y2}" for (x1, y1), (x2, y2) in pieces)
     yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=says)
     yield Icon("wall/cross", *between(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad")
 
@@ -204,7 +216,7 @@ def _wall_end(gap: Point, ring: Ring) -> Point:
 
 
 def _draw_blocked_link(sender: str, receiver: str, ring: Ring) -> Iterator[Shape]:
-    start, end = ring.way(sender, receiver, aside=5)
+    start, end = ring.way(sender, receiver, aside=BLOCKED_LINK_OFFSET)
     own = f"cut/{sender}/{receiver}"
     stop = between(start, end, 0.5)
     says = _name_cut(sender, receiver)
@@ -224,10 +236,12 @@ def draw_bows(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     for sender, receiver in sorted(cut_links(frame)):
         if side_of[sender] != side_of[receiver]:
             continue
-        distance = ring.places[receiver][0] - ring.places[sender][0]
+        sender_x, _ = ring.places[sender]
+        receiver_x, _ = ring.places[receiver]
+        distance = receiver_x - sender_x
         shift = BOW_SHIFT if distance > 0 else -BOW_SHIFT
-        start = round(ring.places[sender][0] + shift)
-        end = round(ring.places[receiver][0] - shift)
+        start = round(sender_x + shift)
+        end = round(receiver_x - shift)
         middle = (start + end) / 2
         rise = round(least + (most - least) * abs(distance) / ring.box.w)
         own = f"cut/{sender}/{receiver}"
@@ -248,14 +262,14 @@ def draw_boxes(
     column = ring.box.w / len(ring.places)
     for number, (side, run) in enumerate(groupby(ring.places, side_of.__getitem__)):
         names = list(run)
-        left = round(ring.places[names[0]][0] - column / 2, 1)
+        first_x, _ = ring.places[names[0]]
+        left = round(first_x - column / 2, 1)
         has_majority = 2 * sum(name in voters for name in side) > len(voters)
+        width = round(column * len(names) - 2 * SIDE_MARGIN_X, 1)
+        area = left + SIDE_MARGIN_X, SIDE_MARGIN_Y, width, high - 2 * SIDE_MARGIN_Y
         yield Rect(
             f"side/{number}",
-            left + SIDE_MARGIN_X,
-            SIDE_MARGIN_Y,
-            round(column * len(names) - 2 * SIDE_MARGIN_X, 1),
-            high - 2 * SIDE_MARGIN_Y,
+            *area,
             r=14,
             fill="card",
             stroke="good" if has_majority else "muted",

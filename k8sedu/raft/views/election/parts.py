@@ -1,4 +1,7 @@
-"""The named parts of Raft's picture."""
+"""The named parts of Raft's picture, each with a regular expression for the IDs of its shapes.
+
+A key of several words is for shapes that belong to all of those parts.
+"""
 
 from k8sedu.raft.views.election.details import LOG, STATE
 from k8sedu.stage.scenes.parts import Parts

@@ -1,5 +1,6 @@
-"""What each step of a Raft run is to the rule of `k8sedu.stage.animation.story`: a line of the
-user, a change of leader, an outcome, or a detail.
+"""Classify the steps of a Raft run, so that `k8sedu.stage.animation.story` can choose the key ones.
+
+A step is a line of the user's script, a change of leader, an outcome, or a detail.
 """
 
 from __future__ import annotations
@@ -18,7 +19,16 @@ from k8sedu.raft.views.election.logs import value_of
 from k8sedu.raft.views.election.races import ASKING, is_split, rivals
 from k8sedu.raft.views.election.scene import Setting
 from k8sedu.raft.views.election.windows import Beat
-from k8sedu.raft.views.moment import Moment, entry_at, last_entry, reaches_quorum
+from k8sedu.raft.views.moment import (
+    ROW_DATA,
+    ROW_INDEX,
+    ROW_KIND,
+    ROW_TERM,
+    Moment,
+    entry_at,
+    last_entry,
+    reaches_quorum,
+)
 from k8sedu.raft.views.narration.missing_rules import matters
 from k8sedu.stage.animation.story import Point, Role
 from k8sedu.stage.scenes.axis import duration
@@ -40,7 +50,7 @@ SPLIT = "split"
 
 
 def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
-    """Return all that can be said about these steps. O(steps)."""
+    """Return a point with a caption for everything notable in these steps. O(steps)."""
     finder = _Finder(beats, setting)
     points = [Point(0, "opening", lecture_captions.opening(beats[0].event, setting.past))]
     for place in range(1, len(beats)):
@@ -48,7 +58,7 @@ def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
     last = beats[-1]
     if "violation" in last.event.kinds:
         return [*points[:-1], points[-1]._replace(role="ending")]
-    lost = [text for row, text in finder.dropped.items() if row[3]]
+    lost = [text for row, text in finder.dropped.items() if row[ROW_DATA]]
     end = endings.explain_end(
         frame_of(last.event.last), last.account.races, setting.past, lost, finder.loss
     )
@@ -69,6 +79,7 @@ class _Finder:
         self.loss = 0.0
         self.vacant_since_us: int | None = None
         self.forced: set[str] = set()
+        """The candidacies that the script has forced, each as "SERVER TERM"."""
         self.campaigns: dict[str, int] = {}
         """Server → the place at which its latest campaign began."""
         self.rejections: dict[str, int] = {}
@@ -76,6 +87,7 @@ class _Finder:
         self.script = " ".join(beat.event.line for beat in beats if beat.event.line)
         wins = (race for beat in beats for race in beat.account.races if race.is_won)
         self.voters = {(race.term, race.candidate): race.granted for race in wins}
+        """(Term, winner) → the votes that the winner has counted."""
 
     def read(self, place: int) -> Iterator[Point]:
         """Yield the points of one step."""
@@ -89,6 +101,7 @@ class _Finder:
         if event.kinds <= HEARTBEATS and not past.off:
             return
         m = Moment.of(event.step, event.before, event.last.frame, past)
+        # A candidacy that follows a successful PreVote continues the same campaign.
         if event.kinds & ASKING and (
             m.old["role"] != "pre_candidate" or "election_timeout" in event.kinds
         ):
@@ -105,10 +118,11 @@ class _Finder:
             yield from self._votes(place, m)
         yield from self._roles(place, m)
         yield from self._entries(place, m)
+        yield from self._find_commit_points(place, m)
         for step in event.steps:
             if self._is_outcome(m._replace(step=step)):
                 verb = step.detail.get("command", "").partition(" ")[0]
-                topic = verb and f"{step.kind} {verb} {step.detail.get('error')}"
+                topic = f"{step.kind} {verb} {step.detail.get('error')}" if verb else ""
                 yield Point(place, "outcome", self._describe(event, step.kind), topic)
 
     def _line(self, place: int, m: Moment) -> Point:
@@ -118,7 +132,8 @@ class _Finder:
         if first.kind == "client_request" and first.detail.get("index"):
             return point._replace(topic="write", subject=f"entry {first.detail['index']}")
         if first.kind == "election_timeout" and "become_candidate" in event.kinds:
-            self.forced.add(subject := f"{m.actor} {m.node['term']}")
+            subject = f"{m.actor} {m.node['term']}"
+            self.forced.add(subject)
             return point._replace(topic=event.line, subject=subject)
         if event.line.startswith("request "):
             return point._replace(topic=f"{first.kind} {m.actor} {first.detail.get('why')}")
@@ -133,7 +148,7 @@ class _Finder:
         return is_new
 
     def _is_line(self, place: int) -> bool:
-        """Return whether a step is a line, its end at `until`, or an order that had to wait."""
+        """Return whether a step is a line, its end at `until`, or a request that had to wait."""
         event = self.beats[place].event
         step = event.steps[0]
         if event.line:
@@ -165,7 +180,8 @@ class _Finder:
         if kind not in DETAILS or (kind == "grant_vote" and voters and m.actor not in voters):
             return
         role: Role = "detail"
-        topic = f"{kind} {m.get('why')} {kind in ASKING and bool(voters)}"
+        is_winning_candidacy = kind in ASKING and bool(voters)
+        topic = f"{kind} {m.get('why')} {is_winning_candidacy}"
         if kind in ASKING and not reaches_quorum(m.after, m.actor, m.past):
             role = "outcome"
             topic = "no quorum"
@@ -259,7 +275,8 @@ class _Finder:
         if "refuse_entries" in event.kinds:
             if self.rejections.setdefault(m.actor, place) == place:
                 # Within a term, a rejection usually only means that messages overtook each other.
-                is_behind = last_entry(m.node)[1] < m.node["term"]
+                _, last_term = last_entry(m.node)
+                is_behind = last_term < m.node["term"]
                 role: Role = (
                     "outcome" if is_behind and self._is_new("repair", m.node["term"]) else "detail"
                 )
@@ -273,26 +290,24 @@ class _Finder:
                 yield Point(
                     place, "outcome", self._describe(event, "truncate"), "drop", cause=rejection
                 )
-        if "receive_append_entries" in event.kinds and m.node["log"]:
-            row = m.node["log"][-1]
-            is_old = row[0] < m.node["term"] and row[1] > self.committed
-            if (
-                is_old
-                and (caption := lecture_captions.explain_old_majority(m, row))
-                and self._is_new("majority", m.node["term"])
-            ):
-                yield Point(place, "outcome", caption, "old majority")
-        if (index := m.node["commit_index"]) > self.committed:
-            entries = (entry_at(m.node, each) for each in range(self.committed + 1, index + 1))
-            self.committed = index
-            if rows := [tuple(row) for row in entries if row and row[2] == "normal"]:
+
+    def _find_commit_points(self, index: int, moment: Moment) -> Iterator[Point]:
+        """Yield new commits, and entries of an older term that reach a majority without one."""
+        event = self.beats[index].event
+        node = moment.node
+        if "receive_append_entries" in event.kinds and node["log"]:
+            row = node["log"][-1]
+            is_old = row[ROW_TERM] < node["term"] and row[ROW_INDEX] > self.committed
+            caption = lecture_captions.explain_old_majority(moment, row) if is_old else None
+            if caption and self._is_new("majority", node["term"]):
+                yield Point(index, "outcome", caption, "old majority")
+        if node["commit_index"] > self.committed:
+            newly_committed = range(self.committed + 1, node["commit_index"] + 1)
+            entries = (entry_at(node, log_index) for log_index in newly_committed)
+            self.committed = node["commit_index"]
+            if rows := [tuple(row) for row in entries if row and row[ROW_KIND] == "normal"]:
                 # As in Figure 8, a dropped entry can return with a later leader.
                 self.dropped = {row: text for row, text in self.dropped.items() if row not in rows}
-                caption = lecture_captions.explain_commit(m, rows)
-                yield Point(
-                    place,
-                    role="outcome",
-                    caption=caption,
-                    topic="commit",
-                    subject=f"entry {rows[-1][1]}",
-                )
+                caption = lecture_captions.explain_commit(moment, rows)
+                subject = f"entry {rows[-1][ROW_INDEX]}"
+                yield Point(index, role="outcome", caption=caption, topic="commit", subject=subject)

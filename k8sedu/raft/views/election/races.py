@@ -61,7 +61,7 @@ def counted(races: Races, event: Event) -> Races:
     node = frame["nodes"].get(event.last.actor)
     race = latest(races, event.last.actor)
     if node is not None and race is not None and race.is_open(frame):
-        votes = tuple(name for name, yes in node["votes"].items() if yes)
+        votes = _list_granted_votes(node)
         if votes != race.granted:
             return _with(races, race, race._replace(granted=votes))
     return races
@@ -70,17 +70,21 @@ def counted(races: Races, event: Event) -> Races:
 def standing(frame: GroupFrame) -> Races:
     """Return the races of the current candidates, which is all that a single frame knows."""
     return tuple(
-        Race(
-            term=node["term"] + (node["role"] == "pre_candidate"),
-            candidate=name,
-            is_pre=node["role"] == "pre_candidate",
-            voters=node["voters"],
-            outgoing=node["outgoing"],
-            granted=tuple(voter for voter, yes in node["votes"].items() if yes),
-        )
+        _read_race(name, node)
         for name, node in frame["nodes"].items()
         if node["role"] in CANDIDATES and node["status"] == "up"
     )
+
+
+def _read_race(candidate: str, node: NodeFrame) -> Race:
+    is_pre = node["role"] == "pre_candidate"
+    term = node["term"] + 1 if is_pre else node["term"]  # a PreVote is about the next term
+    granted = _list_granted_votes(node)
+    return Race(term, candidate, is_pre, node["voters"], node["outgoing"], granted)
+
+
+def _list_granted_votes(node: NodeFrame) -> tuple[str, ...]:
+    return tuple(voter for voter, is_granted in node["votes"].items() if is_granted)
 
 
 def latest(races: Races, candidate: str) -> Race | None:
@@ -112,12 +116,13 @@ def is_split(races: Races) -> bool:
 def are_votes_pending(frame: GroupFrame) -> bool:
     """Return whether a vote can still arrive: a message is on its way, or waits for a disk."""
     nodes = frame["nodes"]
-    return any(
+    is_in_flight = any(
         message["kind"] in VOTE_MESSAGES
         and not message["lost"]
         and nodes[message["receiver"]]["status"] != "stopped"
         for message in frame["messages"].values()
-    ) or any(node["disk_busy_until_us"] is not None for node in nodes.values())
+    )
+    return is_in_flight or any(node["disk_busy_until_us"] is not None for node in nodes.values())
 
 
 def _entered(races: Races, step: Step, node: NodeFrame) -> Races:
@@ -155,7 +160,7 @@ def _won(races: Races, step: Step, event: Event) -> Races:
         # A candidate can win a term that is too old to be kept, on its own side of a partition.
         old = Moment.of(step, event.before, event.last.frame).old
         races = _entered(races, step, old)
-        earlier = tuple(name for name, yes in old["votes"].items() if yes)
+        earlier = _list_granted_votes(old)
         races = _with(races, races[-1], races[-1]._replace(granted=earlier))
         race = races[-1]
     replies = (each for each in event.steps if each.kind == "receive_request_vote_reply")

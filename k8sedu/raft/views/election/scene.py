@@ -64,6 +64,8 @@ LOST_KINDS = frozenset({"message_lost", "message_dropped"})
 Shapes = tuple[Shape, ...]
 
 LANE_NAME_GAP = 10
+BUTTON_PADDING_LEFT = 6
+BUTTON_PADDING_RIGHT = 4
 
 
 def election_scene(
@@ -151,18 +153,20 @@ class Stage:
         quiet = between_elections(form, names, has_wide_logs=setting.has_given_logs)
         if setting.extras.note:
             quiet = with_notes(form, names)
-        self._quiet = seat_clients(quiet, setting.clients)
+        self._layout_between_elections = seat_clients(quiet, setting.clients)
         if fixed is not None:
             self.arrangements = {False: fixed._replace(logs=None), True: fixed}
-            self._quiet = fixed
+            self._layout_between_elections = fixed
         self.axis: TimeAxis | None = None
         self._course: Course | None = None
         self._grid: Lanes | None = None
-        self._window: Shapes = ()
+        self._window_shapes: Shapes = ()
         self._close_ups: list[tuple[CloseUp, Shapes]] = []
-        self._drawn: dict[object, tuple[object, Shapes]] = {}
+        self._shape_cache: dict[object, tuple[object, Shapes]] = {}
+        """The name of a part → the state from which it was last drawn, and its shapes."""
         self._flights: dict[str, tuple[MessageFrame, Ring, bool, Shape]] = {}
-        self._ways: dict[tuple[str, str, Box], tuple[Point, Point]] = {}
+        """The number of a message → the three arguments of `_draw_flight`, and its result."""
+        self._flight_paths: dict[tuple[str, str, Box], tuple[Point, Point]] = {}
 
     def open(self, course: Course, *, has_lanes: bool = True) -> None:
         """Draw the lanes of a window, which the following scenes share."""
@@ -176,27 +180,29 @@ class Stage:
         self.axis = grid.axis
         if not has_lanes:
             return
-        self._window = (
-            draw_lanes(course, grid, self.setting.full_us),
-            draw_brackets(course, grid),
-            Annotator(course, grid).drawn(),
-            *grid.axis.shapes(),
-            *self._draw_more_lanes(grid),
-            *draw_arrow_key(course, grid),
-        )
+        self._window_shapes = tuple(self._draw_window(course, grid))
         self._close_ups = [
-            (near, with_close_up(self._window, near, course, grid, self.setting.full_us))
+            (near, with_close_up(self._window_shapes, near, course, grid, self.setting.full_us))
             for near in close_ups(course, grid)
         ]
+
+    def _draw_window(self, course: Course, grid: Lanes) -> Iterator[Shape]:
+        yield draw_lanes(course, grid, self.setting.full_us)
+        yield draw_brackets(course, grid)
+        yield Annotator(course, grid).drawn()
+        yield from grid.axis.shapes()
+        yield from self._draw_more_lanes(grid)
+        yield from draw_arrow_key(course, grid)
 
     def scene(self, beat: Beat, why: str | Words, **fields: Any) -> Scene:
         """Draw one moment on a page or a phone; `fields` are those of `Scene`."""
         frame = frame_of(beat.event.last)
         account = beat.account
         parts = self.arrangements[account.has_logs]
-        is_decided = not account.races or account.races[-1].term <= account.led[0]
+        last_led_term, _ = account.led
+        is_decided = not account.races or account.races[-1].term <= last_led_term
         if account.has_logs and is_decided and not account.shows_votes:
-            parts = self._quiet
+            parts = self._layout_between_elections
         shapes = (
             *(self._draw_ring(beat, parts) if parts.has_ring else self._name_lanes(frame, account)),
             *self._draw_logs(frame, account, parts),
@@ -206,31 +212,34 @@ class Stage:
         fields["description"] = self._describe(beat, parts)
         return parts.form.scene(shapes, caption=why, axis=self.axis, **fields)
 
-    def _describe(self, beat: Beat, parts: Arrangement) -> Description:
+    def _describe(self, beat: Beat, layout: Arrangement) -> Description:
         assert self._grid is not None
         assert self._timeline is not None
-        rows = self.describer.describe(beat, parts, self._grid.names)
+        rows = self.describer.describe(beat, layout, self._grid.names)
         if self._course and self._course.omits_replies:
             rows = (*rows, StateRow(TOO_MANY, parts="messages timeline"))
-        close_up = () if self._draw_lanes(beat) is self._window else (CLOSE_UP,)
+        close_up = () if self._draw_lanes(beat) is self._window_shapes else (CLOSE_UP,)
         return (*rows, *self._timeline.describe_until(beat.event.last), *close_up)
 
     def _keep(self, name: object, key: object, draw: Callable[[], Iterable[Shape]]) -> Shapes:
         """Return the shapes of this name from last time, unless `key` has changed."""
-        known = self._drawn.get(name)
-        if known is None or known[0] != key:
-            known = self._drawn[name] = key, tuple(draw())
-        return known[1]
+        cached_key, shapes = self._shape_cache.get(name, (None, None))
+        if shapes is None or cached_key != key:
+            shapes = tuple(draw())
+            self._shape_cache[name] = key, shapes
+        return shapes
 
     # -- the ring ----------------------------------------------------------------------------------
 
-    def _draw_ring(self, beat: Beat, parts: Arrangement) -> Shapes:
+    def _draw_ring(self, beat: Beat, layout: Arrangement) -> Shapes:
         frame = frame_of(beat.event.last)
+        account = beat.account
+        ring = layout.ring
         return (
-            *self.surroundings(frame, beat.account, parts),
-            *self.servers(frame, beat.account, parts.ring),
-            *self._draw_refusals(beat, parts.ring),
-            *self._draw_messages(beat, parts.ring),
+            *self.surroundings(frame, account, layout),
+            *self.servers(frame, account, ring),
+            *self._draw_refusals(beat, ring),
+            *self._draw_messages(beat, ring),
         )
 
     def surroundings(
@@ -269,13 +278,13 @@ class Stage:
         shapes: list[Shape] = []
         shared = account.group, account.reigns, frame["blocked"], ring, self._grid
         for name, node in frame["nodes"].items():
-            known = self._drawn.get(name)
-            if known is None or known[0] != (node, shared):
-                known = self._drawn[name] = (
-                    (node, shared),
-                    self._draw_server(node, frame, account, ring),
-                )
-            shapes += known[1]
+            # This inlines `_keep`, because it runs for every server in every frame.
+            key = node, shared
+            cached_key, server_shapes = self._shape_cache.get(name, (None, ()))
+            if cached_key != key:
+                server_shapes = self._draw_server(node, frame, account, ring)
+                self._shape_cache[name] = key, server_shapes
+            shapes += server_shapes
         return shapes
 
     def _look(self, node: NodeFrame, account: Account) -> Look:
@@ -300,16 +309,13 @@ class Stage:
         logged = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
         voted = node["voted_for"], node["votes"]
         state = look, ring, frame["blocked"], voted, logged, extra and extra(node)
-        return (
-            *self._keep(("node", name), state, lambda: [self._draw_node(node, look, frame, ring)]),
-            *self._keep(
-                ("role", name),
-                (look, ring),
-                lambda: servers.draw_description(look, ring, is_brief=is_brief),
-            ),
-            *timer,
-            *self._draw_lane_name(look),
+        disc = self._keep(("node", name), state, lambda: [self._draw_node(node, look, frame, ring)])
+        description = self._keep(
+            ("role", name),
+            (look, ring),
+            lambda: servers.draw_description(look, ring, is_brief=is_brief),
         )
+        return (*disc, *description, *timer, *self._draw_lane_name(look))
 
     def _draw_node(self, node: NodeFrame, look: Look, frame: GroupFrame, ring: Ring) -> Group:
         note = ROLES[look.role] if look.role in ("learner", "outside") else None
@@ -319,13 +325,17 @@ class Stage:
         menu = None
         if self.setting.is_live:
             menu = servers.menu_of(look, is_cut_off=look.name in partitions.cut_off(frame))
+        name = look.name
+        disc = self._keep(("disc", name), (look, ring), lambda: servers.draw_disc(look, ring))
+        is_large_group = len(self.names) > MOST_WATCHED
+        layer = 3 if look.role in servers.COLORS and is_large_group else 2
         return Group(
-            f"node/{look.name}",
-            *ring.places[look.name],
-            self._keep(("disc", look.name), (look, ring), lambda: servers.draw_disc(look, ring)),
-            layer=3 if look.role in servers.COLORS and len(self.names) > MOST_WATCHED else 2,
+            f"node/{name}",
+            *ring.places[name],
+            disc,
+            layer=layer,
             label=servers.spoken(look),
-            details=details if len(self.names) <= MOST_WATCHED else (),
+            details=() if is_large_group else details,
             menu=menu,
         )
 
@@ -353,14 +363,12 @@ class Stage:
         if not account.shows_votes or len(self.names) > MOST_WATCHED:
             return ()
         frame = frame_of(beat.event.last)
-        now = beat.event.last.actor if "refuse_vote" in beat.event.kinds else ""
-        names = {
-            name: None
-            for race in account.races[-1:]
-            for name, why in race.refused
-            if why != ROUTINE_REFUSAL and race.is_open(frame)
-        }
-        refusing = tuple(names | ({now: None} if now else {}))
+        names = []
+        if account.races and account.races[-1].is_open(frame):
+            names = [name for name, why in account.races[-1].refused if why != ROUTINE_REFUSAL]
+        if "refuse_vote" in beat.event.kinds:
+            names.append(beat.event.last.actor)
+        refusing = tuple(dict.fromkeys(names))
         return self._keep(
             "refusals",
             (refusing, ring),
@@ -390,7 +398,7 @@ class Stage:
                 known = message, ring, has_logs, self._draw_flight(message, ring, has_logs=has_logs)
             flights[number] = known
         self._flights = flights
-        shapes = [known[-1] for known in flights.values()]
+        shapes = [shape for _, _, _, shape in flights.values()]
         if event.step.kind == "become_leader" and beat.account.races:
             shapes += traffic.draw_late_votes(frame, event.step, rivals(beat.account.races), ring)
         if event.last.kind in LOST_KINDS and event.before is not None:
@@ -405,11 +413,11 @@ class Stage:
         sender = message["sender"]
         receiver = message["receiver"]
         key = sender, receiver, ring.box
-        if key not in self._ways:
-            self._ways[key] = traffic.flight_way(sender, receiver, ring)
+        if key not in self._flight_paths:
+            self._flight_paths[key] = traffic.flight_way(sender, receiver, ring)
         is_live = self.setting.is_live
         return traffic.draw_flight(
-            message, ring, self._ways[key], has_logs=has_logs, is_live=is_live
+            message, ring, self._flight_paths[key], has_logs=has_logs, is_live=is_live
         )
 
     # -- logs and lanes ----------------------------------------------------------------------------
@@ -419,10 +427,10 @@ class Stage:
             for near, shapes in self._close_ups:
                 if near.vote.start_us <= beat.time_us < near.until_us:
                     return shapes
-        return self._window
+        return self._window_shapes
 
-    def _draw_logs(self, frame: GroupFrame, account: Account, parts: Arrangement) -> Shapes:
-        box = parts.logs
+    def _draw_logs(self, frame: GroupFrame, account: Account, layout: Arrangement) -> Shapes:
+        box = layout.logs
         if box is None or self._grid is None:
             return ()
         names = self._grid.names
@@ -440,13 +448,14 @@ class Stage:
 
         def draw() -> Iterator[Shape]:
             values = self.setting.past.values
+            draw_row = partial(logs.draw_log_row, values=values, with_terms=not layout.has_ring)
             more = name_overhang(self.names)
             rows = box._replace(x=box.x + more, w=box.w - more)
-            shown = logs.columns(nodes, rows, values, parts.entry_width)
+            shown = logs.columns(nodes, rows, values, layout.entry_width)
             yield from self._keep(
                 "panel",
                 (names, box),
-                lambda: [logs.draw_panel(box, names, self.labels, has_ring=parts.has_ring)],
+                lambda: [logs.draw_panel(box, names, self.labels, has_ring=layout.has_ring)],
             )
             if frame["blocked"]:
                 yield from logs.draw_walls(
@@ -457,17 +466,7 @@ class Stage:
                 place = number, len(nodes)
                 key = states[number], shown, place, box
                 yield from self._keep(
-                    ("log", node["id"]),
-                    key,
-                    partial(
-                        logs.draw_log_row,
-                        node,
-                        shown,
-                        rows,
-                        place,
-                        values,
-                        with_terms=not parts.has_ring,
-                    ),
+                    ("log", node["id"]), key, partial(draw_row, node, shown, rows, place)
                 )
             everyone = list(frame["nodes"].values())
             counted = [node for node in everyone if node["id"] in voters]
@@ -515,22 +514,13 @@ def draw_lane_name(look: Look, grid: Lanes, *, is_live: bool, labels: Labels = N
     ]
     if grid.box.w > NARROW:
         weight, ink = (600, look.ink) if look.role in servers.COLORS else (400, "muted")
-        left = 6 if is_live else 0  # inside the button
+        left = BUTTON_PADDING_LEFT if is_live else 0
         role = body_text(f"{own}/role", left, 0, ROLES[look.role], weight=weight, fill=ink)
         parts.append(role)
     if not is_live:
         return Group(own, 0, grid.y(look.name), tuple(parts))
-    button = Rect(
-        f"{own}/button",
-        1,
-        -grid.high / 2,
-        right + 4,
-        grid.high,
-        r=5,
-        fill="paper",
-        stroke="line",
-        width=1,
-    )
+    area = 1, -grid.high / 2, right + BUTTON_PADDING_RIGHT, grid.high
+    button = Rect(f"{own}/button", *area, r=5, fill="paper", stroke="line", width=1)
     words = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
     menu = "start" if is_down else "stop"
     return Group(

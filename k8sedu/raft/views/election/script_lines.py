@@ -53,6 +53,7 @@ def events_with_lines(trace: Trace) -> list[Event]:
 def _match(lines: list[tuple[Kind, Fault]], now: list[Event], last: Event) -> Iterator[Event]:
     """Yield the events of one instant with its lines. `last` is the event before them."""
     waiting: list[tuple[Kind, Fault]] = []
+    # The number of an event → the lines without a step that ran just before it.
     before: dict[int, list[tuple[Kind, Fault]]] = {}
     for kind, fault in lines:
         free = (n for n, event in enumerate(now) if not event.line and _records(event, kind, fault))
@@ -63,16 +64,20 @@ def _match(lines: list[tuple[Kind, Fault]], now: list[Event], last: Event) -> It
             before[number] = waiting
             waiting = []
     if not any("violation" in event.kinds for event in now):
-        before[sum(event.last.kind != "end" for event in now)] = waiting
+        # The remaining lines come last, but before the end of the run.
+        end_position = sum(event.last.kind != "end" for event in now)
+        before[end_position] = waiting
     for number, previous in enumerate([last, *now]):
         yield from (_stand_in(*line, previous) for line in before.get(number, ()))
-        yield from now[number : number + 1]
+        if number < len(now):
+            yield now[number]
 
 
 def _records(event: Event, kind: Kind, fault: Fault) -> bool:
     step = event.steps[0]
     if step.kind == "client_request":
         command = step.detail["command"]
+        # The trace stores a refused line only as its text, or as the first words of it.
         is_refusal = not step.actor and f"{kind.words(fault)} ".startswith(f"{command} ")
         return is_refusal or command == fault.arguments.get("data")
     node = fault.arguments.get("node")

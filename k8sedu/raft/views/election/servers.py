@@ -49,6 +49,9 @@ ICON_RADIUS = 16
 TERM_RADIUS = 24
 """In a row, a larger disc also shows its term."""
 LEADER_GROWTH = 3
+GLOW_WIDTH = 4
+ENLARGED_RADIUS = 14.0
+MIN_ICON_SIZE = 9.0
 TIMER_WIDTH = 4
 PLATE_HEIGHT = 17
 BADGE_HEIGHT = 14
@@ -56,6 +59,26 @@ BADGE_PADDING = 5
 BADGE_DROP = 2
 TEXT_WIDTH = 84
 """The room for the text beside a server."""
+TIMER_TO_TEXT = 9
+PLATE_TO_TEXT = 5
+TOP_TEXT_RISE = 7
+TIMER_TO_TERM = 12
+TOP_TERM_SHIFT = 20
+TOP_TERM_RISE = 14
+PLATE_TERM_RISE = 5
+TERM_BOX_WIDTH = 52
+TERM_BOX_HEIGHT = 18
+
+# The content of a disc, as shares of its radius.
+ICON_Y_SHARE = 0.45
+ICON_SIZE_SHARE = 0.62
+NAME_Y_SHARE = 0.3
+TERM_Y_SHARE = 0.46
+RISE_SHARE = 0.2
+"""How far the icon and the name move up to make room for the term."""
+ICON_SHRINK_PER_RISE = 0.7
+NAME_RISE_WITH_ICON = 1.8
+"""Below an icon, the name moves up this many times as far."""
 
 
 class Look(NamedTuple):
@@ -120,7 +143,7 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     is_in_row = ring.labels == "inside"
     color = term_role(look.term) if is_in_row else COLORS.get(look.role, "grey")
     if look.role in COLORS and r < NAMED:
-        r = 14.0  # in a large group, only those that act have a name
+        r = ENLARGED_RADIUS  # in a large group, only leaders and candidates have a name
     ink = f"on:{color}" if look.role == "leader" else "ink"
     parts = _draw_edge(look, r, color, is_in_row=is_in_row)
     if ring.plate and look.role != "leader":
@@ -135,17 +158,19 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     icon = {"leader": "crown", "stopped": "cross", "paused": "pause"}.get(look.role)
     has_icon = icon is not None and r >= ICON_RADIUS
     has_term = is_in_row and r > TERM_RADIUS
-    rise = r * 0.2 if has_term else 0.0
+    rise = r * RISE_SHARE if has_term else 0.0
     if icon and (has_icon or r < NAMED):
         fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
-        y = -r * 0.45 - rise if has_icon else 0.0
-        size = max(r * 0.62 - rise * 0.7, 9.0)
+        y = -r * ICON_Y_SHARE - rise if has_icon else 0.0
+        size = max(r * ICON_SIZE_SHARE - rise * ICON_SHRINK_PER_RISE, MIN_ICON_SIZE)
         parts.append(Icon(f"{own}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill))
     if r >= NAMED:
-        y = (r * 0.3 if has_icon else 0.0) - rise * (1.8 if has_icon else 1.0)
+        y = r * NAME_Y_SHARE if has_icon else 0.0
+        y -= rise * NAME_RISE_WITH_ICON if has_icon else rise
         parts += _draw_name(look, ring, round(y, 1), color, ink)
     if has_term:
-        parts.append(Label(f"{own}/term", 0, round(r * 0.46, 1), _term(look.term), fill=ink))
+        y = round(r * TERM_Y_SHARE, 1)
+        parts.append(Label(f"{own}/term", 0, y, _term(look.term), fill=ink))
     if look.is_writing:
         parts.append(Icon(f"{own}/disk", r, r, "disk", size=14, fill="muted"))
     return tuple(parts)
@@ -166,7 +191,7 @@ def _draw_name(look: Look, ring: Ring, y: float, color: str, ink: str) -> list[S
 def _draw_edge(look: Look, r: float, color: str, *, is_in_row: bool) -> list[Shape]:
     own = f"node/{look.name}"
     if look.role == "leader":
-        glow = Circle(f"{own}/track", 0, 0, r + TIMER + 4, fill=f"tint:{color}")
+        glow = Circle(f"{own}/track", 0, 0, r + TIMER + GLOW_WIDTH, fill=f"tint:{color}")
         return [glow, Circle(f"{own}/disc", 0, 0, r + LEADER_GROWTH, fill=color)]
     if look.role in ("stopped", "paused", "outside"):
         edge = "bad" if look.role == "stopped" and r < ICON_RADIUS else "grey"
@@ -192,11 +217,11 @@ def _term(term: int) -> Words:
 def _text_start(name: str, ring: Ring) -> tuple[float, float, Anchor]:
     """Return where the first of a server's three lines of text stands."""
     x, y = ring.places[name]
-    away = max(ring.radius + TIMER + 9, ring.plate / 2 + 5)
+    away = max(ring.radius + TIMER + TIMER_TO_TEXT, ring.plate / 2 + PLATE_TO_TEXT)
     if x < ring.box.middle - 1:
         return x - away, y - LINE, "end"
     # The text of the top server moves up, away from its neighbor and their messages.
-    rise = 7 if _is_on_top(name, ring) else 0
+    rise = TOP_TEXT_RISE if _is_on_top(name, ring) else 0
     return x + away, y - LINE - rise, "start"
 
 
@@ -209,7 +234,7 @@ def _term_at(name: str, ring: Ring) -> Point:
     ring, and no message passes it.
     """
     x, y = ring.places[name]
-    away = ring.radius + TIMER + 12
+    away = ring.radius + TIMER + TIMER_TO_TERM
     below = x, y + away - 1
     if not _is_on_top(name, ring):
         is_in_upper_half = y < ring.center[1] - 1
@@ -217,15 +242,15 @@ def _term_at(name: str, ring: Ring) -> Point:
     # The top server is at the edge of the box, so there is no room above it.
     if len(ring.places) > MOST_LABELED:
         return below
-    rise = 5 if ring.plate else 0
-    return x + away + 20, y - 14 - rise
+    rise = PLATE_TERM_RISE if ring.plate else 0
+    return x + away + TOP_TERM_SHIFT, y - TOP_TERM_RISE - rise
 
 
 def text_box(name: str, ring: Ring) -> Box:
     """Return the room of the text beside or below a server."""
     if ring.labels == "below":
         x, y = _term_at(name, ring)
-        return Box(x - 26, y - 9, 52, 18)
+        return Box(x - TERM_BOX_WIDTH / 2, y - TERM_BOX_HEIGHT / 2, TERM_BOX_WIDTH, TERM_BOX_HEIGHT)
     x, y, anchor = _text_start(name, ring)
     left = x - TEXT_WIDTH if anchor == "end" else x
     return Box(left, y - LINE / 2, TEXT_WIDTH, 3 * LINE)
@@ -250,10 +275,9 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
     if not look.note and not counts_down(look, is_brief=is_brief):
         y += LINE / 2
     ink = look.ink if look.role in COLORS else "muted"
-    parts = [
-        Label(f"{own}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink),
-        Label(f"{own}/1", x, y + LINE, _word_term(look), anchor=anchor, fill=ink),
-    ]
+    role = Label(f"{own}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink)
+    term = Label(f"{own}/1", x, y + LINE, _word_term(look), anchor=anchor, fill=ink)
+    parts = [role, term]
     if look.note:
         parts.append(Label(f"{own}/note", x, y + 2 * LINE, look.note, anchor=anchor, fill=ink))
     return (Group(own, 0, 0, tuple(parts)),)
@@ -319,5 +343,6 @@ def draw_timer(
 
 def menu_of(look: Look, *, is_cut_off: bool) -> str:
     """Return the name of a server's menu in a lab."""
-    plain = ("leader", "stopped", "paused", "learner", "outside")
-    return f"node-{look.role if look.role in plain else 'up'}{'-cut' if is_cut_off else ''}"
+    has_own_menu = look.role in ("leader", "stopped", "paused", "learner", "outside")
+    state = look.role if has_own_menu else "up"
+    return f"node-{state}-cut" if is_cut_off else f"node-{state}"

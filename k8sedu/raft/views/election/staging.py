@@ -32,7 +32,9 @@ from k8sedu.raft.views.election.logs import (
     WIDE,
 )
 from k8sedu.raft.views.election.windows import Window, lanes_of
-from k8sedu.raft.views.moment import last_entry
+from k8sedu.raft.views.moment import (
+    last_log_index,
+)
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import SLIDE, Form, Period
@@ -134,7 +136,7 @@ def widen_entries(parts: Arrangement, window: Window, values: Labels) -> Arrange
     if parts.has_ring or parts.logs is None:
         return parts
     nodes = (node for beat in window.beats for node in frame_of(beat.event.last)["nodes"].values())
-    longest = max(1, *(last_entry(node)[0] for node in nodes))
+    longest = max(1, *(last_log_index(node) for node in nodes))
     margin = NAMES + name_overhang(tuple(parts.ring.places)) + FOLD + PADDING
     wanted = max(round(values.width) + 2 * TERM_ROOM, SHORT_TERM_WIDTH)
     width = min((parts.logs.w - margin) // longest, wanted)

@@ -5,6 +5,7 @@ count below the logs.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import NamedTuple
 
 from k8sedu.language import Words, inflected, joined, say
@@ -15,10 +16,11 @@ from k8sedu.raft.views.election.account import Account
 from k8sedu.raft.views.election.arrangement import Ring
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.headlines import leaders
-from k8sedu.raft.views.election.lane_notes import HARMFUL, draw_sign, fault_words
-from k8sedu.raft.views.election.lanes import Silence, draw_band
+from k8sedu.raft.views.election.lane_notes import HARMFUL, SIGN_CLEARANCE, draw_sign, fault_words
+from k8sedu.raft.views.election.lanes import LANE_GAP, Silence, draw_band
 from k8sedu.raft.views.election.partitions import sides_of
 from k8sedu.raft.views.election.races import Race, latest
+from k8sedu.raft.views.moment import ROW_TERM
 from k8sedu.raft.views.words import label_servers, term_role
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.layout.notes import Notes, Spot
@@ -39,6 +41,9 @@ VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_re
 COUNT_HEIGHT = 24
 COUNT_MARGIN = 8
 DOTS_TO_TEXT = 6
+DOT_RADIUS = 6.5
+LABEL_SHARES = (0.5, 0.3, 0.7)
+"""Where in its bar a label may be centered, in order of preference."""
 HEADROOM = 24
 """The room for labels above the lane."""
 
@@ -65,10 +70,8 @@ def draw_group_lane(
     ends = [*(rule.start_us for rule in rules[1:]), now_us]
     for number, (rule, end_us) in enumerate(zip(rules, ends, strict=True)):
         left = round(axis.x(rule.start_us), 1)
-        bar = Box(left, box.y, round(axis.x(end_us) - left, 1), box.h - 2)
-        inside = [
-            Spot(bar.x + share * bar.w, bar.level, "middle", bar) for share in (0.5, 0.3, 0.7)
-        ]
+        bar = Box(left, box.y, round(axis.x(end_us) - left, 1), box.h - LANE_GAP)
+        inside = [Spot(bar.x + share * bar.w, bar.level, "middle", bar) for share in LABEL_SHARES]
         if rule.leaders:
             yield Rect(f"led/{number}", *bar, fill="blue")
             labels = label_servers(tuple(first["nodes"]))
@@ -100,7 +103,9 @@ def _draw_marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -
             yield draw_sign(f"fault/{step.time_us}/{step.index}", at, icon, color, label=says)
         else:
             continue
-        notes.keep_clear(Box(at[0] - 6, at[1] - 6, 12, 12))
+        x, y = at
+        side = 2 * SIGN_CLEARANCE
+        notes.keep_clear(Box(x - SIGN_CLEARANCE, y - SIGN_CLEARANCE, side, side))
 
 
 def race_of(event: Event, account: Account) -> Race | None:
@@ -159,8 +164,9 @@ def draw_copy_counts(
     for number, side in enumerate(sides):
         members = [frame["nodes"][name] for name in side if name in voters]
         up = [node for node in members if node["status"] != "stopped"]
-        newest = logs.newest(up, everyone) or logs.newest(members, everyone)
-        got = newest.holders if newest and logs.newest(up, everyone) else 0
+        newest_running = logs.newest(up, everyone)
+        newest = newest_running or logs.newest(members, everyone)
+        got = newest_running.holders if newest_running else 0
         others = [node for node in everyone if node["id"] not in side]
         is_shared = newest is not None and any(newest.row in node["log"] for node in others)
         if newest is None or is_shared:
@@ -172,7 +178,7 @@ def draw_copy_counts(
             wordings = _copy_wordings(
                 newest, values, got, len(voters), has_down=len(up) < len(members)
             )
-        color = term_role(newest.row[0]) if newest and not is_shared else "muted"
+        color = term_role(newest.row[ROW_TERM]) if newest and not is_shared else "muted"
         yield from _draw_count(
             f"count/{number}", _room_below(side, ring), (got, len(voters)), wordings, color
         )
@@ -210,9 +216,7 @@ def _room_below(side: tuple[str, ...], ring: Ring) -> Box:
     """Return the room below the first unbroken run of a side's servers."""
     names = list(ring.places)
     first = min(map(names.index, side))
-    count = next(
-        (n for n, name in enumerate(names[first:]) if name not in side), len(names) - first
-    )
+    count = len(list(takewhile(lambda name: name in side, names[first:])))
     column = ring.box.w / len(names)
     left = ring.box.x + first * column + COUNT_MARGIN
     return Box(left, COUNT_Y - COUNT_HEIGHT / 2, count * column - 2 * COUNT_MARGIN, COUNT_HEIGHT)
@@ -231,14 +235,8 @@ def _draw_count(
         left = round(box.middle - wide / 2, 1)
         for number in range(dots):
             fill, stroke = (color, color) if number < got else ("paper", "muted")
-            yield Circle(
-                f"{own}/{number}",
-                left + (number + 0.5) * DOT,
-                box.level,
-                6.5,
-                fill=fill,
-                stroke=stroke,
-            )
+            x = left + (number + 0.5) * DOT
+            yield Circle(f"{own}/{number}", x, box.level, DOT_RADIUS, fill=fill, stroke=stroke)
         x = left + dots * DOT + DOTS_TO_TEXT
         yield bold_text(f"{own}/text", x, box.level, text, size=COUNT_SIZE)
         return

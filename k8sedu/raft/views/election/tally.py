@@ -21,8 +21,13 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
 
-HEADER, HEADING, TIGHTEST, WIDEST = 34.0, 21.0, 23.0, 34.0
-"""Heights: of the panel's first line, of a term's line, and the limits of a row."""
+HEADER = 34.0
+"""The height of the panel's first line."""
+HEADING = 21.0
+"""The height of a term's line."""
+TIGHTEST = 23.0
+WIDEST = 34.0
+"""The limits of the distance between rows. The maximum also applies to slots."""
 LINE_GAP = 12.0
 """The room for the quorum line between two slots."""
 ROUTINE_REFUSAL = "voted for another"
@@ -30,6 +35,10 @@ ROUTINE_REFUSAL = "voted for another"
 
 TITLE_Y = 19
 PADDING = 12
+PADDING_RIGHT = 8
+PADDING_BOTTOM = 5
+TITLE_WIDTH = 72
+MAX_TERM_GAP = 14
 TEXT_MARGINS = 16
 NARROW_PANEL = 250
 """A wider panel has room for "for n1" instead of "n1"."""
@@ -38,6 +47,13 @@ SHORT_LABEL = 38
 NAME_WIDTH = 23
 """The part of a row's label that is reserved for the name. A longer name moves the slots right."""
 BAR_HEIGHT = 14
+BAR_TO_COUNT = 4
+ONE_DIGIT_COUNT_WIDTH = 24
+TWO_DIGIT_COUNT_WIDTH = 44
+SLOT_MARGIN = 1.5
+SLOT_TEXT_MARGINS = 5.5
+BADGE_RADIUS = 5.5
+BADGE_OFFSET_PER_RADIUS = 0.75
 
 
 class Row(NamedTuple):
@@ -65,7 +81,7 @@ def _draw_header(sizes: tuple[tuple[int, int], ...], box: Box) -> tuple[Shape, .
     both = separated(needs, Words(", ", "、"))
     quorum = say("quorum: {q}", "法定人数：{q}", q=both)
     parts: list[Shape] = [Rect("votes/box", *box, r=10, stroke="line", width=1)]
-    if widest(quorum, weight=600) < box.w - 72:
+    if widest(quorum, weight=600) < box.w - TITLE_WIDTH:
         title = Words("Votes", "选票")
         parts.append(
             _draw_left_text("votes/title", box, box.y + TITLE_Y, title, size=14, weight=600)
@@ -83,15 +99,16 @@ def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Itera
     nobody = Race(0, "", is_pre=False, voters=account.group["voters"], outgoing=())
     terms = by_term(account.races)[-2:] or [(nobody,)]
     rows = [[row for race in races for row in _rows(race, box, labels)] for races in terms]
-    room = box.h - HEADER - 5
+    room = box.h - HEADER - PADDING_BOTTOM
     if len(terms) > 1 and room - 2 * HEADING < TIGHTEST * (len(rows[1]) + 1):
         # The older term is left out unless at least one of its rows fits, too.
         terms = terms[1:]
         rows = rows[1:]
     room -= HEADING * len(terms)
     hidden = _drop_weakest_rows(rows, int(room // TIGHTEST))
-    pitch = min(WIDEST, room / sum(map(len, rows)))
-    spare = min((room - pitch * sum(map(len, rows))) / (len(terms) + 1), 14)
+    row_count = sum(map(len, rows))
+    pitch = min(WIDEST, room / row_count)
+    spare = min((room - pitch * row_count) / (len(terms) + 1), MAX_TERM_GAP)
     y = box.y + HEADER
     for number, (races, shown) in enumerate(zip(terms, rows, strict=True)):
         y += spare
@@ -184,7 +201,7 @@ def _draw_row_parts(row: Row, box: Box, need: int) -> Iterator[Shape]:
     size = len(row.voters)
     label_width = LONG_LABEL if box.w > NARROW_PANEL or row.race.outgoing else SHORT_LABEL
     left = box.x + label_width + max(round(row.labels.width) - NAME_WIDTH, 0)
-    room = box.x + box.w - 8 - left
+    room = box.x + box.w - PADDING_RIGHT - left
     pitch = min(WIDEST, (room - LINE_GAP) / max(size, 1))
     granted = [name for name in row.race.granted if name in row.voters]
     if row.text:
@@ -196,14 +213,14 @@ def _draw_row_parts(row: Row, box: Box, need: int) -> Iterator[Shape]:
             label=row.labels.tooltip(row.race.candidate),
         )
     longest_name = max((widest(row.labels[name]) for name in row.voters), default=0)
-    room_in_slot = min(pitch, box.h) - 5.5
+    room_in_slot = min(pitch, box.h) - SLOT_TEXT_MARGINS
     if room_in_slot < longest_name:
-        room -= 44 if size > 9 else 24  # for the count
+        room -= TWO_DIGIT_COUNT_WIDTH if size > 9 else ONE_DIGIT_COUNT_WIDTH
         line = left + room * need / size
         yield from _draw_bar(row, Box(left, box.level - BAR_HEIGHT / 2, room, BAR_HEIGHT), granted)
     else:
         line = left + need * pitch + LINE_GAP / 2
-        r = round(min(pitch, box.h) / 2 - 1.5, 1)
+        r = round(min(pitch, box.h) / 2 - SLOT_MARGIN, 1)
         for number, (voter, is_granted) in enumerate(_slots(row, granted)):
             x = round(left + (number + 0.5) * pitch + (LINE_GAP if number >= need else 0), 1)
             yield from _draw_slot(f"{row.name}/{number}", (x, box.level, r), voter, row, is_granted)
@@ -236,8 +253,9 @@ def _draw_slot(
     elif not is_granted:
         says = say("{v} refuses its vote", "{v} 拒绝投票", v=voter)
         yield Circle(name, x, y, r, fill="wash:bad", stroke="bad", label=says)
-        corner = round(x + r * 0.75, 1), round(y - r * 0.75, 1)
-        yield Circle(f"{name}/badge", *corner, 5.5, fill="paper")
+        offset = r * BADGE_OFFSET_PER_RADIUS
+        corner = round(x + offset, 1), round(y - offset, 1)
+        yield Circle(f"{name}/badge", *corner, BADGE_RADIUS, fill="paper")
         yield Icon(f"{name}/no", *corner, "cross", size=11, fill="bad")
         yield Label(f"{name}/refuser", x, y, row.labels[voter], fill="text:bad")
     elif race.is_won:
@@ -256,5 +274,5 @@ def _draw_bar(row: Row, box: Box, granted: list[str]) -> Iterator[Shape]:
     yield Rect(
         f"{row.name}/share", box.x, box.y, wide, box.h, r=3, fill=fill, label=" ".join(granted)
     )
-    at = box.x + box.w + 4, box.level
+    at = box.x + box.w + BAR_TO_COUNT, box.level
     yield body_text(f"{row.name}/count", *at, f"{len(granted)}/{size}")

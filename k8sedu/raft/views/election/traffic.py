@@ -60,11 +60,35 @@ SAMPLE_STEP = 4
 """The greatest distance between the points at which an arrow is checked for text."""
 LATE_HEIGHT = 30
 """The height of the two lines of the note on late votes."""
+LATE_LINE_PITCH = 16
+LATE_RISE = 30
+"""That note is best placed this far above the path of the first late vote."""
 
 KEEP_RIGHT = 5
 """How far a message flies to the right of the straight line."""
 CROWDED_RING = 7
 """With more servers, messages are smaller."""
+SMALL_MESSAGE_SCALE = 0.7
+KEEP_RIGHT_ON_SLIDE = 6
+TEXT_TO_FLIGHT = 6
+MIN_FLIGHT_HEIGHT = 12
+BALLOT_OFFSET_PER_RADIUS = 0.72
+BALLOT_RADIUS = 10
+BALLOT_RADIUS_IN_ROW = 14
+
+# Positions on a message's path, as shares of its length.
+STARTS_AT = 0.1
+LOST_ON_ARRIVAL_AT = 0.95
+ON_SLIDE_AT = 0.55
+LOST_ON_SLIDE_AT = 0.35
+VOTE_LABEL_AT = 0.45
+
+# The areas that labels avoid, relative to the center of each shape.
+DISC_SIDE_INSET = 4
+PLATE_TOP = -9
+PLATE_AREA_HEIGHT = 24
+ARROW_POINT_AREA = Box(0, -2, 0, 4)
+MESSAGE_AREA = Box(-7, -9, 14, 18)
 
 
 def paint(message: MessageFrame, *, has_logs: bool = True) -> dict[str, Any]:
@@ -99,7 +123,8 @@ def as_seen(message: MessageFrame, frame: GroupFrame) -> MessageFrame:
 def flight_way(sender: str, receiver: str, ring: Ring) -> tuple[Point, Point]:
     """Return where the flight of a message starts and ends."""
     start, end = ring.way(sender, receiver, aside=KEEP_RIGHT)
-    start = between(start, end, 0.1)  # a message that has just been sent must not cover its sender
+    # A message that has just been sent must not cover its sender.
+    start = between(start, end, STARTS_AT)
     if ring.labels == "below" and sender in ring.places:
         start = _past_text(start, end, servers.text_box(sender, ring))
     return start, end
@@ -124,15 +149,18 @@ def draw_flight(
         opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
     look = paint(message, has_logs=has_logs)
     if len(ring.places) > CROWDED_RING or ring.box.w < SMALL_RING:
-        look = look | {"r": look["r"] * 0.7}
+        look = look | {"r": look["r"] * SMALL_MESSAGE_SCALE}
+    x = Ramp(sent_us, due_us, start[0], end[0])
+    y = Ramp(sent_us, due_us, start[1], end[1])
+    details = () if kind.startswith("heartbeat") else message_details(message)
     return Token(
         f"message/{message['id']}",
-        Ramp(sent_us, due_us, start[0], end[0]),
-        Ramp(sent_us, due_us, start[1], end[1]),
+        x,
+        y,
         layer=4,
         opacity=opacity,
         label=spoken(kind, sender, receiver),
-        details=() if kind.startswith("heartbeat") else message_details(message),
+        details=details,
         menu="message" if is_live else None,
         **look,
     )
@@ -140,16 +168,18 @@ def draw_flight(
 
 def _past_text(start: Point, end: Point, text: Box) -> Point:
     """Return where a flight starts so that it does not cover the text below its sender."""
-    below = text.y + text.h + 6
-    if start[1] < below < end[1] - 12:
-        return between(start, end, (below - start[1]) / (end[1] - start[1]))
+    _, start_y = start
+    _, end_y = end
+    below = text.y + text.h + TEXT_TO_FLIGHT
+    if start_y < below < end_y - MIN_FLIGHT_HEIGHT:
+        return between(start, end, (below - start_y) / (end_y - start_y))
     return start
 
 
 def draw_loss(message: MessageFrame, ring: Ring, time_us: int) -> Icon:
     """Draw the cross where a message has just been lost."""
     way = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT)
-    at = between(*way, LOST_AT if message["lost"] else 0.95)
+    at = between(*way, LOST_AT if message["lost"] else LOST_ON_ARRIVAL_AT)
     fades = Ramp(time_us + 3_000, time_us + LOST_US, 1.0, 0.0)
     return Icon(f"lost/{message['id']}", *at, "cross", size=15, fill="bad", layer=4, opacity=fades)
 
@@ -167,8 +197,8 @@ def draw_messages_halfway(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         last = messages[-1]["sender"]
         messages = [message for message in messages if message["sender"] == last][:MOST_ARROWS]
     for message in messages:
-        start, end = ring.way(message["sender"], message["receiver"], aside=6)
-        share = 0.35 if message["lost"] else 0.55
+        start, end = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT_ON_SLIDE)
+        share = LOST_ON_SLIDE_AT if message["lost"] else ON_SLIDE_AT
         at = between(start, end, BLOCKED_AT if is_blocked(message, frame) else share)
         look = paint(message)
         own = f"message/{message['id']}"
@@ -239,23 +269,28 @@ def _sample_points(way: tuple[Point, Point]) -> list[Point]:
     return [between(*way, number / count) for number in range(count + 1)]
 
 
+def _move_box(box: Box, x: float, y: float) -> Box:
+    return Box(x + box.x, y + box.y, box.w, box.h)
+
+
 def _vote_notes(races: Races, ring: Ring) -> Notes:
     """Write "vote" at each arrow that has room for it between servers, texts and other arrows."""
     notes = Notes(ring.box)
     r = ring.radius + TIMER
     for name, (x, y) in ring.places.items():
-        notes.keep_clear(Box(x - r + 4, y - r, 2 * r - 8, 2 * r))
-        notes.keep_clear(Box(x - ring.plate / 2, y - 9, ring.plate, 24))
+        notes.keep_clear(Box(x - r + DISC_SIDE_INSET, y - r, 2 * (r - DISC_SIDE_INSET), 2 * r))
+        notes.keep_clear(Box(x - ring.plate / 2, y + PLATE_TOP, ring.plate, PLATE_AREA_HEIGHT))
         notes.keep_clear(servers.text_box(name, ring))
     ways = {
         f"vote/{race.candidate}/{voter}/text": ring.way(voter, race.candidate)
         for race, voter in _votes_from_others(races)
     }
     for x, y in (point for way in ways.values() for point in _sample_points(way)):
-        notes.keep_clear(Box(x, y - 2, 0, 4))
+        notes.keep_clear(_move_box(ARROW_POINT_AREA, x, y))
     for own, way in ways.items():
-        x, y = between(*way, 0.45)
+        x, y = between(*way, VOTE_LABEL_AT)
         side = 1 if x >= ring.box.middle else -1
+        # Above the arrow, outward, inward, diagonally above, and below.
         shifts = (0, -12), (22 * side, 0), (-22 * side, 0), (14, -14), (-14, -14), (0, 13)
         spots = [Spot(x + dx, y + dy, "middle") for dx, dy in shifts]
         notes.write(own, [Words("vote", "选票")], spots, **GREEN_TEXT)
@@ -282,9 +317,10 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
         sent_us = message["sent_us"]
         share = (win.time_us - sent_us) / max(message["due_us"] - sent_us, 1)
         x, y = between(*flight_way(message["sender"], winner, ring), share)
-        notes.keep_clear(Box(x - 7, y - 9, 14, 18))
-    near = between(*ring.way(late[0]["sender"], winner), 0.5)
-    places = [(ring.center[0] + dx, ring.center[1] + dy) for dx, dy in LATE_SHIFTS]
+        notes.keep_clear(_move_box(MESSAGE_AREA, x, y))
+    vote_x, vote_y = between(*ring.way(late[0]["sender"], winner), 0.5)
+    center_x, center_y = ring.center
+    places = [(center_x + dx, center_y + dy) for dx, dy in LATE_SHIFTS]
     free = [
         (x, y)
         for x, y in places
@@ -292,19 +328,18 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
     ]
     if not free:
         return
-    x, y = min(free, key=lambda place: math.dist(place, (near[0], near[1] - 30)))
+    x, y = min(free, key=lambda place: math.dist(place, (vote_x, vote_y - LATE_RISE)))
     for number, line in enumerate(lines):
-        yield Label(
-            f"late/{number}", round(x, 1), round(y - 8 + 16 * number, 1), line, **GREEN_TEXT
-        )
+        line_y = y - LATE_LINE_PITCH / 2 + LATE_LINE_PITCH * number
+        yield Label(f"late/{number}", round(x, 1), round(line_y, 1), line, **GREEN_TEXT)
 
 
 def draw_ballot(name: str, ring: Ring, sign: str) -> Group:
-    """Draw a server's answer on its shoulder: "check", "cross" or "question"."""
+    """Draw a server's answer at its upper left: "check", "cross" or "question"."""
     x, y = ring.places[name]
-    away = round((ring.radius + TIMER) * 0.72, 1)
+    away = round((ring.radius + TIMER) * BALLOT_OFFSET_PER_RADIUS, 1)
     color = {"check": "green", "cross": "bad", "question": "muted"}[sign]
-    r = 14 if ring.labels == "inside" else 10
+    r = BALLOT_RADIUS_IN_ROW if ring.labels == "inside" else BALLOT_RADIUS
     parts = (
         Circle(f"ballot/{name}/dot", 0, 0, r, fill="paper", stroke=color, width=2.2),
         Icon(f"ballot/{name}/sign", 0, 0, sign, size=r * 1.2, fill=color),

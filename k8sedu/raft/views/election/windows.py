@@ -25,13 +25,16 @@ MOST_WATCHED = 12
 """In a larger group, only the servers with a lane have timers and messages."""
 TIMEOUTS_WIDE = 2.5
 """A window's width in longest election timeouts: enough for a crash, a split vote and a win."""
-LEAD_IN, LATE = 0.12, 0.35
-"""Shares of a window: how much of the past it repeats, and from where on a cause comes too late."""
+LEAD_IN = 0.12
+"""The share of a window that repeats the time before its first step."""
+LATE = 0.35
+"""After this share of a window, a fault opens a new window."""
 BEFORE_LOSS = 1.15
 """How long before the loss of a leader its window begins, in heartbeat intervals."""
-AFTER_WIN, AFTER_SHORT_WIN = 0.2, 0.8
-"""The room after the win, as a share of the window before it. A short vote needs a close-up there.
-"""
+AFTER_WIN = 0.2
+"""The room after the win, as a share of the window before it."""
+AFTER_SHORT_WIN = 0.8
+"""The same after a short vote, which needs room for its close-up."""
 SHORT = 0.04
 """The share of an axis below which the arrows of a vote cannot be told apart."""
 CAUSES = frozenset({"crash", "restart", "pause", "resume", "partition", "heal"})
@@ -258,7 +261,8 @@ def _list_subjects(beats: Sequence[Beat]) -> Iterator[str]:
     """Yield the servers that the headlines of these steps can name, the leaders first."""
     titled = {beat.account.headline: beat for beat in beats}.values()
     for beat in (beats[0], *titled):
-        yield beat.account.led[1]
+        _, last_leader = beat.account.led
+        yield last_leader
         yield from leaders(frame_of(beat.event.last))
     for _, account, _ in titled:
         if account.headline == account.news:
