@@ -107,15 +107,15 @@ class Reign(NamedTuple):
 
 def reigns(servers: Sequence[Given]) -> dict[int, Reign]:
     """Return the terms that are known to have had a leader, in ascending order."""
-    found: dict[int, Reign] = {}
+    by_term: dict[int, Reign] = {}
     for server in sorted(servers, key=lambda server: not server.is_leader):
-        for term, reign in _reigns_in(server):
-            if term not in found or len(reign.after) > len(found[term].after):
-                found[term] = reign
-    return dict(sorted(found.items()))
+        for term, leadership in _read_leaderships(server):
+            if term not in by_term or len(leadership.after) > len(by_term[term].after):
+                by_term[term] = leadership
+    return dict(sorted(by_term.items()))
 
 
-def _reigns_in(server: Given) -> Iterator[tuple[int, Reign]]:
+def _read_leaderships(server: Given) -> Iterator[tuple[int, Reign]]:
     log = server.log
     start = 0
     for term, entries in groupby(log):
@@ -144,16 +144,20 @@ def checked(
     Raises:
         ImpossibleLogsError: no run of Raft leads to this state.
     """
-    broken = {invariant for rule in rules.off for invariant in RULES[rule].breaks}
-    reason = next(chain.from_iterable(map(_own_faults, servers)), None)
+    broken_invariants = {invariant for rule in rules.off for invariant in RULES[rule].breaks}
+    reason = next(chain.from_iterable(map(_check_server, servers)), None)
     if reason is not None:
         raise ImpossibleLogsError(reason)
     for term in _plausible_terms(servers):
-        filled = _in_term(servers, term)
+        filled = _fill_terms(servers, term)
         voters = [server for server in filled if server.name not in outsiders]
-        conflicts = () if broken & {"election_safety", "log_matching"} else _conflicts(filled)
-        history = () if broken - {"linearizability"} else _history_faults(voters)
-        reason = next(chain(conflicts, history), None)
+        conflicts = (
+            ()
+            if broken_invariants & {"election_safety", "log_matching"}
+            else _find_conflicts(filled)
+        )
+        history_problems = () if broken_invariants - {"linearizability"} else _check_history(voters)
+        reason = next(chain(conflicts, history_problems), None)
         if reason is None:
             return filled
     assert reason is not None
@@ -166,14 +170,14 @@ def _plausible_terms(servers: Sequence[Given]) -> range:
     """
     lowest = max(server.current_term for server in servers)
     is_fixed = any(server.is_leader and server.term == lowest for server in servers)
-    unknown = sum(server.term is None for server in servers)
-    tries = 1 if is_fixed or unknown < majority(len(servers)) else 3
+    unknown_count = sum(server.term is None for server in servers)
+    tries = 1 if is_fixed or unknown_count < majority(len(servers)) else 3
     if any(server.is_leader for server in servers):
         lowest = max(lowest, 1)  # term 0 has no leader
     return range(lowest, lowest + tries)
 
 
-def _in_term(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
+def _fill_terms(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
     """Put the servers without a term into this one; a deposed leader stays in its own."""
     leaders = [server for server in servers if server.is_leader]
     newest = max(leaders, key=lambda server: server.current_term, default=None)
@@ -199,27 +203,37 @@ def at_start(
     """
     terms = {server.name: server.current_term for server in servers}
     votes: dict[str, str] = {}
-    if led := reigns(servers):
-        newest, reign = led.popitem()
+    if leaderships := reigns(servers):
+        newest_term, leadership = leaderships.popitem()
         voters = [server for server in servers if server.name not in outsiders]
-        missing = majority(len(voters)) - sum(terms[each.name] >= newest for each in voters)
-        behind = [each for each in voters if each.term is None and terms[each.name] < newest]
-        for server in sorted(behind, key=lambda server: recency(server.log))[: max(missing, 0)]:
-            terms[server.name] = newest
+        missing_count = majority(len(voters)) - sum(
+            terms[voter.name] >= newest_term for voter in voters
+        )
+        behind = [
+            voter for voter in voters if voter.term is None and terms[voter.name] < newest_term
+        ]
+        for server in sorted(behind, key=lambda server: recency(server.log))[
+            : max(missing_count, 0)
+        ]:
+            terms[server.name] = newest_term
         # Only a server in an earlier term can still become a candidate of the newest term.
-        can_have_candidate = min(terms.values()) < newest
+        can_have_candidate = min(terms.values()) < newest_term
         for server in voters:
             # A server with an entry of the term refuses such a candidate anyway, for its log.
-            if can_have_candidate and terms[server.name] == newest and newest not in server.log:
-                was_rival = recency(server.log) > recency(reign.before)
-                votes[server.name] = server.name if was_rival else reign.witness.name
+            if (
+                can_have_candidate
+                and terms[server.name] == newest_term
+                and newest_term not in server.log
+            ):
+                was_rival = recency(server.log) > recency(leadership.before)
+                votes[server.name] = server.name if was_rival else leadership.witness.name
     return {name: (term, votes.get(name)) for name, term in terms.items()}
 
 
 # -- one log, and two logs -------------------------------------------------------------------------
 
 
-def _own_faults(server: Given) -> Iterator[Words]:
+def _check_server(server: Given) -> Iterator[Words]:
     """Yield the reasons why one server's state is impossible, whatever the others have."""
     name = server.name
     log = server.log
@@ -230,8 +244,8 @@ def _own_faults(server: Given) -> Iterator[Words]:
             n=name,
             t=min(log),
         )
-    for index, (before, term) in enumerate(pairwise(log), start=2):
-        if term < before:
+    for index, (previous_term, term) in enumerate(pairwise(log), start=2):
+        if term < previous_term:
             yield say(
                 "{n} has term {t} at index {i} after term {b}, but the terms in a log never"
                 " decrease.",
@@ -239,7 +253,7 @@ def _own_faults(server: Given) -> Iterator[Words]:
                 n=name,
                 t=term,
                 i=index,
-                b=before,
+                b=previous_term,
             )
     if server.current_term < recency(log)[0]:
         yield say(
@@ -266,29 +280,29 @@ def _own_faults(server: Given) -> Iterator[Words]:
         )
 
 
-def _conflicts(servers: Sequence[Given]) -> Iterator[Words]:
+def _find_conflicts(servers: Sequence[Given]) -> Iterator[Words]:
     """Yield the contradictions between the servers' logs and roles."""
-    first: dict[int, Reign] = {}
+    first_by_term: dict[int, Reign] = {}
     for server in servers:
-        for term, reign in _reigns_in(server._replace(is_leader=False)):
-            if first.setdefault(term, reign).before != reign.before:
-                yield _mismatch(term, first[term], reign)
-    yield from _different_commands(servers)
+        for term, leadership in _read_leaderships(server._replace(is_leader=False)):
+            if first_by_term.setdefault(term, leadership).before != leadership.before:
+                yield _describe_mismatch(term, first_by_term[term], leadership)
+    yield from _check_commands(servers)
     for leader in (server for server in servers if server.is_leader):
-        yield from _not_leading(leader, servers)
+        yield from _check_leader(leader, servers)
 
 
-def _mismatch(term: int, one: Reign, other: Reign) -> Words:
-    starts = len(one.before) + 1, len(other.before) + 1
-    facts = {"a": one.witness.name, "b": other.witness.name, "t": term}
-    if max(starts) <= min(len(one.after), len(other.after)):
+def _describe_mismatch(term: int, first: Reign, second: Reign) -> Words:
+    starts = len(first.before) + 1, len(second.before) + 1
+    facts = {"a": first.witness.name, "b": second.witness.name, "t": term}
+    if max(starts) <= min(len(first.after), len(second.after)):
         return say(
             "{a} and {b} both have an entry of term {t} at index {i} but differ at index {d}, which"
             " violates Log Matching.",
             "{a} 和 {b} 在索引 {i} 处都有任期 {t} 的条目，在索引 {d} 处却不同，违反了日志匹配"
             "（Log Matching）。",
             i=max(starts),
-            d=len(shared(one.after, other.after)) + 1,
+            d=len(shared(first.after, second.after)) + 1,
             **facts,
         )
     return say(
@@ -302,11 +316,11 @@ def _mismatch(term: int, one: Reign, other: Reign) -> Words:
     )
 
 
-def _different_commands(servers: Sequence[Given]) -> Iterator[Words]:
-    first: dict[tuple[int, int], Given] = {}
+def _check_commands(servers: Sequence[Given]) -> Iterator[Words]:
+    first_holders: dict[tuple[int, int], Given] = {}
     for server in servers:
         for index, (term, command) in enumerate(zip(server.log, server.commands, strict=False), 1):
-            other = first.setdefault((index, term), server) if command else server
+            other = first_holders.setdefault((index, term), server) if command else server
             if other.command(index) != command:
                 yield say(
                     "the entry of term {t} at index {i} is {x} on {a} and {y} on {b}, but a leader"
@@ -322,7 +336,7 @@ def _different_commands(servers: Sequence[Given]) -> Iterator[Words]:
                 )
 
 
-def _not_leading(leader: Given, servers: Sequence[Given]) -> Iterator[Words]:
+def _check_leader(leader: Given, servers: Sequence[Given]) -> Iterator[Words]:
     term = leader.current_term
     for other in (server for server in servers if server is not leader):
         facts = {"l": leader.name, "n": other.name, "t": term}
@@ -345,39 +359,41 @@ def _not_leading(leader: Given, servers: Sequence[Given]) -> Iterator[Words]:
 # -- elections and commits of the past -------------------------------------------------------------
 
 
-def _history_faults(voters: Sequence[Given]) -> Iterator[Words]:
-    led = reigns(voters)
-    for term in led:
-        yield from _not_elected(term, led, voters)
+def _check_history(voters: Sequence[Given]) -> Iterator[Words]:
+    leaderships = reigns(voters)
+    for term in leaderships:
+        yield from _check_election(term, leaderships, voters)
     for server in voters:
         if server.commit_index:
-            yield from _not_committed(server, server.log[: server.commit_index], led, voters)
+            yield from _check_commit(server, server.log[: server.commit_index], leaderships, voters)
 
 
-def _not_elected(term: int, led: dict[int, Reign], voters: Sequence[Given]) -> Iterator[Words]:
+def _check_election(
+    term: int, leaderships: dict[int, Reign], voters: Sequence[Given]
+) -> Iterator[Words]:
     """Yield the reason why the leader of a term cannot have had a majority of the votes."""
-    reign = led[term]
+    leadership = leaderships[term]
     needed = majority(len(voters))
-    early = [server for server in voters if server.current_term < term]
-    ahead = [server for server in voters if _was_ahead(server, term, led, voters)]
-    known = [*early, *ahead]
-    hidden = [
+    in_older_term = [server for server in voters if server.current_term < term]
+    ahead = [server for server in voters if _was_ahead(server, term, leaderships, voters)]
+    non_supporters = [*in_older_term, *ahead]
+    rival_entries = [
         entry
-        for entry in _rival_branches(term, led)
-        if not any(holds(server.log, entry) for server in known)
+        for entry in _find_rival_branches(term, leaderships)
+        if not any(holds(server.log, entry) for server in non_supporters)
     ]
-    if len(voters) - len(known) - len(hidden) >= needed:
+    if len(voters) - len(non_supporters) - len(rival_entries) >= needed:
         return
-    who = say("the leader of term {t}", "任期 {t} 的领导者", t=term)
-    is_current = reign.witness.is_leader and reign.witness.term == term
+    unnamed_leader = say("the leader of term {t}", "任期 {t} 的领导者", t=term)
+    is_current = leadership.witness.is_leader and leadership.witness.term == term
     yield say(
         "no quorum could have elected {who}: it needed {k} of {s} votes with {log}, but {why}.",
         "{who} 不可能得到法定人数的选票：它当时{log}，需要 {s} 票中的 {k} 票，但 {why}。",
-        who=reign.witness.name if is_current else who,
+        who=leadership.witness.name if is_current else unnamed_leader,
         k=needed,
         s=len(voters),
-        log=_ending(reign.before),
-        why=_explain_missing_votes(early, ahead, hidden),
+        log=_describe_log_end(leadership.before),
+        why=_explain_missing_votes(in_older_term, ahead, rival_entries),
     )
 
 
@@ -387,11 +403,15 @@ def _explain_missing_votes(
     causes = []
     if in_older_term:
         causes.append(
-            say("{n} never reached that term", "{n} 从未进入该任期", n=_names(in_older_term))
+            say("{n} never reached that term", "{n} 从未进入该任期", n=_join_names(in_older_term))
         )
     if ahead:
         causes.append(
-            say("{n} already had a more up-to-date log", "{n} 当时已有更新的日志", n=_names(ahead))
+            say(
+                "{n} already had a more up-to-date log",
+                "{n} 当时已有更新的日志",
+                n=_join_names(ahead),
+            )
         )
     causes += [
         say(
@@ -406,66 +426,78 @@ def _explain_missing_votes(
     return Words(", and ".join(english), "，而且 ".join(chinese))
 
 
-def _was_ahead(server: Given, term: int, led: dict[int, Reign], voters: Sequence[Given]) -> bool:
+def _was_ahead(
+    server: Given, term: int, leaderships: dict[int, Reign], voters: Sequence[Given]
+) -> bool:
     """Return whether a server's log was already too up to date for the leader of this term."""
     # The log beats the leader's, although it ends before the leader's term.
-    beats_leader = recency(led[term].before) < recency(server.log) < (term, 0)
+    beats_leader = recency(leaderships[term].before) < recency(server.log) < (term, 0)
     if not beats_leader or server.current_term < term:
         return False
     # No term can have had a leader unless a majority has reached it.
-    quorum_term = sorted(each.current_term for each in voters)[-majority(len(voters))]
+    quorum_term = sorted(voter.current_term for voter in voters)[-majority(len(voters))]
     # Any later leader that had these entries may have sent them after the vote.
-    later = range(term + 1, min(server.current_term, quorum_term) + 1)
-    return not any(each not in led or holds(led[each].before, server.log) for each in later)
+    later_terms = range(term + 1, min(server.current_term, quorum_term) + 1)
+    return not any(
+        later_term not in leaderships or holds(leaderships[later_term].before, server.log)
+        for later_term in later_terms
+    )
 
 
-def _rival_branches(term: int, led: dict[int, Reign]) -> list[Terms]:
+def _find_rival_branches(term: int, leaderships: dict[int, Reign]) -> list[Terms]:
     """Return the last entries of older logs that were more up to date than a term's leader.
 
     No log can hold two of them, and each was on some server during the election, or it would not
     exist today.
     """
-    own = recency(led[term].before)
-    ends = [led[each].after for each in led if each < term and recency(led[each].after) > own]
+    leader_recency = recency(leaderships[term].before)
+    ends = [
+        leaderships[older_term].after
+        for older_term in leaderships
+        if older_term < term and recency(leaderships[older_term].after) > leader_recency
+    ]
     ends = list(dict.fromkeys(ends))
     return [end for end in ends if not any(holds(other, end) for other in ends if other != end)]
 
 
-def _not_committed(
-    server: Given, entry: Terms, led: dict[int, Reign], voters: Sequence[Given]
+def _check_commit(
+    server: Given, entry: Terms, leaderships: dict[int, Reign], voters: Sequence[Given]
 ) -> Iterator[Words]:
     """Yield the reason why no leader can have committed this entry, or a later one."""
-    stored = on_a_majority(voters)
+    majority_log = on_a_majority(voters)
     facts = {"n": server.name, "i": len(entry), "t": entry[-1]}
-    if not holds(stored, entry):
+    if not holds(majority_log, entry):
         yield say(
             "{n} has commit index {i}, but entry {i} of term {t} is only on {h}, not on a majority.",
             "{n} 的提交索引是 {i}，但条目 {i}（任期 {t}）只在 {h} 上，没有存到多数派。",
-            h=_names([each for each in voters if holds(each.log, entry)]),
+            h=_join_names([voter for voter in voters if holds(voter.log, entry)]),
             **facts,
         )
-    elif all(_lacking(stored[:end], led) for end in range(len(entry), len(stored) + 1)):
+    elif all(
+        _find_leader_term_without(majority_log[:end], leaderships)
+        for end in range(len(entry), len(majority_log) + 1)
+    ):
         yield say(
             "{n} has commit index {i}, but the leader of term {u} was elected without entry {i} of"
             " term {t}, and no entry of a later term has committed it since (Leader Completeness).",
             "{n} 的提交索引是 {i}，但任期 {u} 的领导者当选时没有条目 {i}（任期 {t}），此后也没有更高"
             "任期的条目把它一并提交（领导者完整性）。",
-            u=_lacking(entry, led),
+            u=_find_leader_term_without(entry, leaderships),
             **facts,
         )
 
 
-def _lacking(entry: Terms, led: dict[int, Reign]) -> int:
+def _find_leader_term_without(entry: Terms, leaderships: dict[int, Reign]) -> int:
     """Return a later term whose leader was elected without the entry; 0 if there is none."""
-    later = (term for term in reversed(led) if term > entry[-1])
-    return next((term for term in later if not holds(led[term].before, entry)), 0)
+    later_terms = (term for term in reversed(leaderships) if term > entry[-1])
+    return next((term for term in later_terms if not holds(leaderships[term].before, entry)), 0)
 
 
-def _names(servers: Sequence[Given]) -> Words:
+def _join_names(servers: Sequence[Given]) -> Words:
     return joined(server.name for server in servers)
 
 
-def _ending(log: Terms) -> Words:
+def _describe_log_end(log: Terms) -> Words:
     if not log:
         return Words("an empty log", "的日志为空")
     return say(

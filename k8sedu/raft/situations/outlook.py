@@ -2,7 +2,7 @@
 
 An entry survives if every future leader has it. It is not enough to look at the next election: a
 leader that crashes while it repairs a log leaves that log shorter, and so can make another server
-electable. `_future_leaders` follows these repairs.
+electable. `_find_future_leader_logs` follows these repairs.
 
 Source: raft.pdf §5.4.1 (the election restriction), §5.4.2 (entries from previous terms).
 Left out: messages that are still in flight, and lost disks.
@@ -66,27 +66,34 @@ def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
     ('b', ('b', 'c'), ('a',), True)
     """
     term, index = recency(candidate.log)
-    willing = [s for s in servers if Log(log_of_terms(s.log)).is_up_to_date(index=index, term=term)]
+    willing = [
+        server
+        for server in servers
+        if Log(log_of_terms(server.log)).is_up_to_date(index=index, term=term)
+    ]
     granted = [server for server in willing if not server.is_down or server is candidate]
     refused = [server for server in servers if server not in willing and not server.is_down]
     needed = majority(len(servers))
-    asleep = [server for server in willing if server not in granted]
-    reasons = [_votes(candidate, granted, len(servers)), *_refusals(candidate, refused)]
+    stopped_voters = [server for server in willing if server not in granted]
+    reasons = [
+        _describe_votes(candidate, granted, len(servers)),
+        *_describe_refusals(candidate, refused),
+    ]
     if len(granted) < needed <= len(willing):
-        reasons.append(_after_restart(asleep, len(willing)))
+        reasons.append(_describe_win_after_restart(stopped_voters, len(willing)))
     reason = sentences(*reasons)
     can_win = len(granted) >= needed and not candidate.is_down
     return Ballot(
         candidate=candidate.name,
-        granted=_names(granted),
-        refused=_names(refused),
+        granted=_list_names(granted),
+        refused=_list_names(refused),
         can_win=can_win,
         reason=reason,
     )
 
 
-def _votes(candidate: Given, granted: Sequence[Given], size: int) -> Words:
-    others = _names([server for server in granted if server is not candidate])
+def _describe_votes(candidate: Given, granted: Sequence[Given], size: int) -> Words:
+    others = _list_names([server for server in granted if server is not candidate])
     term, index = recency(candidate.log)
     log = say(
         "Its log ends with term {t} at index {i}.",
@@ -117,10 +124,10 @@ def _votes(candidate: Given, granted: Sequence[Given], size: int) -> Words:
     )
 
 
-def _refusals(candidate: Given, refused: Sequence[Given]) -> Iterator[Words]:
+def _describe_refusals(candidate: Given, refused: Sequence[Given]) -> Iterator[Words]:
     term = recency(candidate.log)[0]
-    higher = _names([server for server in refused if server.log[-1] > term])
-    longer = _names([server for server in refused if server.log[-1] == term])
+    higher = _list_names([server for server in refused if server.log[-1] > term])
+    longer = _list_names([server for server in refused if server.log[-1] == term])
     for names, why in (
         (higher, Words("higher last term", "最后一个条目的任期更高")),
         (longer, Words("same last term, longer log", "最后的任期相同，但日志更长")),
@@ -130,62 +137,66 @@ def _refusals(candidate: Given, refused: Sequence[Given]) -> Iterator[Words]:
             yield say("{n} {v} ({why}).", "{n} 拒绝（{why}）。", n=joined(names), v=verb, why=why)
 
 
-def _after_restart(asleep: Sequence[Given], votes: int) -> Words:
+def _describe_win_after_restart(stopped_voters: Sequence[Given], votes: int) -> Words:
     return say(
         "With {n} running again, it would get {k} votes and win.",
         "如果 {n} 重启，它就能得到 {k} 票并当选。",
-        n=joined(_names(asleep)),
+        n=joined(_list_names(stopped_voters)),
         k=votes,
     )
 
 
-def _names(servers: Sequence[Given]) -> tuple[str, ...]:
+def _list_names(servers: Sequence[Given]) -> tuple[str, ...]:
     return tuple(server.name for server in servers)
 
 
 # -- future leaders --------------------------------------------------------------------------------
 
 
-def _electable(logs: Sequence[Terms]) -> list[Terms]:
+def _find_electable_logs(logs: Sequence[Terms]) -> list[Terms]:
     """Return the logs that are at least as up to date as those of a majority."""
-    bar = sorted(map(recency, logs))[majority(len(logs)) - 1]
-    return [log for log in logs if recency(log) >= bar]
+    min_recency = sorted(map(recency, logs))[majority(len(logs)) - 1]
+    return [log for log in logs if recency(log) >= min_recency]
 
 
 @cache
-def _set_back(log: Terms, leader: Terms) -> Terms:
+def _repair_partially(log: Terms, leader_log: Terms) -> Terms:
     """Return the least up-to-date log that a follower can have while this leader repairs it."""
-    agreed = len(shared(log, leader))
-    if agreed in (len(log), len(leader)):
+    common_length = len(shared(log, leader_log))
+    if common_length in (len(log), len(leader_log)):
         return log  # without a conflict, nothing is deleted
-    return min(log, leader[: agreed + 1], key=recency)
+    return min(log, leader_log[: common_length + 1], key=recency)
 
 
-def _before_elections(server: Given, servers: Sequence[Given]) -> set[Terms]:
+def _list_logs_before_election(server: Given, servers: Sequence[Given]) -> set[Terms]:
     """Return the logs that a server can have before the next election, as far as they matter."""
     logs = {server.log}
     for leader in servers:
         if leader.is_leader and not leader.is_down and leader.current_term >= server.current_term:
-            written = (*leader.log, leader.current_term)
-            logs.add(written if leader is server else _set_back(server.log, written))
+            extended_log = (*leader.log, leader.current_term)
+            logs.add(
+                extended_log if leader is server else _repair_partially(server.log, extended_log)
+            )
     return logs
 
 
-def _future_leaders(servers: Sequence[Given]) -> set[Terms]:
+def _find_future_leader_logs(servers: Sequence[Given]) -> set[Terms]:
     """Return the logs with which a server can be elected, now or after unfinished repairs."""
-    starts = product(*(_before_elections(server, servers) for server in servers))
-    seen = {tuple(sorted(logs)) for logs in starts}
-    waiting = sorted(seen)
+    starts = product(*(_list_logs_before_election(server, servers) for server in servers))
+    visited = {tuple(sorted(logs)) for logs in starts}
+    unexplored = sorted(visited)
     leaders = set()
-    while waiting:
-        logs = waiting.pop()
-        winners = _electable(logs)
+    while unexplored:
+        logs = unexplored.pop()
+        winners = _find_electable_logs(logs)
         leaders.update(winners)
-        for leader, (place, log) in product(winners, enumerate(logs)):
-            after = tuple(sorted((*logs[:place], _set_back(log, leader), *logs[place + 1 :])))
-            if after not in seen:
-                seen.add(after)
-                waiting.append(after)
+        for leader, (position, log) in product(winners, enumerate(logs)):
+            repaired_logs = tuple(
+                sorted((*logs[:position], _repair_partially(log, leader), *logs[position + 1 :]))
+            )
+            if repaired_logs not in visited:
+                visited.add(repaired_logs)
+                unexplored.append(repaired_logs)
     return leaders
 
 
@@ -201,92 +212,105 @@ def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
     >>> [fate[:2] + fate[3:4] for fate in fates([Given(*each, 4) for each in logs.items()])]
     [(1, 1, 'safe'), (2, 2, 'open'), (2, 3, 'open'), (3, 4, 'open')]
     """
-    leaders = sorted(_future_leaders(servers))
+    leader_logs = sorted(_find_future_leader_logs(servers))
     # The common prefix of the first and the last log in sorted order is common to all of them.
-    safe = shared(leaders[0], leaders[-1])
-    committed, why_committed = _committed(servers)
+    safe = shared(leader_logs[0], leader_logs[-1])
+    committed, why_committed = _find_last_committed(servers)
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}
     safe = max((entry for entry in entries if holds(safe, entry)), key=len, default=())
-    found = []
+    entry_fates = []
     for entry in sorted(entries, key=recency):
-        holders = _holders(entry, servers)
+        holders = _find_holders(entry, servers)
         status: Status
         if holds(committed, entry):
             status = "committed"
             reason = why_committed
         elif holds(safe, entry):
             status = "safe"
-            reason = _why_safe(safe, servers)
-        elif any(holds(leader, entry) for leader in leaders):
+            reason = _explain_safe(safe, servers)
+        elif any(holds(leader_log, entry) for leader_log in leader_logs):
             status = "open"
-            reason = _why_open(entry, servers)
+            reason = _explain_open(entry, servers)
         else:
             status = "doomed"
-            reason = _why_doomed(holders)
-        found.append(
+            reason = _explain_doomed(holders)
+        entry_fates.append(
             Fate(index=len(entry), term=entry[-1], holders=holders, status=status, reason=reason)
         )
-    return tuple(found)
+    return tuple(entry_fates)
 
 
-def _holders(entry: Terms, servers: Sequence[Given]) -> tuple[str, ...]:
-    return _names([server for server in servers if holds(server.log, entry)])
+def _find_holders(entry: Terms, servers: Sequence[Given]) -> tuple[str, ...]:
+    return _list_names([server for server in servers if holds(server.log, entry)])
 
 
-def _committed(servers: Sequence[Given]) -> tuple[Terms, Words]:
+def _find_last_committed(servers: Sequence[Given]) -> tuple[Terms, Words]:
     """Return the last entry that is known to be committed, and how it is known."""
-    knower = max(servers, key=lambda server: server.commit_index or 0)
-    known = knower.log[: knower.commit_index or 0]
-    stored = on_a_majority(servers)
+    best_informed = max(servers, key=lambda server: server.commit_index or 0)
+    committed_log = best_informed.log[: best_informed.commit_index or 0]
+    majority_log = on_a_majority(servers)
     # Only a server that is still in the entry's term certainly has it from that term's leader.
-    witnesses = [s for s in servers if holds(s.log, stored) and s.term == recency(stored)[0]]
-    if len(stored) > len(known) and len(witnesses) >= majority(len(servers)):
-        return stored, say(
+    witnesses = [
+        server
+        for server in servers
+        if holds(server.log, majority_log) and server.term == recency(majority_log)[0]
+    ]
+    if len(majority_log) > len(committed_log) and len(witnesses) >= majority(len(servers)):
+        return majority_log, say(
             "The leader of term {t} has replicated entry {i}, which is from its own term, to a"
             " majority ({n}). That commits this entry and all before it.",
             "任期 {t} 的领导者已把本任期的条目 {i} 复制到多数派（{n}），该条目及其之前的条目都已提交。",
-            t=stored[-1],
-            i=len(stored),
-            n=joined(_holders(stored, servers)),
+            t=majority_log[-1],
+            i=len(majority_log),
+            n=joined(_find_holders(majority_log, servers)),
         )
-    return known, say(
-        "{n} has commit index {i}.", "{n} 的提交索引是 {i}。", n=knower.name, i=len(known)
+    return committed_log, say(
+        "{n} has commit index {i}.",
+        "{n} 的提交索引是 {i}。",
+        n=best_informed.name,
+        i=len(committed_log),
     )
 
 
-def _why_safe(entry: Terms, servers: Sequence[Given]) -> Words:
+def _explain_safe(entry: Terms, servers: Sequence[Given]) -> Words:
     return say(
         "Entry {i} is on {n}, and no server without it can become leader. The logs do not show"
         " whether a leader has committed it yet.",
         "条目 {i} 保存在 {n} 上，没有它的服务器都无法当选。仅凭日志看不出领导者是否已经提交了它。",
         i=len(entry),
-        n=joined(_holders(entry, servers)),
+        n=joined(_find_holders(entry, servers)),
     )
 
 
-def _why_open(entry: Terms, servers: Sequence[Given]) -> Words:
-    holders = _holders(entry, servers)
-    winners = _electable([server.log for server in servers])
-    threats = [s for s in servers if s.log in winners and not holds(s.log, entry)]
-    ready = [server for server in threats if ballot(server, servers).can_win]
-    stored = Words("Stored on {n}", "保存在 {n} 上")
+def _explain_open(entry: Terms, servers: Sequence[Given]) -> Words:
+    holders = _find_holders(entry, servers)
+    winners = _find_electable_logs([server.log for server in servers])
+    threats = [
+        server for server in servers if server.log in winners and not holds(server.log, entry)
+    ]
+    electable_now = [server for server in threats if ballot(server, servers).can_win]
+    where_stored = Words("Stored on {n}", "保存在 {n} 上")
     if len(holders) >= majority(len(servers)):
-        stored = Words("Stored on a majority ({n})", "虽已存到多数派（{n}）")
+        where_stored = Words("Stored on a majority ({n})", "虽已存到多数派（{n}）")
     threat = say(
         "{n} can be elected without it{once}",
         "没有它的 {n} 可以{once}当选",
-        n=joined(_names(ready or threats)),
-        once="" if ready else Words(" once the crashed servers restart", "在宕机的服务器重启后"),
+        n=joined(_list_names(electable_now or threats)),
+        once=""
+        if electable_now
+        else Words(" once the crashed servers restart", "在宕机的服务器重启后"),
     )
-    later = Words(
+    future_threat = Words(
         "a server without it can be elected after a leader has crashed while repairing the logs",
         "如果领导者在修复日志的中途崩溃，没有它的服务器就可能当选",
     )
-    stored = say(*stored, n=joined(holders))
-    return say("{a}, but {b}.", "{a}，但{b}。", a=stored, b=threat if threats else later)
+    where_stored = say(*where_stored, n=joined(holders))
+    return say(
+        "{a}, but {b}.", "{a}，但{b}。", a=where_stored, b=threat if threats else future_threat
+    )
 
 
-def _why_doomed(holders: Sequence[str]) -> Words:
+def _explain_doomed(holders: Sequence[str]) -> Words:
     return say(
         "Stored only on {n}, which cannot become leader with this entry.",
         "只保存在 {n} 上，而带着这个条目的服务器无法当选。",

@@ -33,7 +33,7 @@ _TERM = r"(?:(?:(?:in|of|for)\s+)?(?:current[ _-]?)?term|(?:当前)?任期号?)"
 _COMMIT = r"(?:commit(?:ted)?(?:[ _-]?index|\s+up\s+to)?|已?提交(?:索引|到)?)"
 _LEADER = r"(?:leaders?|领导者|领导人|主节点)"
 _DOWN = r"(?:crashed|down|stopped|failed|已?宕机|已?崩溃|已停止)"
-_WORDS = {
+_FACT_FORMS = {
     "term": rf"{_TERM}{_IS}(\d+)",
     "commit_index": rf"{_COMMIT}{_IS}(\d+)",
     "is_leader": rf"(?:is\s+(?:the\s+)?|是)?{_LEADER}",
@@ -41,9 +41,9 @@ _WORDS = {
     # Filler words, which are removed without setting a field.
     "": r"followers?|跟随者|log\s*[:=]?|日志\s*[:=]?|empty|空",
 }
-_FACTS = {
+_FACT_PATTERNS = {
     field: re.compile(rf"(?<![a-z_=←])(?<!\d:)(?:{form})(?![a-z_=←])", re.IGNORECASE)
-    for field, form in _WORDS.items()
+    for field, form in _FACT_FORMS.items()
 }
 _ROLES = {"is_leader": _LEADER, "is_down": _DOWN}
 _NAME = re.compile(
@@ -59,7 +59,7 @@ _ENTRY = re.compile(
     re.IGNORECASE,
 )
 """An entry: `(2, x=5)` in groups 1 and 2; `2`, `2:x=5` or `2 (x=5)` in groups 3 to 5."""
-_BETWEEN = re.compile(r"[\s,;:=()\[\]{}|]|[-–—∅_]+(?![^\s,;|\])])(?![\s,|–—_-]*\d)|\.\s*$")
+_SEPARATOR = re.compile(r"[\s,;:=()\[\]{}|]|[-–—∅_]+(?![^\s,;|\])])(?![\s,|–—_-]*\d)|\.\s*$")
 """Punctuation, or the dash of an empty cell; a log has no gaps, so no entry may follow that."""
 _SKIPPED = re.compile(
     r"[\s|:+=-]*|```.*|[\s|]*(?:(?:log[ _]?)?index|idx|(?:日志)?索引)[\s|:,\d]*",
@@ -92,33 +92,35 @@ def read(text: str) -> Sheet:
     Raises:
         SheetError: a line cannot be read; the message names it.
     """
-    lines = list(_lines(text))
+    lines = list(_split_statements(text))
     faults = tuple(line for _, line in lines if re.match(r"at\s+\d\S*\s+[a-z]", line))
     lines = [(number, line) for number, line in lines if line not in faults]
-    names = [_name(line)[0] for _, line in lines]
+    names = [_split_name(line)[0] for _, line in lines]
     servers: dict[str, Given] = {}
-    about_group: dict[str, Any] = {}
+    group_facts: dict[str, Any] = {}
     # Lines about the group come last, because they refer to the servers.
-    for number, line in sorted(lines, key=lambda each: _is_about_group(each[1], names)):
+    for number, line in sorted(
+        lines, key=lambda numbered_line: _is_about_group(numbered_line[1], names)
+    ):
         try:
             check_digits(line)
             if _is_about_group(line, names):
-                about_group |= _read_group(line, servers)
+                group_facts |= _read_group(line, servers)
             else:
-                _add(servers, read_server(*_name(line)))
+                _add_server(servers, read_server(*_split_name(line)))
         except SheetError as error:
             raise SheetError(f"line {number} ({line[:60]!r}): {error}") from None
     if not servers:
         raise SheetError("got no server, expected one line for each, such as 'S1: 1 1 2'.")
-    return Sheet(with_group_facts(tuple(servers.values()), **about_group), faults)
+    return Sheet(with_group_facts(tuple(servers.values()), **group_facts), faults)
 
 
-def _lines(text: str) -> Iterator[tuple[int, str]]:
+def _split_statements(text: str) -> Iterator[tuple[int, str]]:
     """Yield the statements with their line numbers. A semicolon ends a statement, unless facts
     about the only server of its line follow.
     """
-    for number, typed in enumerate(_plain(text).splitlines(), start=1):
-        line = re.sub(r"(?:^|\s)#.*|^\s*[-*•]\s+(?=\S)", "", typed)  # comments and bullets
+    for number, raw_line in enumerate(_normalize_text(text).splitlines(), start=1):
+        line = re.sub(r"(?:^|\s)#.*|^\s*[-*•]\s+(?=\S)", "", raw_line)  # comments and bullets
         pieces = [piece.strip(" \t|") for piece in line.split(";")]
         if not any(_names_a_server(piece) for piece in pieces[1:]):
             pieces = [", ".join(filter(None, pieces))]
@@ -126,8 +128,8 @@ def _lines(text: str) -> Iterator[tuple[int, str]]:
 
 
 def _names_a_server(statement: str) -> bool:
-    _, without_facts = _facts(statement)
-    name, _ = _name(without_facts.strip(" ,:()"))
+    _, without_facts = _extract_facts(statement)
+    name, _ = _split_name(without_facts.strip(" ,:()"))
     return bool(name)
 
 
@@ -136,35 +138,37 @@ def _is_decoration(line: str) -> bool:
     # One space does not end a cell: "Server 1 | 2 | 3" is a server.
     cells = re.split(r"\s*[|\t]\s*| {2,}", line)
     is_header = len(cells) > 1 and _HEADINGS.fullmatch(cells[0])
-    rest = dropwhile(_HEADINGS.fullmatch, cells) if is_header else cells
-    words = " ".join(rest).split()
-    is_count = words == [str(index + 1) for index in range(len(words))]
-    return is_count or bool(_SKIPPED.fullmatch(line))
+    other_cells = dropwhile(_HEADINGS.fullmatch, cells) if is_header else cells
+    words = " ".join(other_cells).split()
+    is_index_row = words == [str(index + 1) for index in range(len(words))]
+    return is_index_row or bool(_SKIPPED.fullmatch(line))
 
 
-def _plain(text: str) -> str:
+def _normalize_text(text: str) -> str:
     """Replace full-width signs and subscripts, and close the gaps in commands such as `x ← 3`."""
     text = unicodedata.normalize("NFKC", text).translate(_PUNCTUATION).replace("\ufeff", "")
     return re.sub(r"[ \t]*(?:←|<-)[ \t]*", "←", text)
 
 
-def _name(line: str) -> tuple[str, str]:
+def _split_name(line: str) -> tuple[str, str]:
     """Split a line into the name at its beginning, if any, and the rest."""
     match = _NAME.match(line)
     return (match[match.lastgroup or 0], line[match.end() :]) if match else ("", line)
 
 
-def _facts(text: str) -> tuple[dict[str, Any], str]:
+def _extract_facts(text: str) -> tuple[dict[str, Any], str]:
     """Return the facts in a text by their fields in `Given`, and the text without them."""
     facts: dict[str, Any] = {}
-    for field, form in _FACTS.items():
-        values = {int(match[1]) if form.groups else True for match in form.finditer(text)}
+    for field, pattern in _FACT_PATTERNS.items():
+        values = {int(match[1]) if pattern.groups else True for match in pattern.finditer(text)}
         if len(values) > 1:
-            what = field.replace("_", " ")
-            raise SheetError(f"got the {what} {min(values)} and {max(values)}, expected only one.")
+            field_label = field.replace("_", " ")
+            raise SheetError(
+                f"got the {field_label} {min(values)} and {max(values)}, expected only one."
+            )
         if values and field:
             facts[field] = values.pop()
-        text = form.sub(" ", text)
+        text = pattern.sub(" ", text)
     return facts, text
 
 
@@ -178,18 +182,20 @@ def read_server(name: str, text: str) -> Given:
         SheetError: the name is missing, or the text contains something else.
     """
     if not re.fullmatch(r"\w[\w-]*(?: \w+)?", name):
-        got = f"the name {name!r}" if name else "no name"
-        raise SheetError(f"got {got}, expected letters or digits before the log, as in 'S1: 1 2'.")
-    facts, rest = _facts(_plain(text))
+        description = f"the name {name!r}" if name else "no name"
+        raise SheetError(
+            f"got {description}, expected letters or digits before the log, as in 'S1: 1 2'."
+        )
+    facts, log_text = _extract_facts(_normalize_text(text))
     if re.fullmatch(_LEADER, name, re.IGNORECASE):
         facts.setdefault("is_leader", True)
-    entries = list(_entries(rest))
+    entries = list(_parse_entries(log_text))
     commands = tuple(command for _, command in entries)
     log = tuple(term for term, _ in entries)
     return Given(name, log, commands=commands if any(commands) else (), **facts)
 
 
-def _entries(text: str) -> Iterator[tuple[int, str]]:
+def _parse_entries(text: str) -> Iterator[tuple[int, str]]:
     if len(re.findall(r"\(\s*\d+\s*,\s*\d+\s*\)", text)) > 1:
         raise SheetError("got pairs of numbers, expected only the term of each entry, as in 1 1 2.")
     position = 0
@@ -201,8 +207,8 @@ def _entries(text: str) -> Iterator[tuple[int, str]]:
             position = entry.end()
             if _GAP.match(text, position):
                 raise SheetError("got an empty cell between entries, expected a log without gaps.")
-        elif between := _BETWEEN.match(text, position):
-            position = between.end()
+        elif separator := _SEPARATOR.match(text, position):
+            position = separator.end()
         else:
             word = re.split(r"[\s,]", text[position:])[0]
             raise SheetError(
@@ -211,7 +217,7 @@ def _entries(text: str) -> Iterator[tuple[int, str]]:
             )
 
 
-def _add(servers: dict[str, Given], server: Given) -> None:
+def _add_server(servers: dict[str, Given], server: Given) -> None:
     if server.name in servers:
         raise SheetError(f"{server.name} appears twice, expected one line for each server.")
     servers[server.name] = server
@@ -244,33 +250,37 @@ def written(server: Given) -> str:
 
 def _is_about_group(line: str, names: Sequence[str]) -> bool:
     """Return whether a line has only numbers such as the term, or gives servers a role."""
-    if any(_FACTS[field].match(line) for field in ("term", "commit_index")):
+    if any(_FACT_PATTERNS[field].match(line) for field in ("term", "commit_index")):
         return True
     role = re.match(rf"(?:{_LEADER}|{_DOWN})(?![a-z\d_]){_IS}", line, re.IGNORECASE)
     if role is None:
         # A sentence such as "S2 and S3 are down".
         return bool(re.fullmatch(r"[^:=\[]*\b(?:is|are|has|have)\s[^:\d]*", line))
     # Figure 7 has a server that is called "leader", so only a name after the word makes it a role.
-    _, after_role = _facts(line[role.end() :])
-    listed = _listed(after_role, names)
-    if not listed:
+    _, after_role = _extract_facts(line[role.end() :])
+    listed_names = _split_into_names(after_role, names)
+    if not listed_names:
         return role.end() == len(line)
-    return listed[0] in names or not _ENTRY.match(listed[0])
+    return listed_names[0] in names or not _ENTRY.match(listed_names[0])
 
 
-def _listed(text: str, names: Sequence[str]) -> list[str]:
+def _split_into_names(text: str, names: Sequence[str]) -> list[str]:
     """Split a text into names, which may contain a space."""
-    spaced = "".join(rf"{re.escape(name)}\b|" for name in names if " " in name)
-    return [word for word in re.findall(rf"{spaced}\w[\w-]*", text) if word not in ("and", "和")]
+    spaced_alternatives = "".join(rf"{re.escape(name)}\b|" for name in names if " " in name)
+    return [
+        word
+        for word in re.findall(rf"{spaced_alternatives}\w[\w-]*", text)
+        if word not in ("and", "和")
+    ]
 
 
 def _read_group(line: str, servers: dict[str, Given]) -> dict[str, Any]:
     """Give the named servers their roles; return the facts that are about all servers."""
     numbers: dict[str, Any] = {}
     for part in re.split(rf",\s*(?=(?:{_LEADER}|{_DOWN}){_IS}\w)", line, flags=re.IGNORECASE):
-        facts, rest = _facts(part)
+        facts, names_text = _extract_facts(part)
         roles = {field: facts.pop(field) for field in _ROLES if field in facts}
-        names = _listed(re.sub(r"\bis\b|[是为]", " ", rest), list(servers))
+        names = _split_into_names(re.sub(r"\bis\b|[是为]", " ", names_text), list(servers))
         if bool(names) != bool(roles):
             raise SheetError(
                 "expected a fact such as 'term 3', 'commit 2', 'leader: S1' or 'crashed: S2, S3'."
@@ -298,20 +308,26 @@ def with_group_facts(
     """Apply a term to all servers without their own, and a commit index to the leader; without a
     leader, to the servers that have those entries.
     """
-    servers = tuple(each._replace(term=term) if each.term is None else each for each in servers)
+    servers = tuple(
+        server._replace(term=term) if server.term is None else server for server in servers
+    )
     if commit_index is None:
         return servers
     entry = on_a_majority(servers)[:commit_index]
-    knowers = [each for each in servers if holds(each.log, entry) and len(each.log) >= commit_index]
-    leaders = sorted((each for each in servers if each.is_leader), key=lambda s: s.current_term)
+    informed_servers = [
+        server for server in servers if holds(server.log, entry) and len(server.log) >= commit_index
+    ]
+    leaders = sorted(
+        (server for server in servers if server.is_leader), key=lambda server: server.current_term
+    )
     if leaders:
-        knowers = [leaders[-1]]
-    elif not knowers:
+        informed_servers = [leaders[-1]]
+    elif not informed_servers:
         # If no server qualifies, the longest log gets the index, and the check says what is wrong.
-        knowers = [max(servers, key=lambda each: len(each.log))]
+        informed_servers = [max(servers, key=lambda server: len(server.log))]
     return tuple(
-        each._replace(commit_index=commit_index)
-        if each in knowers and each.commit_index is None
-        else each
-        for each in servers
+        server._replace(commit_index=commit_index)
+        if server in informed_servers and server.commit_index is None
+        else server
+        for server in servers
     )

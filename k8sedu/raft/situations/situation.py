@@ -66,18 +66,18 @@ class Situation:
             SheetError: the text cannot be read.
             ImpossibleLogsError: no run of Raft leads to this state; the message says why.
         """
-        typed, self.faults = _read(logs)
-        named = {server.name: server for server in typed}
+        parsed_servers, self.faults = _read_sheet(logs)
+        by_name = {server.name: server for server in parsed_servers}
         for name in [crashed] if isinstance(crashed, str) else crashed:
-            named[name] = sheet.known(name, named)._replace(is_down=True)
+            by_name[name] = sheet.known(name, by_name)._replace(is_down=True)
         if leader is not None:
-            named[leader] = sheet.known(leader, named)._replace(is_leader=True)
-        _check_sizes(typed, term=term, commit_index=commit_index)
+            by_name[leader] = sheet.known(leader, by_name)._replace(is_leader=True)
+        _check_sizes(parsed_servers, term=term, commit_index=commit_index)
         self.typed = sheet.with_group_facts(
-            tuple(named.values()), term=term, commit_index=commit_index
+            tuple(by_name.values()), term=term, commit_index=commit_index
         )
         """The servers with only the facts that were given."""
-        self.servers = _with_commands(checked(self.typed, rules=rules))
+        self.servers = _share_commands(checked(self.typed, rules=rules))
         """The servers with their terms, and with the commands that other logs reveal."""
 
     @property
@@ -108,7 +108,7 @@ class Situation:
 
     def answers(self, language: str | None = None) -> str:
         """Return the answers with their reasons as text, in English ("en") or Chinese ("zh")."""
-        parts = (self._assumptions(), self._elections(), self._entries())
+        parts = (self._describe_assumptions(), self._describe_elections(), self._describe_entries())
         return "\n".join(line.in_(language) for part in parts for line in part)
 
     def lines(self) -> tuple[tuple[str, str], ...]:
@@ -128,9 +128,9 @@ class Situation:
     def __hash__(self) -> int:
         return str(self).__hash__()
 
-    def _assumptions(self) -> Iterator[Words]:
+    def _describe_assumptions(self) -> Iterator[Words]:
         pairs = zip(self.typed, self.servers, strict=True)
-        assumed = [server for typed, server in pairs if typed.term is None]
+        assumed = [server for original, server in pairs if original.term is None]
         if not assumed:
             return
         term = max(server.current_term for server in assumed)
@@ -139,8 +139,8 @@ class Situation:
             "未给出当前任期的服务器，按可能的最小任期 {t} 计算。",
             t=term,
         )
-        is_led = any(server.is_leader for server in self.servers)
-        if not is_led and term > max(server.current_term for server in self.typed):
+        has_leader = any(server.is_leader for server in self.servers)
+        if not has_leader and term > max(server.current_term for server in self.typed):
             yield say(
                 "These logs need a leader in term {t} that copied old entries and left none of its"
                 " own; otherwise an earlier leader would have lacked votes.",
@@ -150,7 +150,7 @@ class Situation:
             )
         yield BLANK
 
-    def _elections(self) -> Iterator[Words]:
+    def _describe_elections(self) -> Iterator[Words]:
         yield say(
             "Who can win the next election? {n} (a majority is {k} of {s}).",
             "谁能赢得下一次选举？{n}（多数派为 {s} 台中的 {k} 台）。",
@@ -162,12 +162,12 @@ class Situation:
             verdict = Words("yes", "能") if ballot.can_win else Words("no", "不能")
             yield say("  {n}: {v}. {r}", "  {n}：{v}。{r}", n=name, v=verdict, r=ballot.reason)
 
-    def _entries(self) -> Iterator[Words]:
+    def _describe_entries(self) -> Iterator[Words]:
         for question, statuses in QUESTIONS:
             yield from (BLANK, question)
             fates = [fate for fate in self.fates if fate.status in statuses]
-            for _, group in groupby(fates, key=_alike):
-                yield _line(list(group))
+            for _, group in groupby(fates, key=_grouping_key):
+                yield _describe_fates(list(group))
             if not fates:
                 yield Words("  No entry.", "  没有这样的条目。")
 
@@ -182,15 +182,15 @@ QUESTIONS = (
 )
 
 
-def _alike(fate: Fate) -> tuple[Words, int]:
+def _grouping_key(fate: Fate) -> tuple[Words, int]:
     """Return the key by which adjacent entries share one line of the answers."""
     return fate.reason, fate.term if fate.status in ("open", "doomed") else 0
 
 
-def _line(fates: Sequence[Fate]) -> Words:
+def _describe_fates(fates: Sequence[Fate]) -> Words:
     first = fates[0]
     last = fates[-1]
-    which = (
+    entries = (
         Words("Entry {a}", "条目 {a}")
         if first is last
         else Words("Entries {a}–{b}", "条目 {a}–{b}")
@@ -201,7 +201,7 @@ def _line(fates: Sequence[Fate]) -> Words:
     return say(
         "  {which} ({terms}): {status}. {reason}",
         "  {which}（{terms}）：{status}。{reason}",
-        which=say(*which, a=first.index, b=last.index),
+        which=say(*entries, a=first.index, b=last.index),
         terms=say(*terms, s=first.term, t=last.term),
         status=STATUS_WORDS[first.status],
         reason=first.reason,
@@ -218,7 +218,7 @@ def name_in_run(name: str) -> str:
     return f"S{name}" if name[0].isdigit() or name in RESERVED else name
 
 
-def _read(logs: object) -> sheet.Sheet:
+def _read_sheet(logs: object) -> sheet.Sheet:
     if isinstance(logs, str):
         return sheet.read(logs)
     if not isinstance(logs, Mapping) or not logs:
@@ -242,17 +242,17 @@ def _check_sizes(servers: Sequence[Given], **numbers: int | None) -> None:
     for name, number in numbers.items():
         if number is not None and (type(number) is not int or number < 0):
             raise SheetError(f"{name} is {number!r}, expected a whole number of 0 or more.")
-    first: dict[str, str] = {}
+    owner: dict[str, str] = {}
     for server in servers:
         SITUATION_ENTRIES.check(f"the length of {server.name}'s log", len(server.log))
         short = name_in_run(server.name)
-        if first.setdefault(short, server.name) != server.name:
+        if owner.setdefault(short, server.name) != server.name:
             raise SheetError(
-                f"{first[short]} and {server.name} would both be called {short} in a run; rename one."
+                f"{owner[short]} and {server.name} would both be called {short} in a run; rename one."
             )
 
 
-def _with_commands(servers: Sequence[Given]) -> tuple[Given, ...]:
+def _share_commands(servers: Sequence[Given]) -> tuple[Given, ...]:
     """Copy each command to the other servers that have the same entry."""
     commands = {
         (index, term): server.command(index)
@@ -261,6 +261,10 @@ def _with_commands(servers: Sequence[Given]) -> tuple[Given, ...]:
         if server.command(index)
     }
     return tuple(
-        server._replace(commands=tuple(commands.get(at, "") for at in enumerate(server.log, 1)))
+        server._replace(
+            commands=tuple(
+                commands.get(index_and_term, "") for index_and_term in enumerate(server.log, 1)
+            )
+        )
         for server in servers
     )

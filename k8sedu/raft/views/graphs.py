@@ -31,11 +31,11 @@ def network_graph(trace: Trace, step: Step) -> nx.Graph[str]:
     """
     frame = frame_of(step)
     blocked = frame["blocked"]
-    graph: nx.Graph[str] = nx.Graph(quorum=_quorum(trace, frame), blocked=blocked)
-    graph.add_nodes_from(_servers(frame))
-    for one, other in combinations(sorted(running(frame)), 2):
-        if (one, other) not in blocked and (other, one) not in blocked:
-            graph.add_edge(one, other, kind="link")
+    graph: nx.Graph[str] = nx.Graph(quorum=_compute_quorum(trace, frame), blocked=blocked)
+    graph.add_nodes_from(_list_server_nodes(frame))
+    for server, peer in combinations(sorted(running(frame)), 2):
+        if (server, peer) not in blocked and (peer, server) not in blocked:
+            graph.add_edge(server, peer, kind="link")
     return graph
 
 
@@ -44,19 +44,19 @@ def vote_graph(trace: Trace, step: Step) -> nx.DiGraph[str]:
     current `term`. A candidate's own vote is a loop. The nodes are those of `election`.
     """
     frame = frame_of(step)
-    graph: nx.DiGraph[str] = nx.DiGraph(quorum=_quorum(trace, frame))
-    graph.add_nodes_from(_servers(frame))
+    graph: nx.DiGraph[str] = nx.DiGraph(quorum=_compute_quorum(trace, frame))
+    graph.add_nodes_from(_list_server_nodes(frame))
     for name, node in frame["nodes"].items():
         if node["voted_for"]:
             graph.add_edge(name, node["voted_for"], kind="vote", term=node["term"])
     return graph
 
 
-def _quorum(trace: Trace, frame: GroupFrame) -> int:
+def _compute_quorum(trace: Trace, frame: GroupFrame) -> int:
     return Past.of(trace).quorum(len(configuration(frame)["voters"]))
 
 
-def _servers(frame: GroupFrame) -> Iterator[tuple[str, dict[str, Any]]]:
+def _list_server_nodes(frame: GroupFrame) -> Iterator[tuple[str, dict[str, Any]]]:
     members = configuration(frame)
     for name, node in frame["nodes"].items():
         fields = {field: value for field, value in node.items() if field in ATTRIBUTES}

@@ -84,11 +84,15 @@ class Past(NamedTuple):
     @classmethod
     def of(cls, trace: Trace) -> Past:
         """Read these facts from a run."""
-        off = tuple(trace.parameters.get("rules_off", ()))
+        rules_off = tuple(trace.parameters.get("rules_off", ()))
         has_mistakes = bool(trace.where("mistake"))
         has_clock = "schedule" not in trace.parameters
         return cls(
-            off, tuple(_votes(trace)) if off else (), has_mistakes, has_clock, _label_entries(trace)
+            rules_off,
+            tuple(_collect_votes(trace)) if rules_off else (),
+            has_mistakes,
+            has_clock,
+            _label_entries(trace),
         )
 
     def vote_of(self, voter: str, term: int, before: int) -> str | None:
@@ -133,7 +137,7 @@ def _label_entries(trace: Trace) -> Labels:
     return label_values((data for _, _, kind, data in rows if kind == "normal"), len(nodes))
 
 
-def _votes(trace: Trace) -> Iterator[Vote]:
+def _collect_votes(trace: Trace) -> Iterator[Vote]:
     steps = (*trace.where("grant_vote"), *trace.where("become_candidate"))
     for step in sorted(steps, key=lambda step: step.index):
         if step.frame is not None and not step.detail.get("pre"):
@@ -194,18 +198,25 @@ class Moment(NamedTuple):
         """The message that this step is about: the one it names, or the one that the actor has just
         received.
         """
-        flying = self.before["messages"]
-        named = self.get("message")
-        if isinstance(named, int):
-            key = str(named)
-            message: MessageFrame | None = flying.get(key) or self.after["messages"].get(key)
+        in_flight = self.before["messages"]
+        number = self.get("message")
+        if isinstance(number, int):
+            key = str(number)
+            message: MessageFrame | None = in_flight.get(key) or self.after["messages"].get(key)
             return message
-        taken = (
-            m
-            for key, m in flying.items()
-            if m["receiver"] == self.actor and key not in self.after["messages"]
+        received = (
+            flight
+            for key, flight in in_flight.items()
+            if flight["receiver"] == self.actor and key not in self.after["messages"]
         )
-        return next((m for m in taken if self.get("to") in (None, m["sender"], self.actor)), None)
+        return next(
+            (
+                flight
+                for flight in received
+                if self.get("to") in (None, flight["sender"], self.actor)
+            ),
+            None,
+        )
 
 
 class Matters(NamedTuple):
@@ -226,20 +237,20 @@ def explained(
     the server or client that acts.
     """
 
-    def with_captions(
-        find: Callable[[Moment], Facts | None],
+    def decorate(
+        find_facts: Callable[[Moment], Facts | None],
     ) -> Callable[[Moment], Matters | None]:
-        @wraps(find)
-        def explain(m: Moment) -> Matters | None:
-            facts = find(m)
+        @wraps(find_facts)
+        def explain(moment: Moment) -> Matters | None:
+            facts = find_facts(moment)
             if facts is None:
                 return None
-            facts = {"n": m.actor, **facts}
+            facts = {"n": moment.actor, **facts}
             return Matters(say(*caption, **facts), say(*short, **facts))
 
         return explain
 
-    return with_captions
+    return decorate
 
 
 # -- facts in a frame -----------------------------------------------------------------------------
@@ -266,13 +277,13 @@ def entry_at(node: NodeFrame, index: int) -> Any:
     return node["log"][position] if 0 <= position < len(node["log"]) else None
 
 
-_read = lru_cache(maxsize=256)(read_line)
+_read_line_cached = lru_cache(maxsize=256)(read_line)
 """The caption and the details of a message read the same text several times."""
 
 
 def content(message: MessageFrame | None) -> Message:
     """Parse the text of a message in a frame. If there is no message, return an empty one."""
-    return _read(message["text"]) if message else Message("heartbeat", "", "")
+    return _read_line_cached(message["text"]) if message else Message("heartbeat", "", "")
 
 
 def log_position(message: MessageFrame | None) -> tuple[int, int]:
@@ -336,7 +347,7 @@ def count(names: frozenset[str], voters: tuple[str, ...]) -> int:
 
 def granted(node: NodeFrame) -> frozenset[str]:
     """Return the servers that voted for a candidate."""
-    return frozenset(name for name, yes in node["votes"].items() if yes)
+    return frozenset(name for name, is_granted in node["votes"].items() if is_granted)
 
 
 def stored_by(leader: NodeFrame, index: int) -> frozenset[str]:
@@ -351,15 +362,19 @@ def running(frame: GroupFrame) -> frozenset[str]:
 
 def reachable(frame: GroupFrame, name: str) -> frozenset[str]:
     """Return the running servers with which a server can exchange messages, itself included."""
-    cut = {b if a == name else a for a, b in frame["blocked"] if name in (a, b)}
-    return running(frame) - cut
+    cut_off = {
+        receiver if sender == name else sender
+        for sender, receiver in frame["blocked"]
+        if name in (sender, receiver)
+    }
+    return running(frame) - cut_off
 
 
 def reaches_quorum(frame: GroupFrame, name: str, past: Past = NO_PAST) -> bool:
     """Return whether a server can exchange messages with enough voters."""
     names = reachable(frame, name)
     return all(
-        count(names, each) >= past.quorum(len(each)) for each in quorums(frame["nodes"][name])
+        count(names, voters) >= past.quorum(len(voters)) for voters in quorums(frame["nodes"][name])
     )
 
 
@@ -382,6 +397,8 @@ def configuration(frame: GroupFrame) -> NodeFrame:
 def leader_of(frame: GroupFrame) -> NodeFrame | None:
     """Return the running leader with the highest term, if any."""
     leaders = [
-        n for n in frame["nodes"].values() if n["role"] == "leader" and n["status"] != "stopped"
+        node
+        for node in frame["nodes"].values()
+        if node["role"] == "leader" and node["status"] != "stopped"
     ]
     return max(leaders, key=lambda node: node["term"], default=None)

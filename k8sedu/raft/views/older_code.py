@@ -34,7 +34,9 @@ class Told(NamedTuple):
 def rank_steps(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
     """Give each step its caption and rank."""
     points = sorted(find_points(beats, Setting(0, past)), key=lambda point: point.place)
-    return [Told(beats[each.place], each.caption, int(each.role == "detail")) for each in points]
+    return [
+        Told(beats[point.place], point.caption, int(point.role == "detail")) for point in points
+    ]
 
 
 def short_name(name: str, width: float, size: float = 13) -> str:

@@ -44,9 +44,14 @@ def typed_table(rows: Iterable[Row], columns: Mapping[str, str]) -> pd.DataFrame
 def role_table(trace: Trace) -> pd.DataFrame:
     """Return one row for each period in which a server keeps its status, role and term."""
     rows = (
-        {"server": name, "start_ms": start_us / 1000, "end_ms": end_us / 1000, **held._asdict()}
+        {
+            "server": name,
+            "start_ms": start_us / 1000,
+            "end_ms": end_us / 1000,
+            **server_state._asdict(),
+        }
         for name in names(trace)
-        for (start_us, end_us), held in spans(trace, name, state)
+        for (start_us, end_us), server_state in spans(trace, name, state)
     )
     return typed_table(rows, ROLES)
 
@@ -69,11 +74,11 @@ def term_table(trace: Trace) -> pd.DataFrame:
                 row.update(leader=step.actor, elected_ms=step.time_ms)
     table = typed_table(terms.values(), TERMS)
     next_ms = table["start_ms"].shift(-1, fill_value=trace.duration_us / 1000)
-    led_until_ms = table["term"].map(_ends_of_office(trace)).astype("float64")
+    led_until_ms = table["term"].map(_find_leadership_ends(trace)).astype("float64")
     return table.assign(end_ms=next_ms.clip(lower=led_until_ms))
 
 
-def _ends_of_office(trace: Trace) -> dict[int, float]:
+def _find_leadership_ends(trace: Trace) -> dict[int, float]:
     """Return term → the time at which its leader stepped down or crashed, or else the run ended."""
     ends_ms: dict[int, float] = {}
     terms: dict[str, int] = {}
@@ -94,11 +99,11 @@ def request_table(trace: Trace) -> pd.DataFrame:
     once it is committed.
     """
     rows = []
-    for row, sent, reply in requests(trace):
+    for row, request_step, reply in requests(trace):
         if reply is not None:
-            row.update(ending(sent, reply, "ok"), result=reply.detail["answer"])
-        elif "index" in sent.detail:
-            row.update(_commitment(trace, sent))
+            row.update(ending(request_step, reply, "ok"), result=reply.detail["answer"])
+        elif "index" in request_step.detail:
+            row.update(_find_commit_outcome(trace, request_step))
         rows.append(row)
     return typed_table(rows, REQUESTS)
 
@@ -122,8 +127,8 @@ def requests(trace: Trace) -> Iterator[tuple[Row, Step, Step | None]]:
         if "serial" in sent.detail:
             row.update(client=sent.actor, server=steps[-1].detail["to"])
         elif sent.detail.get("accepted") is False:
-            why = "not the leader" if "leader" in sent.detail else sent.detail.get("why")
-            row.update(outcome="rejected", result=why)
+            reason = "not the leader" if "leader" in sent.detail else sent.detail.get("why")
+            row.update(outcome="rejected", result=reason)
         yield row, sent, ends.get(request)
 
 
@@ -143,7 +148,7 @@ def ending(sent: Step, last: Step, outcome: str) -> Row:
     return {"outcome": outcome, "latency_ms": (last.time_us - sent.time_us) / 1000}
 
 
-def _commitment(trace: Trace, sent: Step) -> Row:
+def _find_commit_outcome(trace: Trace, sent: Step) -> Row:
     """Return whether the entry of a request is the one that gets committed at its index."""
     index = sent.detail["index"]
     for step in trace.where("commit"):

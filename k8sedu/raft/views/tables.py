@@ -76,14 +76,16 @@ def table(trace: Trace) -> pd.DataFrame:
     ... ].to_csv(index=False)
     'time_ms,kind,actor,term,sender\n0.0,start,,,\n1.5,receive_request_vote,n2,4,n1\n'
     """
-    rows = [_row(step) for step in trace]
+    rows = [_build_step_row(step) for step in trace]
     return pd.DataFrame(rows, columns=list(COLUMNS)).astype(COLUMNS)
 
 
-def _row(step: Step) -> tuple[Any, ...]:
+def _build_step_row(step: Step) -> tuple[Any, ...]:
     detail = step.detail
-    node = _actor(step)
-    rest = "  ".join(f"{key}={_text(value)}" for key, value in _worth_telling(step))
+    node = _find_acting_server(step)
+    other_details = "  ".join(
+        f"{key}={_format_detail(value)}" for key, value in _list_other_details(step)
+    )
     state = (
         (node["term"], node["role"], node["leader"], _last_index(node), node["commit_index"])
         if node
@@ -97,11 +99,11 @@ def _row(step: Step) -> tuple[Any, ...]:
         *state,
         None if step.kind == "violation" else detail.get("message"),
         detail.get("sender"),
-        rest,
+        other_details,
     )
 
 
-def _worth_telling(step: Step) -> Iterator[tuple[str, Any]]:
+def _list_other_details(step: Step) -> Iterator[tuple[str, Any]]:
     """Yield the details of a step that no other column shows. They include the `message` of a
     violation, which is a sentence and not the number of a message.
     """
@@ -112,7 +114,7 @@ def _worth_telling(step: Step) -> Iterator[tuple[str, Any]]:
             yield key, value
 
 
-def _actor(step: Step) -> NodeFrame | None:
+def _find_acting_server(step: Step) -> NodeFrame | None:
     """Return the acting server after the step, if there is one and the run has frames."""
     return frame_of(step)["nodes"].get(step.actor) if step.frame is not None else None
 
@@ -121,8 +123,8 @@ def _last_index(node: NodeFrame) -> int:
     return node["snapshot_index"] + len(node["log"])
 
 
-def _text(value: object) -> str:
-    return " ".join(map(_text, value)) if isinstance(value, tuple) else str(value)
+def _format_detail(value: object) -> str:
+    return " ".join(map(_format_detail, value)) if isinstance(value, tuple) else str(value)
 
 
 def log_table(step: Step, *, data: bool = True) -> pd.DataFrame:
@@ -136,24 +138,24 @@ def log_table(step: Step, *, data: bool = True) -> pd.DataFrame:
         NoFramesError: the step has no frame.
     """
     nodes = frame_of(step)["nodes"]
-    last = max((_last_index(node) for node in nodes.values()), default=0)
-    columns = pd.RangeIndex(1, last + 1, name="index")
-    rows = [_cells(node, last, data=data) for node in nodes.values()]
+    last_index = max((_last_index(node) for node in nodes.values()), default=0)
+    columns = pd.RangeIndex(1, last_index + 1, name="index")
+    rows = [_format_log_cells(node, last_index, data=data) for node in nodes.values()]
     return pd.DataFrame(
         rows, index=pd.Index(list(nodes), name="node", dtype="str"), columns=columns, dtype="string"
     )
 
 
-def _cells(node: NodeFrame, last: int, *, data: bool) -> list[str]:
-    held = [IN_SNAPSHOT] * node["snapshot_index"]
-    held += [
-        _cell(entry, is_committed=entry.index <= node["commit_index"], data=data)
+def _format_log_cells(node: NodeFrame, last_index: int, *, data: bool) -> list[str]:
+    cells = [IN_SNAPSHOT] * node["snapshot_index"]
+    cells += [
+        _format_entry(entry, is_committed=entry.index <= node["commit_index"], data=data)
         for entry in entries(node)
     ]
-    return held + [""] * (last - len(held))
+    return cells + [""] * (last_index - len(cells))
 
 
-def _cell(entry: Entry, *, is_committed: bool, data: bool) -> str:
+def _format_entry(entry: Entry, *, is_committed: bool, data: bool) -> str:
     data_text = f": {entry.data}" if data and entry.data else ""
     return f"{entry.term}{data_text}{' ' + COMMITTED if is_committed else ''}"
 
@@ -183,7 +185,7 @@ def quorum_table(
     Raises:
         GroupSizeError: a size below 1.
     """
-    rows = [_quorum_row(size, language) for size in sizes]
+    rows = [_build_quorum_row(size, language) for size in sizes]
     types = {
         "size": "int64",
         "majority": "int64",
@@ -196,7 +198,7 @@ def quorum_table(
     )
 
 
-def _quorum_row(size: int, language: str | None) -> tuple[Any, ...]:
+def _build_quorum_row(size: int, language: str | None) -> tuple[Any, ...]:
     if size < 1:
         raise GroupSizeError(f"got a group of {size} servers, expected at least 1.")
     rounded_down = (size + 1) // 2
@@ -207,7 +209,7 @@ def _quorum_row(size: int, language: str | None) -> tuple[Any, ...]:
         template = OVERLAP
     else:
         template = DISJOINT
-    why = template.in_(language).format(rounded_down, rounded_down)
+    explanation = template.in_(language).format(rounded_down, rounded_down)
     return (
         size,
         majority(size),
@@ -215,5 +217,5 @@ def _quorum_row(size: int, language: str | None) -> tuple[Any, ...]:
         (size + 1) / 2,
         rounded_down,
         overlaps,
-        why,
+        explanation,
     )

@@ -87,7 +87,7 @@ def call_html(call: FailedCall) -> str:
         f"<br><code>{name}</code>: {escape(fields)}" for name, fields in call.arguments
     )
     head = "".join(f"<th{LEFT}>{escape(text)}</th>" for text in call.columns)
-    rows = "".join(_row(row, differs=row[1] not in (row[2], "–")) for row in call.rows)
+    rows = "".join(_format_html_row(row, differs=row[1] not in (row[2], "–")) for row in call.rows)
     return (
         f"<div><p>{FAILED.in_()}<code>{call.head}</code>{arguments}<br>{call.legend}</p>"
         f'<table style="margin-left:0"><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>'
@@ -95,6 +95,6 @@ def call_html(call: FailedCall) -> str:
     )
 
 
-def _row(texts: tuple[str, ...], *, differs: bool) -> str:
+def _format_html_row(texts: tuple[str, ...], *, differs: bool) -> str:
     cells = (f"<b>{escape(text)}</b>" if differs else escape(text) for text in texts)
     return "<tr>" + "".join(f"<td{LEFT}>{cell}</td>" for cell in cells) + "</tr>"

@@ -67,36 +67,36 @@ class Account(NamedTuple):
     def after(self, event: Event, past: Past = NO_PAST) -> Account:
         """Return the account after the next event; the same object if nothing changes."""
         if event.before is not None and all(step.kind in REPLICATION for step in event.steps):
-            return self._replicated(event, past)
+            return self._apply_replication(event, past)
         frame = frame_of(event.last)
         kinds = event.kinds
         _, last_leader = self.led
         if event.steps[0].kind == "start" and not last_leader and headlines.leaders(frame):
-            return self._with_given_leaders(frame).after(event, past)
+            return self._add_initial_leaders(frame).after(event, past)
         races = counted(self.races, event)
-        is_asking = "become_candidate" in kinds or "become_pre_candidate" in kinds
-        is_settled = bool(races) and not is_asking and not are_votes_pending(frame)
+        starts_election = "become_candidate" in kinds or "become_pre_candidate" in kinds
+        is_settled = bool(races) and not starts_election and not are_votes_pending(frame)
         group = configuration(frame)
-        sides = self._sides(event)
-        is_past = "crash" in kinds or ("restart" in kinds and group["role"] == "leader")
-        shows_votes = is_asking or (self.shows_votes and not is_past)
+        sides = self._update_sides(event)
+        ends_vote_display = "crash" in kinds or ("restart" in kinds and group["role"] == "leader")
+        shows_votes = starts_election or (self.shows_votes and not ends_vote_display)
         has_logs = self.has_logs or has_entries(event, past)
-        news, back = self._news(event, races)
+        news, restarted = self._update_news(event, races)
         newsmaker = self.newsmaker if news is self.news else event.last.actor
         account = self._record_winner(event)._replace(
             races=races,
             is_settled=is_settled,
             shows_votes=shows_votes,
             group=group,
-            silent_since_us=self._silence(event),
+            silent_since_us=self._update_silence_start(event),
             has_logs=has_logs,
             sides=sides,
-            back=back,
+            back=restarted,
             network=self._update_network(event),
             news=news,
             newsmaker=newsmaker,
         )
-        return account._titled(frame, past, is_violation="violation" in kinds)
+        return account._add_headline(frame, past, is_violation="violation" in kinds)
 
     def _record_winner(self, event: Event) -> Account:
         win = next((step for step in event.steps if step.kind == "become_leader"), None)
@@ -106,48 +106,50 @@ class Account(NamedTuple):
         led_terms = Frozen([*self.reigns.items(), (win.actor, term)])
         return self._replace(led=max(self.led, (term, win.actor)), reigns=led_terms)
 
-    def _with_given_leaders(self, frame: GroupFrame) -> Account:
+    def _add_initial_leaders(self, frame: GroupFrame) -> Account:
         """Return the account of a run that starts from a situation with a leader."""
-        reigns = [(name, frame["nodes"][name]["term"]) for name in headlines.leaders(frame)]
-        name, term = reigns[-1]
+        led_terms = [(name, frame["nodes"][name]["term"]) for name in headlines.leaders(frame)]
+        name, term = led_terms[-1]
         news = say("{n} leads term {t}", "{n} 是任期 {t} 的领导者", n=name, t=term)
-        return self._replace(led=(term, name), reigns=Frozen(reigns), news=news)
+        return self._replace(led=(term, name), reigns=Frozen(led_terms), news=news)
 
     def _update_network(self, event: Event) -> Frozen:
         step = event.steps[0]
         return Frozen({**self.network, **step.detail}) if step.kind == "network" else self.network
 
-    def _sides(self, event: Event) -> Sides:
+    def _update_sides(self, event: Event) -> Sides:
         frame = frame_of(event.last)
         if event.before is not None and event.before["blocked"] == frame["blocked"]:
             return self.sides
         sides = sides_of(frame)
         return sides if len(sides) > 1 else self.sides
 
-    def _news(self, event: Event, races: Races) -> tuple[Words, tuple[str, ...]]:
+    def _update_news(self, event: Event, races: Races) -> tuple[Words, tuple[str, ...]]:
         """Return the latest news, and the servers that it says are back."""
         if event.steps[0].kind == "restart":
-            back = tuple(sorted({*self.back, event.last.actor}))
-            return headlines.restarted(back), back
+            restarted = tuple(sorted({*self.back, event.last.actor}))
+            return headlines.restarted(restarted), restarted
         news = headlines.news(event, races)
         return (news, ()) if news else (self.news, self.back)
 
-    def _replicated(self, event: Event, past: Past) -> Account:
+    def _apply_replication(self, event: Event, past: Past) -> Account:
         account = self
         is_heartbeat = self.shows_votes and event.steps[0].kind == "heartbeat_timeout"
         if is_heartbeat and any(race.is_won for race in by_term(self.races)[-1]):
             account = self._replace(shows_votes=False)
         if event.last.kind == "commit" and (news := headlines.news(event, self.races)):
-            return account._replace(news=news, back=())._titled(frame_of(event.last), past)
+            return account._replace(news=news, back=())._add_headline(frame_of(event.last), past)
         return account
 
-    def _titled(self, frame: GroupFrame, past: Past, *, is_violation: bool = False) -> Account:
+    def _add_headline(
+        self, frame: GroupFrame, past: Past, *, is_violation: bool = False
+    ) -> Account:
         if is_violation:
             return self._replace(headline=self.news)
-        known = headlines.Known(self.races, self.is_settled, self.group, self.led, self.news)
-        return self._replace(headline=headlines.headline(known, frame, past))
+        facts = headlines.Known(self.races, self.is_settled, self.group, self.led, self.news)
+        return self._replace(headline=headlines.headline(facts, frame, past))
 
-    def _silence(self, event: Event) -> int | None:
+    def _update_silence_start(self, event: Event) -> int | None:
         if any(map(ends_silence, event.steps)):
             return None
         return event.last.time_us if silences(event) else self.silent_since_us

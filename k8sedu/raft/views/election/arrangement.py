@@ -123,19 +123,19 @@ class Ring(NamedTuple):
         ((228.0, 32.0), 'beside')
         """
         count = len(names)
-        texts = label_servers(names)
-        labels = _label_position(count, box, has_long_names=name_overhang(names) > 0)
+        name_labels = label_servers(names)
+        label_position = _label_position(count, box, has_long_names=name_overhang(names) > 0)
         perimeter = math.pi * (box.w + box.h - ESTIMATED_MARGINS) / 2
         radius_by_width = box.w / RING_WIDTH_PER_RADIUS + 2
         radius_by_count = perimeter / count / 2 - TIMER - 1
         radius = max(min(largest, radius_by_width, radius_by_count), MIN_ESTIMATED_RADIUS)
-        places = _place_on_ellipse(names, box, radius, labels)
+        places = _place_on_ellipse(names, box, radius, label_position)
         # Equal angles give unequal distances on an ellipse, so the discs may have to shrink.
         centers = list(places.values())
-        closest = min(map(math.dist, centers, centers[1:]), default=math.inf)
-        radius = max(min(radius, closest / 2 - TIMER - 2), MIN_RADIUS)
-        size = _letter_size(texts, radius, round(radius * LETTER_SIZE_PER_RADIUS))
-        return cls(box, places, round(radius, 1), labels, size, texts)
+        min_distance = min(map(math.dist, centers, centers[1:]), default=math.inf)
+        radius = max(min(radius, min_distance / 2 - TIMER - 2), MIN_RADIUS)
+        size = _letter_size(name_labels, radius, round(radius * LETTER_SIZE_PER_RADIUS))
+        return cls(box, places, round(radius, 1), label_position, size, name_labels)
 
     @classmethod
     def row(cls, names: tuple[str, ...], box: Box) -> Ring:
@@ -146,16 +146,16 @@ class Ring(NamedTuple):
             for number, name in enumerate(names)
         }
         radius = min(ROW_MAX_RADIUS, round(column / 2 - ROW_DISC_MARGIN, 1))
-        texts = label_servers(names)
+        name_labels = label_servers(names)
         max_size = ROW_LARGE_LETTER if radius > ROW_LARGE_RADIUS else ROW_SMALL_LETTER
-        size = _letter_size(texts, radius - ROW_NAME_PADDING, max_size)
-        return cls(box, places, radius, "inside", size, texts)
+        size = _letter_size(name_labels, radius - ROW_NAME_PADDING, max_size)
+        return cls(box, places, radius, "inside", size, name_labels)
 
     @property
     def plate(self) -> float:
         """The width of the plates that carry names too long for a disc, or 0."""
-        wide = round(_name_width(self.names) + PLATE_PADDING, 1)
-        return wide if wide > max(2 * self.radius, SHORT_NAME + PLATE_PADDING) else 0.0
+        width = round(_name_width(self.names) + PLATE_PADDING, 1)
+        return width if width > max(2 * self.radius, SHORT_NAME + PLATE_PADDING) else 0.0
 
     @property
     def weight(self) -> int:
@@ -186,11 +186,11 @@ class Ring(NamedTuple):
         length = math.hypot(x2 - x1, y2 - y1) or 1.0
         dx = (x2 - x1) / length
         dy = (y2 - y1) / length
-        edge = min(self.radius + TIMER + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
+        inset = min(self.radius + TIMER + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
         shift_x = -dy * aside
         shift_y = dx * aside
-        start = round(x1 + dx * edge + shift_x, 1), round(y1 + dy * edge + shift_y, 1)
-        end = round(x2 - dx * edge + shift_x, 1), round(y2 - dy * edge + shift_y, 1)
+        start = round(x1 + dx * inset + shift_x, 1), round(y1 + dy * inset + shift_y, 1)
+        end = round(x2 - dx * inset + shift_x, 1), round(y2 - dy * inset + shift_y, 1)
         return start, end
 
 
@@ -231,16 +231,16 @@ def name_overhang(names: tuple[str, ...]) -> int:
     return max(math.ceil(BOLD * label_servers(names).width - SHORT_NAME), 0)
 
 
-def _fits_in_bold(texts: Labels) -> bool:
-    return (BOLD * texts.width + NAME_GAP) * min(len(texts), MOST_LANES) <= ROW_WIDTH
+def _fits_in_bold(name_labels: Labels) -> bool:
+    return (BOLD * name_labels.width + NAME_GAP) * min(len(name_labels), MOST_LANES) <= ROW_WIDTH
 
 
-def _name_width(texts: Labels) -> float:
-    return BOLD * texts.width if _fits_in_bold(texts) else texts.width
+def _name_width(name_labels: Labels) -> float:
+    return BOLD * name_labels.width if _fits_in_bold(name_labels) else name_labels.width
 
 
-def _letter_size(texts: Labels, radius: float, max_size: float) -> float:
-    fills_disc = SMALLEST_LETTER * 2 * radius // (BOLD * texts.width)
+def _letter_size(name_labels: Labels, radius: float, max_size: float) -> float:
+    fills_disc = SMALLEST_LETTER * 2 * radius // (BOLD * name_labels.width)
     return max(SMALLEST_LETTER, min(max_size, fills_disc))
 
 
@@ -288,10 +288,10 @@ def arrange(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangemen
     if not has_logs:
         ring = Ring.around(names, PAGE_RING)
         return Arrangement(form, ring, votes=PAGE_VOTES, logs=None, lanes=lanes)
-    wide = PAGE_SMALL_RING_WIDTH_FOR_LONG_NAMES if overhang else PAGE_SMALL_RING_WIDTH
-    ring = Ring.around(names, PAGE_RING._replace(w=wide), largest=PAGE_SMALL_RING_RADIUS)
+    ring_width = PAGE_SMALL_RING_WIDTH_FOR_LONG_NAMES if overhang else PAGE_SMALL_RING_WIDTH
+    ring = Ring.around(names, PAGE_RING._replace(w=ring_width), largest=PAGE_SMALL_RING_RADIUS)
     # The logs are next to the ring, so that the two fill the view while the votes are hidden.
-    logs = PAGE_VOTES._replace(x=wide + PAGE_GAP_BEFORE_LOGS, w=PAGE_LOGS_WIDTH)
+    logs = PAGE_VOTES._replace(x=ring_width + PAGE_GAP_BEFORE_LOGS, w=PAGE_LOGS_WIDTH)
     votes_left = logs.x + logs.w + PAGE_GAP_BEFORE_VOTES
     votes = PAGE_VOTES._replace(x=votes_left, w=PAGE_RIGHT - votes_left)
     return Arrangement(form, ring, votes, logs, lanes)
@@ -304,43 +304,51 @@ def between_elections(
     and its ring gets its labels back. With `has_wide_logs` or long names, a page gives their room
     to the logs.
     """
-    parts = arrange(form, names, has_logs=True)
-    if form.name == "page" and (has_wide_logs or name_overhang(names)) and parts.logs is not None:
-        return parts._replace(votes=None, logs=parts.logs._replace(w=PAGE_RIGHT - parts.logs.x))
+    layout = arrange(form, names, has_logs=True)
+    if form.name == "page" and (has_wide_logs or name_overhang(names)) and layout.logs is not None:
+        return layout._replace(votes=None, logs=layout.logs._replace(w=PAGE_RIGHT - layout.logs.x))
     if form.name != "phone":
-        return parts
-    return parts._replace(ring=arrange(form, names, has_logs=False).ring, votes=None)
+        return layout
+    return layout._replace(ring=arrange(form, names, has_logs=False).ring, votes=None)
 
 
 def with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
     """Return the arrangement with logs while nobody votes, if each server has a note such as its
     revision. A note has no room beside a phone's ring, so it goes below its server.
     """
-    parts = arrange(form, names, has_logs=True)
-    wide = between_elections(form, names)
-    if parts.ring.labels or wide.ring.labels != "beside":
-        return parts
-    return wide._replace(ring=wide.ring._replace(labels="below"))
+    layout = arrange(form, names, has_logs=True)
+    without_votes = between_elections(form, names)
+    if layout.ring.labels or without_votes.ring.labels != "beside":
+        return layout
+    return without_votes._replace(ring=without_votes.ring._replace(labels="below"))
 
 
 def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
     rows = min(len(names), MOST_LANES)
-    high = max(rows * PHONE_LANE_PITCH, PHONE_MIN_LANES_HEIGHT)
-    middle = PHONE_EMPTY_PANEL._replace(h=PHONE_EMPTY_PANEL.h + high)
+    rows_height = max(rows * PHONE_LANE_PITCH, PHONE_MIN_LANES_HEIGHT)
+    panel = PHONE_EMPTY_PANEL._replace(h=PHONE_EMPTY_PANEL.h + rows_height)
     overhang = name_overhang(names)
     left = PHONE_LANES_LEFT + overhang
-    lanes = Box(left, middle.y + middle.h + PHONE_ROOM_ABOVE_LANES, PHONE_RIGHT - left, high)
-    paper = form._replace(height=lanes.y + lanes.h + PHONE_ROOM_BELOW_LANES)
+    lanes = Box(left, panel.y + panel.h + PHONE_ROOM_ABOVE_LANES, PHONE_RIGHT - left, rows_height)
+    sized_form = form._replace(height=lanes.y + lanes.h + PHONE_ROOM_BELOW_LANES)
     if not has_logs:
         return Arrangement(
-            form=paper, ring=Ring.around(names, PHONE_RING), votes=middle, logs=None, lanes=lanes
+            form=sized_form,
+            ring=Ring.around(names, PHONE_RING),
+            votes=panel,
+            logs=None,
+            lanes=lanes,
         )
     if overhang:
         return Arrangement(
-            form=paper, ring=Ring.around(names, PHONE_RING), votes=None, logs=middle, lanes=lanes
+            form=sized_form,
+            ring=Ring.around(names, PHONE_RING),
+            votes=None,
+            logs=panel,
+            lanes=lanes,
         )
     ring = Ring.around(names, PHONE_SMALL_RING)
-    return Arrangement(form=paper, ring=ring, votes=PHONE_SMALL_VOTES, logs=middle, lanes=lanes)
+    return Arrangement(form=sized_form, ring=ring, votes=PHONE_SMALL_VOTES, logs=panel, lanes=lanes)
 
 
 def _arrange_slide(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:

@@ -46,30 +46,30 @@ def bands(
     """Return one band per term and leader; it is faint while the term has no leader yet. `led` is
     the term and the name of the last leader before these events.
     """
-    terms: list[tuple[int, int, str]] = []  # the start, the term and the leader of each band
+    band_starts: list[tuple[int, int, str]] = []  # the start, the term and the leader of each band
     previous_term, previous_leader = led
     for event in shown:
-        is_first = not terms
+        is_first = not band_starts
         if event.last.frame is None or (not is_first and event.kinds <= REPLICATION):
             continue
         term, leader = reign(frame_of(event.last))
         if term == previous_term and (is_first or not leader):
             leader = previous_leader  # a leader that crashed or stepped down still led this term
         if is_first or (term, leader) != (previous_term, previous_leader):
-            terms.append((event.last.time_us, term, leader))
+            band_starts.append((event.last.time_us, term, leader))
         previous_term = term
         previous_leader = leader
-    ends = [*(start for start, *_ in terms[1:]), end_us]
+    ends = [*(start for start, *_ in band_starts[1:]), end_us]
     return tuple(
-        _band(start, max(end, start), term, leader)
-        for (start, term, leader), end in zip(terms, ends, strict=True)
+        _build_band(start, max(end, start), term, leader)
+        for (start, term, leader), end in zip(band_starts, ends, strict=True)
     )
 
 
 def reign(frame: GroupFrame) -> tuple[int, str]:
     """Return the highest term of the group, and its leader."""
-    everyone = list(frame["nodes"].values())
-    nodes = [node for node in everyone if node["status"] != "stopped"] or everyone
+    all_nodes = list(frame["nodes"].values())
+    nodes = [node for node in all_nodes if node["status"] != "stopped"] or all_nodes
     term = max((node["term"] for node in nodes), default=0)
     leader = next(
         (node["id"] for node in nodes if node["role"] == "leader" and node["term"] == term), ""
@@ -77,7 +77,7 @@ def reign(frame: GroupFrame) -> tuple[int, str]:
     return term, leader
 
 
-def _band(start_us: int, end_us: int, term: int, leader: str) -> Band:
+def _build_band(start_us: int, end_us: int, term: int, leader: str) -> Band:
     if not term:
         return Band(start_us, end_us, "", "grey", faint=True)
     text = (
@@ -93,20 +93,22 @@ def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tupl
     lab keeps all but those of commits, because its past must not depend on the length of the run.
     """
     span_us = max(1, end_us - shown[0].last.time_us)
-    by_hand = {
+    fault_styles = {
         step: (kind.icon, kind.caption) for step, kind in FAULTS.by_step().items() if kind.icon
     }
-    looks = {**by_hand, **LOOKS}
-    kept: list[Mark] = []
-    for kind, event in _rank_notable_events(shown, list(looks)):
+    styles = {**fault_styles, **LOOKS}
+    placed: list[Mark] = []
+    for kind, event in _rank_notable_events(shown, list(styles)):
         time_us = event.last.time_us
-        room = COMMIT_GAP if kind == "commit" else MARK_GAP
+        min_gap = COMMIT_GAP if kind == "commit" else MARK_GAP
         # A step-down follows its cause at once. The player hides its icon, but still stops there.
-        is_kept = is_live or kind == "become_follower"
-        is_apart = is_kept or all(abs(time_us - mark.time_us) >= room * span_us for mark in kept)
+        may_overlap = is_live or kind == "become_follower"
+        is_apart = may_overlap or all(
+            abs(time_us - mark.time_us) >= min_gap * span_us for mark in placed
+        )
         if is_apart and not (is_live and kind == "commit"):
-            kept.append(_mark(event, kind, *looks[kind]))
-    return tuple(sorted(kept, key=lambda mark: mark.time_us))
+            placed.append(_build_mark(event, kind, *styles[kind]))
+    return tuple(sorted(placed, key=lambda mark: mark.time_us))
 
 
 def _rank_notable_events(events: Sequence[Event], kinds: list[str]) -> list[tuple[str, Event]]:
@@ -139,7 +141,7 @@ def _is_by_majority(event: Event) -> bool:
     )
 
 
-def _mark(event: Event, kind: str, icon: str, label: Words) -> Mark:
+def _build_mark(event: Event, kind: str, icon: str, label: Words) -> Mark:
     step = next(step for step in event.steps if step.kind == kind)
     return Mark(
         step.time_us, icon, say(label.en, label.zh, n=step.actor, i=step.detail.get("index", ""))

@@ -42,14 +42,14 @@ def seat_clients(parts: Arrangement, names: Sequence[str]) -> Arrangement:
     if len(names) < 2:
         return parts
     places = list(_find_free_places(parts.ring))[: min(len(names), MOST_FIGURES)]
-    seats = zip(_share_figures(names, len(places)), sorted(places), strict=True)
-    clients = tuple((name, place) for sharing, place in seats for name in sharing)
+    figures = zip(_share_figures(names, len(places)), sorted(places), strict=True)
+    clients = tuple((name, place) for sharing, place in figures for name in sharing)
     return parts._replace(ring=parts.ring._replace(client_places=clients))
 
 
-def _share_figures(names: Sequence[str], most: int) -> list[Sequence[str]]:
+def _share_figures(names: Sequence[str], max_figures: int) -> list[Sequence[str]]:
     """Return the clients of each figure: one each, and all remaining ones for the last figure."""
-    last = min(len(names), most) - 1
+    last = min(len(names), max_figures) - 1
     return [*([name] for name in names[:last]), names[last:]]
 
 
@@ -57,17 +57,17 @@ def _find_free_places(ring: Ring) -> Iterator[Point]:
     """Yield the upper left corner, and then the free places below it and in the other corners."""
     box = ring.box
     room = Notes(box)
-    reach = ring.radius + TIMER
-    half_width = max(reach, ring.plate / 2)
+    outer_radius = ring.radius + TIMER
+    half_width = max(outer_radius, ring.plate / 2)
     for name, (x, y) in ring.places.items():
-        room.keep_clear(Box(x - half_width, y - reach, 2 * half_width, 2 * reach))
+        room.keep_clear(Box(x - half_width, y - outer_radius, 2 * half_width, 2 * outer_radius))
         if ring.labels:
             room.keep_clear(text_box(name, ring))
     left, top = ring.corner
     right = 2 * box.middle - left
     bottom = 2 * box.level - top
     yield ring.corner
-    below = [(left, top + drop) for drop in DROPS]
+    below = [(left, top + offset) for offset in DROPS]
     for x, y in (*below, (left, bottom), (right, bottom), (right, top)):
         figure = Box(x - FIGURE_WIDTH / 2, y - FIGURE_HEIGHT / 2, FIGURE_WIDTH, FIGURE_HEIGHT)
         if room.is_free(figure):
@@ -91,12 +91,12 @@ def draw_clients(frame: GroupFrame, ring: Ring) -> Group:
 
 
 def _draw_figure(names: Sequence[str], place: Point) -> Group:
-    own = f"clients/{names[0]}"
+    shape_id = f"clients/{names[0]}"
     parts = (
-        Icon(f"{own}/person", ICON_X, 0, "person", size=ICON_SIZE, fill="purple"),
-        muted_text(f"{own}/name", NAME_X, 0, fit(_name_figure(names), NAME_WIDTH)),
+        Icon(f"{shape_id}/person", ICON_X, 0, "person", size=ICON_SIZE, fill="purple"),
+        muted_text(f"{shape_id}/name", NAME_X, 0, fit(_name_figure(names), NAME_WIDTH)),
     )
-    return Group(own, *place, parts)
+    return Group(shape_id, *place, parts)
 
 
 def _describe_activity(name: str, client: ClientFrame) -> Detail:
@@ -115,9 +115,11 @@ def draw_client_column(names: Sequence[str], x: float, y: float) -> Group:
         return Group("client", x, y, (person, noun))
     parts: list[Shape] = []
     for number, sharing in enumerate(_share_figures(names, MOST_FIGURES)):
-        own = f"client/{sharing[0]}"
+        shape_id = f"client/{sharing[0]}"
         top = number * COLUMN_PITCH
         text = fit(_name_figure(sharing), COLUMN_NAME_WIDTH, COLUMN_TEXT_SIZE)
-        parts.append(Icon(f"{own}/person", 0, top + COLUMN_ICON_Y, "person", size=COLUMN_ICON_SIZE))
-        parts.append(Label(f"{own}/name", 0, top + COLUMN_NAME_Y, text, size=COLUMN_TEXT_SIZE))
+        parts.append(
+            Icon(f"{shape_id}/person", 0, top + COLUMN_ICON_Y, "person", size=COLUMN_ICON_SIZE)
+        )
+        parts.append(Label(f"{shape_id}/name", 0, top + COLUMN_NAME_Y, text, size=COLUMN_TEXT_SIZE))
     return Group("client", x, y, tuple(parts))

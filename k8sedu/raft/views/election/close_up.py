@@ -55,18 +55,18 @@ class CloseUp(NamedTuple):
 def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
     """Yield a close-up for each short round of a window that has room to its right."""
     axis = grid.axis
-    kinds = FAULTS.by_step()
+    fault_kinds = FAULTS.by_step()
     gap = max(LEAST_GAP, grid.box.w / GAPS_PER_AXIS)
     for vote in rounds(course.window.beats):
         left = round(max(grid.x(vote.end_us) + gap, axis.right - WIDEST), 1)
         if not vote.is_short(axis.end_us - axis.start_us) or axis.right - left < NARROWEST:
             continue
-        news = (
+        interruptions_us = (
             step.time_us
             for step in course.steps
-            if step.time_us > vote.end_us and (step.kind in kinds or step.kind in ASKING)
+            if step.time_us > vote.end_us and (step.kind in fault_kinds or step.kind in ASKING)
         )
-        until_us = min(next(news, axis.end_us), axis.time_at(left - gap / 2))
+        until_us = min(next(interruptions_us, axis.end_us), axis.time_at(left - gap / 2))
         box = Box(left, grid.box.y - ABOVE, axis.right - left, grid.box.h + ABOVE + BELOW)
         yield CloseUp(vote, box, until_us)
 
@@ -77,25 +77,32 @@ def with_close_up(
     """Return the shapes of a window with a close-up. Labels in its place wait until it leaves."""
     box = near.box
     start_us, end_us, _ = near.vote
-    shown = Ramp(near.until_us, near.until_us, 1.0, 0.0)
+    opacity = Ramp(near.until_us, near.until_us, 1.0, 0.0)
     x = grid.x(start_us)
     top = grid.box.y
     bottom = grid.box.y + grid.box.h
     outline = f"M{x},{top}L{box.x + BEAM_OVERLAP},{box.y}v{box.h}L{x},{bottom}Z"
     beam = Path("close-up/beam", outline, fill="grey", opacity=0.14)
     margin_us = (end_us - start_us) // 12
-    part = course.between(start_us - margin_us, end_us + 2 * margin_us)
+    excerpt = course.between(start_us - margin_us, end_us + 2 * margin_us)
     # Blue arrows are heartbeats and entries, which would only hide the votes.
-    part = part._replace(messages=[m for m in part.messages if ARROWS[m["kind"]] != "blue"])
+    excerpt = excerpt._replace(
+        messages=[message for message in excerpt.messages if ARROWS[message["kind"]] != "blue"]
+    )
     area = Box(box.x + PADDING, top, box.w - 2 * PADDING, grid.box.h)
-    own = Lanes.of(part.window, area, 0)._replace(pitch=grid.pitch)
+    zoomed_grid = Lanes.of(excerpt.window, area, 0)._replace(pitch=grid.pitch)
     border = Rect("close-up/box", *box, r=8, fill="paper", stroke="grey", width=1)
-    lanes = map(_prefix_id, draw_lanes(part, own, full_us).shapes)
-    parts = (border, *lanes, *_draw_marks(part, own), *_draw_labels(near, part, own))
+    lanes = map(_prefix_id, draw_lanes(excerpt, zoomed_grid, full_us).shapes)
+    parts = (
+        border,
+        *lanes,
+        *_draw_marks(excerpt, zoomed_grid),
+        *_draw_labels(near, excerpt, zoomed_grid),
+    )
     return (
         *(_delay_if_covered(shape, near) for shape in shapes),
-        Group("close-up/light", 0, 0, (beam,), layer=CURTAIN, opacity=shown),
-        Group("close-up", 0, 0, parts, layer=PLAYHEAD + 2, opacity=shown),
+        Group("close-up/light", 0, 0, (beam,), layer=CURTAIN, opacity=opacity),
+        Group("close-up", 0, 0, parts, layer=PLAYHEAD + 2, opacity=opacity),
     )
 
 
@@ -104,63 +111,65 @@ def _prefix_id(shape: Shape) -> Shape:
     return replace(shape, id=f"close-up/{shape.id}")
 
 
-def _draw_marks(part: Course, grid: Lanes) -> Iterator[Shape]:
+def _draw_marks(excerpt: Course, grid: Lanes) -> Iterator[Shape]:
     """Draw the curtain, and above it the timeouts and the crown."""
     axis = grid.axis
     box = grid.box
-    now = Ramp(axis.start_us, axis.end_us, axis.left, axis.right)
-    rest = Ramp(axis.start_us, axis.end_us, box.w + 2, 2.0)
-    yield Rect("close-up/ahead", now, box.y, rest, box.h, fill="paper")
-    yield Line("close-up/now", now, box.y, now, box.y + box.h, stroke="ink", width=1)
-    for step in part.steps[1:]:
+    playhead_x = Ramp(axis.start_us, axis.end_us, axis.left, axis.right)
+    curtain_width = Ramp(axis.start_us, axis.end_us, box.w + 2, 2.0)
+    yield Rect("close-up/ahead", playhead_x, box.y, curtain_width, box.h, fill="paper")
+    yield Line("close-up/now", playhead_x, box.y, playhead_x, box.y + box.h, stroke="ink", width=1)
+    for step in excerpt.steps[1:]:
         if step.actor not in grid.names:
             continue
-        at = grid.x(step.time_us), grid.y(step.actor)
+        position = grid.x(step.time_us), grid.y(step.actor)
         if step.kind in ASKING:
-            yield _prefix_id(draw_timeout_dot(step, at))
+            yield _prefix_id(draw_timeout_dot(step, position))
         elif step.kind == "become_leader":
-            own = f"close-up/crown/{step.index}"
-            yield draw_sign(own, at, "crown", "blue", opacity=since(step.time_us))
+            shape_id = f"close-up/crown/{step.index}"
+            yield draw_sign(shape_id, position, "crown", "blue", opacity=since(step.time_us))
 
 
-def _draw_labels(near: CloseUp, part: Course, grid: Lanes) -> Iterator[Label]:
+def _draw_labels(close_up: CloseUp, excerpt: Course, grid: Lanes) -> Iterator[Label]:
     """Name the colors of the arrows above the lanes, the candidates, and the time below."""
-    box = near.box
-    start_us, end_us, _ = near.vote
+    box = close_up.box
+    start_us, end_us, _ = close_up.vote
     notes = Notes(box)
     y = box.y + ABOVE / 2
-    asked = ["PreVote" if near.vote.is_pre else "RequestVote"]
-    start = [Spot(grid.axis.left + 2, y), Spot(box.middle, y, "middle")]
-    notes.write("close-up/asked", asked, start, fill="text:orange")
-    end = [Spot(grid.axis.right - 2, y, "end")]
-    notes.write("close-up/votes", [Words("votes", "选票")], end, fill="text:green")
+    request_names = ["PreVote" if close_up.vote.is_pre else "RequestVote"]
+    left_spots = [Spot(grid.axis.left + 2, y), Spot(box.middle, y, "middle")]
+    notes.write("close-up/asked", request_names, left_spots, fill="text:orange")
+    right_spots = [Spot(grid.axis.right - 2, y, "end")]
+    notes.write("close-up/votes", [Words("votes", "选票")], right_spots, fill="text:green")
     yield from notes.labels
-    for crossing in crossings(part, grid):
+    for crossing in crossings(excerpt, grid):
         notes.keep_clear(crossing)
-    for name, stretches in part.stretches.items():
+    for name, stretches in excerpt.stretches.items():
         for run in (run for role, run in by_role(stretches) if role == "candidate"):
             left = grid.x(run[0].start_us)
             y = grid.y(name)
             bar = Box(left, y - BAR_HEIGHT / 2, grid.x(run[-1].end_us) - left, BAR_HEIGHT)
-            spots = [Spot(left + away, y, within=bar) for away in CANDIDATE_OFFSETS]
-            own = f"close-up/candidate/{name}/{run[0].start_us}"
-            if label := notes.write(own, [ROLES["candidate"]], spots, halo="tint:orange"):
+            spots = [Spot(left + offset, y, within=bar) for offset in CANDIDATE_OFFSETS]
+            shape_id = f"close-up/candidate/{name}/{run[0].start_us}"
+            if label := notes.write(shape_id, [ROLES["candidate"]], spots, halo="tint:orange"):
                 yield replace(label, opacity=since(grid.axis.time_at(right_of(label))))
     below = Spot(box.middle, box.y + box.h - BELOW / 2 - 1, "middle")
-    running = Ramp(end_us, end_us, 1.0, 0.0)
-    yield Label("close-up/name", below.x, below.y, NAME, fill="muted", opacity=running)
+    during_vote = Ramp(end_us, end_us, 1.0, 0.0)
+    yield Label("close-up/name", below.x, below.y, NAME, fill="muted", opacity=during_vote)
     length = duration(end_us - start_us)
     wordings: list[str | Words] = [say("close-up of {d}", "放大：{d}", d=length), length]
     if label := notes.write("close-up/length", wordings, [below], fill="muted"):
         yield replace(label, opacity=since(end_us))
 
 
-def _delay_if_covered(shape: Shape, near: CloseUp) -> Shape:
+def _delay_if_covered(shape: Shape, close_up: CloseUp) -> Shape:
     if isinstance(shape, Group) and shape.layer >= NOTES:
-        return replace(shape, shapes=tuple(_delay_if_covered(each, near) for each in shape.shapes))
+        return replace(
+            shape, shapes=tuple(_delay_if_covered(child, close_up) for child in shape.shapes)
+        )
     if shape.id.startswith("axis/") and not isinstance(shape, Label):
         return shape
-    is_later = isinstance(shape.opacity, Ramp) and shape.opacity.start_us >= near.until_us
-    if is_later or not isinstance(shape, Label | Rect) or right_of(shape) < near.box.x:
+    is_later = isinstance(shape.opacity, Ramp) and shape.opacity.start_us >= close_up.until_us
+    if is_later or not isinstance(shape, Label | Rect) or right_of(shape) < close_up.box.x:
         return shape
-    return replace(shape, opacity=since(near.until_us))
+    return replace(shape, opacity=since(close_up.until_us))

@@ -29,25 +29,33 @@ def consequence(trace: Trace, now_us: int) -> Step:
     'become_leader'
     """
     timeout_us = longest_timeout_us(trace)
-    later = trace.between(now_us, now_us + PATIENCE * timeout_us)
+    later_steps = trace.between(now_us, now_us + PATIENCE * timeout_us)
     # A lab pauses at an election, so the next action has the time of an election that is over.
-    news = (step for step in later if step.time_us > now_us or step.kind == "violation")
-    if decisive := next((step for step in news if step.kind in DECISIVE), None):
-        is_broken = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
-        return trace[-1] if is_broken else decisive
+    new_steps = (step for step in later_steps if step.time_us > now_us or step.kind == "violation")
+    if decisive := next((step for step in new_steps if step.kind in DECISIVE), None):
+        is_violation = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
+        return trace[-1] if is_violation else decisive
     # A server that is back has rejoined when it hears its leader. The reader may want to act before
     # it has caught up.
-    back = {step.actor for step in later if step.kind in RETURNS and step.time_us == now_us}
-    heard = {s.actor: s for s in reversed(later) if s.actor in back and s.kind in HEARD}
-    if heard:
-        return max(heard.values(), key=lambda step: step.index)
-    soon = trace.between(now_us, now_us + timeout_us)
-    if settled := [step for step in soon if step.kind in SETTLING]:
+    returned = {
+        step.actor for step in later_steps if step.kind in RETURNS and step.time_us == now_us
+    }
+    first_contacts = {
+        step.actor: step
+        for step in reversed(later_steps)
+        if step.actor in returned and step.kind in HEARD
+    }
+    if first_contacts:
+        return max(first_contacts.values(), key=lambda step: step.index)
+    next_steps = trace.between(now_us, now_us + timeout_us)
+    if settled := [step for step in next_steps if step.kind in SETTLING]:
         return settled[-1]
     end_us = now_us + round(WATCHING * timeout_us)
     last = trace.at(end_us)
     if last.kind not in HEARTBEATS:
         return last
     # That the leader still sends heartbeats says more than one of the replies.
-    beats = [step for step in trace.between(now_us, end_us) if step.kind == "heartbeat_timeout"]
-    return beats[-1] if beats else last
+    heartbeats = [
+        step for step in trace.between(now_us, end_us) if step.kind == "heartbeat_timeout"
+    ]
+    return heartbeats[-1] if heartbeats else last

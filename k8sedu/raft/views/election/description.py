@@ -103,14 +103,14 @@ class Describer:
             self._log_rows.clear()
 
     def _update_servers(
-        self, frame: GroupFrame, account: Account, parts: Arrangement, lanes: tuple[str, ...]
+        self, frame: GroupFrame, account: Account, layout: Arrangement, lanes: tuple[str, ...]
     ) -> None:
         nodes = frame["nodes"]
-        is_crowd = len(nodes) > MOST_WATCHED
-        is_slide = parts.form.is_brief
-        has_timers = not is_crowd and parts.ring.labels != "inside"
+        is_large_group = len(nodes) > MOST_WATCHED
+        is_slide = layout.form.is_brief
+        has_timers = not is_large_group and layout.ring.labels != "inside"
         has_new_log = len(lanes) < len(nodes)  # a server without a row counts, too
-        for name in lanes if is_crowd else nodes:
+        for name in lanes if is_large_group else nodes:
             node = nodes[name]
             if self._nodes.get(name) is node and not is_slide:
                 continue
@@ -123,21 +123,21 @@ class Describer:
                 vote = None if note and self._note is describe_vote else node["voted_for"]
                 due_us = node["timer_due_us"] if has_timers and look.has_timer else None
                 self._server_rows[name] = _describe_server(look, vote, due_us)
-            if parts.logs is None or name not in lanes:
+            if layout.logs is None or name not in lanes:
                 continue
             commit_index = _find_committed(node, frame) if is_slide else node["commit_index"]
             log_key = node["log"][-1:], node["snapshot_index"], node["status"], commit_index
             if log_key != self._log_keys.get(name):
                 self._log_keys[name] = log_key
-                most_values = int(parts.logs.w // logs.WIDE)
-                self._log_rows[name] = describe_log(node, commit_index, most_values)
+                max_values = int(layout.logs.w // logs.WIDE)
+                self._log_rows[name] = describe_log(node, commit_index, max_values)
                 has_new_log = True
-        if parts.logs is None:
+        if layout.logs is None:
             self._newest_rows = ()
         elif has_new_log:
-            everyone = list(nodes.values())
-            voters = [node for node in everyone if node["id"] in account.group["voters"]]
-            self._newest_rows = _describe_newest(logs.newest(voters, everyone), len(voters))
+            all_nodes = list(nodes.values())
+            voters = [node for node in all_nodes if node["id"] in account.group["voters"]]
+            self._newest_rows = _describe_newest(logs.newest(voters, all_nodes), len(voters))
 
     def _write_note(self, node: NodeFrame) -> str | Words:
         assert self._note is not None
@@ -149,14 +149,14 @@ class Describer:
         return say("stores {values}", "保存着 {values}", values=note)
 
     def _describe_group(
-        self, frame: GroupFrame, account: Account, parts: Arrangement, lanes: tuple[str, ...]
+        self, frame: GroupFrame, account: Account, layout: Arrangement, lanes: tuple[str, ...]
     ) -> Iterator[StateRow]:
         if len(frame["nodes"]) > MOST_WATCHED:
-            yield from _describe_crowd(frame, account, lanes)
+            yield from _describe_other_servers(frame, account, lanes)
         yield from _describe_delivery(account)
         if frame["clients"]:
             yield _describe_clients(tuple(frame["clients"]))
-        if parts.votes is not None or account.shows_votes:
+        if layout.votes is not None or account.shows_votes:
             voter_sets = quorums(account.group)
             sizes = tuple((self._past.quorum(len(voters)), len(voters)) for voters in voter_sets)
             yield from _describe_votes(account.races, sizes, is_settled=account.is_settled)
@@ -164,17 +164,21 @@ class Describer:
             yield _describe_ballots(account.races[-1].candidate)
 
     def _describe_traffic(
-        self, beat: Beat, parts: Arrangement, lanes: tuple[str, ...]
+        self, beat: Beat, layout: Arrangement, lanes: tuple[str, ...]
     ) -> Description:
         frame = frame_of(beat.event.last)
         messages: Iterable[MessageFrame] = frame["messages"].values()
-        if parts.form.is_brief:
-            if parts.logs is not None or beat.account.is_settled:
+        if layout.form.is_brief:
+            if layout.logs is not None or beat.account.is_settled:
                 return ()
             messages = [message for message in messages if message["kind"] in VOTE_MESSAGES]
         elif len(frame["nodes"]) > MOST_WATCHED:
             watched = set(lanes)
-            messages = [sent for sent in messages if {sent["sender"], sent["receiver"]} <= watched]
+            messages = [
+                message
+                for message in messages
+                if {message["sender"], message["receiver"]} <= watched
+            ]
         if not self._shows_all:
             messages = [message for message in messages if _is_drawn(message, frame)]
         flights = tuple(map(_read_flight, messages))
@@ -211,7 +215,7 @@ def _list_server_facts(look: Look, vote: str | None) -> tuple[Fact, ...]:
     return tuple(facts)
 
 
-def _describe_crowd(
+def _describe_other_servers(
     frame: GroupFrame, account: Account, lanes: tuple[str, ...]
 ) -> Iterator[StateRow]:
     names_by_role: dict[str, list[str]] = {}
@@ -240,8 +244,8 @@ def _describe_votes(
     needs = [say("{k} of {s} votes", "{s} 票中的 {k} 票", k=need, s=size) for need, size in sizes]
     quorum = needs[0]
     if len(needs) > 1:
-        forms = "{a} of new members and {b} of old members", "新成员 {a}和旧成员 {b}"
-        quorum = say(*forms, a=needs[0], b=needs[1])
+        templates = "{a} of new members and {b} of old members", "新成员 {a}和旧成员 {b}"
+        quorum = say(*templates, a=needs[0], b=needs[1])
     rows = [StateRow(Words("Quorum", "法定人数"), (Fact(quorum),), "votes")]
     elections = by_term(races)[-2:]
     for election in elections:
@@ -263,8 +267,8 @@ def _describe_race(race: Race, outcome: Words, parts: str) -> StateRow:
         subject = Words("PreVotes for {n}", "{n} 的预投票得票")
     tally = Words("none counted yet", "还没有计入选票")
     if race.granted:
-        forms = "{k} counted (from {names})", "已计入 {k} 票（来自 {names}）"
-        tally = say(*forms, k=len(race.granted), names=joined(race.granted))
+        templates = "{k} counted (from {names})", "已计入 {k} 票（来自 {names}）"
+        tally = say(*templates, k=len(race.granted), names=joined(race.granted))
     facts = [Fact(say("term {t}", "任期 {t}", t=race.term), "terms"), Fact(tally)]
     if refusers := [name for name, _ in race.refused if name not in race.granted]:
         facts.append(Fact(say("refused by {names}", "被 {names} 拒绝", names=joined(refusers))))
@@ -288,12 +292,12 @@ def describe_log(node: NodeFrame, commit_index: int, most_values: int) -> StateR
     """Return the end of a log. As in the picture, earlier entries are folded."""
     tail = node["log"][-MOST_ENTRIES - 1 :]
     start = len(tail)
-    values = 0
-    while start and values < most_values and len(tail) - start < MOST_ENTRIES:
+    value_count = 0
+    while start and value_count < most_values and len(tail) - start < MOST_ENTRIES:
         start -= 1
         _, _, _, command = tail[start]
         if command:
-            values += 1
+            value_count += 1
     facts = []
     if index := node["snapshot_index"]:
         facts.append(Fact(Words(f"snapshot up to index {index}", f"快照到索引 {index}")))
@@ -311,8 +315,8 @@ def describe_log(node: NodeFrame, commit_index: int, most_values: int) -> StateR
 
 @lru_cache(maxsize=64)
 def _describe_fold(term: int, index: int) -> Fact:
-    forms = "earlier entries up to index {i} (term {t})", "更早的条目到索引 {i}（任期 {t}）"
-    return Fact(say(*forms, i=index, t=term))
+    templates = "earlier entries up to index {i} (term {t})", "更早的条目到索引 {i}（任期 {t}）"
+    return Fact(say(*templates, i=index, t=term))
 
 
 @lru_cache(maxsize=64)
@@ -326,8 +330,8 @@ def _describe_commit(index: int) -> Fact:
 def _describe_entries(rows: Sequence[Row]) -> tuple[Fact, ...]:
     facts = []
     term_and_command = itemgetter(ROW_TERM, ROW_DATA)
-    for _, alike in groupby(rows, key=term_and_command):
-        entries = list(alike)
+    for _, equal_rows in groupby(rows, key=term_and_command):
+        entries = list(equal_rows)
         _, last_index, _, _ = entries[-1]
         facts.append(_describe_equal_entries(entries[0], last_index))
     return tuple(facts)
@@ -336,11 +340,11 @@ def _describe_entries(rows: Sequence[Row]) -> tuple[Fact, ...]:
 @lru_cache(maxsize=256)
 def _describe_equal_entries(first: Row, last_index: int) -> Fact:
     term, index, _, _ = first
-    forms = "entry {i} (term {t}) has {v}", "条目 {i}（任期 {t}）为 {v}"
+    templates = "entry {i} (term {t}) has {v}", "条目 {i}（任期 {t}）为 {v}"
     if last_index > index:
-        forms = "entries {i} to {k} (term {t}) have {v}", "条目 {i} 到 {k}（任期 {t}）均为 {v}"
+        templates = "entries {i} to {k} (term {t}) have {v}", "条目 {i} 到 {k}（任期 {t}）均为 {v}"
     value = _name_value(first) or Words("no value", "空条目")
-    return Fact(say(*forms, i=index, k=last_index, t=term, v=value))
+    return Fact(say(*templates, i=index, k=last_index, t=term, v=value))
 
 
 def _name_value(row: Row) -> str | Words:
@@ -350,8 +354,8 @@ def _name_value(row: Row) -> str | Words:
 
 def _find_committed(node: NodeFrame, frame: GroupFrame) -> int:
     """A slide shows an entry as committed as soon as any server knows that it is."""
-    everyone = list(frame["nodes"].values())
-    indexes = (row[ROW_INDEX] for row in reversed(node["log"]) if logs.is_committed(row, everyone))
+    all_nodes = list(frame["nodes"].values())
+    indexes = (row[ROW_INDEX] for row in reversed(node["log"]) if logs.is_committed(row, all_nodes))
     return next(indexes, node["snapshot_index"])
 
 
@@ -387,8 +391,8 @@ def _describe_cuts(names: tuple[str, ...], blocked: tuple[tuple[str, str], ...])
         facts += [Fact(say("one with {n}", "一个包含 {n}", n=joined(side))) for side in sides]
     for sender, receiver in blocked:
         if any(sender in side and receiver in side for side in sides):
-            forms = "messages from {a} to {b} are blocked", "{a} 发往 {b} 的消息被阻断"
-            facts.append(Fact(say(*forms, a=sender, b=receiver)))
+            templates = "messages from {a} to {b} are blocked", "{a} 发往 {b} 的消息被阻断"
+            facts.append(Fact(say(*templates, a=sender, b=receiver)))
     return (StateRow(Words("Network", "网络"), tuple(facts), "partitions"),) if facts else ()
 
 
@@ -439,8 +443,8 @@ def name_message(kind: str, sender: str, receivers: Sequence[str], *, is_refusal
     """
     counts = {name: receivers.count(name) for name in receivers}
     names = (name if count == 1 else f"{name} ×{count}" for name, count in counts.items())
-    words = REPLIES.get((kind, is_refusal)) or MESSAGE_WORDS.get(kind) or kind
-    return say("{k} from {a} to {b}", "{a} 发给 {b} 的 {k}", k=words, a=sender, b=joined(names))
+    kind_name = REPLIES.get((kind, is_refusal)) or MESSAGE_WORDS.get(kind) or kind
+    return say("{k} from {a} to {b}", "{a} 发给 {b} 的 {k}", k=kind_name, a=sender, b=joined(names))
 
 
 def _describe_failure(event: Event) -> Description:

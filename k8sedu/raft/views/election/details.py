@@ -28,25 +28,25 @@ def node_details(node: NodeFrame, note: Words | None = None) -> tuple[Detail, ..
     same, so the panel does not jump. `note` is for servers without a vote.
     """
     index, term = last_entry(node)
-    role = _role(node["status"], node["role"], node["term"], note)
+    role = _describe_role(node["status"], node["role"], node["term"], note)
     votes_label = Words("votes", "选票") if node["votes"] else Words("voted for", "投票给")
     return (
         (node["id"], role),
-        (votes_label, _votes(node)),
-        (LOG, _log(index, term, node["commit_index"])),
+        (votes_label, _describe_votes(node)),
+        (LOG, _describe_log(index, term, node["commit_index"])),
         (STATE, state_text(node["machine"])),
     )
 
 
 @lru_cache(maxsize=256)
-def _role(status: str, role: str, term: int, note: Words | None) -> Words:
+def _describe_role(status: str, role: str, term: int, note: Words | None) -> Words:
     if status != "up":
         return say("{s}, term {t}", "{s}，任期 {t}", s=STATUS_WORDS[status], t=term)
     name = ROLE_NAMES[role] if note is None or role != "follower" else note
     return say("{r}, term {t}", "{r}，任期 {t}", r=name, t=term)
 
 
-def _votes(node: NodeFrame) -> Text:
+def _describe_votes(node: NodeFrame) -> Text:
     if node["votes"]:
         return (
             ballot(node, granted(node))
@@ -57,7 +57,7 @@ def _votes(node: NodeFrame) -> Text:
 
 
 @lru_cache(maxsize=256)
-def _log(index: int, term: int, commit_index: int) -> Text:
+def _describe_log(index: int, term: int, commit_index: int) -> Text:
     if not index:
         return Words("empty", "空")
     return say(
@@ -87,13 +87,13 @@ def message_details(message: MessageFrame) -> tuple[Detail, ...]:
     that the message is lost.
     """
     kind = MESSAGE_WORDS.get(message["kind"], message["kind"])
-    fate: Text = WILL_BE_LOST if message["lost"] else Countdown(message["due_us"], ARRIVES)
+    arrival: Text = WILL_BE_LOST if message["lost"] else Countdown(message["due_us"], ARRIVES)
     link = f"{message['sender']} → {message['receiver']}"
     term = str(message["term"]) if message["term"] else NONE
-    return (link, kind), (TERM, term), (CONTENT, _says(message)), (IN_FLIGHT, fate)
+    return (link, kind), (TERM, term), (CONTENT, _summarize_message(message)), (IN_FLIGHT, arrival)
 
 
-def _says(message: MessageFrame) -> Text:
+def _summarize_message(message: MessageFrame) -> Text:
     """Summarize a message in a few words; the trace's table has its full text form."""
     kind = message["kind"]
     (index, term) = log_position(message)
@@ -102,7 +102,7 @@ def _says(message: MessageFrame) -> Text:
     if kind.endswith("vote_reply"):
         return Words("no", "不同意") if message["reject"] else Words("yes", "同意")
     if kind == "append_entries":
-        return _entries_after(message["entries"], index, term)
+        return _describe_sent_entries(message["entries"], index, term)
     if kind == "append_entries_reply":
         if message["reject"]:
             return say("no; try from index {h}", "不行；从索引 {h} 试起", h=hint(message))
@@ -117,7 +117,7 @@ def _says(message: MessageFrame) -> Text:
 
 
 @lru_cache(maxsize=256)
-def _entries_after(count: int, index: int, term: int) -> Words:
+def _describe_sent_entries(count: int, index: int, term: int) -> Words:
     return say(
         "{c} after index {i} (term {t})",
         "索引 {i}（任期 {t}）之后 {n} 条",
@@ -136,7 +136,7 @@ def shortened(text: str, limit: int = 40) -> str:
 def entry_details(name: str, row: Any, *, is_committed: bool) -> tuple[Detail, ...]:
     """Return the rows of a log entry: its position, its content, and whether it is committed."""
     term, index, kind, data = row
-    texts: Text = {
+    command_text: Text = {
         "no_op": Words("empty entry of a new leader", "新领导者的空条目"),
         "change": say("membership: {d}", "成员变更：{d}", d=data),
     }.get(kind, shortened(command(data)) or Words("empty", "空"))
@@ -146,6 +146,6 @@ def entry_details(name: str, row: Any, *, is_committed: bool) -> tuple[Detail, .
     )
     return (
         (f"{name}[{index}]", position),
-        (Words("command", "命令"), texts),
+        (Words("command", "命令"), command_text),
         (Words("status", "状态"), status),
     )

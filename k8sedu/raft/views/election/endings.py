@@ -31,19 +31,19 @@ REFUSALS = {
 
 def find_obstacle(frame: GroupFrame, past: Past = NO_PAST) -> Words | None:
     """Return why no server can gather a quorum, however often it tries; None if one can."""
-    up = running(frame)
-    if not up:
+    running_names = running(frame)
+    if not running_names:
         return Words("no server is running", "没有服务器在运行")
-    if any(reaches_quorum(frame, name, past) for name in frame["nodes"] if name in up):
+    if any(reaches_quorum(frame, name, past) for name in frame["nodes"] if name in running_names):
         return None
     for voters in quorums(configuration(frame)):
-        if (left := count(up, voters)) < past.quorum(len(voters)):
+        if (running_count := count(running_names, voters)) < past.quorum(len(voters)):
             return say(
                 "only {k} of {s} servers {verb} running",
                 "{s} 台服务器中只有 {k} 台在运行",
-                k=left,
+                k=running_count,
                 s=len(voters),
-                verb=inflected(left, "is", "are"),
+                verb=inflected(running_count, "is", "are"),
             )
     return Words("no server can reach a majority", "没有服务器能联系到多数派")
 
@@ -66,7 +66,11 @@ def explain_defeat(races: Races) -> Words:
             "**选票分裂：**任期 {t} 没有候选人达到法定人数。",
             t=race.term,
         )
-    reasons = (words for why, words in REFUSALS.items() if why in dict(race.refused).values())
+    reasons = (
+        explanation
+        for refusal, explanation in REFUSALS.items()
+        if refusal in dict(race.refused).values()
+    )
     return say(
         "**{n} loses {what}:** {why}.",
         "**{n} 在{what}中落选：**{why}。",
@@ -85,53 +89,55 @@ def explain_end(
     `loss` is the share of messages that the network loses.
     """
     nodes = list(frame["nodes"].values())
-    leading = [frame["nodes"][name] for name in leaders(frame)]
-    value = newest(leading[-1:] or nodes, nodes)
-    text = value_of(value.row) if value else ""
+    leader_nodes = [frame["nodes"][name] for name in leaders(frame)]
+    latest = newest(leader_nodes[-1:] or nodes, nodes)
+    text = value_of(latest.row) if latest else ""
     obstacle = find_obstacle(frame, past)
-    if leading and not reaches_quorum(frame, leading[-1]["id"], past):
-        reach = describe_reach(frame, leading[-1])
+    if leader_nodes and not reaches_quorum(frame, leader_nodes[-1]["id"], past):
+        reach = describe_reach(frame, leader_nodes[-1])
         obstacle = obstacle or say(
-            "{n} reaches only {r}", "{n} 只能联系到 {r}", n=leading[-1]["id"], r=reach
+            "{n} reaches only {r}", "{n} 只能联系到 {r}", n=leader_nodes[-1]["id"], r=reach
         )
-    if value and not value.is_committed and (obstacle or leading):
-        how = say("{v} is not committed", "{v} 没有提交", v=text)
-        why = obstacle or Words("no majority has confirmed it yet", "多数派还没有确认")
-        if not obstacle and value.row[ROW_TERM] < leading[-1]["term"]:
-            why = Words("it is from an earlier term", "它属于更早的任期")
+    if latest and not latest.is_committed and (obstacle or leader_nodes):
+        outcome = say("{v} is not committed", "{v} 没有提交", v=text)
+        reason = obstacle or Words("no majority has confirmed it yet", "多数派还没有确认")
+        if not obstacle and latest.row[ROW_TERM] < leader_nodes[-1]["term"]:
+            reason = Words("it is from an earlier term", "它属于更早的任期")
     elif obstacle:
-        how = (
+        outcome = (
             Words("No quorum", "不足法定人数")
             if running(frame)
             else Words("Unavailable", "服务不可用")
         )
-        why = obstacle
-    elif not leading:
-        how = Words("No leader yet", "还没有领导者")
-        why = _explain_vacancy(frame, races)
+        reason = obstacle
+    elif not leader_nodes:
+        outcome = Words("No leader yet", "还没有领导者")
+        reason = _explain_missing_leader(frame, races)
         if loss >= 0.5:  # a small loss is rarely the cause
-            why = say("{p} % of messages are lost", "{p}% 的消息丢失", p=f"{100 * loss:g}")
+            reason = say("{p} % of messages are lost", "{p}% 的消息丢失", p=f"{100 * loss:g}")
     else:
-        how = say("In the end, {id} leads term {term}", "最终 {id} 领导任期 {term}", **leading[-1])
-        why = _explain_reign(frame, leading, text, lost)
-    return say("**{how}:** {why}.", "**{how}：**{why}。", how=how, why=why)
+        outcome = say(
+            "In the end, {id} leads term {term}", "最终 {id} 领导任期 {term}", **leader_nodes[-1]
+        )
+        reason = _explain_final_leader(frame, leader_nodes, text, lost)
+    return say("**{how}:** {why}.", "**{how}：**{why}。", how=outcome, why=reason)
 
 
-def _explain_reign(
-    frame: GroupFrame, leading: list[NodeFrame], value: str | Words, lost: Sequence[str]
+def _explain_final_leader(
+    frame: GroupFrame, leader_nodes: list[NodeFrame], value: str | Words, lost: Sequence[str]
 ) -> Words:
-    if len(leading) > 1:
-        return say("{n} does not know it yet", "{n} 还不知道", n=leading[0]["id"])
+    if len(leader_nodes) > 1:
+        return say("{n} does not know it yet", "{n} 还不知道", n=leader_nodes[0]["id"])
     if lost:
         values = joined(lost) if len(lost) < 3 else say("{k} writes", "{k} 次写入", k=len(lost))
         verb = inflected(len(lost), "was", "were")
         return say("{v} {verb} overwritten", "{v} 已被覆盖", v=values, verb=verb)
     if isinstance(value, str) and value:
         return say("{v} is committed", "{v} 已提交", v=value)
-    return say("it reaches {r}", "它能联系到 {r}", r=describe_reach(frame, leading[0]))
+    return say("it reaches {r}", "它能联系到 {r}", r=describe_reach(frame, leader_nodes[0]))
 
 
-def _explain_vacancy(frame: GroupFrame, races: Races) -> Words:
+def _explain_missing_leader(frame: GroupFrame, races: Races) -> Words:
     """Say why there is no leader, although a quorum could elect one."""
     latest = rivals(races) if races else ()
     if not latest or any(race.is_won for race in latest):

@@ -56,10 +56,10 @@ class Event(NamedTuple):
 def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
     """Group the steps of a trace into events, beginning with the step at the index `first`."""
     groups: list[Event] = []
-    by_hand = FAULTS.by_step()
+    fault_kinds = FAULTS.by_step()
     before = trace[first - 1].frame if first else None
     for step in trace[first:]:
-        if groups and step.kind not in by_hand and _continues(groups[-1].last, step):
+        if groups and step.kind not in fault_kinds and _is_same_event(groups[-1].last, step):
             groups[-1] = Event((*groups[-1].steps, step), groups[-1].before)
         else:
             groups.append(Event((step,), cast("GroupFrame | None", before)))
@@ -67,9 +67,9 @@ def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
     return tuple(groups)
 
 
-def _continues(before: Step, step: Step) -> bool:
-    same = step.time_us == before.time_us and step.actor == before.actor != ""
-    return same and not step.kind.startswith(CAUSES)
+def _is_same_event(previous: Step, step: Step) -> bool:
+    is_same_moment = step.time_us == previous.time_us and step.actor == previous.actor != ""
+    return is_same_moment and not step.kind.startswith(CAUSES)
 
 
 def between(

@@ -96,7 +96,7 @@ def film(
         if shows_votes:
             additions = extras._replace(note=describe_vote)
         setting = setting_of(trace, is_live=is_live, extras=additions)
-        script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
+        script = Script(trace, setting, *_cut_into_windows(trace, setting, start_ms, end_ms))
         # Other systems and labs name the whole film, and still want to say what has happened.
         script.has_headlines = title is None or is_live or extras is not NO_EXTRAS
         name = title or default_title(trace)
@@ -121,7 +121,7 @@ def stills(
 ) -> Document:
     """Return only the pictures of `film`. Its story and its scrubber would read every step."""
     setting = setting_of(trace, is_live=False)
-    script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
+    script = Script(trace, setting, *_cut_into_windows(trace, setting, start_ms, end_ms))
     script.has_story = False
     return Document(
         title=default_title(trace),
@@ -139,7 +139,7 @@ def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Se
     matters.
     """
     shows_all = is_live or "schedule" in trace.parameters
-    is_given = "situation" in trace.parameters
+    has_given_logs = "situation" in trace.parameters
     last_frame = trace[-1].frame if len(trace) else None
     clients = tuple(last_frame["clients"]) if last_frame else ()
     full_us = longest_timeout_us(trace)
@@ -149,7 +149,7 @@ def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Se
         extras=extras,
         is_live=is_live,
         shows_all=shows_all,
-        has_given_logs=is_given,
+        has_given_logs=has_given_logs,
         clients=clients,
     )
 
@@ -161,22 +161,22 @@ def cutter_of(trace: Trace, setting: Setting, end_us: int) -> Cutter:
     return Cutter(setting.past, width_us, end_us, setting.shows_all, before_loss_us)
 
 
-def _cut(
+def _cut_into_windows(
     trace: Trace, setting: Setting, start_ms: float | None, end_ms: float | None
 ) -> tuple[list[Window], int]:
     """Return the windows of a part of a run, and the time at which that part ends."""
-    everything = events(trace) if setting.is_live else events_with_lines(trace)
-    shown = between(everything, start_ms=start_ms, end_ms=end_ms)
+    all_events = events(trace) if setting.is_live else events_with_lines(trace)
+    in_range = between(all_events, start_ms=start_ms, end_ms=end_ms)
     start_us = min(max(round((start_ms or 0) * 1000), 0), trace.duration_us)
     end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
-    if not shown or end_us < start_us:
+    if not in_range or end_us < start_us:
         raise FramesError(
             f"nothing happens from {start_ms} to {end_ms} ms; choose times between 0 and"
             f" {trace.duration_us / 1000:g} ms."
         )
     account = Account()
-    for event in everything:
-        if event is shown[0]:
+    for event in all_events:
+        if event is in_range[0]:
             break
         account = account.after(event, setting.past)
     cutter = cutter_of(trace, setting, min(end_us, trace.duration_us))
@@ -185,23 +185,25 @@ def _cut(
         cutter = cutter._replace(before_loss_us=0)
     if not setting.is_live and span_us <= SINGLE * cutter.width_us:
         # The mark of the last step needs a little room before the edge.
-        is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
+        is_tight = (
+            in_range[-1].last.time_us > end_us - span_us // 50 and in_range[-1].last.kind != "end"
+        )
         margin_us = span_us // 25 if is_tight else 0
         cutter = cutter._replace(width_us=span_us + margin_us, is_single=True)
-    *windows, last = cutter.windows(shown, account, start_us)
+    *windows, last = cutter.windows(in_range, account, start_us)
     if not (cutter.is_single or setting.is_live):
-        last = _looking_back(last, windows, cutter)
+        last = _shift_last_window(last, windows, cutter)
     return [*windows, last], end_us
 
 
-def _looking_back(last: Window, earlier: Sequence[Window], cutter: Cutter) -> Window:
+def _shift_last_window(last: Window, earlier: Sequence[Window], cutter: Cutter) -> Window:
     """Nothing follows the last window, so it shows more of the past instead of an empty future,
     and reaches back to the last loss of a leader if that is near.
     """
-    early_us = max(last.end_us - cutter.end_us - cutter.width_us // 50, 0)
-    start_us = last.start_us - early_us
-    end_us = last.end_us - early_us
-    losses = [each for each in (*earlier, last) if cutter.is_loss(each.beats[0].event)]
+    shift_us = max(last.end_us - cutter.end_us - cutter.width_us // 50, 0)
+    start_us = last.start_us - shift_us
+    end_us = last.end_us - shift_us
+    losses = [window for window in (*earlier, last) if cutter.is_loss(window.beats[0].event)]
     if losses and end_us - losses[-1].start_us <= SINGLE * cutter.width_us:
         start_us = min(start_us, losses[-1].start_us)
     return last._replace(start_us=start_us, end_us=end_us)
@@ -223,28 +225,28 @@ class Script:
         self.has_story = not setting.is_live
         # The page and the phone share these.
         self._course_at = cache(lambda number: Course.of(trace, windows[number]))
-        self._caption_at = cache(lambda place: self._caption(self.beats[place]))
+        self._caption_at = cache(lambda place: self._write_caption(self.beats[place]))
         self._course_in = cache(lambda period: Course.of(trace, join_windows(windows, period)))
         self._stage_for = cache(self._prepare_stage)
 
     def document(self, title: str | Words) -> Document:
         """Return the film with its scrubber."""
-        shown = [beat.event for beat in self.beats]
+        film_events = [beat.event for beat in self.beats]
         is_live = self.setting.is_live
         first_us = self.beats[0].time_us
-        terms = bands(shown, end_us=self.end_us, led=self.windows[0].before.led)
-        signs = marks(shown, end_us=self.end_us, is_live=is_live)
-        first_band = terms[0]._replace(start_us=first_us)
-        visible_marks = tuple(mark for mark in signs if mark.time_us >= first_us)
+        term_bands = bands(film_events, end_us=self.end_us, led=self.windows[0].before.led)
+        all_marks = marks(film_events, end_us=self.end_us, is_live=is_live)
+        first_band = term_bands[0]._replace(start_us=first_us)
+        visible_marks = tuple(mark for mark in all_marks if mark.time_us >= first_us)
         key_steps = frozenset(point.place for point in self.story)
         return Document(
             title=title,
             spotlight=False,
             frames=self.frames(PAGE),
             phone=self.frames(PHONE),
-            bands=(first_band, *terms[1:]),
+            bands=(first_band, *term_bands[1:]),
             marks=visible_marks,
-            jumps=self._jumps(shown),
+            jumps=self._build_jumps(film_events),
             legend=LEGEND,
             parts=PARTS,
             key_steps=key_steps,
@@ -252,38 +254,38 @@ class Script:
             end_us=self.end_us,
         )
 
-    def _jumps(self, shown: Sequence[Event]) -> tuple[Jump, ...]:
-        own = jumps(shown, is_live=self.setting.is_live)
+    def _build_jumps(self, film_events: Sequence[Event]) -> tuple[Jump, ...]:
+        raft_jumps = jumps(film_events, is_live=self.setting.is_live)
         if self.setting.extras.jump is None:
-            return own
+            return raft_jumps
         label, short, kinds = self.setting.extras.jump
-        steps = tuple(number for number, event in enumerate(shown) if event.kinds & kinds)
-        return (*own[: JUMPS_MAX - 1], Jump(label, steps, short))
+        steps = tuple(number for number, event in enumerate(film_events) if event.kinds & kinds)
+        return (*raft_jumps[: JUMPS_MAX - 1], Jump(label, steps, short))
 
     @cached_property
     def story(self) -> list[Point]:
         """The steps that every form shows. A lab pauses at the result of each action instead."""
         return choose_steps(find_points(self.beats, self.setting)) if self.has_story else []
 
-    def _caption(self, beat: Beat) -> str | Words:
+    def _write_caption(self, beat: Beat) -> str | Words:
         event = beat.event
         past = self.setting.past
-        retell = self.setting.extras.caption
+        adapt_caption = self.setting.extras.caption
         if beat.time_us > event.last.time_us:
             return opening(event, past)  # the film begins between two events
         frame = framed(event.last)
-        missing = matters(event.steps, event.before, frame, past) if past.off else None
-        said = missing.caption if missing else _rejoining(beat)
+        missing_rule = matters(event.steps, event.before, frame, past) if past.off else None
+        text = missing_rule.caption if missing_rule else _describe_rejoin(beat)
         if event.step.kind == "end" and not beat.account.has_logs:
-            said = end_without_logs(frame)
+            text = end_without_logs(frame)
         if (
             event.step.kind == "end"
             and self.story
             and (find_obstacle(frame, past) or not leaders(frame))
         ):
-            said = self.story[-1].caption
-        said = said or caption(event.step, event.before, frame, past)
-        return retell(event, said) if retell else said
+            text = self.story[-1].caption
+        text = text or caption(event.step, event.before, frame, past)
+        return adapt_caption(event, text) if adapt_caption else text
 
     def frames(self, form: Form) -> FramesOnDemand:
         """Return a frame for each step."""
@@ -294,21 +296,21 @@ class Script:
             fields["subtitle"] = subtitle(self.trace, first)
         if not self.has_headlines:
             fields["title"] = ""
-        keys = {point.place for point in self.story}
+        key_indexes = {point.place for point in self.story}
         window_of = [number for number, window in enumerate(self.windows) for _ in window.beats]
 
-        def draw(place: int) -> Frame:
-            beat = self.beats[place]
+        def draw(index: int) -> Frame:
+            beat = self.beats[index]
             step = beat.event.step
-            stage.open(self._course_at(window_of[place]))
-            scene = stage.scene(beat, self._caption_at(place), **fields)
-            return Frame(beat.time_us, step.kind, step.actor, scene, is_key=place in keys)
+            stage.open(self._course_at(window_of[index]))
+            scene = stage.scene(beat, self._caption_at(index), **fields)
+            return Frame(beat.time_us, step.kind, step.actor, scene, is_key=index in key_indexes)
 
         times_us = [beat.time_us for beat in self.beats]
-        return FramesOnDemand(times_us, draw, None if self.setting.is_live else self._redraw)
+        return FramesOnDemand(times_us, draw, None if self.setting.is_live else self._redraw_frame)
 
-    def _redraw(self, staging: Staging, place: int) -> Frame:
-        beat = self.beats[place]
+    def _redraw_frame(self, staging: Staging, index: int) -> Frame:
+        beat = self.beats[index]
         stage = self._stage_for(*staging)
         return Frame(
             beat.time_us, beat.event.step.kind, beat.event.step.actor, stage.scene(beat, "")
@@ -330,7 +332,7 @@ class Script:
         return stage
 
 
-def _rejoining(beat: Beat) -> Words | None:
+def _describe_rejoin(beat: Beat) -> Words | None:
     """Return the caption of the step in which a restarted server first hears its leader."""
     event = beat.event
     name = beat.event.last.actor

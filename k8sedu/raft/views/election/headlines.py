@@ -35,34 +35,40 @@ class Known(NamedTuple):
 
 def leaders(frame: GroupFrame) -> list[str]:
     """Return the running servers that act as leaders, oldest term first."""
-    nodes = (n for n in frame["nodes"].values() if n["role"] == "leader" and n["status"] == "up")
+    nodes = (
+        node
+        for node in frame["nodes"].values()
+        if node["role"] == "leader" and node["status"] == "up"
+    )
     return [node["id"] for node in sorted(nodes, key=lambda node: node["term"])]
 
 
 def headline(known: Known, frame: GroupFrame, past: Past) -> Words:
     """Return the headline of a frame."""
-    leading = leaders(frame)
-    if len(leading) > 1:
-        return _rivals(leading, frame)
-    up = running(frame)
+    leader_names = leaders(frame)
+    if len(leader_names) > 1:
+        return _describe_rival_leaders(leader_names, frame)
+    running_names = running(frame)
     for voters in quorums(known.group):
-        if voters and count(up, voters) < past.quorum(len(voters)):
-            return _no_quorum(count(up, voters), len(voters))
-    newest = by_term(known.races)[-1] if known.races else ()
-    if newest and not any(race.is_won for race in newest):
-        if any(race.is_open(frame) for race in newest):
-            return _election(newest, is_settled=known.is_settled)
-        if not leading and not newest[0].is_pre:
-            return _election(newest, is_settled=True)  # its candidates have given up
-    return known.news if leading else _leaderless(known, frame)
+        if voters and count(running_names, voters) < past.quorum(len(voters)):
+            return _describe_missing_quorum(count(running_names, voters), len(voters))
+    latest_races = by_term(known.races)[-1] if known.races else ()
+    if latest_races and not any(race.is_won for race in latest_races):
+        if any(race.is_open(frame) for race in latest_races):
+            return _describe_election(latest_races, is_settled=known.is_settled)
+        if not leader_names and not latest_races[0].is_pre:
+            return _describe_election(latest_races, is_settled=True)  # its candidates have given up
+    return known.news if leader_names else _describe_missing_leader(known, frame)
 
 
-def _rivals(leading: list[str], frame: GroupFrame) -> Words:
-    if len(leading) > 2:
-        return say("{k} servers act as leaders", "{k} 台服务器都自认为是领导者", k=len(leading))
-    old, new = (frame["nodes"][name] for name in leading)
-    larger = majority_of(frame)
-    if old["id"] not in larger and reaches_quorum(frame, new["id"]):
+def _describe_rival_leaders(leader_names: list[str], frame: GroupFrame) -> Words:
+    if len(leader_names) > 2:
+        return say(
+            "{k} servers act as leaders", "{k} 台服务器都自认为是领导者", k=len(leader_names)
+        )
+    old, new = (frame["nodes"][name] for name in leader_names)
+    majority_side = majority_of(frame)
+    if old["id"] not in majority_side and reaches_quorum(frame, new["id"]):
         return say(
             "Two leaders: only {n} has a majority", "两个领导者：只有 {n} 拥有多数派", n=new["id"]
         )
@@ -76,10 +82,10 @@ def _rivals(leading: list[str], frame: GroupFrame) -> Words:
     )
     if fits_headline(with_terms):
         return with_terms
-    return say("Two leaders: {n}", "两个领导者：{n}", n=joined(leading))
+    return say("Two leaders: {n}", "两个领导者：{n}", n=joined(leader_names))
 
 
-def _no_quorum(running_count: int, size: int) -> Words:
+def _describe_missing_quorum(running_count: int, size: int) -> Words:
     if not running_count:
         return Words("No server is running", "没有服务器在运行")
     return say(
@@ -91,28 +97,28 @@ def _no_quorum(running_count: int, size: int) -> Words:
     )
 
 
-def _election(races: Races, *, is_settled: bool) -> Words:
+def _describe_election(races: Races, *, is_settled: bool) -> Words:
     names = [race.candidate for race in races]
-    who = (
+    subject = (
         joined(names)
         if len(names) <= MOST_NAMED
         else say("{k} candidates", "{k} 个候选人", k=len(names))
     )
     if races[0].is_pre:
-        words = Words("PreVote: {who} would like term {t}", "预投票：{who} 试探任期 {t}")
+        template = Words("PreVote: {who} would like term {t}", "预投票：{who} 试探任期 {t}")
     elif is_settled and is_split(races):
-        words = Words("Term {t} splits the vote", "任期 {t} 选票分裂")
+        template = Words("Term {t} splits the vote", "任期 {t} 选票分裂")
     elif is_settled:
-        words = Words("{who} {get} no quorum in term {t}", "{who} 在任期 {t} 未达到法定人数")
+        template = Words("{who} {get} no quorum in term {t}", "{who} 在任期 {t} 未达到法定人数")
     elif len(races) > 1:
-        words = Words("{who} compete in term {t}", "{who} 竞选任期 {t}")
+        template = Words("{who} compete in term {t}", "{who} 竞选任期 {t}")
     else:
-        words = Words("{who} asks for votes in term {t}", "{who} 在任期 {t} 请求投票")
-    return say(*words, who=who, get=inflected(len(races), "gets", "get"), t=races[0].term)
+        template = Words("{who} asks for votes in term {t}", "{who} 在任期 {t} 请求投票")
+    return say(*template, who=subject, get=inflected(len(races), "gets", "get"), t=races[0].term)
 
 
-def _leaderless(known: Known, frame: GroupFrame) -> Words:
-    _, name = known.led
+def _describe_missing_leader(facts: Known, frame: GroupFrame) -> Words:
+    _, name = facts.led
     if not name:
         return Words(
             "No leader yet: the election timers run down", "还没有领导者：选举定时器在倒计时"
@@ -135,37 +141,37 @@ def _leaderless(known: Known, frame: GroupFrame) -> Words:
 def news(event: Event, races: Races) -> Words | None:
     """Return what an event adds to the story; None if it is not worth a headline."""
     frame = frame_of(event.last)
-    found = None
+    latest_news = None
     for step in event.steps:
         if step.kind == "become_leader":
-            return _elected(step, races)
-        if step.kind == "truncate" and (dropped := _dropped(step.actor, event)):
-            found = dropped
+            return _describe_win(step, races)
+        if step.kind == "truncate" and (dropped := _describe_dropped_value(step.actor, event)):
+            latest_news = dropped
         elif step.kind == "become_follower":
-            found = _stepped_down(step.actor, event) or found
+            latest_news = _describe_step_down(step.actor, event) or latest_news
         elif step.kind in PLAIN:
-            found = say(*PLAIN[step.kind], n=step.actor)
+            latest_news = say(*PLAIN[step.kind], n=step.actor)
         elif step.kind in WORDED:
-            found = WORDED[step.kind](step, frame) or found
-    return found
+            latest_news = WORDED[step.kind](step, frame) or latest_news
+    return latest_news
 
 
 def restarted(names: tuple[str, ...]) -> Words:
     """Return the news of servers that have restarted, with no other news in between."""
     if len(names) == 1:
         return say("{n} restarts as a follower", "{n} 重启，成为跟随者", n=names[0])
-    who = (
+    subject = (
         joined(names)
         if len(names) <= MOST_NAMED
         else say("{k} servers", "{k} 台服务器", k=len(names))
     )
-    return say("{n} restart as followers", "{n} 重启，成为跟随者", n=who)
+    return say("{n} restart as followers", "{n} 重启，成为跟随者", n=subject)
 
 
-def _elected(step: Step, races: Races) -> Words:
+def _describe_win(step: Step, races: Races) -> Words:
     term = step.detail["term"]
-    before = [race for race in races if race.term == term - 1 and not race.is_pre]
-    if is_split(tuple(before)):
+    previous_races = [race for race in races if race.term == term - 1 and not race.is_pre]
+    if is_split(tuple(previous_races)):
         return say(
             "Term {s} splits the vote, term {t} elects {n}",
             "任期 {s} 选票分裂，任期 {t} 选出 {n}",
@@ -176,7 +182,7 @@ def _elected(step: Step, races: Races) -> Words:
     return say("Term {t} elects {n}", "任期 {t} 选出 {n}", t=term, n=step.actor)
 
 
-def _stepped_down(name: str, event: Event) -> Words | None:
+def _describe_step_down(name: str, event: Event) -> Words | None:
     """Say that a leader has given way to a higher term; a candidate that does so is no news."""
     if event.before is None:
         return None
@@ -187,17 +193,17 @@ def _stepped_down(name: str, event: Event) -> Words | None:
     return say("{n} steps down: term {t} is higher", "{n} 退位：任期 {t} 更高", n=name, t=term)
 
 
-def _dropped(name: str, event: Event) -> Words | None:
+def _describe_dropped_value(name: str, event: Event) -> Words | None:
     """Name the value that a follower has dropped, if it is exactly one."""
-    before = event.before["nodes"][name]["log"] if event.before else ()
+    old_log = event.before["nodes"][name]["log"] if event.before else ()
     node = frame_of(event.last)["nodes"][name]
-    kept = {(term, index) for term, index, _, _ in node["log"]}
+    remaining = {(term, index) for term, index, _, _ in node["log"]}
     values = [
         data
-        for term, index, kind, data in before
+        for term, index, kind, data in old_log
         if kind == "normal"
         and data
-        and (term, index) not in kept
+        and (term, index) not in remaining
         and index > node["snapshot_index"]
     ]
     if len(values) != 1:
@@ -210,7 +216,7 @@ def _dropped(name: str, event: Event) -> Words | None:
     )
 
 
-def _appended(step: Step, frame: GroupFrame) -> Words | None:
+def _describe_append(step: Step, frame: GroupFrame) -> Words | None:
     node = frame["nodes"].get(step.actor)
     if node is None or node["role"] != "leader" or not node["log"]:
         return None
@@ -221,7 +227,7 @@ def _appended(step: Step, frame: GroupFrame) -> Words | None:
     return say("{n} appends {v} to its log", "{n} 把 {v} 追加到日志", n=step.actor, v=value)
 
 
-def _committed(step: Step, frame: GroupFrame) -> Words | None:
+def _describe_commit(step: Step, frame: GroupFrame) -> Words | None:
     if step.detail.get("by") != "majority":
         return None
     node = frame["nodes"][step.actor]
@@ -234,21 +240,21 @@ def _committed(step: Step, frame: GroupFrame) -> Words | None:
     return say("{n} commits {v}", "{n} 提交了 {v}", n=step.actor, v=word(data))
 
 
-def _partitioned(_: Step, frame: GroupFrame) -> Words:
+def _describe_partition(_: Step, frame: GroupFrame) -> Words:
     sides = sorted(sides_of(frame), key=len)
     if len(sides) != 2 or len(frame["nodes"]) > 7:
         return Words("The network is partitioned", "网络发生分区")
-    few, many = map(joined, sides)
-    words = Words("A partition cuts {a} off from {b}", "网络分区把 {a} 与 {b} 隔开")
+    smaller, larger = map(joined, sides)
+    template = Words("A partition cuts {a} off from {b}", "网络分区把 {a} 与 {b} 隔开")
     # A count says more than a list of names of which only a few letters are left.
-    if not fits_headline(say(*words, a=few, b=many)) and len(sides[1]) > 1:
-        many = Words("the others", "其余服务器")
-    if not fits_headline(say(*words, a=few, b=many)) and len(sides[0]) > 1:
-        few = say("{k} servers", "{k} 台服务器", k=len(sides[0]))
-    return say(*words, a=few, b=many)
+    if not fits_headline(say(*template, a=smaller, b=larger)) and len(sides[1]) > 1:
+        larger = Words("the others", "其余服务器")
+    if not fits_headline(say(*template, a=smaller, b=larger)) and len(sides[0]) > 1:
+        smaller = say("{k} servers", "{k} 台服务器", k=len(sides[0]))
+    return say(*template, a=smaller, b=larger)
 
 
-def _violated(step: Step, _: GroupFrame) -> Words:
+def _describe_violation(step: Step, _: GroupFrame) -> Words:
     name = str(step.detail.get("invariant", "an invariant")).replace("_", " ")
     return say("{a} is violated", "不变式被违反：{b}", a=name.capitalize(), b=name)
 
@@ -265,9 +271,9 @@ PLAIN = {
     "change_membership": Words("The membership changes", "集群成员变更"),
 }
 WORDED: dict[str, Callable[[Step, GroupFrame], Words | None]] = {
-    "client_request": _appended,
-    "receive_client_request": _appended,
-    "commit": _committed,
-    "partition": _partitioned,
-    "violation": _violated,
+    "client_request": _describe_append,
+    "receive_client_request": _describe_append,
+    "commit": _describe_commit,
+    "partition": _describe_partition,
+    "violation": _describe_violation,
 }

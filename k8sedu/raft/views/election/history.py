@@ -81,8 +81,8 @@ def _date_fact(fact: Fact, times_us: list[int]) -> Fact:
     times = [format_time(time_us) for time_us in times_us]
     if len(times) <= MOST_TIMES:
         return Fact(say("{e} at {t}", "{t} 时 {e}", e=fact.text, t=joined(times)), fact.parts)
-    forms = "{e} {k} times from {a} to {b}", "{a} 到 {b} 之间 {e} {k} 次"
-    return Fact(say(*forms, e=fact.text, k=len(times), a=times[0], b=times[-1]), fact.parts)
+    templates = "{e} {k} times from {a} to {b}", "{a} 到 {b} 之间 {e} {k} 次"
+    return Fact(say(*templates, e=fact.text, k=len(times), a=times[0], b=times[-1]), fact.parts)
 
 
 class Timeline:
@@ -96,8 +96,8 @@ class Timeline:
         self._subject = say("Timeline from {a} to {b}", "{a} 到 {b} 的时间线", a=start, b=end)
         self._opening = Fact(Words("no leader at the start", "开始时没有领导者"))
         if names := leaders(first):
-            forms = "led by {n} at the start", "开始时由 {n} 领导"
-            self._opening = Fact(say(*forms, n=joined(names)))
+            templates = "led by {n} at the start", "开始时由 {n} 领导"
+            self._opening = Fact(say(*templates, n=joined(names)))
         self._events = sorted(events, key=lambda event: event.step)
         self._steps = [event.step for event in self._events]
         self._event_rows = list(map(_describe_event, self._events))
@@ -117,9 +117,9 @@ class Timeline:
         count = bisect_right(self._steps, step.index)
         if count not in self._rows:
             rows = [
-                self._event_rows[place]
-                for place in range(count)
-                if place >= count - MOST_DETAILED or not self._events[place].is_routine
+                self._event_rows[index]
+                for index in range(count)
+                if index >= count - MOST_DETAILED or not self._events[index].is_routine
             ]
             facts = (self._opening,) if len(rows) == count else (self._opening, ABRIDGED)
             self._rows[count] = (StateRow(self._subject, facts, "timeline"), *rows)
@@ -131,7 +131,7 @@ def list_events(
 ) -> Iterator[Happening]:
     """Yield all faults, terms and leaders, and the other changes of the servers with a lane."""
     top_term = max(node["term"] for node in first["nodes"].values())
-    active = {name for name, node in first["nodes"].items() if node["role"] != "follower"}
+    non_followers = {name for name, node in first["nodes"].items() if node["role"] != "follower"}
     for step in steps:
         if step.kind in REPLICATION:
             continue
@@ -140,12 +140,12 @@ def list_events(
             begins = say("term {t} begins", "任期 {t} 开始", t=top_term)
             yield Happening(step.time_us, Fact(begins, "terms"), step.index)
         # A follower also "becomes" one when it merely adopts a term.
-        is_idle = step.kind == "become_follower" and step.actor not in active
+        stays_follower = step.kind == "become_follower" and step.actor not in non_followers
         if step.kind in ("become_follower", "crash"):
-            active.discard(step.actor)
+            non_followers.discard(step.actor)
         elif step.kind in CHANGES:
-            active.add(step.actor)
-        if not is_idle and (fact := _describe_step(step, has_lane=step.actor in lanes)):
+            non_followers.add(step.actor)
+        if not stays_follower and (fact := _describe_step(step, has_lane=step.actor in lanes)):
             yield Happening(step.time_us, fact, step.index, is_routine=step.kind in ROUTINE)
 
 

@@ -92,23 +92,23 @@ def fault_words(step: Step) -> Words | None:
     return say(*kind.caption, n=step.actor) if kind else None
 
 
-def draw_sign(own: str, at: tuple[float, float], icon: str, color: str, **more: Any) -> Group:
+def draw_sign(own: str, at: tuple[float, float], icon: str, color: str, **style: Any) -> Group:
     """Draw the mark of a fault or of a new leader."""
-    ground, ink = ("blue", "on:blue") if icon == "crown" else ("paper", color)
+    background, ink = ("blue", "on:blue") if icon == "crown" else ("paper", color)
     parts = (
-        Circle(f"{own}/disc", 0, 0, SIGN_RADIUS, fill=ground),
+        Circle(f"{own}/disc", 0, 0, SIGN_RADIUS, fill=background),
         Icon(
             f"{own}/sign", 0, 0, icon, size=CROWN_SIZE if icon == "crown" else ICON_SIZE, fill=ink
         ),
     )
-    return Group(own, *at, parts, **more)
+    return Group(own, *at, parts, **style)
 
 
 def draw_timeout_dot(step: Step, at: tuple[float, float]) -> Circle:
     """Draw the dot at which a server begins to ask for votes."""
-    own = f"timeout/{step.index}"
+    shape_id = f"timeout/{step.index}"
     opacity = since(step.time_us)
-    return Circle(own, *at, DOT_RADIUS, fill="orange", stroke="ink", width=1, opacity=opacity)
+    return Circle(shape_id, *at, DOT_RADIUS, fill="orange", stroke="ink", width=1, opacity=opacity)
 
 
 class Annotator:
@@ -142,7 +142,7 @@ class Annotator:
             x = self.grid.x(step.time_us)
             box = self.grid.box
             self.notes.keep_clear(Box(x, box.y, 0, box.h))  # the rule across the lanes
-        for _, _, bar in self._bars("leader"):
+        for _, _, bar in self._find_bars("leader"):
             self.notes.keep_clear(bar._replace(w=max(bar.w - 3, 0)))
         if not is_crowded:
             unnamed = [step for step in faults if not self._label_fault(step)]
@@ -164,19 +164,21 @@ class Annotator:
 
     # -- marks -------------------------------------------------------------------------------------
 
-    def _at(self, step: Step) -> tuple[float, float]:
+    def _locate_step(self, step: Step) -> tuple[float, float]:
         """Return the place of a step: in its server's lane, or else on the line of the terms."""
         grid = self.grid
         y = grid.y(step.actor) if step.actor in grid.names else grid.box.y - SIGN_ABOVE_LANES
         return grid.x(step.time_us), y
 
-    def _mark(self, name: str, step: Step, icon: str, says: Words | None, least: float = 0) -> None:
-        x, y = self._at(step)
-        x = max(x, least)
+    def _add_sign(
+        self, name: str, step: Step, icon: str, tooltip: Words | None, min_x: float = 0
+    ) -> None:
+        x, y = self._locate_step(step)
+        x = max(x, min_x)
         color = "bad" if step.kind in HARMFUL else "ink"
-        own = f"{name}/{step.time_us}/{step.index}"
+        shape_id = f"{name}/{step.time_us}/{step.index}"
         self.shapes.append(
-            draw_sign(own, (x, y), icon, color, opacity=since(step.time_us), label=says)
+            draw_sign(shape_id, (x, y), icon, color, opacity=since(step.time_us), label=tooltip)
         )
         self.notes.keep_clear(_square_around(x, y, SIGN_CLEARANCE))
 
@@ -189,29 +191,35 @@ class Annotator:
             opacity = since(step.time_us)
             rule = Line(f"rule/{step.index}", *ends, stroke=color, dashed=True, opacity=opacity)
             self.shapes.append(rule)
-        self._mark("fault", step, icon or "bolt", fault_words(step))
+        self._add_sign("fault", step, icon or "bolt", fault_words(step))
 
     def _mark_elections(self, faults: Sequence[Step]) -> None:
         """A crown that would cover the dot of its timeout stands beside it, if there is room."""
-        beside: dict[str, float] = {}
+        crown_xs: dict[str, float] = {}
         for step in self.steps:
             if step.kind == "become_leader":
-                says = say(
+                tooltip = say(
                     "{n} wins term {t}", "{n} 赢得任期 {t}", n=step.actor, t=step.detail["term"]
                 )
-                later = (f for f in faults if f.actor == step.actor and f.index > step.index)
-                limits = (self.grid.x(f.time_us) - 2 * SIGN_RADIUS for f in later)
-                edge = next(limits, self.grid.axis.right - CROWN_TO_EDGE)
-                self._mark("leader", step, "crown", says, min(beside.get(step.actor, 0), edge))
+                later_faults = (
+                    fault
+                    for fault in faults
+                    if fault.actor == step.actor and fault.index > step.index
+                )
+                limits = (self.grid.x(fault.time_us) - 2 * SIGN_RADIUS for fault in later_faults)
+                max_x = next(limits, self.grid.axis.right - CROWN_TO_EDGE)
+                self._add_sign(
+                    "leader", step, "crown", tooltip, min(crown_xs.get(step.actor, 0), max_x)
+                )
             elif step.kind in ASKING and step.actor in self.grid.names:
-                x, y = self._at(step)
-                beside[step.actor] = round(x + BESIDE, 1)
+                x, y = self._locate_step(step)
+                crown_xs[step.actor] = round(x + BESIDE, 1)
                 self.shapes.append(draw_timeout_dot(step, (x, y)))
                 self.notes.keep_clear(_square_around(x, y, DOT_CLEARANCE))
 
     # -- labels ------------------------------------------------------------------------------------
 
-    def _write(
+    def _add_label(
         self,
         name: str,
         time_us: int,
@@ -246,55 +254,59 @@ class Annotator:
             room = Box(left, top - TERM_HEIGHT, right - left, TERM_HEIGHT)
             spot = Spot(left + TERM_LABEL_INDENT, top - TERM_LABEL_RISE, within=room)
             wordings: list[str | Words] = [say("term {t}", "任期 {t}", t=term), str(term)]
-            label = self._write(f"term/{term}", start_us, wordings, [spot], waits=False, weight=600)
+            label = self._add_label(
+                f"term/{term}", start_us, wordings, [spot], waits=False, weight=600
+            )
             if label is not None and not has_leader and not is_last:
                 after = [spot._replace(x=right_of(label) + LABEL_GAP)]
-                none = [Words("no leader", "没有领导者")]
-                self._write(f"term/{term}/lost", end_us, none, after, fill="text:orange")
+                no_leader = [Words("no leader", "没有领导者")]
+                self._add_label(f"term/{term}/lost", end_us, no_leader, after, fill="text:orange")
 
-    def _bars(self, role: str) -> Iterator[tuple[str, list[Stretch], Box]]:
+    def _find_bars(self, role: str) -> Iterator[tuple[str, list[Stretch], Box]]:
         """Yield each time in which a server has a role, with the room for its label."""
         grid = self.grid
         for name, stretches in self.course.stretches.items():
-            for run in (run for each, run in by_role(stretches) if each == role):
+            for run in (run for run_role, run in by_role(stretches) if run_role == role):
                 left = grid.x(run[0].start_us)
                 right = grid.x(run[-1].end_us)
                 top = grid.y(name) - LABEL_HEIGHT / 2
                 yield name, run, Box(left, top, right - left - BAR_PADDING, LABEL_HEIGHT)
 
     def _label_roles(self, role: str, text: Words) -> None:
-        for name, run, bar in self._bars(role):
+        for name, run, bar in self._find_bars(role):
             spots = [Spot(bar.middle, bar.level, "middle", bar), *lane_spots.list_bar_spots(bar)]
-            own = f"lane/{name}/{run[0].start_us}/{role}"
-            self._write(own, run[0].start_us, [text], spots, halo="tint:orange")
+            shape_id = f"lane/{name}/{run[0].start_us}/{role}"
+            self._add_label(shape_id, run[0].start_us, [text], spots, halo="tint:orange")
 
     def _label_leaders(self) -> None:
         """Name a leader from its win on. The label has its own background, because the playhead
         has yet to uncover the bar.
         """
-        for name, run, bar in self._bars("leader"):
+        for name, run, bar in self._find_bars("leader"):
             start_us = run[0].start_us
-            high = self.grid.high
+            height = self.grid.high
             wordings = [Words("leader", "领导者")]
             if self._has_rival(name, start_us, run[-1].end_us):
                 wordings.insert(0, say("leader of term {t}", "任期 {t} 的领导者", t=run[0].term))
-            own = f"lane/{name}/{start_us}/leader"
+            shape_id = f"lane/{name}/{start_us}/leader"
             spots = lane_spots.list_bar_spots(bar)
-            if label := self.notes.write(own, wordings, spots, fill="on:blue", weight=600):
+            if label := self.notes.write(shape_id, wordings, spots, fill="on:blue", weight=600):
                 width = round(right_of(label) + BAR_PADDING - bar.x, 1)
-                area = bar.x, round(bar.level - high / 2, 1), width
+                area = bar.x, round(bar.level - height / 2, 1), width
                 opacity = since(start_us)
-                ground = Rect(f"{own}/ground", *area, high, fill="blue", opacity=opacity)
-                self.shapes = [ground, *self.shapes, replace(label, opacity=opacity)]
+                background = Rect(f"{shape_id}/ground", *area, height, fill="blue", opacity=opacity)
+                self.shapes = [background, *self.shapes, replace(label, opacity=opacity)]
 
     def _label_old_leaders(self) -> None:
-        for name, run, bar in self._bars("old_leader"):
+        for name, run, bar in self._find_bars("old_leader"):
             long = say("old leader of term {t}", "任期 {t} 的旧领导者", t=run[0].term)
             short = Words("old leader", "旧领导者")
             wordings = [short] if self.grid.box.w < NARROW else [long, short]
-            own = f"lane/{name}/{run[0].start_us}/old"
+            shape_id = f"lane/{name}/{run[0].start_us}/old"
             spots = lane_spots.list_bar_spots(bar)
-            self._write(own, run[0].start_us, wordings, spots, waits=False, halo="tint:blue")
+            self._add_label(
+                shape_id, run[0].start_us, wordings, spots, waits=False, halo="tint:blue"
+            )
 
     def _label_step_downs(self) -> None:
         """Say why the bar of an old leader ends."""
@@ -302,19 +314,25 @@ class Annotator:
             for old, new in pairwise(stretches):
                 if old.role != "old_leader" or new.role != "follower" or new.term <= old.term:
                     continue
-                why = say("steps down: learns of term {t}", "退位：得知任期 {t}", t=new.term)
-                wordings = [why, Words("steps down", "退位")]
+                with_reason = say(
+                    "steps down: learns of term {t}", "退位：得知任期 {t}", t=new.term
+                )
+                wordings = [with_reason, Words("steps down", "退位")]
                 spots = [Spot(self.grid.x(new.start_us) + LABEL_GAP, self.grid.y(name))]
-                own = f"lane/{name}/{new.start_us}/steps-down"
-                self._write(own, new.start_us, wordings, spots, waits=False, fill="text:blue")
+                shape_id = f"lane/{name}/{new.start_us}/steps-down"
+                self._add_label(
+                    shape_id, new.start_us, wordings, spots, waits=False, fill="text:blue"
+                )
 
     def _has_rival(self, name: str, start_us: int, end_us: int) -> bool:
         others = (lane for other, lane in self.course.stretches.items() if other != name)
-        leading = (each for lane in others for each in lane if each.role.endswith("leader"))
-        return any(each.start_us < end_us and start_us < each.end_us for each in leading)
+        leading = (
+            stretch for lane in others for stretch in lane if stretch.role.endswith("leader")
+        )
+        return any(stretch.start_us < end_us and start_us < stretch.end_us for stretch in leading)
 
     def _label_fault(self, step: Step) -> Label | None:
-        x, y = self._at(step)
+        x, y = self._locate_step(step)
         grid = self.grid
         short = [SHORT[step.kind]] if step.kind in SHORT else []
         if step.actor in grid.names and short:
@@ -325,23 +343,25 @@ class Annotator:
             wordings = self._name_fault(step)
             if not step.actor and "sender" not in step.detail:  # no name would be lost
                 wordings += short
-            own_place = (
+            best_spot = (
                 Spot(x + SIGN_TO_LABEL, y)
                 if step.actor in grid.names
                 else Spot(x, y - SIGN_TO_LABEL_ABOVE, "middle")
             )
             # In a lane, the name of a partition would seem to be about one of its sides.
             names = () if step.kind in ("partition", "heal") else grid.names
-            spots = [own_place, *(Spot(x + SIGN_TO_LABEL, grid.y(name)) for name in names)]
+            spots = [best_spot, *(Spot(x + SIGN_TO_LABEL, grid.y(name)) for name in names)]
         ink = "text:bad" if step.kind in HARMFUL else "ink"
-        own = f"note/{step.index}"
-        return self._write(own, step.time_us, wordings, spots, waits=False, fill=ink, weight=600)
+        shape_id = f"note/{step.index}"
+        return self._add_label(
+            shape_id, step.time_us, wordings, spots, waits=False, fill=ink, weight=600
+        )
 
     def _name_fault(self, step: Step) -> list[Words]:
         """Return a fault's words with whole names, and then with short ones."""
-        words = fault_words(step)
-        assert words is not None
-        return [words, label_servers(tuple(frame_of(step)["nodes"])).rewrite(words)]
+        description = fault_words(step)
+        assert description is not None
+        return [description, label_servers(tuple(frame_of(step)["nodes"])).rewrite(description)]
 
     def _label_crowded_faults(self, faults: Sequence[Step], *, is_brief: bool) -> bool:
         """Name the faults that have no room at their marks, with their times, at the nearest free
@@ -356,14 +376,16 @@ class Annotator:
         for steps in groups.values():
             last = steps[-1]
             wordings = self._name_faults(steps, is_brief=is_brief)
-            x, y = self._at(last)
+            x, y = self._locate_step(last)
             lefts = range(round(grid.box.x) + 1, round(grid.axis.right), SEARCH_STEP)
             levels = [grid.box.y - ABOVE_LANES, *map(grid.y, grid.names)]
             spots = [Spot(left, level) for level in levels for left in lefts]
             spots.sort(key=lambda spot: abs(spot.x - x) + LANE_CHANGE * abs(spot.y - y))
             ink = "text:bad" if last.kind in HARMFUL else "ink"
-            own = f"note/{last.index}"
-            labels.append(self._write(own, last.time_us, wordings, spots, waits=False, fill=ink))
+            shape_id = f"note/{last.index}"
+            labels.append(
+                self._add_label(shape_id, last.time_us, wordings, spots, waits=False, fill=ink)
+            )
         return all(labels)
 
     def _name_faults(self, steps: Sequence[Step], *, is_brief: bool) -> list[Words]:
@@ -373,8 +395,8 @@ class Annotator:
             # Only the verb of the script is left; the lane of its mark tells the server.
             names = [SHORT.get(last.kind) or both(last.kind)]
         if len(steps) > 1:
-            forms = "{f} (+{k} similar)", "{f}（另有 {k} 次同类）"
-            return [say(*forms, f=name, k=len(steps) - 1) for name in names]
+            templates = "{f} (+{k} similar)", "{f}（另有 {k} 次同类）"
+            return [say(*templates, f=name, k=len(steps) - 1) for name in names]
         if is_brief:
             return names[-1:]
         time = duration(last.time_us)
@@ -386,30 +408,34 @@ class Annotator:
         for cut in self.course.cuts:
             left = grid.x(cut.start_us)
             room = Box(left, grid.box.y, grid.x(cut.end_us) - left, grid.box.h)
-            bars = self._bars("leader")
-            led = [name for name, _, bar in bars if bar.x < room.middle and left < bar.x + bar.w]
+            bars = self._find_bars("leader")
+            leader_lanes = [
+                name for name, _, bar in bars if bar.x < room.middle and left < bar.x + bar.w
+            ]
             for number, side in enumerate(cut.sides):
                 names = [name for name in grid.names if name in side]
                 if all(self._is_down(name, cut) for name in names):
                     continue
-                free = [name for name in names if name not in led]
+                free_lanes = [name for name in names if name not in leader_lanes]
                 ink = "text:green" if side == cut.majority else "text:bad"
                 style: dict[str, Any] = {"fill": ink}
-                if not free:
+                if not free_lanes:
                     style = {"fill": "on:blue", "halo": "blue"}
-                spots = lane_spots.list_side_spots(free or names, room, grid)
-                own = f"cut/{cut.start_us}/side/{number}"
-                long, short = _side_words(side, cut)
+                spots = lane_spots.list_side_spots(free_lanes or names, room, grid)
+                shape_id = f"cut/{cut.start_us}/side/{number}"
+                long, short = _describe_side(side, cut)
                 wordings = [short] if grid.box.w < NARROW else [long, short]
-                self._write(own, cut.start_us, wordings, spots, weight=600, **style)
+                self._add_label(shape_id, cut.start_us, wordings, spots, weight=600, **style)
 
     def _is_down(self, name: str, cut: Cut) -> bool:
         """Return whether a server is stopped for as long as a partition lasts."""
         lane = self.course.stretches[name]
         during = (
-            each for each in lane if each.start_us < cut.end_us and cut.start_us < each.end_us
+            stretch
+            for stretch in lane
+            if stretch.start_us < cut.end_us and cut.start_us < stretch.end_us
         )
-        return all(each.role == "stopped" for each in during)
+        return all(stretch.role == "stopped" for stretch in during)
 
     def _label_silences(self) -> None:
         for silence in self.course.silences:
@@ -418,19 +444,19 @@ class Annotator:
             length = duration(silence.end_us - silence.start_us)
             spots = lane_spots.list_silence_spots(silence, self.steps, self.grid)
             wordings: list[str | Words] = [say("{d} of silence", "沉默 {d}", d=length), length]
-            own = f"silence/{silence.start_us}/length"
-            self._write(own, silence.end_us, wordings, spots, waits=False, fill="text:bad")
+            shape_id = f"silence/{silence.start_us}/length"
+            self._add_label(shape_id, silence.end_us, wordings, spots, waits=False, fill="text:bad")
 
     def _label_timeouts(self) -> None:
         """Explain the first candidacy of each term, and how much later the second came."""
-        asked_us: dict[int, list[int]] = {}
-        explained: set[int] = set()
+        times_by_term: dict[int, list[int]] = {}
+        labeled_terms: set[int] = set()
         for before, step in pairwise(self.steps):
             is_timeout = before.kind == "election_timeout" and step.kind in ASKING
             if not is_timeout or step.actor not in self.grid.names:
                 continue
             term = step.detail["term"]
-            times_us = asked_us.setdefault(term, [])
+            times_us = times_by_term.setdefault(term, [])
             times_us.append(step.time_us)
             late_us = step.time_us - times_us[0]
             is_explained = any(label.text == RUNS_OUT for label in self.notes.labels)
@@ -438,15 +464,15 @@ class Annotator:
             if len(times_us) > 2 or (len(times_us) == 2 and step.kind != "become_candidate"):
                 continue
             # "And here" needs the label of the first timeout, which may have had no room.
-            if term in explained and late_us < SIMULTANEOUS_US:
+            if term in labeled_terms and late_us < SIMULTANEOUS_US:
                 wordings = [Words("and here, too", "这里也是")]
-            elif term in explained:
-                later = duration(late_us)
-                wordings = [say("and here, {d} later", "这里晚了 {d}", d=later), f"+{later}"]
-            x, y = self._at(step)
+            elif term in labeled_terms:
+                delay = duration(late_us)
+                wordings = [say("and here, {d} later", "这里晚了 {d}", d=delay), f"+{delay}"]
+            x, y = self._locate_step(step)
             spots = [Spot(x - DOT_TO_LABEL, y, "end")]
-            if self._write(f"note/{step.index}", step.time_us, wordings, spots):
-                explained.add(term)
+            if self._add_label(f"note/{step.index}", step.time_us, wordings, spots):
+                labeled_terms.add(term)
 
     def _legible_steps(self, kind: str) -> Iterator[Step]:
         """Yield the window's own steps of a kind, except in a vote too short to be read."""
@@ -463,34 +489,36 @@ class Annotator:
                 continue
             wordings = [say("voted for {c}", "投给了 {c}", c=step.detail.get("to"))]
             spots = lane_spots.list_vote_spots(step, self.course, self.grid, height=LABEL_HEIGHT)
-            own = f"note/{step.index}"
-            self._write(own, step.time_us, wordings, spots, waits=False, fill="text:green")
+            shape_id = f"note/{step.index}"
+            self._add_label(shape_id, step.time_us, wordings, spots, waits=False, fill="text:green")
 
     def _label_requests(self) -> None:
         """Name the orange arrows of the first election, in the empty lane of a stopped server."""
-        asked = next(self._legible_steps("become_candidate"), None)
-        if asked is None:
+        candidacy = next(self._legible_steps("become_candidate"), None)
+        if candidacy is None:
             return
-        spots = lane_spots.list_request_spots(asked.time_us, self.course, self.grid)
-        term = asked.detail["term"]
-        rivals = [each for each in self._legible_steps(asked.kind) if each.detail["term"] == term]
-        names = joined(each.actor for each in rivals)
+        spots = lane_spots.list_request_spots(candidacy.time_us, self.course, self.grid)
+        term = candidacy.detail["term"]
+        rivals = [
+            step for step in self._legible_steps(candidacy.kind) if step.detail["term"] == term
+        ]
+        names = joined(step.actor for step in rivals)
         wordings: list[str | Words] = [
             say("RequestVote from {n}", "{n} 发出 RequestVote", n=names),
             "RequestVote",
         ]
         since_us = rivals[-1].time_us
-        self._write("note/asked", since_us, wordings, spots, waits=False, fill="text:orange")
+        self._add_label("note/asked", since_us, wordings, spots, waits=False, fill="text:orange")
 
     def _label_last_heartbeats(self) -> None:
         for silence in self.course.silences:
             spots = lane_spots.list_last_heartbeat_spots(silence, self.course, self.grid)
-            own = f"silence/{silence.start_us}/heard"
+            shape_id = f"silence/{silence.start_us}/heard"
             wordings = [Words("last heartbeat", "最后的心跳")]
-            self._write(own, silence.crash_us, wordings, spots, fill="text:blue")
+            self._add_label(shape_id, silence.crash_us, wordings, spots, fill="text:blue")
 
 
-def _side_words(side: tuple[str, ...], cut: Cut) -> list[Words]:
+def _describe_side(side: tuple[str, ...], cut: Cut) -> list[Words]:
     kind = Words("minority", "少数派") if cut.majority else Words("no majority", "无多数派")
     if side == cut.majority:
         kind = Words("majority", "多数派")
@@ -517,19 +545,19 @@ def terms_of(course: Course) -> Iterator[tuple[int, int, bool]]:
     nodes = frame_of(steps[0])["nodes"].values()
     starts = {max(node["term"] for node in nodes): window.start_us}
     last_led_term, _ = window.before.led
-    won = {last_led_term, *(race.term for race in window.before.races if race.is_won)}
+    won_terms = {last_led_term, *(race.term for race in window.before.races if race.is_won)}
     # Only the leader of a term can have written its entries, even if that was before the run.
-    won |= {row[ROW_TERM] for node in nodes for row in node["log"]}
+    won_terms |= {row[ROW_TERM] for node in nodes for row in node["log"]}
     for step in steps:
         if step.kind == "become_leader":
-            won.add(step.detail["term"])
+            won_terms.add(step.detail["term"])
         elif step.kind == "become_candidate" and step.detail["term"] > max(starts):
             starts[step.detail["term"]] = max(step.time_us, window.start_us)
     # Of a given term in which no server has asked for votes, the run says nothing.
-    begun = {race.term for beat in window.beats for race in beat.account.races}
+    contested_terms = {race.term for beat in window.beats for race in beat.account.races}
     for term, start_us in starts.items():
         if term:
-            yield term, start_us, term in won or term not in begun
+            yield term, start_us, term in won_terms or term not in contested_terms
 
 
 def draw_brackets(course: Course, grid: Lanes) -> Path:

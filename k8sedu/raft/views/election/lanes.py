@@ -138,15 +138,20 @@ class Course(NamedTuple):
         inside = inside[: window.last_index + 1 - inside[0].index] if inside else ()
         first = inside[0].index if inside else window.last_index + 1
         steps = (*trace[max(first - 1, 0) : first], *inside)
-        stretches = _stretches(steps, window)
-        messages = _messages(steps, window)
+        stretches = _collect_stretches(steps, window)
+        messages = _collect_messages(steps, window)
         return cls(
-            window, steps, stretches, messages, _silences(steps, window), _cuts(steps, window)
+            window,
+            steps,
+            stretches,
+            messages,
+            _find_silences(steps, window),
+            _find_partitions(steps, window),
         )
 
     def with_replies(self) -> Course:
         """Return the course as a sequence diagram, if its arrows can be told apart."""
-        messages = _messages(self.steps, self.window, has_replies=True)
+        messages = _collect_messages(self.steps, self.window, has_replies=True)
         if len(messages) > MOST_IN_SEQUENCE:
             return self._replace(omits_replies=True)
         return self._replace(sequence=tuple(messages))
@@ -158,28 +163,28 @@ class Course(NamedTuple):
         first = bisect_left(self.steps, start_us, key=lambda step: step.time_us)
         last = bisect_right(self.steps, until_us, key=lambda step: step.time_us)
         steps = self.steps[max(first - 1, 0) : last]
-        cuts = _cuts(steps, window)
+        cuts = _find_partitions(steps, window)
         return Course(
             window,
             steps,
-            stretches=_stretches(steps, window),
-            messages=_messages(steps, window),
+            stretches=_collect_stretches(steps, window),
+            messages=_collect_messages(steps, window),
             silences=[],
             cuts=cuts,
         )
 
 
-def _stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretch]]:
+def _collect_stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretch]]:
     lanes: dict[str, list[Stretch]] = {name: [] for name in window.lanes}
-    seen: dict[str, NodeFrame] = {}
+    last_frames: dict[str, NodeFrame] = {}
     for step in steps:
         nodes = frame_of(step)["nodes"]
         time_us = max(step.time_us, window.start_us)
         for name, lane in lanes.items():
             node = nodes[name]
-            if seen.get(name) is node:
+            if last_frames.get(name) is node:
                 continue
-            seen[name] = node
+            last_frames[name] = node
             is_up = node["status"] == "up"
             role = node["role"] if is_up else node["status"]
             state = role, node["term"], node["timer_due_us"] if is_up else None
@@ -188,24 +193,26 @@ def _stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretc
             if lane:
                 lane[-1] = lane[-1]._replace(end_us=time_us)
             lane.append(Stretch(time_us, window.until_us, *state))
-    reigns = [each for lane in lanes.values() for each in lane if each.role == "leader"]
-    if len({each.term for each in reigns}) < 2:
+    leaderships = [
+        stretch for lane in lanes.values() for stretch in lane if stretch.role == "leader"
+    ]
+    if len({stretch.term for stretch in leaderships}) < 2:
         return lanes
     return {
-        name: [part for each in lane for part in _split_reign(each, reigns)]
+        name: [part for stretch in lane for part in _split_leadership(stretch, leaderships)]
         for name, lane in lanes.items()
     }
 
 
-def _split_reign(stretch: Stretch, reigns: list[Stretch]) -> Iterator[Stretch]:
+def _split_leadership(stretch: Stretch, leaderships: list[Stretch]) -> Iterator[Stretch]:
     """Divide a leader's time into the parts with and without the leader of a later term."""
     if stretch.role != "leader":
         yield stretch
         return
     start_us = stretch.start_us
-    for later in sorted(each for each in reigns if each.term > stretch.term):
-        first_us = max(later.start_us, start_us)
-        last_us = min(later.end_us, stretch.end_us)
+    for successor in sorted(rival for rival in leaderships if rival.term > stretch.term):
+        first_us = max(successor.start_us, start_us)
+        last_us = min(successor.end_us, stretch.end_us)
         if first_us < last_us:
             if start_us < first_us:
                 yield stretch._replace(start_us=start_us, end_us=first_us)
@@ -215,7 +222,7 @@ def _split_reign(stretch: Stretch, reigns: list[Stretch]) -> Iterator[Stretch]:
         yield stretch._replace(start_us=start_us)
 
 
-def _messages(
+def _collect_messages(
     steps: tuple[Step, ...], window: Window, *, has_replies: bool = False
 ) -> list[MessageFrame]:
     messages: dict[str, MessageFrame] = {}
@@ -232,20 +239,20 @@ def _messages(
             continue
         if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
             continue
-        end = dropped.get(number, steps[-1])
-        is_down = frame_of(end)["nodes"][message["receiver"]]["status"] == "stopped"
-        is_across = (message["sender"], message["receiver"]) in frame_of(end)["blocked"]
-        is_lost = number in dropped or message["due_us"] > end.time_us
+        last_step = dropped.get(number, steps[-1])
+        is_down = frame_of(last_step)["nodes"][message["receiver"]]["status"] == "stopped"
+        is_across = (message["sender"], message["receiver"]) in frame_of(last_step)["blocked"]
+        is_lost = number in dropped or message["due_us"] > last_step.time_us
         if is_across and is_lost and _is_replication(message) and not has_replies:
             continue
-        if number not in dropped and not (is_down and message["due_us"] > end.time_us):
+        if number not in dropped and not (is_down and message["due_us"] > last_step.time_us):
             visible.append(message)
         elif not is_down:
             visible.append(cast("MessageFrame", Frozen(message, lost=True)))
     return visible
 
 
-def _silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
+def _find_silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
     since_us = window.before.silent_since_us
     if since_us is not None and since_us >= window.start_us:
         since_us = None  # the steps of this window contain the crash
@@ -268,12 +275,12 @@ def _silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
     return silences
 
 
-def _cuts(steps: tuple[Step, ...], window: Window) -> list[Cut]:
+def _find_partitions(steps: tuple[Step, ...], window: Window) -> list[Cut]:
     runs = groupby(steps, key=lambda step: frame_of(step)["blocked"])
-    firsts = [next(run) for _, run in runs]
-    ends = [*(step.time_us for step in firsts[1:]), window.until_us]
+    first_steps = [next(run) for _, run in runs]
+    ends = [*(step.time_us for step in first_steps[1:]), window.until_us]
     cuts = []
-    for step, end_us in zip(firsts, ends, strict=False):
+    for step, end_us in zip(first_steps, ends, strict=False):
         frame = frame_of(step)
         start_us = max(step.time_us, window.start_us)
         if len(sides := sides_of(frame)) > 1 and end_us > start_us:
@@ -345,14 +352,14 @@ def _draw_partition(cut: Cut, grid: Lanes) -> Iterator[Shape]:
     side_of = {name: side for side in cut.sides for name in side}
     for number, (side, run) in enumerate(groupby(grid.names, side_of.get)):
         names = list(run)
-        own = f"cut/{cut.start_us}/{number}"
+        shape_id = f"cut/{cut.start_us}/{number}"
         top = round(grid.y(names[0]) - grid.pitch / 2, 1)
-        high = round(len(names) * grid.pitch, 1)
+        height = round(len(names) * grid.pitch, 1)
         if side != cut.majority:
-            outline = f"M{left},{top}H{right}v{high}H{left}Z"
-            yield Path(f"{own}/ground", outline, fill="tint:vermillion", opacity=0.5)
+            outline = f"M{left},{top}H{right}v{height}H{left}Z"
+            yield Path(f"{shape_id}/ground", outline, fill="tint:vermillion", opacity=0.5)
         if number:
-            yield Line(own, left, top, right, top, stroke="bad", width=2, dashed=True)
+            yield Line(shape_id, left, top, right, top, stroke="bad", width=2, dashed=True)
 
 
 def by_role(stretches: list[Stretch]) -> Iterator[tuple[str, list[Stretch]]]:
@@ -366,35 +373,37 @@ def _draw_lane(name: str, stretches: list[Stretch], grid: Lanes, full_us: int) -
     top = round(y - grid.high / 2, 1)
     bottom = round(y + grid.high / 2, 1)
     for number, (role, run) in enumerate(by_role(stretches)):
-        own = f"lane/{name}/{run[0].start_us}/{number}"
+        shape_id = f"lane/{name}/{run[0].start_us}/{number}"
         left = grid.x(run[0].start_us)
         right = grid.x(run[-1].end_us)
         if role == "leader":
-            yield Rect(own, left, top, round(right - left, 1), grid.high, fill="blue")
+            yield Rect(shape_id, left, top, round(right - left, 1), grid.high, fill="blue")
         elif role == "old_leader":
             area = left, top, round(right - left, 1), grid.high
-            yield Rect(own, *area, fill="tint:blue")
+            yield Rect(shape_id, *area, fill="tint:blue")
         elif role == "paused":
-            yield Line(own, left, bottom, right, bottom, stroke="grey", dashed=True)
+            yield Line(shape_id, left, bottom, right, bottom, stroke="grey", dashed=True)
         elif role != "stopped":
             color = "grey" if role == "follower" else "orange"
             outline = f"M{left},{top}H{right}V{bottom}H{left}Z"
             shade = SHADES[role]
-            yield Path(own, outline, fill=color, opacity=shade)
-            if slopes := "".join(_slope(each, grid, bottom, full_us) for each in run):
-                yield Path(f"{own}/timer", slopes, fill=color, opacity=0.3)
+            yield Path(shape_id, outline, fill=color, opacity=shade)
+            if slopes := "".join(
+                _outline_timer_slope(stretch, grid, bottom, full_us) for stretch in run
+            ):
+                yield Path(f"{shape_id}/timer", slopes, fill=color, opacity=0.3)
 
 
-def _slope(stretch: Stretch, grid: Lanes, bottom: float, full_us: int) -> str:
+def _outline_timer_slope(stretch: Stretch, grid: Lanes, bottom: float, full_us: int) -> str:
     """Return the outline of a wedge whose height is the time left on the election timer."""
     if stretch.due_us is None or stretch.end_us <= stretch.start_us:
         return ""
     times_left_us = (stretch.due_us - stretch.start_us, stretch.due_us - stretch.end_us)
     shares = (min(max(left_us / full_us, 0), 1) for left_us in times_left_us)
-    first, last = (round(bottom - grid.high * share, 1) for share in shares)
+    start_y, end_y = (round(bottom - grid.high * share, 1) for share in shares)
     left = grid.x(stretch.start_us)
     right = grid.x(stretch.end_us)
-    return f"M{left},{bottom}V{first}L{right},{last}V{bottom}Z"
+    return f"M{left},{bottom}V{start_y}L{right},{end_y}V{bottom}Z"
 
 
 def _distinct_messages(course: Course, grid: Lanes) -> list[MessageFrame]:
@@ -404,24 +413,24 @@ def _distinct_messages(course: Course, grid: Lanes) -> list[MessageFrame]:
     if course.sequence:
         return list(course.sequence)
     axis_us = grid.axis.end_us - grid.axis.start_us
-    closest_us = CLOSEST * axis_us / grid.box.w
+    min_gap_us = CLOSEST * axis_us / grid.box.w
     votes = (message for message in course.messages if not _is_replication(message))
     has_votes = any(2 * (vote["due_us"] - vote["sent_us"]) >= SHORT * axis_us for vote in votes)
     next_us: dict[tuple[str, str], int] = {}
-    kept = []
+    distinct = []
     for message in reversed(course.messages):
         sent_us = message["sent_us"]
         link = (message["sender"], message["receiver"])
         if message["lost"]:
             is_distinct = True
         elif _is_replication(message):
-            is_distinct = next_us.get(link, math.inf) - sent_us >= closest_us
+            is_distinct = next_us.get(link, math.inf) - sent_us >= min_gap_us
             next_us[link] = sent_us
         else:
             is_distinct = has_votes
         if is_distinct:
-            kept.append(message)
-    return kept[::-1]
+            distinct.append(message)
+    return distinct[::-1]
 
 
 def _is_replication(message: MessageFrame) -> bool:
@@ -452,7 +461,7 @@ def _is_crowded(messages: list[MessageFrame]) -> bool:
 
 
 def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> Iterator[Shape]:
-    crowd: list[str] = []
+    faint_outlines: list[str] = []
     crosses: list[str] = []
     is_crowded = _is_crowded(messages) and not course.sequence
     for message in messages:
@@ -460,7 +469,7 @@ def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> I
         outline, cross = _arrow_outlines(message, grid, course)
         crosses.append(cross)
         if color == "blue" and is_crowded:
-            crowd.append(outline)
+            faint_outlines.append(outline)
             continue
         ink = color if color == "green" else f"text:{color}"
         width = 1.6 if color == "green" and not course.sequence else 0.9
@@ -470,14 +479,14 @@ def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> I
         yield Path(
             shape_id, outline, fill=ink, stroke=ink, width=width, opacity=opacity, label=tooltip
         )
-    if crowd:
+    if faint_outlines:
         ink = "text:blue"
-        yield Path("arrows", "".join(crowd), fill=ink, stroke=ink, width=0.7, opacity=0.5)
+        yield Path("arrows", "".join(faint_outlines), fill=ink, stroke=ink, width=0.7, opacity=0.5)
     if any(crosses):
         yield Path("arrows/lost", "".join(crosses), stroke="bad", width=1.3)
 
 
-def _reach(message: MessageFrame, grid: Lanes, cuts: list[Cut]) -> float:
+def _locate_loss(message: MessageFrame, grid: Lanes, cuts: list[Cut]) -> float:
     """Return the share of its way at which a lost message ends: on the line of the partition, or
     else just inside its receiver's lane. Anywhere else, the cross would blame a bystander.
     """
@@ -485,14 +494,18 @@ def _reach(message: MessageFrame, grid: Lanes, cuts: list[Cut]) -> float:
     receiver = message["receiver"]
     first = grid.names.index(sender)
     last = grid.names.index(receiver)
-    way = grid.names[first : last + 1] if first < last else grid.names[last : first + 1][::-1]
+    crossed_lanes = (
+        grid.names[first : last + 1] if first < last else grid.names[last : first + 1][::-1]
+    )
     for cut in cuts:
         if cut.start_us <= message["due_us"] and message["sent_us"] < cut.end_us:
             side = next((side for side in cut.sides if sender in side), ())
             if receiver not in side:
-                passed = next(number for number, name in enumerate(way) if name not in side)
-                return (passed - 0.5) / (len(way) - 1)
-    return 1 - 0.25 / max(len(way) - 1, 1)
+                lanes_on_own_side = next(
+                    number for number, name in enumerate(crossed_lanes) if name not in side
+                )
+                return (lanes_on_own_side - 0.5) / (len(crossed_lanes) - 1)
+    return 1 - 0.25 / max(len(crossed_lanes) - 1, 1)
 
 
 def _arrow_ends(
@@ -501,16 +514,18 @@ def _arrow_ends(
     """Return the two ends of an arrow, and whether the window ends before the arrow does."""
     sent_us = message["sent_us"]
     due_us = max(message["due_us"], message["sent_us"] + 1)
-    reach = _reach(message, grid, course.cuts) if message["lost"] else 1.0
-    share = min(reach, (course.window.until_us - sent_us) / (due_us - sent_us))
+    max_share = _locate_loss(message, grid, course.cuts) if message["lost"] else 1.0
+    share = min(max_share, (course.window.until_us - sent_us) / (due_us - sent_us))
     x1 = grid.x(sent_us)
     y1 = grid.y(message["sender"])
-    goal = grid.y(message["receiver"])
+    target_y = grid.y(message["receiver"])
     if course.sequence and not message["lost"] and not _is_replication(message):
-        goal += math.copysign(grid.high / 2, y1 - goal)  # a leader's bar would hide the head
+        target_y += math.copysign(
+            grid.high / 2, y1 - target_y
+        )  # a leader's bar would hide the head
     x2 = grid.x(sent_us + share * (due_us - sent_us))
-    y2 = round(y1 + share * (goal - y1), 1)
-    return x1, y1, x2, y2, share < reach
+    y2 = round(y1 + share * (target_y - y1), 1)
+    return x1, y1, x2, y2, share < max_share
 
 
 def crossings(course: Course, grid: Lanes) -> Iterator[Box]:

@@ -59,8 +59,8 @@ def lecture_film(
         if point.topic == SPLIT:  # only refusals can still be on their way
             beat = beat._replace(account=beat.account._replace(is_settled=True))
         scene = slide.scene(beat, fit_caption(point.full_caption, slide.stage.long_names, SLIDE))
-        if frames and (between := _transition_scene(frames[-1].scene, scene, beat)):
-            frames.append(Frame(beat.time_us, step.kind, step.actor, between))
+        if frames and (transition := _transition_scene(frames[-1].scene, scene, beat)):
+            frames.append(Frame(beat.time_us, step.kind, step.actor, transition))
         frames.append(Frame(beat.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
@@ -80,7 +80,9 @@ class Slide:
         margin_us = max((last.time_us - start_us) // 12, 1_000)
         self.range_us = start_us, last.time_us + margin_us
         steps = (step for beat in beats for step in beat.event.steps)
-        self.turns = [s for s in steps if s.kind in summaries.TURNS and s.time_us >= start_us]
+        self.turns = [
+            step for step in steps if step.kind in summaries.TURNS and step.time_us >= start_us
+        ]
         events = list_events(self.first, self.turns, self.stage.names)
         self.timeline = Timeline(self.first, self.range_us, events)
 
@@ -89,8 +91,8 @@ class Slide:
         row = self.parts.ring.box
         nodes = list(framed(last.event.last)["nodes"].values())
         clients = self.stage.setting.clients
-        most_servers = MOST_WITH_SEVERAL_CLIENTS if len(clients) > 1 else MOST_WITH_CLIENT
-        if len(names) <= most_servers and logs.newest(nodes, nodes):
+        max_servers = MOST_WITH_SEVERAL_CLIENTS if len(clients) > 1 else MOST_WITH_CLIENT
+        if len(names) <= max_servers and logs.newest(nodes, nodes):
             column = box.w / (len(names) + 1)
             self.client = draw_client_column(clients, box.x + column / 2, row.level)
             box = box._replace(x=box.x + column, w=box.w - column)
@@ -105,8 +107,12 @@ class Slide:
         actor = beat.event.step.actor
         # The receiver of a lost message does nothing.
         if actor in ring.places and beat.event.step.kind != "message_lost":
-            glow = ring.radius + (HALO_WIDTH_IN_ROW if self.parts.logs else HALO_WIDTH_IN_RING)
-            shapes.append(Circle("halo", *ring.places[actor], glow, fill="tint:orange", layer=-1))
+            halo_radius = ring.radius + (
+                HALO_WIDTH_IN_ROW if self.parts.logs else HALO_WIDTH_IN_RING
+            )
+            shapes.append(
+                Circle("halo", *ring.places[actor], halo_radius, fill="tint:orange", layer=-1)
+            )
         names = self.stage.names if len(ring.places) <= MOST_WATCHED else ()
         rows = self.stage.describer.describe(beat, self.parts, names)
         if self.parts.logs is not None:
@@ -133,7 +139,11 @@ class Slide:
         if race := summaries.race_of(beat.event, beat.account):
             # A cross on every rival would look like a crash.
             refusing = "" if beat.account.is_settled else beat.event.step.actor
-            names = (n for n, why in race.refused if why != ROUTINE_REFUSAL or n == refusing)
+            names = (
+                voter
+                for voter, reason in race.refused
+                if reason != ROUTINE_REFUSAL or voter == refusing
+            )
             yield from (traffic.draw_ballot(name, ring, "cross") for name in names)
 
     def _draw_row(self, beat: Beat, parts: Arrangement) -> Iterator[Shape]:
@@ -185,19 +195,19 @@ def _transition_scene(before: Scene, after: Scene, beat: Beat) -> Scene | None:
     leader or its client. The player moves them to their logs, and only then changes the caption.
     """
     leader = leader_of(framed(beat.event.last))
-    known = {shape.id for shape in before.shapes}
-    places = {shape.id: shape for shape in after.shapes if isinstance(shape, Group)}
+    old_ids = {shape.id for shape in before.shapes}
+    groups = {shape.id: shape for shape in after.shapes if isinstance(shape, Group)}
     moved: dict[str, Shape] = {}
-    for own, shape in places.items():
-        kind, _, entry = own.partition("/")
-        if leader is None or kind != "entry" or own in known:
+    for shape_id, shape in groups.items():
+        kind, _, entry = shape_id.partition("/")
+        if leader is None or kind != "entry" or shape_id in old_ids:
             continue
         _, _, index_and_term = entry.partition("/")  # the ID is entry/SERVER/INDEX/TERM
-        source = places.get(f"entry/{leader['id']}/{index_and_term}", shape)
+        source = groups.get(f"entry/{leader['id']}/{index_and_term}", shape)
         if source is shape:
-            source = places.get("client", shape)
+            source = groups.get("client", shape)
         if source is not shape:
-            moved[own] = replace(shape, x=source.x, y=source.y, layer=1, opacity=0.0)
+            moved[shape_id] = replace(shape, x=source.x, y=source.y, layer=1, opacity=0.0)
     if not moved:
         return None
     return replace(before, shapes=(*before.shapes, *moved.values()))

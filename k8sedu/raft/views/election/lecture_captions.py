@@ -36,7 +36,7 @@ from k8sedu.raft.views.words import LONGEST, word
 from k8sedu.stage.animation.lecture import beginning
 from k8sedu.stage.layout.labels import label_name
 
-_ONE_LINE = 66
+_MAX_LINE_LENGTH = 66
 _CLAUSE = re.compile(r"(.*?\*\*.+?\*\*.*?)(?:[.;:] |, (?:and|so|but) |[。；：，]|\.?$)", re.DOTALL)
 """The bold beginning of a caption, and the clause after it."""
 
@@ -44,19 +44,24 @@ _CLAUSE = re.compile(r"(.*?\*\*.+?\*\*.*?)(?:[.;:] |, (?:and|so|but) |[。；：
 def describe(event: Event, kind: str, setting: Setting) -> Words:
     """Return the short caption for one kind of step in an event."""
     step = next(step for step in event.steps if step.kind == kind)
-    m = Moment.of(step, event.before, event.last.frame, setting.past)
-    if kind in CAPTIONS and (short := CAPTIONS[kind](m)):
+    moment = Moment.of(step, event.before, event.last.frame, setting.past)
+    if kind in CAPTIONS and (short := CAPTIONS[kind](moment)):
         return short
-    long = caption(step, event.before, m.after, m.past)
+    long = caption(step, event.before, moment.after, moment.past)
     if "caption" in step.detail:
         return long
     if setting.extras.caption:
         long = both(setting.extras.caption(event._replace(steps=(step,)), long))
-    en, zh = (_CLAUSE.match(text) for text in long)
-    if len(long.en.replace("**", "")) <= _ONE_LINE:
+    en_clause, zh_clause = (_CLAUSE.match(text) for text in long)
+    if len(long.en.replace("**", "")) <= _MAX_LINE_LENGTH:
         return long
-    if en and zh and len(en[1].replace("**", "")) < _ONE_LINE and not en[1].endswith("**"):
-        return Words(f"{en[1]}.", f"{zh[1]}。")
+    if (
+        en_clause
+        and zh_clause
+        and len(en_clause[1].replace("**", "")) < _MAX_LINE_LENGTH
+        and not en_clause[1].endswith("**")
+    ):
+        return Words(f"{en_clause[1]}.", f"{zh_clause[1]}。")
     return beginning(long)
 
 
@@ -77,7 +82,7 @@ def opening(event: Event, past: Past) -> Words:
     if size == 1:
         return Words("**One server** keeps everything.", "**一台服务器**保存一切。")
     if leader is not None:
-        return _leading(leader, frame)
+        return _describe_leader(leader, frame)
     if event.last.time_us:
         return Words("**No server leads** at this moment.", "此刻**没有领导者。**")
     return say(
@@ -85,7 +90,7 @@ def opening(event: Event, past: Past) -> Words:
     )
 
 
-def _leading(leader: NodeFrame, frame: GroupFrame) -> Words:
+def _describe_leader(leader: NodeFrame, frame: GroupFrame) -> Words:
     """Say who leads, and whether the others follow."""
     name = leader["id"]
     term = leader["term"]
@@ -119,122 +124,129 @@ def unheard_leader(m: Moment) -> str:
     return leader["id"] if leader and (leader["id"], m.actor) in m.after["blocked"] else ""
 
 
-def _asks(m: Moment) -> Words | None:
-    if m.node["role"] == "follower" or m.old["role"] == "leader":
+def _describe_candidacy(moment: Moment) -> Words | None:
+    if moment.node["role"] == "follower" or moment.old["role"] == "leader":
         return None
-    asks = say(
-        "{n} asks for votes in term {t}", "{n} 在任期 {t} 请求投票", n=m.actor, t=m.node["term"]
+    action = say(
+        "{n} asks for votes in term {t}",
+        "{n} 在任期 {t} 请求投票",
+        n=moment.actor,
+        t=moment.node["term"],
     )
-    if m.node["role"] == "pre_candidate":
-        asks = say("{n} starts a PreVote", "{n} 发起预投票", n=m.actor)
-    if not reaches_quorum(m.after, m.actor, m.past):
-        reach = describe_reach(m.after, m.node)
-        return say("**{a},** but reaches only {r}.", "**{a}，**但只能联系到 {r}。", a=asks, r=reach)
-    why = Words("its timer has run out", "它的定时器到期了")
-    if leader := unheard_leader(m):
-        why = say("it cannot hear the leader {n}", "它收不到领导者 {n} 的心跳", n=leader)
-    elif (m.old["role"], m.node["role"]) == ("pre_candidate", "candidate"):
-        why = Words("it has won the PreVote", "它赢得了预投票")
-    return say("**{a}:** {why}.", "**{a}：**{why}。", a=asks, why=why)
+    if moment.node["role"] == "pre_candidate":
+        action = say("{n} starts a PreVote", "{n} 发起预投票", n=moment.actor)
+    if not reaches_quorum(moment.after, moment.actor, moment.past):
+        reach = describe_reach(moment.after, moment.node)
+        return say(
+            "**{a},** but reaches only {r}.", "**{a}，**但只能联系到 {r}。", a=action, r=reach
+        )
+    reason = Words("its timer has run out", "它的定时器到期了")
+    if leader := unheard_leader(moment):
+        reason = say("it cannot hear the leader {n}", "它收不到领导者 {n} 的心跳", n=leader)
+    elif (moment.old["role"], moment.node["role"]) == ("pre_candidate", "candidate"):
+        reason = Words("it has won the PreVote", "它赢得了预投票")
+    return say("**{a}:** {why}.", "**{a}：**{why}。", a=action, why=reason)
 
 
-def _votes(m: Moment) -> Words:
-    if m.get("pre"):
+def _describe_vote(moment: Moment) -> Words:
+    if moment.get("pre"):
         return say(
             "**{n} would vote for {c}:** this is only a PreVote.",
             "**{n} 愿意投给 {c}：**这只是预投票。",
-            n=m.actor,
-            c=m.get("to"),
+            n=moment.actor,
+            c=moment.get("to"),
         )
-    if m.past.off:
+    if moment.past.off:
         return say(
             "**{n} votes for {c}** in term {t}.",
             "**{n}** 在任期 {t} **投给 {c}。**",
-            n=m.actor,
-            c=m.get("to"),
-            t=m.node["term"],
+            n=moment.actor,
+            c=moment.get("to"),
+            t=moment.node["term"],
         )
     return say(
         "**{n} votes for {c}:** it has one vote per term.",
         "**{n} 投给 {c}：**每个任期它只有一票。",
-        n=m.actor,
-        c=m.get("to"),
+        n=moment.actor,
+        c=moment.get("to"),
     )
 
 
-def _refuses(m: Moment) -> Words:
+def _describe_refusal(moment: Moment) -> Words:
     reasons = {
         "voted for another": Words("it has already voted.", "它已经投过票了。"),
         "log is behind": Words("that log is out of date.", "对方的日志缺少内容。"),
         "has a leader": Words("it has a leader.", "它已经有领导者。"),
         "stale term": Words("that term is over.", "那个任期已经过去。"),
     }
-    why = reasons.get(str(m.get("why")), Words("a rule forbids it.", "规则不允许。"))
+    reason = reasons.get(str(moment.get("why")), Words("a rule forbids it.", "规则不允许。"))
     return say(
         "**{n} does not vote for {c}:** {why}",
         "**{n} 不投给 {c}：**{why}",
-        n=m.actor,
-        c=m.get("to"),
-        why=why,
+        n=moment.actor,
+        c=moment.get("to"),
+        why=reason,
     )
 
 
-def _leads(m: Moment) -> Words:
+def _describe_win(moment: Moment) -> Words:
     return say(
         "**{n} leads term {t}:** {v} of {s} votes are enough.",
         "**{n} 成为任期 {t} 的领导者：**{s} 票中的 {v} 票就够了。",
-        n=m.actor,
-        t=m.get("term"),
-        v=m.get("votes"),
-        s=m.get("voters"),
+        n=moment.actor,
+        t=moment.get("term"),
+        v=moment.get("votes"),
+        s=moment.get("voters"),
     )
 
 
-def _steps_down(m: Moment) -> Words | None:
-    if m.node["term"] == m.old["term"]:
-        if m.actor not in m.node["voters"]:
+def _describe_step_down(moment: Moment) -> Words | None:
+    if moment.node["term"] == moment.old["term"]:
+        if moment.actor not in moment.node["voters"]:
             return say(
                 "**{n} steps down:** it has no vote anymore.",
                 "**{n} 退位：**它不再有投票权。",
-                n=m.actor,
+                n=moment.actor,
             )
         return say(
-            "**{n} steps down:** no majority replies.", "**{n} 退位：**没有多数派回复。", n=m.actor
+            "**{n} steps down:** no majority replies.",
+            "**{n} 退位：**没有多数派回复。",
+            n=moment.actor,
         )
     return say(
         "**{n} steps down:** it learns of term {t} from {s}.",
         "**{n} 退位：**它从 {s} 得知了任期 {t}。",
-        n=m.actor,
-        t=m.node["term"],
-        s=m.message["sender"] if m.message else Words("a peer", "其他服务器"),
+        n=moment.actor,
+        t=moment.node["term"],
+        s=moment.message["sender"] if moment.message else Words("a peer", "其他服务器"),
     )
 
 
 # -- values ----------------------------------------------------------------------------------------
 
 
-def _receives(m: Moment) -> Words | None:
-    if m.get("to"):
+def _describe_request(moment: Moment) -> Words | None:
+    if moment.get("to"):
         return None  # a client asks, and no server has the request yet
-    if m.get("client") and m.get("index") is None:
+    if moment.get("client") and moment.get("index") is None:
         return None  # a member of etcd reads, or waits for a leader: nothing is written
-    wanted = word(m.get("command", ""))
-    written = wanted if wanted in m.past.values else label_name(wanted, 8 * LONGEST)
-    if not m.get("accepted", True):
-        why = explain_rejection(m)
-        return say("**“{v}” is rejected:** {why}.", "**“{v}”被拒绝：**{why}。", v=written, why=why)
-    if written.endswith("?"):
+    command = word(moment.get("command", ""))
+    label = command if command in moment.past.values else label_name(command, 8 * LONGEST)
+    if not moment.get("accepted", True):
+        reason = explain_rejection(moment)
+        return say("**“{v}” is rejected:** {why}.", "**“{v}”被拒绝：**{why}。", v=label, why=reason)
+    if label.endswith("?"):
         return say(
             "**{n} must answer {v}:** first it checks that it still leads.",
             "**{n} 要回答 {v}：**先确认自己仍是领导者。",
-            n=m.actor,
-            v=written,
+            n=moment.actor,
+            v=label,
         )
     return say(
         "**{n} writes {v} to its log.** No other server has it.",
         "**{n} 把 {v} 写进自己的日志。**其他服务器还没有。",
-        n=m.actor,
-        v=written,
+        n=moment.actor,
+        v=label,
     )
 
 
@@ -248,26 +260,26 @@ def _name_rows(rows: Sequence[Any]) -> Words:
 
 def explain_commit(m: Moment, rows: Sequence[Any]) -> Words:
     """Return the caption of the step that commits these entries."""
-    words = Words(
+    template = Words(
         "**{v} {verb} committed:** a majority has {it}.", "**{v} 已提交：**多数派已保存。"
     )
     if len(m.after["nodes"]) == 1:
-        words = Words(
+        template = Words(
             "**{v} {verb} stored,** on one server only.", "**{v} 已保存，**只在一台服务器上。"
         )
     elif rows[0][ROW_TERM] < m.node["term"] or "no_op_on_election" in m.past.off:
         # Copies alone commit only an entry of the leader's own term (§5.4.2).
-        words = Words(
+        template = Words(
             "**{v} {verb} committed:** a majority has a term {t} entry.",
             "**{v} 已提交：**多数派有本任期（{t}）的条目。",
         )
         if rows[-1][ROW_TERM] < m.node["term"] and not (m.past.off or m.past.has_mistakes):
-            words = Words(
+            template = Words(
                 "**{v} {verb} committed** with term {t}’s empty entry (not drawn).",
                 "**{v} 已提交：**随任期 {t} 的空条目（未画出）一起提交。",
             )
-    verb, it = ("is", "it") if len(rows) == 1 else ("are", "them")
-    en, zh = say(*words, v=_name_rows(rows), verb=verb, it=it, t=m.node["term"])
+    verb, pronoun = ("is", "it") if len(rows) == 1 else ("are", "them")
+    en, zh = say(*template, v=_name_rows(rows), verb=verb, it=pronoun, t=m.node["term"])
     # The sentence starts with a capital only for "entry" or "entries"; values keep their case.
     return Words(re.sub(r"^\*\*entr(?=y |ies )", "**Entr", en), zh)
 
@@ -295,29 +307,29 @@ def dropped_rows(m: Moment) -> list[Any]:
     ]
 
 
-def _rejects(m: Moment) -> Words:
-    message_index, _ = log_position(m.message)
-    index = message_index or m.get("index", 0)
-    last_index, _ = last_entry(m.node)
+def _describe_rejection(moment: Moment) -> Words:
+    message_index, _ = log_position(moment.message)
+    index = message_index or moment.get("index", 0)
+    last_index, _ = last_entry(moment.node)
     if index > last_index:
-        why = say("it has no entry {i}", "它没有条目 {i}", i=index)
+        reason = say("it has no entry {i}", "它没有条目 {i}", i=index)
     else:
-        why = say("its entry {i} has another term", "它的条目 {i} 属于另一个任期", i=index)
+        reason = say("its entry {i} has another term", "它的条目 {i} 属于另一个任期", i=index)
     return say(
         "**{n} rejects AppendEntries:** {why}.",
         "**{n} 拒绝 AppendEntries：**{why}。",
-        n=m.actor,
-        why=why,
+        n=moment.actor,
+        why=reason,
     )
 
 
-def _drops(m: Moment) -> Words | None:
-    if not (rows := dropped_rows(m)):
+def _describe_truncation(moment: Moment) -> Words | None:
+    if not (rows := dropped_rows(moment)):
         return None
     return say(
         "**{n} drops {v}:** the leader’s log differs.",
         "**{n} 丢弃 {v}：**与领导者的日志不一致。",
-        n=m.actor,
+        n=moment.actor,
         v=_name_rows(rows),
     )
 
@@ -325,38 +337,40 @@ def _drops(m: Moment) -> Words | None:
 # -- faults and violations -------------------------------------------------------------------------
 
 
-def _stops(m: Moment) -> Words:
-    if len(m.after["nodes"]) == 1:
+def _describe_crash(moment: Moment) -> Words:
+    if len(moment.after["nodes"]) == 1:
         return say(
-            "**{n} stops.** No server is left.", "**{n} 停止了。**没有服务器可用了。", n=m.actor
+            "**{n} stops.** No server is left.",
+            "**{n} 停止了。**没有服务器可用了。",
+            n=moment.actor,
         )
-    if m.old["role"] == "leader" and leader_of(m.after) is None:
+    if moment.old["role"] == "leader" and leader_of(moment.after) is None:
         return say(
-            "**{n} stops.** There is no leader.", "**{n} 停止了。**没有领导者了。", n=m.actor
+            "**{n} stops.** There is no leader.", "**{n} 停止了。**没有领导者了。", n=moment.actor
         )
-    left = len(running(m.after))
+    running_count = len(running(moment.after))
     return say(
         "**{n} stops:** {k} of {s} servers {verb} left.",
         "**{n} 停止了：**{s} 台服务器还剩 {k} 台。",
-        n=m.actor,
-        k=left,
-        s=len(m.after["nodes"]),
-        verb=inflected(left, "is", "are"),
+        n=moment.actor,
+        k=running_count,
+        s=len(moment.after["nodes"]),
+        verb=inflected(running_count, "is", "are"),
     )
 
 
-def _returns(m: Moment) -> Words:
-    return say("**{n} is back.**", "**{n} 回来了。**", n=m.actor)
+def _describe_restart(moment: Moment) -> Words:
+    return say("**{n} is back.**", "**{n} 回来了。**", n=moment.actor)
 
 
-def _breaks(m: Moment) -> Words:
-    leaders = [n["id"] for n in m.after["nodes"].values() if n["role"] == "leader"]
-    if m.get("invariant") == "election_safety" and len(leaders) > 1:
+def _describe_violation(moment: Moment) -> Words:
+    leaders = [node["id"] for node in moment.after["nodes"].values() if node["role"] == "leader"]
+    if moment.get("invariant") == "election_safety" and len(leaders) > 1:
         return Words(
             "**Two leaders in one term:** each accepts writes.",
             "**同一个任期有两个领导者：**它们都接受写入。",
         )
-    return BROKEN.get(str(m.get("invariant")), BROKEN[""])
+    return BROKEN.get(str(moment.get("invariant")), BROKEN[""])
 
 
 BROKEN = {
@@ -380,18 +394,18 @@ BROKEN = {
 """Invariant → the visible effect of its violation; the empty name is for all other invariants."""
 
 CAPTIONS: dict[str, Callable[[Moment], Words | None]] = {
-    "election_timeout": _asks,
-    "become_pre_candidate": _asks,
-    "become_candidate": _asks,
-    "grant_vote": _votes,
-    "refuse_vote": _refuses,
-    "become_leader": _leads,
-    "become_follower": _steps_down,
-    "client_request": _receives,
-    "receive_client_request": _receives,
-    "refuse_entries": _rejects,
-    "truncate": _drops,
-    "crash": _stops,
-    "restart": _returns,
-    "violation": _breaks,
+    "election_timeout": _describe_candidacy,
+    "become_pre_candidate": _describe_candidacy,
+    "become_candidate": _describe_candidacy,
+    "grant_vote": _describe_vote,
+    "refuse_vote": _describe_refusal,
+    "become_leader": _describe_win,
+    "become_follower": _describe_step_down,
+    "client_request": _describe_request,
+    "receive_client_request": _describe_request,
+    "refuse_entries": _describe_rejection,
+    "truncate": _describe_truncation,
+    "crash": _describe_crash,
+    "restart": _describe_restart,
+    "violation": _describe_violation,
 }

@@ -53,24 +53,28 @@ class LiveFilm(NamedTuple):
     @classmethod
     def of(cls, trace: Trace, title: str | Words) -> LiveFilm:
         """Return the film of a whole run."""
-        script = _script(trace, BEGINNING)
-        return cls(script.document(title), tuple(_bookmarks(script, 0)), script)
+        script = _build_script(trace, BEGINNING)
+        return cls(script.document(title), tuple(_list_bookmarks(script, 0)), script)
 
     def after(self, trace: Trace, fork_us: int) -> LiveFilm:
         """Return the film of a run that is the same as this one before `fork_us`. O(rest)."""
         fork_us = min(fork_us, self.rest.end_us)
-        kept = max(bisect_left(self.bookmarks, fork_us, key=lambda mark: mark.time_us) - 1, 0)
-        mark = self.bookmarks[kept]
-        script = _script(trace, mark)
-        document = continued(self.document, script.document(self.document.title), kept=mark.frame)
-        bookmarks = (*self.bookmarks[:kept], *_bookmarks(script, mark.frame))
+        unchanged_count = max(
+            bisect_left(self.bookmarks, fork_us, key=lambda bookmark: bookmark.time_us) - 1, 0
+        )
+        bookmark = self.bookmarks[unchanged_count]
+        script = _build_script(trace, bookmark)
+        document = continued(
+            self.document, script.document(self.document.title), kept=bookmark.frame
+        )
+        bookmarks = (*self.bookmarks[:unchanged_count], *_list_bookmarks(script, bookmark.frame))
         return LiveFilm(document, bookmarks, script)
 
     def frame_of(self, step: Step) -> int:
         """Return the number of the frame that shows a step of the part that was drawn last."""
         beats = self.rest.beats
-        place = bisect_left(beats, step.index, key=lambda beat: beat.event.last.index)
-        return len(self.document.frames) - len(beats) + min(place, len(beats) - 1)
+        index = bisect_left(beats, step.index, key=lambda beat: beat.event.last.index)
+        return len(self.document.frames) - len(beats) + min(index, len(beats) - 1)
 
     def playing(self, until: Step, start: Step | None = None) -> Document:
         """Return the film so that it plays on to a step, from the reader's instant or `start`."""
@@ -78,14 +82,16 @@ class LiveFilm(NamedTuple):
         return replace(self.document, plays=True, until=self.frame_of(until), start=first)
 
 
-def _script(trace: Trace, mark: Bookmark) -> Script:
+def _build_script(trace: Trace, bookmark: Bookmark) -> Script:
     setting = setting_of(trace, is_live=True)
     cutter = cutter_of(trace, setting, trace.duration_us)
-    windows = cutter.windows(events(trace, first=mark.step), mark.account, mark.start_us)
+    windows = cutter.windows(
+        events(trace, first=bookmark.step), bookmark.account, bookmark.start_us
+    )
     return Script(trace, setting, windows, trace.duration_us)
 
 
-def _bookmarks(script: Script, frame: int) -> Iterator[Bookmark]:
+def _list_bookmarks(script: Script, frame: int) -> Iterator[Bookmark]:
     for window in script.windows:
         first = window.beats[0]
         step = first.event.steps[0].index

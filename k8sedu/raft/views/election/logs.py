@@ -107,7 +107,13 @@ def spell_value(row: Any, values: Labels) -> str | Words:
 
 @lru_cache(maxsize=1024)
 def _draw_box(
-    own: str, row: Any, size: tuple[float, float], state: str, values: Labels, *, with_term: bool
+    shape_id: str,
+    row: Any,
+    size: tuple[float, float],
+    state: str,
+    values: Labels,
+    *,
+    with_term: bool,
 ) -> tuple[Shape, ...]:
     """Draw an entry around the origin. `state` is a result of `_choose_state`."""
     w, h = size
@@ -117,7 +123,7 @@ def _draw_box(
     if not values and not row[ROW_DATA] and w <= SHORT_TERM_WIDTH:
         is_wide = w >= LARGE_TERM_WIDTH
     is_large = is_wide and h >= LARGE_ENTRY_HEIGHT and not (with_term and values.width)
-    letters = LARGE_TEXT_SIZE if is_large else TEXT_SIZE
+    text_size = LARGE_TEXT_SIZE if is_large else TEXT_SIZE
     weight = 600 if is_large else 400
     short_term = f"t{row[ROW_TERM]}"
     term = (
@@ -126,16 +132,22 @@ def _draw_box(
         else short_term
     )
     room = w / (BOLD_WIDTH_RATIO if is_large else 1.0) - 1
-    text = fit(value_of(row, values) or term, room, letters)
+    text = fit(value_of(row, values) or term, room, text_size)
     fill = color if is_full else f"tint:{color}"
     ink = f"on:{color}" if is_full else "ink"
     is_pending = state in ("pending", "down, pending")
     tooltip = values.tooltip(word(row[ROW_DATA]))
     area = -w / 2, -h / 2, w, h
-    border = Rect(f"{own}/box", *area, r=4, fill=fill, stroke=color, dashed=is_pending)
-    label = Label(f"{own}/text", 0, 0, text, size=letters, weight=weight, fill=ink, label=tooltip)
+    border = Rect(f"{shape_id}/box", *area, r=4, fill=fill, stroke=color, dashed=is_pending)
+    label = Label(
+        f"{shape_id}/text", 0, 0, text, size=text_size, weight=weight, fill=ink, label=tooltip
+    )
     if with_term and row[ROW_DATA] and widest(short_term) + 2 * ENTRY_GAP <= (w - widest(text)) / 2:
-        return border, label, body_text(f"{own}/term", ENTRY_GAP - w / 2, 0, short_term, fill=ink)
+        return (
+            border,
+            label,
+            body_text(f"{shape_id}/term", ENTRY_GAP - w / 2, 0, short_term, fill=ink),
+        )
     return border, label
 
 
@@ -152,9 +164,11 @@ def _entry_tooltips(name: str, row: Any, state: str) -> dict[str, Any]:
 def _draw_entry(
     name: str, row: Any, box: Box, state: str, values: Labels, *, with_term: bool = False
 ) -> Group:
-    own = f"entry/{name}/{row[ROW_INDEX]}/{row[ROW_TERM]}"
-    parts = _draw_box(own, row, (box.w, box.h), state, values, with_term=with_term)
-    return Group(own, box.middle, box.level, parts, layer=2, **_entry_tooltips(name, row, state))
+    shape_id = f"entry/{name}/{row[ROW_INDEX]}/{row[ROW_TERM]}"
+    parts = _draw_box(shape_id, row, (box.w, box.h), state, values, with_term=with_term)
+    return Group(
+        shape_id, box.middle, box.level, parts, layer=2, **_entry_tooltips(name, row, state)
+    )
 
 
 class Folded(NamedTuple):
@@ -166,46 +180,49 @@ class Folded(NamedTuple):
     is_whole_log: bool
 
 
-def _draw_fold(node: NodeFrame, last: int, box: Box) -> Group:
+def _draw_fold(node: NodeFrame, last_index: int, box: Box) -> Group:
     """Draw the entries up to an index as one box, in the color of the last of them."""
-    row = entry_at(node, last)
+    row = entry_at(node, last_index)
     term = row[ROW_TERM] if row else node["snapshot_term"]
     log_end, _ = last_entry(node)
     folded = Folded(
-        last, term, is_snapshot=last <= node["snapshot_index"], is_whole_log=last >= log_end
+        last_index,
+        term,
+        is_snapshot=last_index <= node["snapshot_index"],
+        is_whole_log=last_index >= log_end,
     )
     return _draw_folded_box(node["id"], folded, box)
 
 
 @lru_cache(maxsize=1024)
 def _draw_folded_box(name: str, folded: Folded, box: Box) -> Group:
-    own = f"earlier/{name}"
+    shape_id = f"earlier/{name}"
     fill = f"wash:{term_role(folded.term)}"
-    text, label = _folded_words(folded, box.w)
+    text, label = _describe_folded(folded, box.w)
     edge = "ink" if folded.is_snapshot else None
     parts = (
-        Rect(f"{own}/box", *box, r=4, fill=fill, stroke=edge, width=1),
-        Label(f"{own}/text", box.middle, box.level, text),
+        Rect(f"{shape_id}/box", *box, r=4, fill=fill, stroke=edge, width=1),
+        Label(f"{shape_id}/text", box.middle, box.level, text),
     )
-    return Group(own, 0, 0, parts, layer=2, label=label)
+    return Group(shape_id, 0, 0, parts, layer=2, label=label)
 
 
 @lru_cache(maxsize=1024)
-def _folded_words(folded: Folded, room: float) -> tuple[str | Words, Words]:
+def _describe_folded(folded: Folded, room: float) -> tuple[str | Words, Words]:
     """Return the text in a box of folded entries, and its tooltip."""
-    says = Words("entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}")
+    tooltip = Words("entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}")
     # A vote depends on the index and the term of a log's last entry, so these come first.
     wordings = [Words("1–{i}: term {t}", "1–{i}：任期 {t}"), Words("…{i} t{t}", "…{i} t{t}")]
     if folded.is_snapshot:
-        says = Words("snapshot up to index {i}", "快照，到索引 {i}")
+        tooltip = Words("snapshot up to index {i}", "快照，到索引 {i}")
         wordings = [Words("snapshot 1–{i}", "快照 1–{i}")]
     elif folded.last == 1:
         wordings = [Words("term {t}", "任期 {t}"), Words("t{t}", "t{t}")]
     elif not folded.is_whole_log:
         wordings = wordings[:1]
-    texts = (say(*each, i=folded.last, t=folded.term) for each in wordings)
-    text = next((each for each in texts if widest(each) < room), None)
-    return text or fit(f"…{folded.last}", room), say(*says, i=folded.last, t=folded.term)
+    texts = (say(*wording, i=folded.last, t=folded.term) for wording in wordings)
+    text = next((wording for wording in texts if widest(wording) < room), None)
+    return text or fit(f"…{folded.last}", room), say(*tooltip, i=folded.last, t=folded.term)
 
 
 # -- rows, on a page and on a phone ----------------------------------------------------------------
@@ -223,8 +240,10 @@ def draw_panel(
     for number, name in enumerate(names):
         y = _row_box(box, number, len(names)).level
         # Without the ring, this is the label by which a walkthrough finds the server.
-        own = f"logs/{name}" if has_ring else f"logs/{name}/name"
-        parts.append(body_text(own, box.x + PADDING, y, labels[name], label=labels.tooltip(name)))
+        shape_id = f"logs/{name}" if has_ring else f"logs/{name}/name"
+        parts.append(
+            body_text(shape_id, box.x + PADDING, y, labels[name], label=labels.tooltip(name))
+        )
     return Group("logs", 0, 0, tuple(parts))
 
 
@@ -234,7 +253,7 @@ def draw_walls(
     """Tint the logs of each side of a partition, and draw a dashed line between the sides."""
     side_of = {name: side for side in sides for name in side}
     runs = groupby(range(len(names)), lambda row: side_of[names[row]]) if len(sides) > 1 else ()
-    pitch = _pitch(box, len(names))
+    pitch = _row_pitch(box, len(names))
     for side, run in runs:
         rows = list(run)
         top = round(_row_box(box, rows[0], len(names)).level - pitch / 2, 1)
@@ -250,12 +269,12 @@ def draw_walls(
             yield Line(f"logs/wall/{rows[0] - 1}", *ends, stroke="bad", width=2, dashed=True)
 
 
-def _pitch(box: Box, count: int) -> float:
+def _row_pitch(box: Box, count: int) -> float:
     return min((box.h - HEADER - FOOTER) / count, MAX_ROW_PITCH)
 
 
 def _row_box(box: Box, number: int, count: int) -> Box:
-    pitch = _pitch(box, count)
+    pitch = _row_pitch(box, count)
     gap = ROW_GAP if pitch > MAX_TIGHT_PITCH else TIGHT_ROW_GAP
     return Box(box.x, round(box.y + HEADER + number * pitch, 1), box.w, round(pitch - gap, 1))
 
@@ -270,29 +289,29 @@ def columns(
         rows = [row for node in nodes if (row := entry_at(node, index))]
         # A term is written with a "t" in front, so the index has room for one more digit.
         digits = len(str(max([index // 10, *(row[ROW_TERM] for row in rows)])))
-        needed = [
+        value_widths = [
             round(widest(value_of(row, values))) + VALUE_PADDING for row in rows if row[ROW_DATA]
         ]
-        wide = max(WIDE, *needed) if needed else NARROW + DIGIT_WIDTH * (digits - 1)
-        wide = max(wide, least_width)
-        room -= wide
+        width = max(WIDE, *value_widths) if value_widths else NARROW + DIGIT_WIDTH * (digits - 1)
+        width = max(width, least_width)
+        room -= width
         if room < (FOLD if index > 1 else 0) or not rows:
             break
-        widths.append((index, wide))
+        widths.append((index, width))
     shows_first_index = any(index == 1 for index, _ in widths)
     left = box.x + NAMES + NAMES_GAP + (0 if shows_first_index else FOLD)
     places = []
-    for index, wide in reversed(widths):
-        places.append((index, left, wide - ENTRY_GAP))
-        left += wide
+    for index, width in reversed(widths):
+        places.append((index, left, width - ENTRY_GAP))
+        left += width
     return tuple(places)
 
 
 def draw_indexes(shown: tuple[tuple[int, float, float], ...], box: Box) -> Group:
     """Write the index above each column."""
     parts = tuple(
-        Label(f"index/{index}", left + wide / 2, box.y + TITLE_Y, str(index), fill="muted")
-        for index, left, wide in shown
+        Label(f"index/{index}", left + width / 2, box.y + TITLE_Y, str(index), fill="muted")
+        for index, left, width in shown
     )
     return Group("index", 0, 0, parts, label=Words("log index", "日志索引"))
 
@@ -316,24 +335,26 @@ def draw_log_row(
         yield Icon(f"logs/{node['id']}/cross", icon_x, line.level, "cross", size=11, fill="bad")
     if (node["role"], node["status"]) == ("leader", "up") and has_room:
         yield Icon(f"logs/{node['id']}/crown", icon_x, line.level, "crown", size=13, fill="ink")
-    folded, _ = last_entry(node)
+    last_folded_index, _ = last_entry(node)
     if shown:
         first_visible_index, _, _ = shown[0]
-        folded = min(first_visible_index - 1, folded)
-    if folded:
+        last_folded_index = min(first_visible_index - 1, last_folded_index)
+    if last_folded_index:
         yield _draw_fold(
-            node, folded, Box(box.x + NAMES + NAMES_GAP, line.y, FOLD - ENTRY_GAP, line.h)
+            node,
+            last_folded_index,
+            Box(box.x + NAMES + NAMES_GAP, line.y, FOLD - ENTRY_GAP, line.h),
         )
-    for index, left, wide in shown:
-        at = Box(left, line.y, wide, line.h)
+    for index, left, width in shown:
+        cell = Box(left, line.y, width, line.h)
         row = entry_at(node, index)
         if row is not None:
             state = _choose_state(node, is_safe=index <= node["commit_index"])
-            yield _draw_entry(node["id"], tuple(row), at, state, values, with_term=with_terms)
+            yield _draw_entry(node["id"], tuple(row), cell, state, values, with_term=with_terms)
         elif index <= node["snapshot_index"]:
-            says = Words("in the snapshot", "已在快照中")
-            own = f"snapshot/{node['id']}/{index}"
-            yield Rect(own, *at, r=4, fill="wash:grey", stroke="ink", width=1, label=says)
+            tooltip = Words("in the snapshot", "已在快照中")
+            shape_id = f"snapshot/{node['id']}/{index}"
+            yield Rect(shape_id, *cell, r=4, fill="wash:grey", stroke="ink", width=1, label=tooltip)
 
 
 def draw_footer(
@@ -347,23 +368,25 @@ def draw_footer(
         return lines if has_dashes else []
     # Entries of one term never conflict.
     last_rows = [node["log"][-1] for node in nodes if node["log"]]
-    ends = [row for row in last_rows if row[ROW_DATA] and row[ROW_TERM] != latest.row[ROW_TERM]]
-    if not ends:
+    other_term_rows = [
+        row for row in last_rows if row[ROW_DATA] and row[ROW_TERM] != latest.row[ROW_TERM]
+    ]
+    if not other_term_rows:
         return lines
     source = next(node for node in nodes if entry_at(node, latest.row[ROW_INDEX]) == latest.row)
-    if rival := max((row for row in ends if not _holds(source, row)), default=None):
+    if rival := max((row for row in other_term_rows if not _has_entry(source, row)), default=None):
         holders = sum(entry_at(node, rival[ROW_INDEX]) == rival for node in nodes)
-        other = Newest(tuple(rival), holders, is_committed(rival, everyone))
+        rival_value = Newest(tuple(rival), holders, is_committed(rival, everyone))
         lines.append(
             _draw_count(
-                "logs/rival", other, len(nodes), box._replace(h=box.h - FOOTER_LINE), values
+                "logs/rival", rival_value, len(nodes), box._replace(h=box.h - FOOTER_LINE), values
             )
         )
     return lines
 
 
 @lru_cache(maxsize=256)
-def _draw_count(own: str, latest: Newest | None, size: int, box: Box, values: Labels) -> Label:
+def _draw_count(shape_id: str, latest: Newest | None, size: int, box: Box, values: Labels) -> Label:
     text = Words("dashed: not committed", "虚线：尚未提交")
     ink = "muted"
     if latest is not None:
@@ -384,22 +407,22 @@ def _draw_count(own: str, latest: Newest | None, size: int, box: Box, values: La
         )
         if widest(text) > box.w - FOOTER_MARGINS:
             text = fit_sentence(text, values, box.w - FOOTER_MARGINS)
-    at = box.x + PADDING, box.y + box.h - FOOTER_TO_BOTTOM
-    return body_text(own, *at, text, fill=ink)
+    position = box.x + PADDING, box.y + box.h - FOOTER_TO_BOTTOM
+    return body_text(shape_id, *position, text, fill=ink)
 
 
 def newest(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame]) -> Newest | None:
     """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
     # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
-    ends = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[ROW_DATA]]
-    if not ends:
+    recent_rows = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[ROW_DATA]]
+    if not recent_rows:
         return None
-    row = max(ends, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
-    holders = sum(_holds(node, row) for node in nodes)
+    row = max(recent_rows, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
+    holders = sum(_has_entry(node, row) for node in nodes)
     return Newest(tuple(row), holders, is_committed(row, everyone))
 
 
-def _holds(node: NodeFrame, row: Any) -> bool:
+def _has_entry(node: NodeFrame, row: Any) -> bool:
     return bool(entry_at(node, row[ROW_INDEX]) == row or row[ROW_INDEX] <= node["snapshot_index"])
 
 
@@ -428,30 +451,30 @@ def draw_log_columns(
     left out.
     """
     nodes = list(frame["nodes"].values())
-    kept = [
+    visible_logs = [
         [row for row in node["log"] if with_empty or row[ROW_KIND] != "no_op"] for node in nodes
     ]
     longest = max(
         len(rows) + (1 if node["snapshot_index"] else 0)
-        for node, rows in zip(nodes, kept, strict=True)
+        for node, rows in zip(nodes, visible_logs, strict=True)
     )
-    has_words = any(row[ROW_DATA] for rows in kept for row in rows)
-    lines = min(longest, MAX_LINES_WITH_VALUES if has_words else MOST_LINES)
+    has_values = any(row[ROW_DATA] for rows in visible_logs for row in rows)
+    lines = min(longest, MAX_LINES_WITH_VALUES if has_values else MOST_LINES)
     pitch = min(box.h / max(lines, 1), SLIDE_MAX_PITCH)
-    wide = round(min(box.w / len(nodes) - SLIDE_COLUMN_GAP, SLIDE_MAX_WIDTH), 1)
+    width = round(min(box.w / len(nodes) - SLIDE_COLUMN_GAP, SLIDE_MAX_WIDTH), 1)
     height = round(pitch - ROW_GAP, 1)
-    values = _widen_labels(values, wide - PADDING)
-    for node, rows in zip(nodes, kept, strict=True):
-        x = ring.places[node["id"]][0] - wide / 2
-        boxes = [Box(x, round(box.y + line * pitch, 1), wide, height) for line in range(lines)]
+    values = _widen_labels(values, width - PADDING)
+    for node, rows in zip(nodes, visible_logs, strict=True):
+        x = ring.places[node["id"]][0] - width / 2
+        boxes = [Box(x, round(box.y + line * pitch, 1), width, height) for line in range(lines)]
         skipped = 0
         if longest > lines:
             # The folded box takes a line, unless the log already has one for its snapshot.
             skipped = longest - lines + (0 if node["snapshot_index"] else 1)
         folded_rows = rows[:skipped]
-        folded = folded_rows[-1][ROW_INDEX] if folded_rows else node["snapshot_index"]
-        if folded:
-            yield _draw_fold(node, folded, boxes.pop(0))
-        for row, at in zip(rows[skipped:], boxes, strict=False):
+        last_folded_index = folded_rows[-1][ROW_INDEX] if folded_rows else node["snapshot_index"]
+        if last_folded_index:
+            yield _draw_fold(node, last_folded_index, boxes.pop(0))
+        for row, cell in zip(rows[skipped:], boxes, strict=False):
             state = _choose_state(node, is_safe=is_committed(row, nodes))
-            yield _draw_entry(node["id"], tuple(row), at, state, values)
+            yield _draw_entry(node["id"], tuple(row), cell, state, values)

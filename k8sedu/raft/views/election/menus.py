@@ -31,11 +31,11 @@ _ACTIONS = {
 }
 
 
-def _menu(*names: str) -> tuple[Action, ...]:
+def _build_menu(*names: str) -> tuple[Action, ...]:
     return tuple(Action(name, _ACTIONS[name]) for name in names)
 
 
-_OF_SERVERS = {
+_ACTIONS_BY_SERVER_STATE = {
     "node-up": (
         *("stop", "pause", "isolate", "timeout", "request"),
         *("transfer", "snapshot", "learn", "leave"),
@@ -48,12 +48,14 @@ _OF_SERVERS = {
 }
 
 MENUS: Mapping[str, tuple[Action, ...]] = {
-    **{state: _menu(*actions) for state, actions in _OF_SERVERS.items()},
+    **{state: _build_menu(*actions) for state, actions in _ACTIONS_BY_SERVER_STATE.items()},
     **{
-        f"{state}-cut": _menu(*("reconnect" if name == "isolate" else name for name in actions))
-        for state, actions in _OF_SERVERS.items()
+        f"{state}-cut": _build_menu(
+            *("reconnect" if name == "isolate" else name for name in actions)
+        )
+        for state, actions in _ACTIONS_BY_SERVER_STATE.items()
     },
-    "message": _menu("drop", "delay"),
+    "message": _build_menu("drop", "delay"),
     "stop": (Action("stop", ""),),
     "start": (Action("restart", ""),),
 }
@@ -81,7 +83,7 @@ def controls(
     """Return the controls with the settings of the current run, the important ones first."""
     options = (("free", Words("your run", "自己的运行")), *scenes.items())
     return (
-        _timeouts(parameters),
+        _build_timeout_range(parameters),
         *BUTTONS,
         Choice("scene", Words("scenario", "场景"), options, "free"),
         *_build_sliders(parameters, loss),
@@ -114,7 +116,7 @@ def _build_toggles(parameters: Mapping[str, Any]) -> Iterator[Toggle]:
     yield Toggle("clients", Words("clients", "客户端"), parameters["clients"]["count"] > 0)
 
 
-def _timeouts(parameters: Mapping[str, Any]) -> Range:
+def _build_timeout_range(parameters: Mapping[str, Any]) -> Range:
     config = parameters["config"]
     tick_ms = parameters["tick_us"] / 1000
     low = config["election_ticks_min"] * tick_ms

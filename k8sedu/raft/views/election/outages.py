@@ -74,11 +74,11 @@ def outages(trace: Trace) -> tuple[Document, tuple[Act, ...]]:
     """Return the film of a run and its acts. Every crash and every restart begins a new act."""
     frames: list[Frame] = []
     acts: list[Act] = []
-    for shown in _split_into_acts(events(trace)):
-        parts = list(_parts(shown))
+    for act_events in _split_into_acts(events(trace)):
+        parts = list(_plan_act(act_events))
         end = len(frames) + len(parts)
         acts.append(Act(len(frames), end - REPEATED_FRAMES, end - 1))
-        frames += [_frame(part) for part in parts]
+        frames += [_draw_frame(part) for part in parts]
     return lecture(TITLE, frames), tuple(acts)
 
 
@@ -94,39 +94,41 @@ def _split_into_acts(all_events: Sequence[Event]) -> Iterator[list[Event]]:
     yield act
 
 
-def _parts(shown: Sequence[Event]) -> Iterator[Part]:
+def _plan_act(act_events: Sequence[Event]) -> Iterator[Part]:
     """Return the frames of an act: what has changed, the election, and its result."""
-    changes = [event for event in shown if event.step.kind in ("crash", "restart")]
-    wins = [event for event in shown if "become_leader" in event.kinds]
-    asks = [event for event in shown if "become_candidate" in event.kinds]
+    changes = [event for event in act_events if event.step.kind in ("crash", "restart")]
+    wins = [event for event in act_events if "become_leader" in event.kinds]
+    candidacies = [event for event in act_events if "become_candidate" in event.kinds]
     if changes:
         yield Part(changes[-1], _change_caption(changes[-1]))
-        asking = [event for event in asks if not wins or event.last.time_us < wins[-1].last.time_us]
-        yield from _round(asking[-1], _request_caption(asking[-1]))
+        before_win = [
+            event for event in candidacies if not wins or event.last.time_us < wins[-1].last.time_us
+        ]
+        yield from _plan_broadcast(before_win[-1], _request_caption(before_win[-1]))
     if not wins:
-        yield from _closing_parts(asks[-1], _no_majority_caption(asks[-1]))
+        yield from _plan_closing_frames(candidacies[-1], _no_majority_caption(candidacies[-1]))
         return
     if changes:
-        votes = tuple((voter, wins[-1].step.actor) for voter in _voters(wins[-1]))
-        yield Part(asking[-1], _request_caption(asking[-1]), votes)
+        votes = tuple((voter, wins[-1].step.actor) for voter in _list_voters(wins[-1]))
+        yield Part(before_win[-1], _request_caption(before_win[-1]), votes)
         yield Part(wins[-1], _win_caption(wins[-1]), votes, have_arrived=True)
-    beats = [event for event in shown if "heartbeat_timeout" in event.kinds]
-    yield from _closing_parts(beats[-1], _leader_caption(beats[-1]))
+    heartbeats = [event for event in act_events if "heartbeat_timeout" in event.kinds]
+    yield from _plan_closing_frames(heartbeats[-1], _leader_caption(heartbeats[-1]))
 
 
-def _round(event: Event, caption: Words) -> Iterator[Part]:
+def _plan_broadcast(event: Event, caption: Words) -> Iterator[Part]:
     """Return the frames in which messages leave a server and arrive."""
     dots = tuple(_message_links(event))
     yield Part(event, caption, dots)
     yield Part(event, caption, dots, have_arrived=True)
 
 
-def _closing_parts(event: Event, caption: Words) -> Iterator[Part]:
+def _plan_closing_frames(event: Event, caption: Words) -> Iterator[Part]:
     """Return the last frames of an act: time to read the caption, and then the messages, which are
     repeated.
     """
     yield Part(event, caption)
-    yield from _round(event, caption)
+    yield from _plan_broadcast(event, caption)
     yield Part(event, caption)
 
 
@@ -137,7 +139,7 @@ def _message_links(event: Event) -> Iterator[tuple[str, str]]:
             yield message["sender"], message["receiver"]
 
 
-def _voters(event: Event) -> list[str]:
+def _list_voters(event: Event) -> list[str]:
     """Return the servers that have voted for the new leader."""
     nodes = framed(event.last)["nodes"]
     leader = event.step.actor
@@ -179,7 +181,7 @@ def _win_caption(event: Event) -> Words:
         "**{n} leads now:** {v} of {s} votes are a majority.",
         "**{n} 成为新的领导者：**{s} 票中的 {v} 票已构成多数派。",
         n=event.step.actor,
-        v=len(_voters(event)) + 1,
+        v=len(_list_voters(event)) + 1,
         s=len(framed(event.last)["nodes"]),
     )
 
@@ -205,7 +207,7 @@ def _no_majority_caption(event: Event) -> Words:
 # -- pictures --------------------------------------------------------------------------------------
 
 
-def _frame(part: Part) -> Frame:
+def _draw_frame(part: Part) -> Frame:
     step = part.event.last
     return Frame(step.time_us, part.event.step.kind, step.actor, _draw_scene(part))
 
@@ -215,7 +217,7 @@ def _draw_scene(part: Part) -> Scene:
     nodes = frame["nodes"]
     leader = leader_of(frame)
     actor = part.event.step.actor
-    places = _places(tuple(nodes))
+    places = _place_servers(tuple(nodes))
     center = leader["id"] if leader else actor
     running = [name for name, node in nodes.items() if node["status"] == "up"]
     linked = [name for name in running if name != center] if center in running else []
@@ -233,21 +235,24 @@ def _draw_scene(part: Part) -> Scene:
         width=WIDTH,
         height=HEIGHT,
         card_width=0,
-        description=tuple(_describe(part)),
+        description=tuple(_describe_state(part)),
     )
 
 
-def _describe(part: Part) -> Iterator[StateRow]:
+def _describe_state(part: Part) -> Iterator[StateRow]:
     nodes = framed(part.event.last)["nodes"]
     for name, node in nodes.items():
         role = node["role"] if node["status"] == "up" else node["status"]
         yield StateRow(name, (Fact(ROLE_WORDS[role]),))
     if part.dots:
-        ways = (say("from {a} to {b}", "从 {a} 到 {b}", a=a, b=b) for a, b in part.dots)
-        yield StateRow(IN_FLIGHT, tuple(map(Fact, ways)))
+        links = (
+            say("from {a} to {b}", "从 {a} 到 {b}", a=sender, b=receiver)
+            for sender, receiver in part.dots
+        )
+        yield StateRow(IN_FLIGHT, tuple(map(Fact, links)))
 
 
-def _places(names: Sequence[str]) -> dict[str, Place]:
+def _place_servers(names: Sequence[str]) -> dict[str, Place]:
     """Put the servers on an ellipse, with the first one on top."""
     radius_x, radius_y = RING
     places = {}
@@ -292,8 +297,8 @@ def _draw_dots(
         start = places[sender]
         end = places[receiver]
         length = math.dist(start, end)
-        arrives = 1 - (SERVER + DOT) / length if nodes[receiver]["status"] == "up" else LOST_AT
-        share = arrives if part.have_arrived else (LEADER + DOT) / length
+        end_share = 1 - (SERVER + DOT) / length if nodes[receiver]["status"] == "up" else LOST_AT
+        share = end_share if part.have_arrived else (LEADER + DOT) / length
         x, y = (round(a + (b - a) * share, 1) for a, b in zip(start, end, strict=True))
         # A vote has the newer term.
         role = term_role(max(nodes[sender]["term"], nodes[receiver]["term"]))

@@ -53,18 +53,22 @@ def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> Sides:
     ... )
     (('n1',), ('n2', 'n3'))
     """
-    left = list(nodes)
-    sets = []
-    while left:
-        side = [left.pop(0)]
-        reach = 0
-        while reach < len(side):
-            here = side[reach]
-            side += [name for name in left if (here, name) not in cut or (name, here) not in cut]
-            left = [name for name in left if name not in side]
-            reach += 1
-        sets.append(tuple(sorted(side, key=nodes.index)))
-    return tuple(sets)
+    unassigned = list(nodes)
+    sides = []
+    while unassigned:
+        side = [unassigned.pop(0)]
+        explored_count = 0
+        while explored_count < len(side):
+            server = side[explored_count]
+            side += [
+                name
+                for name in unassigned
+                if (server, name) not in cut or (name, server) not in cut
+            ]
+            unassigned = [name for name in unassigned if name not in side]
+            explored_count += 1
+        sides.append(tuple(sorted(side, key=nodes.index)))
+    return tuple(sides)
 
 
 def cut_links(frame: GroupFrame) -> frozenset[Link]:
@@ -87,22 +91,22 @@ def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, 
     ('a', 'c', 'b')
     """
     # For each partition: server → the number of its side.
-    places = [
+    side_maps = [
         {name: number for number, side in enumerate(sides) for name in side}
         for sides in dict.fromkeys(partitions)
         if sides
     ][:MOST_SORTED]
 
-    def ordered(keys: Sequence[dict[str, int]], signs: Sequence[int]) -> tuple[str, ...]:
+    def sort_names(keys: Sequence[dict[str, int]], signs: Sequence[int]) -> tuple[str, ...]:
         pairs = list(zip(keys, signs, strict=True))
         return tuple(sorted(names, key=lambda name: [sign * key[name] for key, sign in pairs]))
 
-    def walls_in(order: tuple[str, ...]) -> list[int]:
-        return [sum(place[a] != place[b] for a, b in pairwise(order)) for place in places]
+    def count_walls(order: tuple[str, ...]) -> list[int]:
+        return [sum(side_of[a] != side_of[b] for a, b in pairwise(order)) for side_of in side_maps]
 
     # Sort by the partitions in every order and direction, and keep the result with the fewest walls.
-    choices = product(permutations(places), product((1, -1), repeat=len(places)))
-    return min((ordered(*choice) for choice in choices), key=walls_in)
+    choices = product(permutations(side_maps), product((1, -1), repeat=len(side_maps)))
+    return min((sort_names(*choice) for choice in choices), key=count_walls)
 
 
 def majority_of(frame: GroupFrame) -> tuple[str, ...]:
@@ -143,11 +147,17 @@ def draw_walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     if len(sides) > 1:
         neighbors = zip(names, (*names[1:], names[0]), strict=True)
         gaps = [(a, b) for a, b in neighbors if side_of[a] != side_of[b]]
-        says = say("partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(s) for s in sides))
+        tooltip = say(
+            "partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(side) for side in sides)
+        )
         if len(gaps) == len(sides):
-            yield from _draw_grounds(sides, majority_of(frame), ring)
+            yield from _draw_backgrounds(sides, majority_of(frame), ring)
         yield from _draw_wall(
-            gaps, _corner(sides, ring), ring, says, is_whole=len(gaps) == len(sides)
+            gaps,
+            _locate_wall_junction(sides, ring),
+            ring,
+            tooltip,
+            is_whole=len(gaps) == len(sides),
         )
     if len(names) > MOST_LINKED:
         return
@@ -159,7 +169,7 @@ def draw_walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         yield from _draw_blocked_link(a, b, ring)
 
 
-def _draw_grounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> Iterator[Shape]:
+def _draw_backgrounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> Iterator[Shape]:
     """Draw a green background for the majority, and a peach one for each other side."""
     for number, side in enumerate(sides):
         corners = [f"{x},{y}" for x, y in map(ring.place, (*side, side[0]))]
@@ -170,7 +180,7 @@ def _draw_grounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> Iterat
         yield Path(f"side/{number}", outline, fill=color, stroke=color, width=width, layer=-2)
 
 
-def _corner(sides: Sides, ring: Ring) -> Point:
+def _locate_wall_junction(sides: Sides, ring: Ring) -> Point:
     """Return where the walls meet: close to the smaller of two sides, so that they do not cross the
     links of the larger one.
     """
@@ -183,7 +193,7 @@ def _corner(sides: Sides, ring: Ring) -> Point:
 
 
 def _draw_wall(
-    gaps: list[Link], center: Point, ring: Ring, says: Words, *, is_whole: bool
+    gaps: list[Link], center: Point, ring: Ring, tooltip: Words, *, is_whole: bool
 ) -> Iterator[Shape]:
     """Draw a wall through each gap. If the sides alternate, a wall up to the middle would also
     separate servers that reach each other.
@@ -195,19 +205,20 @@ def _draw_wall(
         ends = [(x, y - PAIR_WALL_REACH), (x, y + PAIR_WALL_REACH)]
     starts = (between(end, center, 1.0 if is_whole else SHORT_WALL_SHARE) for end in ends)
     pieces = [
-        (start, _before_text(start, end, ring)) for start, end in zip(starts, ends, strict=True)
+        (start, _stop_before_text(start, end, ring))
+        for start, end in zip(starts, ends, strict=True)
     ]
     outline = "".join(f"M{x1},{y1}L{x2},{y2}" for (x1, y1), (x2, y2) in pieces)
-    yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=says)
+    yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=tooltip)
     yield Icon("wall/cross", *between(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad")
 
 
-def _before_text(start: Point, end: Point, ring: Ring) -> Point:
+def _stop_before_text(start: Point, end: Point, ring: Ring) -> Point:
     """Return how far a wall goes before it would cross the text of a server."""
     texts = [text_box(name, ring) for name in ring.places] if ring.labels else []
-    for part in range(1, WALL_SAMPLES + 1):
-        if any(is_in(between(start, end, part / WALL_SAMPLES), text) for text in texts):
-            return between(start, end, (part - 1) / WALL_SAMPLES)
+    for sample in range(1, WALL_SAMPLES + 1):
+        if any(is_in(between(start, end, sample / WALL_SAMPLES), text) for text in texts):
+            return between(start, end, (sample - 1) / WALL_SAMPLES)
     return end
 
 
@@ -217,11 +228,11 @@ def _wall_end(gap: Point, ring: Ring) -> Point:
 
 def _draw_blocked_link(sender: str, receiver: str, ring: Ring) -> Iterator[Shape]:
     start, end = ring.way(sender, receiver, aside=BLOCKED_LINK_OFFSET)
-    own = f"cut/{sender}/{receiver}"
+    shape_id = f"cut/{sender}/{receiver}"
     stop = between(start, end, 0.5)
-    says = _name_cut(sender, receiver)
-    yield Line(own, *start, *stop, stroke="bad", dashed=True, label=says)
-    yield Icon(f"{own}/cross", *stop, "cross", size=13, fill="bad")
+    tooltip = _name_cut(sender, receiver)
+    yield Line(shape_id, *start, *stop, stroke="bad", dashed=True, label=tooltip)
+    yield Icon(f"{shape_id}/cross", *stop, "cross", size=13, fill="bad")
 
 
 def _name_cut(sender: str, receiver: str) -> Words:
@@ -231,7 +242,7 @@ def _name_cut(sender: str, receiver: str) -> Words:
 def draw_bows(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     """Draw each blocked link within a side as a crossed arrow above a row of servers."""
     side_of = {name: side for side in sides_of(frame) for name in side}
-    least, most = BOW_HEIGHTS
+    min_rise, max_rise = BOW_HEIGHTS
     y = ring.box.level - ring.radius
     for sender, receiver in sorted(cut_links(frame)):
         if side_of[sender] != side_of[receiver]:
@@ -243,12 +254,14 @@ def draw_bows(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         start = round(sender_x + shift)
         end = round(receiver_x - shift)
         middle = (start + end) / 2
-        rise = round(least + (most - least) * abs(distance) / ring.box.w)
-        own = f"cut/{sender}/{receiver}"
-        bow = f"M{start},{y}Q{middle},{y - 2 * rise} {end},{y}"
-        yield Path(own, bow, stroke="bad", dashed=True, label=_name_cut(sender, receiver))
-        yield Path(f"{own}/head", arrow_head(middle, y - 2 * rise, end, y), stroke="bad", width=2)
-        yield Icon(f"{own}/cross", middle, y - rise, "cross", size=15, fill="bad")
+        rise = round(min_rise + (max_rise - min_rise) * abs(distance) / ring.box.w)
+        shape_id = f"cut/{sender}/{receiver}"
+        arc = f"M{start},{y}Q{middle},{y - 2 * rise} {end},{y}"
+        yield Path(shape_id, arc, stroke="bad", dashed=True, label=_name_cut(sender, receiver))
+        yield Path(
+            f"{shape_id}/head", arrow_head(middle, y - 2 * rise, end, y), stroke="bad", width=2
+        )
+        yield Icon(f"{shape_id}/cross", middle, y - rise, "cross", size=15, fill="bad")
 
 
 def draw_boxes(

@@ -51,10 +51,10 @@ SPLIT = "split"
 
 def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
     """Return a point with a caption for everything notable in these steps. O(steps)."""
-    finder = _Finder(beats, setting)
+    finder = _PointFinder(beats, setting)
     points = [Point(0, "opening", lecture_captions.opening(beats[0].event, setting.past))]
-    for place in range(1, len(beats)):
-        points += finder.read(place)
+    for index in range(1, len(beats)):
+        points += finder.read(index)
     last = beats[-1]
     if "violation" in last.event.kinds:
         return [*points[:-1], points[-1]._replace(role="ending")]
@@ -65,7 +65,7 @@ def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
     return [*points, Point(len(beats) - 1, "ending", end)]
 
 
-class _Finder:
+class _PointFinder:
     """Reads the steps in order, and reports each outcome only at the first server that has it."""
 
     def __init__(self, beats: Sequence[Beat], setting: Setting) -> None:
@@ -97,49 +97,49 @@ class _Finder:
             self.loss = event.step.detail.get("loss", self.loss)
         if leaders(frame_of(self.beats[place - 1].event.last)):
             self.vacant_since_us = event.last.time_us
-        yield from self._defeats(place)
+        yield from self._find_defeat_points(place)
         if event.kinds <= HEARTBEATS and not past.off:
             return
-        m = Moment.of(event.step, event.before, event.last.frame, past)
+        moment = Moment.of(event.step, event.before, event.last.frame, past)
         # A candidacy that follows a successful PreVote continues the same campaign.
         if event.kinds & ASKING and (
-            m.old["role"] != "pre_candidate" or "election_timeout" in event.kinds
+            moment.old["role"] != "pre_candidate" or "election_timeout" in event.kinds
         ):
-            self.campaigns[m.actor] = place
-        if missing := matters(event.steps, event.before, m.after, past):
-            yield Point(place, "line" if event.line else "outcome", missing.short)
-            self.committed = max(self.committed, m.node["commit_index"])
+            self.campaigns[moment.actor] = place
+        if missing_rule := matters(event.steps, event.before, moment.after, past):
+            yield Point(place, "line" if event.line else "outcome", missing_rule.short)
+            self.committed = max(self.committed, moment.node["commit_index"])
             if "violation" in event.kinds:
-                yield Point(place, "outcome", self._describe(event, "violation"))
+                yield Point(place, "outcome", self._describe_event(event, "violation"))
             return
         if self._is_line(place):
-            yield self._line(place, m)
+            yield self._build_line_point(place, moment)
         else:
-            yield from self._votes(place, m)
-        yield from self._roles(place, m)
-        yield from self._entries(place, m)
-        yield from self._find_commit_points(place, m)
+            yield from self._find_vote_points(place, moment)
+        yield from self._find_role_points(place, moment)
+        yield from self._find_repair_points(place, moment)
+        yield from self._find_commit_points(place, moment)
         for step in event.steps:
-            if self._is_outcome(m._replace(step=step)):
+            if self._is_outcome(moment._replace(step=step)):
                 verb = step.detail.get("command", "").partition(" ")[0]
                 topic = f"{step.kind} {verb} {step.detail.get('error')}" if verb else ""
-                yield Point(place, "outcome", self._describe(event, step.kind), topic)
+                yield Point(place, "outcome", self._describe_event(event, step.kind), topic)
 
-    def _line(self, place: int, m: Moment) -> Point:
-        event = self.beats[place].event
+    def _build_line_point(self, index: int, moment: Moment) -> Point:
+        event = self.beats[index].event
         first = event.steps[0]
-        point = Point(place, "line", self._describe(event, first.kind))
+        point = Point(index, "line", self._describe_event(event, first.kind))
         if first.kind == "client_request" and first.detail.get("index"):
             return point._replace(topic="write", subject=f"entry {first.detail['index']}")
         if first.kind == "election_timeout" and "become_candidate" in event.kinds:
-            subject = f"{m.actor} {m.node['term']}"
+            subject = f"{moment.actor} {moment.node['term']}"
             self.forced.add(subject)
             return point._replace(topic=event.line, subject=subject)
         if event.line.startswith("request "):
-            return point._replace(topic=f"{first.kind} {m.actor} {first.detail.get('why')}")
+            return point._replace(topic=f"{first.kind} {moment.actor} {first.detail.get('why')}")
         return point
 
-    def _describe(self, event: Event, kind: str) -> Words:
+    def _describe_event(self, event: Event, kind: str) -> Words:
         return lecture_captions.describe(event, kind, self.setting)
 
     def _is_new(self, *fact: object) -> bool:
@@ -147,58 +147,65 @@ class _Finder:
         self.reported.add(fact)
         return is_new
 
-    def _is_line(self, place: int) -> bool:
+    def _is_line(self, index: int) -> bool:
         """Return whether a step is a line, its end at `until`, or a request that had to wait."""
-        event = self.beats[place].event
+        event = self.beats[index].event
         step = event.steps[0]
         if event.line:
             return True
         if step.kind in ("crash", "restart"):
             # They can be parts of another fault, such as `force_new_cluster`.
-            later = (beat.event for beat in self.beats[place + 1 : place + 3] if beat.event.line)
+            next_lines = (
+                beat.event for beat in self.beats[index + 1 : index + 3] if beat.event.line
+            )
             return not any(
-                (e.last.time_us, e.last.actor) == (step.time_us, step.actor) for e in later
+                (other.last.time_us, other.last.actor) == (step.time_us, step.actor)
+                for other in next_lines
             )
         return step.kind in self.faults or (
             step.kind == "client_request" and "to" not in step.detail
         )
 
-    def _is_outcome(self, m: Moment) -> bool:
-        match m.step.kind:
+    def _is_outcome(self, moment: Moment) -> bool:
+        match moment.step.kind:
             case "change_membership":
-                return self._is_new("members", m.get("index"), m.get("voters"), m.get("outgoing"))
+                return self._is_new(
+                    "members", moment.get("index"), moment.get("voters"), moment.get("outgoing")
+                )
             case "message_lost":
-                return bool(m.get("why") == "dropped on purpose")
+                return bool(moment.get("why") == "dropped on purpose")
             case "client_reply" | "client_gives_up":
-                return self.setting.extras.caption is not None and m.get("command") in self.script
-        return m.step.kind in OUTCOMES
+                return (
+                    self.setting.extras.caption is not None and moment.get("command") in self.script
+                )
+        return moment.step.kind in OUTCOMES
 
-    def _votes(self, place: int, m: Moment) -> Iterator[Point]:
+    def _find_vote_points(self, index: int, moment: Moment) -> Iterator[Point]:
         """Leave out the votes that a winner no longer needs: they are missing from its tally."""
-        kind = m.step.kind
-        voters = self.voters.get((m.node["term"], m.get("to", m.actor)))
-        if kind not in DETAILS or (kind == "grant_vote" and voters and m.actor not in voters):
+        kind = moment.step.kind
+        voters = self.voters.get((moment.node["term"], moment.get("to", moment.actor)))
+        if kind not in DETAILS or (kind == "grant_vote" and voters and moment.actor not in voters):
             return
         role: Role = "detail"
         is_winning_candidacy = kind in ASKING and bool(voters)
-        topic = f"{kind} {m.get('why')} {is_winning_candidacy}"
-        if kind in ASKING and not reaches_quorum(m.after, m.actor, m.past):
+        topic = f"{kind} {moment.get('why')} {is_winning_candidacy}"
+        if kind in ASKING and not reaches_quorum(moment.after, moment.actor, moment.past):
             role = "outcome"
             topic = "no quorum"
-        elif kind in ASKING and lecture_captions.unheard_leader(m):
+        elif kind in ASKING and lecture_captions.unheard_leader(moment):
             role = "outcome"
-        yield Point(place, role, self._describe(self.beats[place].event, kind), topic)
+        yield Point(index, role, self._describe_event(self.beats[index].event, kind), topic)
 
-    def _roles(self, place: int, m: Moment) -> Iterator[Point]:
-        event = self.beats[place].event
+    def _find_role_points(self, index: int, moment: Moment) -> Iterator[Point]:
+        event = self.beats[index].event
         if "become_leader" in event.kinds:
-            caption = self._describe(event, "become_leader")
-            subject = f"{m.actor} {m.node['term']}"
+            caption = self._describe_event(event, "become_leader")
+            subject = f"{moment.actor} {moment.node['term']}"
             if subject in self.forced:
                 caption = say(
                     "**{id} leads term {term}:** the script let it time out first.",
                     "**{id} 成为任期 {term} 的领导者：**脚本让它最先超时。",
-                    **m.node,
+                    **moment.node,
                 )
             elif self.vacant_since_us is not None and self.beats[-1].account.has_logs:
                 # A slide with logs has no time axis.
@@ -208,29 +215,29 @@ class _Finder:
                         "**{id} leads term {term}** after {gap} without a leader.",
                         "**{id} 成为任期 {term} 的领导者：**此前 {gap} 没有领导者。",
                         gap=duration(gap_us),
-                        **m.node,
+                        **moment.node,
                     )
             yield Point(
-                place,
+                index,
                 role="leader",
                 caption=caption,
                 topic="elected",
                 subject=subject,
-                cause=self.campaigns.get(m.actor),
+                cause=self.campaigns.get(moment.actor),
             )
-        elif "become_follower" in event.kinds and m.old["role"] == "leader":
+        elif "become_follower" in event.kinds and moment.old["role"] == "leader":
             # If the successor has yet to win, its win tells of the change.
             is_handover = "grant_vote" in event.kinds and any(
-                t == m.node["term"] for t, _ in self.voters
+                term == moment.node["term"] for term, _ in self.voters
             )
             role: Role = "detail" if is_handover else "leader"
-            yield Point(place, role, self._describe(event, "become_follower"), "deposed")
+            yield Point(index, role, self._describe_event(event, "become_follower"), "deposed")
 
-    def _defeats(self, place: int) -> Iterator[Point]:
-        account = self.beats[place].account
-        if not account.is_settled or self.beats[place - 1].account.is_settled:
+    def _find_defeat_points(self, index: int) -> Iterator[Point]:
+        account = self.beats[index].account
+        if not account.is_settled or self.beats[index - 1].account.is_settled:
             return
-        frame = frame_of(self.beats[place].event.last)
+        frame = frame_of(self.beats[index].event.last)
         races = rivals(account.races)
         # A server that was away can stand in a term whose leader has come and gone.
         races = tuple(race for race in races if not race.is_won or race.candidate in leaders(frame))
@@ -244,10 +251,10 @@ class _Finder:
             return
         caption = endings.explain_defeat(races)
         if is_split(races):
-            yield Point(self._last_with_candidates(place), "outcome", caption, SPLIT)
+            yield Point(self._last_with_candidates(index), "outcome", caption, SPLIT)
         else:
             yield Point(
-                place,
+                index,
                 role="outcome",
                 caption=caption,
                 topic="defeat",
@@ -255,40 +262,46 @@ class _Finder:
                 cause=self.campaigns.get(races[-1].candidate),
             )
 
-    def _last_with_candidates(self, place: int) -> int:
+    def _last_with_candidates(self, index: int) -> int:
         """As in etcd, a candidate that a majority refuses becomes a follower. Return the last step
         before that, if it already has all the votes.
         """
-        races = rivals(self.beats[place].account.races)
+        races = rivals(self.beats[index].account.races)
         votes = [race.granted for race in races]
-        for earlier in range(place, 0, -1):
+        for earlier in range(index, 0, -1):
             event, account, _ = self.beats[earlier]
             if not account.races or [race.granted for race in rivals(account.races)] != votes:
                 break
             if all(race.is_open(frame_of(event.last)) for race in races):
                 return earlier
-        return place
+        return index
 
-    def _entries(self, place: int, m: Moment) -> Iterator[Point]:
-        event = self.beats[place].event
+    def _find_repair_points(self, index: int, moment: Moment) -> Iterator[Point]:
+        event = self.beats[index].event
         rejection = None
         if "refuse_entries" in event.kinds:
-            if self.rejections.setdefault(m.actor, place) == place:
+            if self.rejections.setdefault(moment.actor, index) == index:
                 # Within a term, a rejection usually only means that messages overtook each other.
-                _, last_term = last_entry(m.node)
-                is_behind = last_term < m.node["term"]
+                _, last_term = last_entry(moment.node)
+                is_behind = last_term < moment.node["term"]
                 role: Role = (
-                    "outcome" if is_behind and self._is_new("repair", m.node["term"]) else "detail"
+                    "outcome"
+                    if is_behind and self._is_new("repair", moment.node["term"])
+                    else "detail"
                 )
-                yield Point(place, role, self._describe(event, "refuse_entries"), "rejection")
+                yield Point(index, role, self._describe_event(event, "refuse_entries"), "rejection")
         elif "receive_append_entries" in event.kinds:
-            rejection = self.rejections.pop(m.actor, None)
+            rejection = self.rejections.pop(moment.actor, None)
         if "truncate" in event.kinds:
-            rows = [row for row in lecture_captions.dropped_rows(m) if row not in self.dropped]
+            rows = [row for row in lecture_captions.dropped_rows(moment) if row not in self.dropped]
             self.dropped |= {row: both(value_of(row)).en for row in rows}
             if rows:
                 yield Point(
-                    place, "outcome", self._describe(event, "truncate"), "drop", cause=rejection
+                    index,
+                    "outcome",
+                    self._describe_event(event, "truncate"),
+                    "drop",
+                    cause=rejection,
                 )
 
     def _find_commit_points(self, index: int, moment: Moment) -> Iterator[Point]:

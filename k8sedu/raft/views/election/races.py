@@ -53,17 +53,17 @@ def counted(races: Races, event: Event) -> Races:
     frame = frame_of(event.last)
     for step in event.steps:
         if step.kind in ("become_candidate", "become_pre_candidate"):
-            races = _entered(races, step, frame["nodes"][step.actor])
+            races = _add_race(races, step, frame["nodes"][step.actor])
         elif step.kind in ("refuse_vote", "ignore_vote"):
-            races = _refused(races, step, frame)
+            races = _record_refusal(races, step, frame)
         elif step.kind == "become_leader":
-            races = _won(races, step, event)
+            races = _record_win(races, step, event)
     node = frame["nodes"].get(event.last.actor)
     race = latest(races, event.last.actor)
     if node is not None and race is not None and race.is_open(frame):
         votes = _list_granted_votes(node)
         if votes != race.granted:
-            return _with(races, race, race._replace(granted=votes))
+            return _replace_race(races, race, race._replace(granted=votes))
     return races
 
 
@@ -109,8 +109,8 @@ def is_split(races: Races) -> bool:
     quorum, or without any answer, even a single candidate would have lost.
     """
     contenders = [race for race in races if race.can_win and not race.is_pre]
-    is_heard = any(race.refused or len(race.granted) > 1 for race in contenders)
-    return is_heard and len(contenders) > 1 and not any(race.is_won for race in races)
+    has_answers = any(race.refused or len(race.granted) > 1 for race in contenders)
+    return has_answers and len(contenders) > 1 and not any(race.is_won for race in races)
 
 
 def are_votes_pending(frame: GroupFrame) -> bool:
@@ -125,7 +125,7 @@ def are_votes_pending(frame: GroupFrame) -> bool:
     return is_in_flight or any(node["disk_busy_until_us"] is not None for node in nodes.values())
 
 
-def _entered(races: Races, step: Step, node: NodeFrame) -> Races:
+def _add_race(races: Races, step: Step, node: NodeFrame) -> Races:
     is_pre = step.kind == "become_pre_candidate"
     term = step.detail.get("term", node["term"])
     can_win = reaches_quorum(frame_of(step), step.actor)
@@ -138,36 +138,36 @@ def _entered(races: Races, step: Step, node: NodeFrame) -> Races:
         can_win=can_win,
     )
     # A PreVote is only a question, so the candidate's next attempt replaces it.
-    kept = [
+    other_races = [
         old for old in races if old.candidate != step.actor or not (old.is_pre or old.term == term)
     ]
-    terms = sorted({old.term for old in (*kept, race)})[-TERMS_KEPT:]
-    return (*(old for old in kept if old.term in terms), race)
+    terms = sorted({old.term for old in (*other_races, race)})[-TERMS_KEPT:]
+    return (*(old for old in other_races if old.term in terms), race)
 
 
-def _refused(races: Races, step: Step, frame: GroupFrame) -> Races:
+def _record_refusal(races: Races, step: Step, frame: GroupFrame) -> Races:
     race = latest(races, step.detail.get("to", ""))
     if race is None or not race.is_open(frame) or step.actor in race.granted:
         return races
     reasons = dict(race.refused) | {step.actor: step.detail.get("why", "has a leader")}
-    return _with(races, race, race._replace(refused=tuple(reasons.items())))
+    return _replace_race(races, race, race._replace(refused=tuple(reasons.items())))
 
 
-def _won(races: Races, step: Step, event: Event) -> Races:
+def _record_win(races: Races, step: Step, event: Event) -> Races:
     """Add the deciding vote, which no frame has: a leader forgets its votes."""
     race = latest(races, step.actor)
     if race is None or race.is_pre or race.term != step.detail.get("term", race.term):
         # A candidate can win a term that is too old to be kept, on its own side of a partition.
         old = Moment.of(step, event.before, event.last.frame).old
-        races = _entered(races, step, old)
-        earlier = _list_granted_votes(old)
-        races = _with(races, races[-1], races[-1]._replace(granted=earlier))
+        races = _add_race(races, step, old)
+        earlier_votes = _list_granted_votes(old)
+        races = _replace_race(races, races[-1], races[-1]._replace(granted=earlier_votes))
         race = races[-1]
-    replies = (each for each in event.steps if each.kind == "receive_request_vote_reply")
-    deciding = next((each.detail.get("sender") for each in replies), None) or step.actor
-    granted = tuple(dict.fromkeys((*race.granted, deciding)))
-    return _with(races, race, race._replace(granted=granted, is_won=True))
+    replies = (reply for reply in event.steps if reply.kind == "receive_request_vote_reply")
+    deciding_voter = next((reply.detail.get("sender") for reply in replies), None) or step.actor
+    granted = tuple(dict.fromkeys((*race.granted, deciding_voter)))
+    return _replace_race(races, race, race._replace(granted=granted, is_won=True))
 
 
-def _with(races: Races, old: Race, new: Race) -> Races:
+def _replace_race(races: Races, old: Race, new: Race) -> Races:
     return tuple(new if race is old else race for race in races)

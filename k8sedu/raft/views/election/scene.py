@@ -87,8 +87,8 @@ def election_scene(
     frame = frame_of(step)
     event = Event((step,), before)
     first = Event((step._replace(kind="start"),), None)
-    known = Account(races=standing(before or frame)).after(first)
-    beats = (Beat(event, known.after(event), step.time_us),)
+    account = Account(races=standing(before or frame)).after(first)
+    beats = (Beat(event, account.after(event), step.time_us),)
     trace = Trace("raft", 0, Frozen(), (step._replace(index=0),))
     full_us = longest_timeout_us(trace)
     end_us = step.time_us + full_us
@@ -96,7 +96,7 @@ def election_scene(
         start_us=step.time_us,
         end_us=end_us,
         until_us=step.time_us,
-        before=known,
+        before=account,
         beats=beats,
         lanes=lanes_of(beats),
         last_index=0,
@@ -105,8 +105,8 @@ def election_scene(
     stage = Stage(PAGE, tuple(frame["nodes"]), setting)
     stage.open(Course.of(trace, window))
     # A step does not tell whether it comes from a schedule, whose timeouts have no length.
-    why = caption(step, before, frame, Past(has_clock=False))
-    return stage.scene(beats[0], why, subtitle=members(frame))
+    text = caption(step, before, frame, Past(has_clock=False))
+    return stage.scene(beats[0], text, subtitle=members(frame))
 
 
 def members(frame: GroupFrame) -> Words:
@@ -150,10 +150,10 @@ class Stage:
             has_logs: seat_clients(arrange(form, names, has_logs=has_logs), setting.clients)
             for has_logs in (False, True)
         }
-        quiet = between_elections(form, names, has_wide_logs=setting.has_given_logs)
+        without_votes = between_elections(form, names, has_wide_logs=setting.has_given_logs)
         if setting.extras.note:
-            quiet = with_notes(form, names)
-        self._layout_between_elections = seat_clients(quiet, setting.clients)
+            without_votes = with_notes(form, names)
+        self._layout_between_elections = seat_clients(without_votes, setting.clients)
         if fixed is not None:
             self.arrangements = {False: fixed._replace(logs=None), True: fixed}
             self._layout_between_elections = fixed
@@ -182,8 +182,11 @@ class Stage:
             return
         self._window_shapes = tuple(self._draw_window(course, grid))
         self._close_ups = [
-            (near, with_close_up(self._window_shapes, near, course, grid, self.setting.full_us))
-            for near in close_ups(course, grid)
+            (
+                close_up,
+                with_close_up(self._window_shapes, close_up, course, grid, self.setting.full_us),
+            )
+            for close_up in close_ups(course, grid)
         ]
 
     def _draw_window(self, course: Course, grid: Lanes) -> Iterator[Shape]:
@@ -198,21 +201,25 @@ class Stage:
         """Draw one moment on a page or a phone; `fields` are those of `Scene`."""
         frame = frame_of(beat.event.last)
         account = beat.account
-        parts = self.arrangements[account.has_logs]
+        layout = self.arrangements[account.has_logs]
         last_led_term, _ = account.led
         is_decided = not account.races or account.races[-1].term <= last_led_term
         if account.has_logs and is_decided and not account.shows_votes:
-            parts = self._layout_between_elections
+            layout = self._layout_between_elections
         shapes = (
-            *(self._draw_ring(beat, parts) if parts.has_ring else self._name_lanes(frame, account)),
-            *self._draw_logs(frame, account, parts),
+            *(
+                self._draw_ring(beat, layout)
+                if layout.has_ring
+                else self._name_lanes(frame, account)
+            ),
+            *self._draw_logs(frame, account, layout),
             *self._draw_lanes(beat),
         )
         fields.setdefault("title", fit_headline(account.headline, self.long_names))
-        fields["description"] = self._describe(beat, parts)
-        return parts.form.scene(shapes, caption=why, axis=self.axis, **fields)
+        fields["description"] = self._describe_state(beat, layout)
+        return layout.form.scene(shapes, caption=why, axis=self.axis, **fields)
 
-    def _describe(self, beat: Beat, layout: Arrangement) -> Description:
+    def _describe_state(self, beat: Beat, layout: Arrangement) -> Description:
         assert self._grid is not None
         assert self._timeline is not None
         rows = self.describer.describe(beat, layout, self._grid.names)
@@ -221,7 +228,9 @@ class Stage:
         close_up = () if self._draw_lanes(beat) is self._window_shapes else (CLOSE_UP,)
         return (*rows, *self._timeline.describe_until(beat.event.last), *close_up)
 
-    def _keep(self, name: object, key: object, draw: Callable[[], Iterable[Shape]]) -> Shapes:
+    def _draw_cached(
+        self, name: object, key: object, draw: Callable[[], Iterable[Shape]]
+    ) -> Shapes:
         """Return the shapes of this name from last time, unless `key` has changed."""
         cached_key, shapes = self._shape_cache.get(name, (None, None))
         if shapes is None or cached_key != key:
@@ -250,36 +259,38 @@ class Stage:
         box = parts.votes
         past = self.setting.past
         if frame["blocked"]:
-            yield from self._keep(
+            yield from self._draw_cached(
                 "walls", (frame["blocked"], ring), lambda: partitions.draw_walls(frame, ring)
             )
         if account.shows_votes and account.races:
             key = account.races, ring
-            arrows = self._keep(
+            arrows = self._draw_cached(
                 "arrows", key, lambda: traffic.draw_vote_arrows(rivals(account.races), ring)
             )
             # The word at an arrow would lie on a wall.
-            yield from (s for s in arrows if not (frame["blocked"] and isinstance(s, Label)))
+            yield from (
+                shape for shape in arrows if not (frame["blocked"] and isinstance(shape, Label))
+            )
         if frame["clients"]:
-            yield from self._keep(
+            yield from self._draw_cached(
                 "clients", (frame["clients"], ring), lambda: [draw_clients(frame, ring)]
             )
         if box is not None:
             group = account.group
-            counts = account.races, account.is_settled, group["voters"], group["outgoing"], box
-            yield from self._keep(
-                "votes", counts, lambda: [draw_tally(account, box, past, self.labels)]
+            tally_key = account.races, account.is_settled, group["voters"], group["outgoing"], box
+            yield from self._draw_cached(
+                "votes", tally_key, lambda: [draw_tally(account, box, past, self.labels)]
             )
 
     def servers(self, frame: GroupFrame, account: Account, ring: Ring) -> Iterable[Shape]:
         """Draw the servers with their timers, and their names at the lanes."""
         if len(self.names) > MOST_WATCHED:
-            return self._draw_crowd(frame, account, ring)
+            return self._draw_large_group(frame, account, ring)
         shapes: list[Shape] = []
-        shared = account.group, account.reigns, frame["blocked"], ring, self._grid
+        group_key = account.group, account.reigns, frame["blocked"], ring, self._grid
         for name, node in frame["nodes"].items():
             # This inlines `_keep`, because it runs for every server in every frame.
-            key = node, shared
+            key = node, group_key
             cached_key, server_shapes = self._shape_cache.get(name, (None, ()))
             if cached_key != key:
                 server_shapes = self._draw_server(node, frame, account, ring)
@@ -287,30 +298,39 @@ class Stage:
             shapes += server_shapes
         return shapes
 
-    def _look(self, node: NodeFrame, account: Account) -> Look:
+    def _read_look(self, node: NodeFrame, account: Account) -> Look:
         note = self.setting.extras.note
         return Look.of(node, account.group, account.reigns, note(node) if note else "")
 
     def _draw_server(
         self, node: NodeFrame, frame: GroupFrame, account: Account, ring: Ring
     ) -> Shapes:
-        look = self._look(node, account)
+        look = self._read_look(node, account)
         name = look.name
         is_brief = self.is_brief
-        extra = self.setting.extras.details
+        extra_details = self.setting.extras.details
         timer: Shapes = ()
         if look.has_timer and (due_us := node["timer_due_us"]) is not None:
             full_us = self.setting.full_us
-            timer = self._keep(
+            timer = self._draw_cached(
                 ("timer", name),
                 (look, ring, due_us),
                 lambda: servers.draw_timer(look, ring, due_us, full_us, is_brief=is_brief),
             )
-        logged = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
-        voted = node["voted_for"], node["votes"]
-        state = look, ring, frame["blocked"], voted, logged, extra and extra(node)
-        disc = self._keep(("node", name), state, lambda: [self._draw_node(node, look, frame, ring)])
-        description = self._keep(
+        log_key = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
+        vote_key = node["voted_for"], node["votes"]
+        state = (
+            look,
+            ring,
+            frame["blocked"],
+            vote_key,
+            log_key,
+            extra_details and extra_details(node),
+        )
+        disc = self._draw_cached(
+            ("node", name), state, lambda: [self._draw_node(node, look, frame, ring)]
+        )
+        description = self._draw_cached(
             ("role", name),
             (look, ring),
             lambda: servers.draw_description(look, ring, is_brief=is_brief),
@@ -326,7 +346,9 @@ class Stage:
         if self.setting.is_live:
             menu = servers.menu_of(look, is_cut_off=look.name in partitions.cut_off(frame))
         name = look.name
-        disc = self._keep(("disc", name), (look, ring), lambda: servers.draw_disc(look, ring))
+        disc = self._draw_cached(
+            ("disc", name), (look, ring), lambda: servers.draw_disc(look, ring)
+        )
         is_large_group = len(self.names) > MOST_WATCHED
         layer = 3 if look.role in servers.COLORS and is_large_group else 2
         return Group(
@@ -339,23 +361,25 @@ class Stage:
             menu=menu,
         )
 
-    def _draw_crowd(self, frame: GroupFrame, account: Account, ring: Ring) -> Shapes:
+    def _draw_large_group(self, frame: GroupFrame, account: Account, ring: Ring) -> Shapes:
         """Draw a large group as one shape without timers, which changes only with a role."""
 
         def draw_dot(node: NodeFrame) -> Shapes:
-            look = self._look(node, account)._replace(has_timer=False, is_writing=False)
+            look = self._read_look(node, account)._replace(has_timer=False, is_writing=False)
             key = look, ring, frame["blocked"]
-            return self._keep(
+            return self._draw_cached(
                 ("node", look.name), key, lambda: [self._draw_node(node, look, frame, ring)]
             )
 
         def draw() -> Iterator[Shape]:
             dots = tuple(dot for node in frame["nodes"].values() for dot in draw_dot(node))
-            yield from self._keep("dots", dots, lambda: [Group("servers", 0, 0, dots, layer=2)])
+            yield from self._draw_cached(
+                "dots", dots, lambda: [Group("servers", 0, 0, dots, layer=2)]
+            )
             yield from self._name_lanes(frame, account)
 
         # Only an event that changes the account can change a role.
-        return self._keep("crowd", (account, ring, self._grid), draw)
+        return self._draw_cached("crowd", (account, ring, self._grid), draw)
 
     def _draw_refusals(self, beat: Beat, ring: Ring) -> Shapes:
         """Put a cross on a server that has just refused its vote, or has a reason that lasts."""
@@ -365,11 +389,13 @@ class Stage:
         frame = frame_of(beat.event.last)
         names = []
         if account.races and account.races[-1].is_open(frame):
-            names = [name for name, why in account.races[-1].refused if why != ROUTINE_REFUSAL]
+            names = [
+                name for name, reason in account.races[-1].refused if reason != ROUTINE_REFUSAL
+            ]
         if "refuse_vote" in beat.event.kinds:
             names.append(beat.event.last.actor)
         refusing = tuple(dict.fromkeys(names))
-        return self._keep(
+        return self._draw_cached(
             "refusals",
             (refusing, ring),
             lambda: (traffic.draw_ballot(name, ring, "cross") for name in refusing),
@@ -385,18 +411,23 @@ class Stage:
         watched = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
         # The picture of a win belongs to the votes, not to the winner's first entries.
         has_logs = beat.account.has_logs and not beat.account.shows_votes
-        for number, sent in frame["messages"].items():
-            message = traffic.as_seen(sent, frame) if frame["blocked"] else sent
+        for number, original in frame["messages"].items():
+            message = traffic.as_seen(original, frame) if frame["blocked"] else original
             receiver = message["receiver"]
             if watched and (receiver not in watched or message["sender"] not in watched):
                 continue
-            is_futile = receiver in nodes and nodes[receiver]["status"] == "stopped"
-            if not setting.shows_all and (is_futile or message["kind"] == "heartbeat_reply"):
+            is_receiver_down = receiver in nodes and nodes[receiver]["status"] == "stopped"
+            if not setting.shows_all and (is_receiver_down or message["kind"] == "heartbeat_reply"):
                 continue
-            known = self._flights.get(number)
-            if known is None or known[:3] != (message, ring, has_logs):
-                known = message, ring, has_logs, self._draw_flight(message, ring, has_logs=has_logs)
-            flights[number] = known
+            cached = self._flights.get(number)
+            if cached is None or cached[:3] != (message, ring, has_logs):
+                cached = (
+                    message,
+                    ring,
+                    has_logs,
+                    self._draw_flight(message, ring, has_logs=has_logs),
+                )
+            flights[number] = cached
         self._flights = flights
         shapes = [shape for _, _, _, shape in flights.values()]
         if event.step.kind == "become_leader" and beat.account.races:
@@ -424,8 +455,8 @@ class Stage:
 
     def _draw_lanes(self, beat: Beat) -> Shapes:
         if beat.account.shows_votes:
-            for near, shapes in self._close_ups:
-                if near.vote.start_us <= beat.time_us < near.until_us:
+            for close_up, shapes in self._close_ups:
+                if close_up.vote.start_us <= beat.time_us < close_up.until_us:
                     return shapes
         return self._window_shapes
 
@@ -449,10 +480,10 @@ class Stage:
         def draw() -> Iterator[Shape]:
             values = self.setting.past.values
             draw_row = partial(logs.draw_log_row, values=values, with_terms=not layout.has_ring)
-            more = name_overhang(self.names)
-            rows = box._replace(x=box.x + more, w=box.w - more)
-            shown = logs.columns(nodes, rows, values, layout.entry_width)
-            yield from self._keep(
+            overhang = name_overhang(self.names)
+            rows_box = box._replace(x=box.x + overhang, w=box.w - overhang)
+            columns = logs.columns(nodes, rows_box, values, layout.entry_width)
+            yield from self._draw_cached(
                 "panel",
                 (names, box),
                 lambda: [logs.draw_panel(box, names, self.labels, has_ring=layout.has_ring)],
@@ -461,31 +492,33 @@ class Stage:
                 yield from logs.draw_walls(
                     box, names, partitions.sides_of(frame), partitions.majority_of(frame)
                 )
-            yield from self._keep("indexes", shown, lambda: [logs.draw_indexes(shown, box)])
+            yield from self._draw_cached(
+                "indexes", columns, lambda: [logs.draw_indexes(columns, box)]
+            )
             for number, node in enumerate(nodes):
                 place = number, len(nodes)
-                key = states[number], shown, place, box
-                yield from self._keep(
-                    ("log", node["id"]), key, partial(draw_row, node, shown, rows, place)
+                key = states[number], columns, place, box
+                yield from self._draw_cached(
+                    ("log", node["id"]), key, partial(draw_row, node, columns, rows_box, place)
                 )
-            everyone = list(frame["nodes"].values())
-            counted = [node for node in everyone if node["id"] in voters]
-            yield from logs.draw_footer(counted, everyone, box, values)
+            all_nodes = list(frame["nodes"].values())
+            voting_nodes = [node for node in all_nodes if node["id"] in voters]
+            yield from logs.draw_footer(voting_nodes, all_nodes, box, values)
 
         is_large = len(nodes) < len(self.names)  # then the count has servers without a row
         key = names, voters, states, box, frame["blocked"], is_large and frame["nodes"]
-        return self._keep("logs", key, draw)
+        return self._draw_cached("logs", key, draw)
 
     def _name_lanes(self, frame: GroupFrame, account: Account) -> Iterator[Shape]:
         for name in self._grid.names if self._grid else ():
-            yield from self._draw_lane_name(self._look(frame["nodes"][name], account))
+            yield from self._draw_lane_name(self._read_look(frame["nodes"][name], account))
 
     def _draw_lane_name(self, look: Look) -> Shapes:
         grid = self._grid
         if grid is None or look.name not in grid.names:
             return ()
         key = look.role, grid.y(look.name), grid.high
-        return self._keep(
+        return self._draw_cached(
             ("lane", look.name),
             key,
             lambda: [draw_lane_name(look, grid, is_live=self.setting.is_live, labels=self.labels)],
@@ -506,23 +539,28 @@ def draw_lane_name(look: Look, grid: Lanes, *, is_live: bool, labels: Labels = N
     """Write a server's name, and on a page its role, left of its lane. In a lab, a click on it
     stops or starts the server.
     """
-    own = f"switch/{look.name}"
+    shape_id = f"switch/{look.name}"
     right = grid.box.x - LANE_NAME_GAP
     is_down = look.role == "stopped"
     parts: list[Shape] = [
-        bold_right(f"{own}/name", right, 0, labels[look.name], label=labels.tooltip(look.name))
+        bold_right(f"{shape_id}/name", right, 0, labels[look.name], label=labels.tooltip(look.name))
     ]
     if grid.box.w > NARROW:
         weight, ink = (600, look.ink) if look.role in servers.COLORS else (400, "muted")
         left = BUTTON_PADDING_LEFT if is_live else 0
-        role = body_text(f"{own}/role", left, 0, ROLES[look.role], weight=weight, fill=ink)
+        role = body_text(f"{shape_id}/role", left, 0, ROLES[look.role], weight=weight, fill=ink)
         parts.append(role)
     if not is_live:
-        return Group(own, 0, grid.y(look.name), tuple(parts))
+        return Group(shape_id, 0, grid.y(look.name), tuple(parts))
     area = 1, -grid.high / 2, right + BUTTON_PADDING_RIGHT, grid.high
-    button = Rect(f"{own}/button", *area, r=5, fill="paper", stroke="line", width=1)
-    words = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
+    button = Rect(f"{shape_id}/button", *area, r=5, fill="paper", stroke="line", width=1)
+    template = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
     menu = "start" if is_down else "stop"
     return Group(
-        own, 0, grid.y(look.name), (button, *parts), label=say(*words, n=look.name), menu=menu
+        shape_id,
+        0,
+        grid.y(look.name),
+        (button, *parts),
+        label=say(*template, n=look.name),
+        menu=menu,
     )

@@ -24,12 +24,12 @@ from k8sedu.trace import Frozen, Trace
 
 UNRECORDED = "unrecorded_line"
 """The kind of the step that stands for a line without one. Its detail has the `caption`."""
-_ORDERS = ("request", "transfer", "change")
+_LEADER_COMMANDS = ("request", "transfer", "change")
 """These lines go to the leader, and wait if it is writing to its disk."""
-_GONE = Words("it is not in flight", "这条消息不在途中")
-_IDLE = {
-    "drop": _GONE,
-    "delay_message": _GONE,
+_NOT_IN_FLIGHT = Words("it is not in flight", "这条消息不在途中")
+_NO_EFFECT_REASONS = {
+    "drop": _NOT_IN_FLIGHT,
+    "delay_message": _NOT_IN_FLIGHT,
     "snapshot": Words("no new entry is applied", "没有新应用的条目"),
     "transfer": Words("it is already taking over", "它已经在接任"),
 }
@@ -39,41 +39,51 @@ def events_with_lines(trace: Trace) -> list[Event]:
     """Return the events of a run, of which one has the `line` for each line that has run."""
     result = list(events(trace))
     faults = [Fault.parse(line, trace.system) for line in trace.parameters.get("faults", ())]
-    for time_us, together in groupby(faults, key=lambda fault: fault.at_us):
+    for time_us, simultaneous in groupby(faults, key=lambda fault: fault.at_us):
         start = bisect_left(result, time_us, key=lambda event: event.last.time_us)
         end = bisect_right(result, time_us, key=lambda event: event.last.time_us)
         # A violation ends a run before its later lines.
         if start < len(result):
             kinds = cast("Kinds", vocabulary_of(trace.system))
-            lines = [(kinds[fault.kind], fault) for fault in together]
-            result[start:end] = _match(lines, result[start:end], result[max(start - 1, 0)])
+            lines = [(kinds[fault.kind], fault) for fault in simultaneous]
+            result[start:end] = _match_lines_to_events(
+                lines, result[start:end], result[max(start - 1, 0)]
+            )
     return result
 
 
-def _match(lines: list[tuple[Kind, Fault]], now: list[Event], last: Event) -> Iterator[Event]:
-    """Yield the events of one instant with its lines. `last` is the event before them."""
-    waiting: list[tuple[Kind, Fault]] = []
+def _match_lines_to_events(
+    lines: list[tuple[Kind, Fault]], current: list[Event], preceding: Event
+) -> Iterator[Event]:
+    """Yield the events of one instant with its lines. `preceding` is the event before them."""
+    unmatched: list[tuple[Kind, Fault]] = []
     # The number of an event → the lines without a step that ran just before it.
-    before: dict[int, list[tuple[Kind, Fault]]] = {}
+    unmatched_before: dict[int, list[tuple[Kind, Fault]]] = {}
     for kind, fault in lines:
-        free = (n for n, event in enumerate(now) if not event.line and _records(event, kind, fault))
-        if (number := next(free, None)) is None:
-            waiting.append((kind, fault))
+        candidates = (
+            index
+            for index, event in enumerate(current)
+            if not event.line and _is_effect_of(event, kind, fault)
+        )
+        if (number := next(candidates, None)) is None:
+            unmatched.append((kind, fault))
         else:
-            now[number] = now[number]._replace(line=kind.words(fault))
-            before[number] = waiting
-            waiting = []
-    if not any("violation" in event.kinds for event in now):
+            current[number] = current[number]._replace(line=kind.words(fault))
+            unmatched_before[number] = unmatched
+            unmatched = []
+    if not any("violation" in event.kinds for event in current):
         # The remaining lines come last, but before the end of the run.
-        end_position = sum(event.last.kind != "end" for event in now)
-        before[end_position] = waiting
-    for number, previous in enumerate([last, *now]):
-        yield from (_stand_in(*line, previous) for line in before.get(number, ()))
-        if number < len(now):
-            yield now[number]
+        end_position = sum(event.last.kind != "end" for event in current)
+        unmatched_before[end_position] = unmatched
+    for number, previous in enumerate([preceding, *current]):
+        yield from (
+            _build_placeholder_event(*line, previous) for line in unmatched_before.get(number, ())
+        )
+        if number < len(current):
+            yield current[number]
 
 
-def _records(event: Event, kind: Kind, fault: Fault) -> bool:
+def _is_effect_of(event: Event, kind: Kind, fault: Fault) -> bool:
     step = event.steps[0]
     if step.kind == "client_request":
         command = step.detail["command"]
@@ -85,45 +95,45 @@ def _records(event: Event, kind: Kind, fault: Fault) -> bool:
     return step.kind in (kind.step or kind.name, f"client_{kind.name}") and not is_other
 
 
-def _stand_in(kind: Kind, fault: Fault, previous: Event) -> Event:
+def _build_placeholder_event(kind: Kind, fault: Fault, previous: Event) -> Event:
     frame = frame_of(previous.last)
     line = kind.words(fault)
     delay = _explain_delay(line, fault, frame)
-    detail = Frozen(caption=delay or _explain_futility(line, fault, frame), is_futile=not delay)
+    detail = Frozen(caption=delay or _explain_no_effect(line, fault, frame), is_futile=not delay)
     step = previous.last._replace(time_us=fault.at_us, kind=UNRECORDED, actor="", detail=detail)
     return Event((step,), frame, line)
 
 
 def _explain_delay(line: str, fault: Fault, frame: GroupFrame) -> Words | None:
     """Return the caption of a line whose effect comes later; None for other lines."""
-    given = fault.arguments
+    arguments = fault.arguments
     if fault.kind == "drop_next":
         return say(
             "**The next {message_kind} from {sender} to {receiver}** will be lost.",
             "**{sender} 发给 {receiver} 的下一条 {message_kind}** 将会丢失。",
-            **given,
+            **arguments,
         )
-    if fault.kind == "request" and given["node"] not in (None, *ROLES, *frame["nodes"]):
-        return say("**The client is given “{data}”.**", "**客户端收到命令“{data}”。**", **given)
+    if fault.kind == "request" and arguments["node"] not in (None, *ROLES, *frame["nodes"]):
+        return say("**The client is given “{data}”.**", "**客户端收到命令“{data}”。**", **arguments)
     node = leader_of(frame) or NOBODY
     # Of the orders that do not wait, only a transfer can leave no step.
     is_writing = fault.kind != "transfer" or node["disk_busy_until_us"] is not None
-    if fault.kind in _ORDERS and is_writing:
+    if fault.kind in _LEADER_COMMANDS and is_writing:
         return say("**“{c}” waits** for the disk.", "**“{c}”等待**写盘完成。", c=line)
     return None
 
 
-def _explain_futility(line: str, fault: Fault, frame: GroupFrame) -> Words:
-    given = fault.arguments
+def _explain_no_effect(line: str, fault: Fault, frame: GroupFrame) -> Words:
+    arguments = fault.arguments
     leader = leader_of(frame) or NOBODY
-    node = frame["nodes"].get(given.get("node") or "", NOBODY)
-    why = _IDLE.get(fault.kind, Words("it is not possible now", "现在无法执行"))
+    node = frame["nodes"].get(arguments.get("node") or "", NOBODY)
+    reason = _NO_EFFECT_REASONS.get(fault.kind, Words("it is not possible now", "现在无法执行"))
     if node["id"] and (node["status"] != "up" or fault.kind in ("restart", "resume")):
-        why = say("it is {s}", "它的状态是{s}", s=STATUS_WORDS[node["status"]])
+        reason = say("it is {s}", "它的状态是{s}", s=STATUS_WORDS[node["status"]])
     elif node["disk_busy_until_us"] is not None:
-        why = Words("it is writing to its disk", "它正在写盘")
-    elif given.get("to") in (leader["id"], "leader"):
-        why = Words("it already leads", "它已经是领导者")
-    elif given.get("to") in frame["nodes"] and given["to"] not in leader["voters"]:
-        why = Words("it has no vote", "它没有投票权")
-    return say("**“{c}” has no effect:** {why}.", "**“{c}”没有效果：**{why}。", c=line, why=why)
+        reason = Words("it is writing to its disk", "它正在写盘")
+    elif arguments.get("to") in (leader["id"], "leader"):
+        reason = Words("it already leads", "它已经是领导者")
+    elif arguments.get("to") in frame["nodes"] and arguments["to"] not in leader["voters"]:
+        reason = Words("it has no vote", "它没有投票权")
+    return say("**“{c}” has no effect:** {why}.", "**“{c}”没有效果：**{why}。", c=line, why=reason)

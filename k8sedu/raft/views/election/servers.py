@@ -138,7 +138,7 @@ def spoken(look: Look) -> Words:
 @lru_cache(maxsize=256)
 def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     """Draw a server around the origin. In a row, above its log, it has the color of its term."""
-    own = f"node/{look.name}"
+    shape_id = f"node/{look.name}"
     r = ring.radius
     is_in_row = ring.labels == "inside"
     color = term_role(look.term) if is_in_row else COLORS.get(look.role, "grey")
@@ -152,7 +152,13 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
         ink = "ink"
         parts = [
             Circle(
-                f"{own}/disc", 0, 0, r + LEADER_GROWTH, fill="tint:blue", stroke="blue", dashed=True
+                f"{shape_id}/disc",
+                0,
+                0,
+                r + LEADER_GROWTH,
+                fill="tint:blue",
+                stroke="blue",
+                dashed=True,
             )
         ]
     icon = {"leader": "crown", "stopped": "cross", "paused": "pause"}.get(look.role)
@@ -163,93 +169,100 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
         fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
         y = -r * ICON_Y_SHARE - rise if has_icon else 0.0
         size = max(r * ICON_SIZE_SHARE - rise * ICON_SHRINK_PER_RISE, MIN_ICON_SIZE)
-        parts.append(Icon(f"{own}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill))
+        parts.append(
+            Icon(f"{shape_id}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill)
+        )
     if r >= NAMED:
         y = r * NAME_Y_SHARE if has_icon else 0.0
         y -= rise * NAME_RISE_WITH_ICON if has_icon else rise
         parts += _draw_name(look, ring, round(y, 1), color, ink)
     if has_term:
         y = round(r * TERM_Y_SHARE, 1)
-        parts.append(Label(f"{own}/term", 0, y, _term(look.term), fill=ink))
+        parts.append(Label(f"{shape_id}/term", 0, y, _format_term(look.term), fill=ink))
     if look.is_writing:
-        parts.append(Icon(f"{own}/disk", r, r, "disk", size=14, fill="muted"))
+        parts.append(Icon(f"{shape_id}/disk", r, r, "disk", size=14, fill="muted"))
     return tuple(parts)
 
 
 def _draw_name(look: Look, ring: Ring, y: float, color: str, ink: str) -> list[Shape]:
-    own = f"node/{look.name}"
+    shape_id = f"node/{look.name}"
     text = ring.names[look.name]
-    tip = ring.names.tooltip(look.name)
-    name = Label(f"{own}/name", 0, y, text, size=ring.size, weight=ring.weight, fill=ink, label=tip)
+    tooltip = ring.names.tooltip(look.name)
+    name = Label(
+        f"{shape_id}/name", 0, y, text, size=ring.size, weight=ring.weight, fill=ink, label=tooltip
+    )
     if not ring.plate:
         return [name]
     fill = "paper" if ink == "ink" else color
     area = -ring.plate / 2, y - PLATE_HEIGHT / 2, ring.plate, PLATE_HEIGHT
-    return [Rect(f"{own}/plate", *area, r=6, fill=fill, stroke=color, width=1), name]
+    return [Rect(f"{shape_id}/plate", *area, r=6, fill=fill, stroke=color, width=1), name]
 
 
 def _draw_edge(look: Look, r: float, color: str, *, is_in_row: bool) -> list[Shape]:
-    own = f"node/{look.name}"
+    shape_id = f"node/{look.name}"
     if look.role == "leader":
-        glow = Circle(f"{own}/track", 0, 0, r + TIMER + GLOW_WIDTH, fill=f"tint:{color}")
-        return [glow, Circle(f"{own}/disc", 0, 0, r + LEADER_GROWTH, fill=color)]
+        glow = Circle(f"{shape_id}/track", 0, 0, r + TIMER + GLOW_WIDTH, fill=f"tint:{color}")
+        return [glow, Circle(f"{shape_id}/disc", 0, 0, r + LEADER_GROWTH, fill=color)]
     if look.role in ("stopped", "paused", "outside"):
         edge = "bad" if look.role == "stopped" and r < ICON_RADIUS else "grey"
-        return [Circle(f"{own}/disc", 0, 0, r + 1, fill="paper", stroke=edge, dashed=True)]
-    is_asking = look.role in COLORS
+        return [Circle(f"{shape_id}/disc", 0, 0, r + 1, fill="paper", stroke=edge, dashed=True)]
+    is_candidate = look.role in COLORS
     fill = f"tint:{color}" if look.role == "candidate" else "wash:grey"
-    if is_in_row or is_asking or r < NAMED:
+    if is_in_row or is_candidate or r < NAMED:
         width = 3.0 if is_in_row else 1.5
         body = Circle(
-            f"{own}/disc", 0, 0, r, fill=fill, stroke=color, width=width, dashed=is_asking
+            f"{shape_id}/disc", 0, 0, r, fill=fill, stroke=color, width=width, dashed=is_candidate
         )
     else:
-        body = Circle(f"{own}/disc", 0, 0, r, fill=fill)
+        body = Circle(f"{shape_id}/disc", 0, 0, r, fill=fill)
     if is_in_row or r < NAMED:
         return [body]
-    return [Circle(f"{own}/track", 0, 0, r + TIMER, stroke="tint:grey", width=TIMER_WIDTH), body]
+    return [
+        Circle(f"{shape_id}/track", 0, 0, r + TIMER, stroke="tint:grey", width=TIMER_WIDTH),
+        body,
+    ]
 
 
-def _term(term: int) -> Words:
+def _format_term(term: int) -> Words:
     return Words(f"term {term}", f"任期 {term}")
 
 
 def _text_start(name: str, ring: Ring) -> tuple[float, float, Anchor]:
     """Return where the first of a server's three lines of text stands."""
     x, y = ring.places[name]
-    away = max(ring.radius + TIMER + TIMER_TO_TEXT, ring.plate / 2 + PLATE_TO_TEXT)
+    offset = max(ring.radius + TIMER + TIMER_TO_TEXT, ring.plate / 2 + PLATE_TO_TEXT)
     if x < ring.box.middle - 1:
-        return x - away, y - LINE, "end"
+        return x - offset, y - LINE, "end"
     # The text of the top server moves up, away from its neighbor and their messages.
     rise = TOP_TEXT_RISE if _is_on_top(name, ring) else 0
-    return x + away, y - LINE - rise, "start"
+    return x + offset, y - LINE - rise, "start"
 
 
 def _is_on_top(name: str, ring: Ring) -> bool:
     return len(ring.places) > 2 and name == next(iter(ring.places))
 
 
-def _term_at(name: str, ring: Ring) -> Point:
+def _locate_term_label(name: str, ring: Ring) -> Point:
     """Return the middle of a server's single line of text. Where there is room, it is outside the
     ring, and no message passes it.
     """
     x, y = ring.places[name]
-    away = ring.radius + TIMER + TIMER_TO_TERM
-    below = x, y + away - 1
+    offset = ring.radius + TIMER + TIMER_TO_TERM
+    below = x, y + offset - 1
     if not _is_on_top(name, ring):
         is_in_upper_half = y < ring.center[1] - 1
-        return (x, y - away) if is_in_upper_half else below
+        return (x, y - offset) if is_in_upper_half else below
     # The top server is at the edge of the box, so there is no room above it.
     if len(ring.places) > MOST_LABELED:
         return below
     rise = PLATE_TERM_RISE if ring.plate else 0
-    return x + away + TOP_TERM_SHIFT, y - TOP_TERM_RISE - rise
+    return x + offset + TOP_TERM_SHIFT, y - TOP_TERM_RISE - rise
 
 
 def text_box(name: str, ring: Ring) -> Box:
     """Return the room of the text beside or below a server."""
     if ring.labels == "below":
-        x, y = _term_at(name, ring)
+        x, y = _locate_term_label(name, ring)
         return Box(x - TERM_BOX_WIDTH / 2, y - TERM_BOX_HEIGHT / 2, TERM_BOX_WIDTH, TERM_BOX_HEIGHT)
     x, y, anchor = _text_start(name, ring)
     left = x - TEXT_WIDTH if anchor == "end" else x
@@ -259,12 +272,12 @@ def text_box(name: str, ring: Ring) -> Box:
 @lru_cache(maxsize=256)
 def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, ...]:
     """Write a server's role and term next to it. The countdown belongs to `draw_timer`."""
-    own = f"role/{look.name}"
+    shape_id = f"role/{look.name}"
     if ring.labels == "below":
-        x, y = _term_at(look.name, ring)
+        x, y = _locate_term_label(look.name, ring)
         room = 2 * min(x - ring.box.x, ring.box.x + ring.box.w - x)
-        text = fit(look.note or _term(look.term), room + 4)
-        label_id = f"{own}/note" if look.note else own
+        text = fit(look.note or _format_term(look.term), room + 4)
+        label_id = f"{shape_id}/note" if look.note else shape_id
         label = Label(label_id, x, y, text, fill="muted", halo="paper", layer=5)
         return (label, *_draw_term_badge(look, ring)) if look.note else (label,)
     if ring.labels == "inside" and ring.radius > TERM_RADIUS:
@@ -275,28 +288,30 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
     if not look.note and not counts_down(look, is_brief=is_brief):
         y += LINE / 2
     ink = look.ink if look.role in COLORS else "muted"
-    role = Label(f"{own}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink)
-    term = Label(f"{own}/1", x, y + LINE, _word_term(look), anchor=anchor, fill=ink)
+    role = Label(
+        f"{shape_id}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink
+    )
+    term = Label(f"{shape_id}/1", x, y + LINE, _describe_term(look), anchor=anchor, fill=ink)
     parts = [role, term]
     if look.note:
-        parts.append(Label(f"{own}/note", x, y + 2 * LINE, look.note, anchor=anchor, fill=ink))
-    return (Group(own, 0, 0, tuple(parts)),)
+        parts.append(Label(f"{shape_id}/note", x, y + 2 * LINE, look.note, anchor=anchor, fill=ink))
+    return (Group(shape_id, 0, 0, tuple(parts)),)
 
 
 def _draw_term_badge(look: Look, ring: Ring) -> tuple[Shape, ...]:
     """Write the term on the lower edge of a disc, in the short form that the logs use."""
     if ring.radius < NAMED:
         return ()
-    own = f"role/{look.name}/term"
+    shape_id = f"role/{look.name}/term"
     x, y = ring.places[look.name]
     text = f"t{look.term}"
     width = round(widest(text) + BADGE_PADDING)
     area = -width / 2, -BADGE_HEIGHT / 2, width, BADGE_HEIGHT
     parts = (
-        Rect(f"{own}/badge", *area, r=5, fill="paper", stroke="line", width=1),
-        Label(f"{own}/text", 0, 0, text),
+        Rect(f"{shape_id}/badge", *area, r=5, fill="paper", stroke="line", width=1),
+        Label(f"{shape_id}/text", 0, 0, text),
     )
-    return (Group(own, x, round(y + ring.radius + BADGE_DROP, 1), parts, layer=5),)
+    return (Group(shape_id, x, round(y + ring.radius + BADGE_DROP, 1), parts, layer=5),)
 
 
 def counts_down(look: Look, *, is_brief: bool) -> bool:
@@ -304,11 +319,11 @@ def counts_down(look: Look, *, is_brief: bool) -> bool:
     return look.has_timer and look.role == "follower" and not look.note and not is_brief
 
 
-def _word_term(look: Look) -> str | Words:
+def _describe_term(look: Look) -> str | Words:
     """Return the line below a server's role."""
     if look.role in STATUS_WORDS and look.has_led:
-        led = say("led term {t}", "任期 {t}", t=look.term)
-        return fit(led if look.term < 10 else _term(look.term), TEXT_WIDTH)
+        led_text = say("led term {t}", "任期 {t}", t=look.term)
+        return fit(led_text if look.term < 10 else _format_term(look.term), TEXT_WIDTH)
     if look.role == "leader":
         return say("of term {t}", "任期 {t}", t=look.term)
     return say("in term {t}", "任期 {t}", t=look.term)
@@ -337,8 +352,8 @@ def draw_timer(
     if ring.labels != "beside" or not counts_down(look, is_brief=is_brief):
         return (arc,)
     x, y, anchor = _text_start(look.name, ring)
-    left: Text = Countdown(due_us, COUNTDOWN if ring.box.w > WIDE_RING else SHORT_COUNTDOWN)
-    return arc, Label(f"left/{look.name}", x, y + 2 * LINE, left, anchor=anchor, fill="muted")
+    countdown: Text = Countdown(due_us, COUNTDOWN if ring.box.w > WIDE_RING else SHORT_COUNTDOWN)
+    return arc, Label(f"left/{look.name}", x, y + 2 * LINE, countdown, anchor=anchor, fill="muted")
 
 
 def menu_of(look: Look, *, is_cut_off: bool) -> str:

@@ -109,8 +109,10 @@ def _arrange_without_ring(form: Form, names: tuple[str, ...], parts: frozenset[s
     """Give the whole width to the logs, and to the lanes below them."""
     rows = min(len(names), MOST_LANES)
     margins = {"logs": HEADER + FOOTER + GAP, "timeline": ABOVE_LANES + BELOW_LANES + KEY_HEIGHT}
-    taken = [margin for name, margin in margins.items() if name in parts]
-    pitch = max((form.height - sum(taken)) // (rows * max(len(taken), 1)), LEAST_PITCH)
+    used_margins = [margin for name, margin in margins.items() if name in parts]
+    pitch = max(
+        (form.height - sum(used_margins)) // (rows * max(len(used_margins), 1)), LEAST_PITCH
+    )
     logs = None
     bottom = 0.0
     if "logs" in parts:
@@ -120,9 +122,9 @@ def _arrange_without_ring(form: Form, names: tuple[str, ...], parts: frozenset[s
     lanes = Box(left, bottom + ABOVE_LANES, form.width - 1 - left, rows * min(pitch, MAX_PITCH))
     if "timeline" in parts:
         bottom += lanes.h + margins["timeline"]
-    paper = form._replace(height=max(form.height, bottom))
+    sized_form = form._replace(height=max(form.height, bottom))
     return Arrangement(
-        form=paper,
+        form=sized_form,
         ring=Ring.around(names, PHONE_RING),
         votes=None,
         logs=logs,
@@ -138,8 +140,8 @@ def widen_entries(parts: Arrangement, window: Window, values: Labels) -> Arrange
     nodes = (node for beat in window.beats for node in frame_of(beat.event.last)["nodes"].values())
     longest = max(1, *(last_log_index(node) for node in nodes))
     margin = NAMES + name_overhang(tuple(parts.ring.places)) + FOLD + PADDING
-    wanted = max(round(values.width) + 2 * TERM_ROOM, SHORT_TERM_WIDTH)
-    width = min((parts.logs.w - margin) // longest, wanted)
+    preferred_width = max(round(values.width) + 2 * TERM_ROOM, SHORT_TERM_WIDTH)
+    width = min((parts.logs.w - margin) // longest, preferred_width)
     if values.width and width < max(values.width + VALUE_PADDING, WIDE):
         return parts  # the entries with values need the room
     panel = parts.logs._replace(
@@ -187,10 +189,10 @@ def _stack_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> A
             y += GAP + height
     left = PHONE_LANES_LEFT + name_overhang(names)
     lanes = Box(left, y + ABOVE_LANES, form.width - 1 - left, rows_height)
-    paper = form._replace(height=lanes.y + lanes.h + BELOW_LANES)
+    sized_form = form._replace(height=lanes.y + lanes.h + BELOW_LANES)
     ring = Ring.around(names, PHONE_RING)
     return Arrangement(
-        form=paper, ring=ring, votes=panels.get("votes"), logs=panels.get("logs"), lanes=lanes
+        form=sized_form, ring=ring, votes=panels.get("votes"), logs=panels.get("logs"), lanes=lanes
     )
 
 

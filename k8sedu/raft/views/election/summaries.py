@@ -61,49 +61,51 @@ def draw_group_lane(
     """Draw who has led up to now, and for how long no server has. `first` is the frame at the start
     of the axis, and `turns` are the steps of `TURNS` since then.
     """
-    rules = [Rule(axis.start_us, leaders(first))]
+    periods = [Rule(axis.start_us, leaders(first))]
     for step in turns:
-        if (leading := leaders(frame_of(step))) != rules[-1].leaders:
-            rules.append(Rule(step.time_us, leading))
+        if (leader_names := leaders(frame_of(step))) != periods[-1].leaders:
+            periods.append(Rule(step.time_us, leader_names))
     notes = Notes(Box(box.x, box.y - HEADROOM, box.w, box.h + HEADROOM))
     marks = list(_draw_marks(turns, axis, box, notes))
-    ends = [*(rule.start_us for rule in rules[1:]), now_us]
-    for number, (rule, end_us) in enumerate(zip(rules, ends, strict=True)):
-        left = round(axis.x(rule.start_us), 1)
+    ends = [*(period.start_us for period in periods[1:]), now_us]
+    for number, (period, end_us) in enumerate(zip(periods, ends, strict=True)):
+        left = round(axis.x(period.start_us), 1)
         bar = Box(left, box.y, round(axis.x(end_us) - left, 1), box.h - LANE_GAP)
-        inside = [Spot(bar.x + share * bar.w, bar.level, "middle", bar) for share in LABEL_SHARES]
-        if rule.leaders:
+        spots = [Spot(bar.x + share * bar.w, bar.level, "middle", bar) for share in LABEL_SHARES]
+        if period.leaders:
             yield Rect(f"led/{number}", *bar, fill="blue")
             labels = label_servers(tuple(first["nodes"]))
-            verb = inflected(len(rule.leaders), "leads", "lead")
-            whole = say("{n} {verb}", "{n} 领导", n=joined(rule.leaders), verb=verb)
-            names = " ".join(labels[name] for name in rule.leaders)
-            wordings: list[str | Words] = [whole, labels.rewrite(whole), names]
-            notes.write(f"led/{number}/text", wordings, inside, fill="on:blue", weight=600)
-        elif end_us > rule.start_us:
-            yield draw_band(Silence(rule.start_us, end_us, is_over=True), axis, box)
+            verb = inflected(len(period.leaders), "leads", "lead")
+            full_text = say("{n} {verb}", "{n} 领导", n=joined(period.leaders), verb=verb)
+            names = " ".join(labels[name] for name in period.leaders)
+            wordings: list[str | Words] = [full_text, labels.rewrite(full_text), names]
+            notes.write(f"led/{number}/text", wordings, spots, fill="on:blue", weight=600)
+        elif end_us > period.start_us:
+            yield draw_band(Silence(period.start_us, end_us, is_over=True), axis, box)
             # A gap that began before the axis is longer than its band.
             wordings = [Words("no leader", "没有领导者")]
             if number or not axis.start_us:
-                length = duration(end_us - rule.start_us)
+                length = duration(end_us - period.start_us)
                 wordings = [say("no leader for {d}", "{d} 没有领导者", d=length), length]
-            notes.write(f"gap/{number}", wordings, inside, fill="text:bad", weight=600)
+            notes.write(f"gap/{number}", wordings, spots, fill="text:bad", weight=600)
     yield Group("notes", 0, 0, (*marks, *notes.labels), layer=NOTES + 2)
 
 
 def _draw_marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -> Iterator[Shape]:
     for step in turns:
-        at = round(axis.x(step.time_us), 1), box.level - 1
+        position = round(axis.x(step.time_us), 1), box.level - 1
         if step.kind == "become_leader":
-            yield draw_sign(f"leader/{step.time_us}/{step.index}", at, "crown", "blue")
-        elif says := fault_words(step):
+            yield draw_sign(f"leader/{step.time_us}/{step.index}", position, "crown", "blue")
+        elif tooltip := fault_words(step):
             kind = FAULTS.by_step().get(step.kind)
             icon = (kind.icon or "bolt") if kind else "alert"
             color = "bad" if step.kind in HARMFUL else "ink"
-            yield draw_sign(f"fault/{step.time_us}/{step.index}", at, icon, color, label=says)
+            yield draw_sign(
+                f"fault/{step.time_us}/{step.index}", position, icon, color, label=tooltip
+            )
         else:
             continue
-        x, y = at
+        x, y = position
         side = 2 * SIGN_CLEARANCE
         notes.keep_clear(Box(x - SIGN_CLEARANCE, y - SIGN_CLEARANCE, side, side))
 
@@ -140,18 +142,18 @@ def answers(race: Race, frame: GroupFrame) -> dict[str, str]:
 def draw_vote_count(race: Race, frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     """Count the check marks of an election, below the candidate's side."""
     signs = answers(race, frame)
-    got = sum(signs.get(name) == "check" for name in race.voters)
+    count = sum(signs.get(name) == "check" for name in race.voters)
     side = next(side for side in sides_of(frame) if race.candidate in side)
-    facts = {"n": race.candidate, "k": got, "s": len(race.voters)}
-    whole = say("votes for {n}: {k} of {s}", "{n} 得票：{k}/{s}", **facts)
+    facts = {"n": race.candidate, "k": count, "s": len(race.voters)}
+    full_text = say("votes for {n}: {k} of {s}", "{n} 得票：{k}/{s}", **facts)
     wordings = (
-        whole,
-        ring.names.rewrite(whole),
+        full_text,
+        ring.names.rewrite(full_text),
         say("{k} of {s} votes", "得票 {k}/{s}", **facts),
         say("{k} of {s}", "{k}/{s}", **facts),
     )
     yield from _draw_count(
-        "count/votes", _room_below(side, ring), (got, len(race.voters)), wordings, "green"
+        "count/votes", _room_below(side, ring), (count, len(race.voters)), wordings, "green"
     )
 
 
@@ -159,53 +161,53 @@ def draw_copy_counts(
     frame: GroupFrame, ring: Ring, voters: tuple[str, ...], values: Labels = NO_LABELS
 ) -> Iterator[Shape]:
     """Count the running voters that have the newest value, separately for each side."""
-    everyone = list(frame["nodes"].values())
+    all_nodes = list(frame["nodes"].values())
     sides = sides_of(frame)
     for number, side in enumerate(sides):
         members = [frame["nodes"][name] for name in side if name in voters]
-        up = [node for node in members if node["status"] != "stopped"]
-        newest_running = logs.newest(up, everyone)
-        newest = newest_running or logs.newest(members, everyone)
-        got = newest_running.holders if newest_running else 0
-        others = [node for node in everyone if node["id"] not in side]
+        running = [node for node in members if node["status"] != "stopped"]
+        newest_running = logs.newest(running, all_nodes)
+        newest = newest_running or logs.newest(members, all_nodes)
+        count = newest_running.holders if newest_running else 0
+        others = [node for node in all_nodes if node["id"] not in side]
         is_shared = newest is not None and any(newest.row in node["log"] for node in others)
         if newest is None or is_shared:
             if len(sides) == 1:
                 continue
-            got = len(up)
-            wordings = _server_wordings(got, len(voters))
+            count = len(running)
+            wordings = _server_wordings(count, len(voters))
         else:
             wordings = _copy_wordings(
-                newest, values, got, len(voters), has_down=len(up) < len(members)
+                newest, values, count, len(voters), has_down=len(running) < len(members)
             )
         color = term_role(newest.row[ROW_TERM]) if newest and not is_shared else "muted"
         yield from _draw_count(
-            f"count/{number}", _room_below(side, ring), (got, len(voters)), wordings, color
+            f"count/{number}", _room_below(side, ring), (count, len(voters)), wordings, color
         )
 
 
-def _server_wordings(got: int, size: int) -> tuple[Words, ...]:
+def _server_wordings(count: int, size: int) -> tuple[Words, ...]:
     return (
-        say("{k} of {s} servers", "{s} 台服务器中的 {k} 台", k=got, s=size),
-        say("{k} of {s}", "{k}/{s}", k=got, s=size),
+        say("{k} of {s} servers", "{s} 台服务器中的 {k} 台", k=count, s=size),
+        say("{k} of {s}", "{k}/{s}", k=count, s=size),
     )
 
 
 def _copy_wordings(
-    newest: logs.Newest, values: Labels, got: int, size: int, *, has_down: bool
+    newest: logs.Newest, values: Labels, count: int, size: int, *, has_down: bool
 ) -> tuple[Words, ...]:
-    facts = {"v": logs.spell_value(newest.row, values), "k": got, "s": size}
+    facts = {"v": logs.spell_value(newest.row, values), "k": count, "s": size}
     if newest.is_committed and has_down:
         longest = Words("{v} is on {k} running {servers}", "{k} 台运行中的服务器有 {v}")
-    elif 2 * got > size:
+    elif 2 * count > size:
         longest = Words("{v}: {k} of {s}, a majority", "{v}：{k}/{s}，多数派")
     else:
         longest = Words("{v}: {k} of {s}, no majority", "{v}：{k}/{s}，非多数派")
-    whole = say(*longest, servers=inflected(got, "server"), **facts)
+    full_text = say(*longest, servers=inflected(count, "server"), **facts)
     brief = say("{v}: {k} of {s}", "{v}：{k}/{s}", **facts)
     return (
-        whole,
-        values.rewrite(whole),
+        full_text,
+        values.rewrite(full_text),
         brief,
         values.rewrite(brief),
         say("{k} of {s}", "{k}/{s}", **facts),
@@ -223,20 +225,20 @@ def _room_below(side: tuple[str, ...], ring: Ring) -> Box:
 
 
 def _draw_count(
-    own: str, box: Box, share: tuple[int, int], wordings: Sequence[Words], color: str
+    shape_id: str, box: Box, share: tuple[int, int], wordings: Sequence[Words], color: str
 ) -> Iterator[Shape]:
     """Draw a dot for each voter and the longest wording that has room; in a narrow box, no dots."""
-    got, size = share
+    count, size = share
     options = ((dots, text) for dots in (size, 0) for text in wordings)
     for dots, text in options:
-        wide = dots * DOT + DOTS_TO_TEXT + widest(text, COUNT_SIZE, weight=600)
-        if wide > box.w:
+        width = dots * DOT + DOTS_TO_TEXT + widest(text, COUNT_SIZE, weight=600)
+        if width > box.w:
             continue
-        left = round(box.middle - wide / 2, 1)
+        left = round(box.middle - width / 2, 1)
         for number in range(dots):
-            fill, stroke = (color, color) if number < got else ("paper", "muted")
+            fill, stroke = (color, color) if number < count else ("paper", "muted")
             x = left + (number + 0.5) * DOT
-            yield Circle(f"{own}/{number}", x, box.level, DOT_RADIUS, fill=fill, stroke=stroke)
+            yield Circle(f"{shape_id}/{number}", x, box.level, DOT_RADIUS, fill=fill, stroke=stroke)
         x = left + dots * DOT + DOTS_TO_TEXT
-        yield bold_text(f"{own}/text", x, box.level, text, size=COUNT_SIZE)
+        yield bold_text(f"{shape_id}/text", x, box.level, text, size=COUNT_SIZE)
         return

@@ -68,7 +68,7 @@ class Row(NamedTuple):
 
 def draw_tally(account: Account, box: Box, past: Past, labels: Labels = NO_LABELS) -> Group:
     """Draw the panel of votes."""
-    sizes = tuple((past.quorum(len(each)), len(each)) for each in quorums(account.group))
+    sizes = tuple((past.quorum(len(voters)), len(voters)) for voters in quorums(account.group))
     return Group(
         "votes", 0, 0, (*_draw_header(sizes, box), *_draw_terms(account, box, past, labels))
     )
@@ -77,17 +77,17 @@ def draw_tally(account: Account, box: Box, past: Past, labels: Labels = NO_LABEL
 @lru_cache(maxsize=64)
 def _draw_header(sizes: tuple[tuple[int, int], ...], box: Box) -> tuple[Shape, ...]:
     """Draw the panel and its first line. `sizes` has the quorum and size of each set of voters."""
-    needs = [say("{q} of {s}", "{q}/{s}", q=need, s=size) for need, size in sizes]
-    both = separated(needs, Words(", ", "、"))
-    quorum = say("quorum: {q}", "法定人数：{q}", q=both)
+    quorum_texts = [say("{q} of {s}", "{q}/{s}", q=needed, s=size) for needed, size in sizes]
+    all_quorums = separated(quorum_texts, Words(", ", "、"))
+    quorum = say("quorum: {q}", "法定人数：{q}", q=all_quorums)
     parts: list[Shape] = [Rect("votes/box", *box, r=10, stroke="line", width=1)]
     if widest(quorum, weight=600) < box.w - TITLE_WIDTH:
         title = Words("Votes", "选票")
         parts.append(
             _draw_left_text("votes/title", box, box.y + TITLE_Y, title, size=14, weight=600)
         )
-    at = box.x + box.w - PADDING, box.y + TITLE_Y
-    parts.append(bold_right("votes/quorum", *at, fit(quorum, box.w - TEXT_MARGINS)))
+    position = box.x + box.w - PADDING, box.y + TITLE_Y
+    parts.append(bold_right("votes/quorum", *position, fit(quorum, box.w - TEXT_MARGINS)))
     return tuple(parts)
 
 
@@ -96,9 +96,9 @@ def _draw_left_text(name: str, box: Box, y: float, text: str | Words, **style: o
 
 
 def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Iterator[Shape]:
-    nobody = Race(0, "", is_pre=False, voters=account.group["voters"], outgoing=())
-    terms = by_term(account.races)[-2:] or [(nobody,)]
-    rows = [[row for race in races for row in _rows(race, box, labels)] for races in terms]
+    empty_race = Race(0, "", is_pre=False, voters=account.group["voters"], outgoing=())
+    terms = by_term(account.races)[-2:] or [(empty_race,)]
+    rows = [[row for race in races for row in _build_rows(race, box, labels)] for races in terms]
     room = box.h - HEADER - PADDING_BOTTOM
     if len(terms) > 1 and room - 2 * HEADING < TIGHTEST * (len(rows[1]) + 1):
         # The older term is left out unless at least one of its rows fits, too.
@@ -108,10 +108,10 @@ def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Itera
     hidden = _drop_weakest_rows(rows, int(room // TIGHTEST))
     row_count = sum(map(len, rows))
     pitch = min(WIDEST, room / row_count)
-    spare = min((room - pitch * row_count) / (len(terms) + 1), MAX_TERM_GAP)
+    gap = min((room - pitch * row_count) / (len(terms) + 1), MAX_TERM_GAP)
     y = box.y + HEADER
-    for number, (races, shown) in enumerate(zip(terms, rows, strict=True)):
-        y += spare
+    for number, (races, term_rows) in enumerate(zip(terms, rows, strict=True)):
+        y += gap
         is_earlier = number < len(terms) - 1
         is_over = is_earlier or account.is_settled
         heading = _draw_heading(
@@ -119,43 +119,49 @@ def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Itera
         )
         shapes: list[Shape] = [heading]
         y += HEADING
-        for row in shown:
-            place = Box(box.x, round(y, 1), box.w, pitch)
-            shapes += _draw_row(row, place, past.quorum(len(row.voters)))
+        for row in term_rows:
+            row_box = Box(box.x, round(y, 1), box.w, pitch)
+            shapes += _draw_row(row, row_box, past.quorum(len(row.voters)))
             y += pitch
         # An earlier election makes sense only once terms are known, so it has its own part.
         yield from [Group("votes/earlier", 0, 0, tuple(shapes))] if is_earlier else shapes
 
 
-def _rows(race: Race, box: Box, labels: Labels) -> Iterator[Row]:
+def _build_rows(race: Race, box: Box, labels: Labels) -> Iterator[Row]:
     name = f"votes/{race.term}{'-pre' if race.is_pre else ''}/{race.candidate}"
-    who = labels[race.candidate]
+    candidate = labels[race.candidate]
     if race.outgoing:
-        yield Row(race, race.voters, name, text=say("{n} new", "{n} 新", n=who), labels=labels)
+        yield Row(
+            race, race.voters, name, text=say("{n} new", "{n} 新", n=candidate), labels=labels
+        )
         yield Row(
             race,
             voters=race.outgoing,
             name=f"{name}/old",
-            text=say("{n} old", "{n} 旧", n=who),
+            text=say("{n} old", "{n} 旧", n=candidate),
             labels=labels,
         )
     else:
-        text = say("for {n}", "投给 {n}", n=who) if box.w > NARROW_PANEL and who else who
+        text = (
+            say("for {n}", "投给 {n}", n=candidate)
+            if box.w > NARROW_PANEL and candidate
+            else candidate
+        )
         yield Row(race, race.voters, name, text, labels)
 
 
-def _drop_weakest_rows(rows: list[list[Row]], most: int) -> list[int]:
+def _drop_weakest_rows(rows: list[list[Row]], max_rows: int) -> list[int]:
     """Remove the weakest rows until the rest fits, older terms first. Return how many candidates
     each term has lost.
     """
     hidden = []
-    for shown in rows:
-        excess = min(sum(map(len, rows)) - most, len(shown) - 1)
-        before = {row.race.candidate for row in shown}
-        ranked = sorted(shown, key=lambda row: (not row.race.is_won, -len(row.race.granted)))
-        for row in ranked[len(shown) - max(excess, 0) :]:
-            shown.remove(row)
-        hidden.append(len(before - {row.race.candidate for row in shown}))
+    for term_rows in rows:
+        excess = min(sum(map(len, rows)) - max_rows, len(term_rows) - 1)
+        candidates = {row.race.candidate for row in term_rows}
+        ranked = sorted(term_rows, key=lambda row: (not row.race.is_won, -len(row.race.granted)))
+        for row in ranked[len(term_rows) - max(excess, 0) :]:
+            term_rows.remove(row)
+        hidden.append(len(candidates - {row.race.candidate for row in term_rows}))
     return hidden
 
 
@@ -180,12 +186,12 @@ def _draw_heading(
         outcome = Words("split vote", "选票分裂")
     else:
         outcome = Words("no quorum", "不足法定人数")
-    more = say(" (+{k} more)", "（另 {k} 个）", k=hidden) if hidden else ""
-    text = say("term {t}: {o}{m}", "任期 {t}：{o}{m}", t=first.term, o=outcome, m=more)
+    suffix = say(" (+{k} more)", "（另 {k} 个）", k=hidden) if hidden else ""
+    text = say("term {t}: {o}{m}", "任期 {t}：{o}{m}", t=first.term, o=outcome, m=suffix)
     if widest(text, weight=600) > box.w - TEXT_MARGINS:
         text = labels.rewrite(text)
     if widest(text, weight=600) > box.w - TEXT_MARGINS:
-        text = say("t{t}: {o}{m}", "t{t}：{o}{m}", t=first.term, o=outcome, m=more)
+        text = say("t{t}: {o}{m}", "t{t}：{o}{m}", t=first.term, o=outcome, m=suffix)
         text = fit_sentence(text, labels, box.w - TEXT_MARGINS, weight=600)
     name = f"votes/{first.term}{'-pre' if first.is_pre else ''}"
     ink = "text:blue" if winners else "text:orange"
@@ -193,11 +199,11 @@ def _draw_heading(
 
 
 @lru_cache(maxsize=256)  # a new vote changes only one row
-def _draw_row(row: Row, box: Box, need: int) -> tuple[Shape, ...]:
-    return tuple(_draw_row_parts(row, box, need))
+def _draw_row(row: Row, box: Box, quorum: int) -> tuple[Shape, ...]:
+    return tuple(_draw_row_parts(row, box, quorum))
 
 
-def _draw_row_parts(row: Row, box: Box, need: int) -> Iterator[Shape]:
+def _draw_row_parts(row: Row, box: Box, quorum: int) -> Iterator[Shape]:
     size = len(row.voters)
     label_width = LONG_LABEL if box.w > NARROW_PANEL or row.race.outgoing else SHORT_LABEL
     left = box.x + label_width + max(round(row.labels.width) - NAME_WIDTH, 0)
@@ -216,19 +222,21 @@ def _draw_row_parts(row: Row, box: Box, need: int) -> Iterator[Shape]:
     room_in_slot = min(pitch, box.h) - SLOT_TEXT_MARGINS
     if room_in_slot < longest_name:
         room -= TWO_DIGIT_COUNT_WIDTH if size > 9 else ONE_DIGIT_COUNT_WIDTH
-        line = left + room * need / size
+        quorum_x = left + room * quorum / size
         yield from _draw_bar(row, Box(left, box.level - BAR_HEIGHT / 2, room, BAR_HEIGHT), granted)
     else:
-        line = left + need * pitch + LINE_GAP / 2
+        quorum_x = left + quorum * pitch + LINE_GAP / 2
         r = round(min(pitch, box.h) / 2 - SLOT_MARGIN, 1)
-        for number, (voter, is_granted) in enumerate(_slots(row, granted)):
-            x = round(left + (number + 0.5) * pitch + (LINE_GAP if number >= need else 0), 1)
+        for number, (voter, is_granted) in enumerate(_assign_slots(row, granted)):
+            x = round(left + (number + 0.5) * pitch + (LINE_GAP if number >= quorum else 0), 1)
             yield from _draw_slot(f"{row.name}/{number}", (x, box.level, r), voter, row, is_granted)
-    line = round(line, 1)
-    yield Line(f"{row.name}/quorum", line, box.y, line, box.y + box.h, stroke="ink", dashed=True)
+    quorum_x = round(quorum_x, 1)
+    yield Line(
+        f"{row.name}/quorum", quorum_x, box.y, quorum_x, box.y + box.h, stroke="ink", dashed=True
+    )
 
 
-def _slots(row: Row, granted: list[str]) -> list[tuple[str, bool]]:
+def _assign_slots(row: Row, granted: list[str]) -> list[tuple[str, bool]]:
     """Return the voter of each slot: votes fill the row from the left, refusals from the right."""
     refused = [name for name, _ in row.race.refused if name in row.voters and name not in granted]
     empty = [""] * (len(row.voters) - len(granted) - len(refused))
@@ -247,12 +255,12 @@ def _draw_slot(
     if not voter:
         yield Circle(name, x, y, r, stroke="tint:grey", width=1.3)
     elif not is_granted and (voter, ROUTINE_REFUSAL) in race.refused:
-        says = say("{v} refuses: it has voted for another", "{v} 拒绝：已投给别人", v=voter)
-        yield Circle(name, x, y, r, fill="paper", stroke="tint:grey", width=1.3, label=says)
-        yield Icon(f"{name}/no", x, y, "cross", size=12, fill="muted", label=says)
+        tooltip = say("{v} refuses: it has voted for another", "{v} 拒绝：已投给别人", v=voter)
+        yield Circle(name, x, y, r, fill="paper", stroke="tint:grey", width=1.3, label=tooltip)
+        yield Icon(f"{name}/no", x, y, "cross", size=12, fill="muted", label=tooltip)
     elif not is_granted:
-        says = say("{v} refuses its vote", "{v} 拒绝投票", v=voter)
-        yield Circle(name, x, y, r, fill="wash:bad", stroke="bad", label=says)
+        tooltip = say("{v} refuses its vote", "{v} 拒绝投票", v=voter)
+        yield Circle(name, x, y, r, fill="wash:bad", stroke="bad", label=tooltip)
         offset = r * BADGE_OFFSET_PER_RADIUS
         corner = round(x + offset, 1), round(y - offset, 1)
         yield Circle(f"{name}/badge", *corner, BADGE_RADIUS, fill="paper")
@@ -268,11 +276,11 @@ def _draw_slot(
 
 def _draw_bar(row: Row, box: Box, granted: list[str]) -> Iterator[Shape]:
     size = len(row.voters)
-    wide = round(box.w * len(granted) / size, 1)
+    width = round(box.w * len(granted) / size, 1)
     fill = "text:green" if row.race.is_won else "tint:green"
     yield Rect(f"{row.name}/bar", *box, r=3, stroke="tint:grey")
     yield Rect(
-        f"{row.name}/share", box.x, box.y, wide, box.h, r=3, fill=fill, label=" ".join(granted)
+        f"{row.name}/share", box.x, box.y, width, box.h, r=3, fill=fill, label=" ".join(granted)
     )
-    at = box.x + box.w + BAR_TO_COUNT, box.level
-    yield body_text(f"{row.name}/count", *at, f"{len(granted)}/{size}")
+    position = box.x + box.w + BAR_TO_COUNT, box.level
+    yield body_text(f"{row.name}/count", *position, f"{len(granted)}/{size}")

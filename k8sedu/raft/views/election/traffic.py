@@ -104,8 +104,8 @@ def paint(message: MessageFrame, *, has_logs: bool = True) -> dict[str, Any]:
 @lru_cache(maxsize=2048)
 def spoken(kind: str, sender: str, receiver: str) -> Words:
     """Describe a message in words."""
-    words = MESSAGE_WORDS.get(kind, Words(kind, kind))
-    return say("{k}, {a} to {b}", "{k}，{a} → {b}", k=words, a=sender, b=receiver)
+    kind_name = MESSAGE_WORDS.get(kind, Words(kind, kind))
+    return say("{k}, {a} to {b}", "{k}，{a} → {b}", k=kind_name, a=sender, b=receiver)
 
 
 def is_blocked(message: MessageFrame, frame: GroupFrame) -> bool:
@@ -126,7 +126,7 @@ def flight_way(sender: str, receiver: str, ring: Ring) -> tuple[Point, Point]:
     # A message that has just been sent must not cover its sender.
     start = between(start, end, STARTS_AT)
     if ring.labels == "below" and sender in ring.places:
-        start = _past_text(start, end, servers.text_box(sender, ring))
+        start = _start_below_text(start, end, servers.text_box(sender, ring))
     return start, end
 
 
@@ -147,9 +147,9 @@ def draw_flight(
     elif kind == "append_entries" and not has_logs:
         # The step at which a leader wins belongs to the votes, not to its first messages.
         opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
-    look = paint(message, has_logs=has_logs)
+    style = paint(message, has_logs=has_logs)
     if len(ring.places) > CROWDED_RING or ring.box.w < SMALL_RING:
-        look = look | {"r": look["r"] * SMALL_MESSAGE_SCALE}
+        style = style | {"r": style["r"] * SMALL_MESSAGE_SCALE}
     x = Ramp(sent_us, due_us, start[0], end[0])
     y = Ramp(sent_us, due_us, start[1], end[1])
     details = () if kind.startswith("heartbeat") else message_details(message)
@@ -162,11 +162,11 @@ def draw_flight(
         label=spoken(kind, sender, receiver),
         details=details,
         menu="message" if is_live else None,
-        **look,
+        **style,
     )
 
 
-def _past_text(start: Point, end: Point, text: Box) -> Point:
+def _start_below_text(start: Point, end: Point, text: Box) -> Point:
     """Return where a flight starts so that it does not cover the text below its sender."""
     _, start_y = start
     _, end_y = end
@@ -178,10 +178,12 @@ def _past_text(start: Point, end: Point, text: Box) -> Point:
 
 def draw_loss(message: MessageFrame, ring: Ring, time_us: int) -> Icon:
     """Draw the cross where a message has just been lost."""
-    way = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT)
-    at = between(*way, LOST_AT if message["lost"] else LOST_ON_ARRIVAL_AT)
+    path = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT)
+    position = between(*path, LOST_AT if message["lost"] else LOST_ON_ARRIVAL_AT)
     fades = Ramp(time_us + 3_000, time_us + LOST_US, 1.0, 0.0)
-    return Icon(f"lost/{message['id']}", *at, "cross", size=15, fill="bad", layer=4, opacity=fades)
+    return Icon(
+        f"lost/{message['id']}", *position, "cross", size=15, fill="bad", layer=4, opacity=fades
+    )
 
 
 def draw_messages_halfway(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
@@ -199,12 +201,12 @@ def draw_messages_halfway(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     for message in messages:
         start, end = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT_ON_SLIDE)
         share = LOST_ON_SLIDE_AT if message["lost"] else ON_SLIDE_AT
-        at = between(start, end, BLOCKED_AT if is_blocked(message, frame) else share)
-        look = paint(message)
-        own = f"message/{message['id']}"
-        color = look.get("stroke") or look["fill"]
-        yield Line(f"{own}/way", *start, *at, stroke=color, width=2, opacity=0.5)
-        yield Token(own, *at, layer=4, **look)
+        position = between(start, end, BLOCKED_AT if is_blocked(message, frame) else share)
+        style = paint(message)
+        shape_id = f"message/{message['id']}"
+        color = style.get("stroke") or style["fill"]
+        yield Line(f"{shape_id}/way", *start, *position, stroke=color, width=2, opacity=0.5)
+        yield Token(shape_id, *position, layer=4, **style)
 
 
 @lru_cache(maxsize=128)
@@ -217,12 +219,12 @@ def _draw_vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
     if len(ring.places) > MOST_ARROWS:
         return
     for race, voter in _votes_from_others(races):
-        own = f"vote/{race.candidate}/{voter}"
-        way = _vote_way(voter, race.candidate, ring)
-        says = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
-        yield thread(own, way, role="green", width=2.2, dashed=race.is_pre, label=says)
+        shape_id = f"vote/{race.candidate}/{voter}"
+        path = _route_vote_arrow(voter, race.candidate, ring)
+        tooltip = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
+        yield thread(shape_id, path, role="green", width=2.2, dashed=race.is_pre, label=tooltip)
     if ring.labels == "beside":
-        yield from _vote_notes(races, ring).labels
+        yield from _place_vote_labels(races, ring).labels
 
 
 def _votes_from_others(races: Races) -> list[tuple[Race, str]]:
@@ -230,50 +232,53 @@ def _votes_from_others(races: Races) -> list[tuple[Race, str]]:
 
 
 @lru_cache(maxsize=128)
-def _vote_way(voter: str, candidate: str, ring: Ring) -> tuple[Point, ...]:
+def _route_vote_arrow(voter: str, candidate: str, ring: Ring) -> tuple[Point, ...]:
     """Return the way of a counted vote. It stops short of the text below either server, or else
     bends around the texts.
     """
-    way = ring.way(voter, candidate)
+    path = ring.way(voter, candidate)
     if ring.labels != "below":
-        return way
+        return path
     texts = [servers.text_box(name, ring) for name in ring.places]
 
     def is_hidden(point: Point) -> bool:
         return any(is_in(point, text) for text in texts)
 
-    runs = (list(run) for hidden, run in groupby(_sample_points(way), key=is_hidden) if not hidden)
-    free = [run for run in runs if len(run) > 3]
-    if len(free) == 1:
-        return free[0][0], free[0][-1]
-    for bent in _bends(voter, candidate, ring):
+    runs = (list(run) for hidden, run in groupby(_sample_points(path), key=is_hidden) if not hidden)
+    visible_runs = [run for run in runs if len(run) > 3]
+    if len(visible_runs) == 1:
+        return visible_runs[0][0], visible_runs[0][-1]
+    for bent in _list_bent_paths(voter, candidate, ring):
         if not any(is_hidden(point) for leg in pairwise(bent) for point in _sample_points(leg)):
             return bent
-    return way
+    return path
 
 
-def _bends(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[Point, ...]]:
+def _list_bent_paths(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[Point, ...]]:
     """Yield ways that bend further and further toward the middle of the ring."""
-    one = ring.places[voter]
-    other = ring.places[candidate]
-    edge = ring.radius + TIMER + CLEARANCE
-    middle = between(one, other, 0.5)
+    voter_center = ring.places[voter]
+    candidate_center = ring.places[candidate]
+    inset = ring.radius + TIMER + CLEARANCE
+    middle = between(voter_center, candidate_center, 0.5)
     for share in (0.2, 0.35, 0.5, 0.7, 1.0):
         corner = between(middle, ring.center, share)
-        start, end = (between(at, corner, edge / math.dist(at, corner)) for at in (one, other))
+        start, end = (
+            between(center, corner, inset / math.dist(center, corner))
+            for center in (voter_center, candidate_center)
+        )
         yield start, corner, end
 
 
-def _sample_points(way: tuple[Point, Point]) -> list[Point]:
-    count = int(math.dist(*way) // SAMPLE_STEP) + 1
-    return [between(*way, number / count) for number in range(count + 1)]
+def _sample_points(path: tuple[Point, Point]) -> list[Point]:
+    count = int(math.dist(*path) // SAMPLE_STEP) + 1
+    return [between(*path, number / count) for number in range(count + 1)]
 
 
 def _move_box(box: Box, x: float, y: float) -> Box:
     return Box(x + box.x, y + box.y, box.w, box.h)
 
 
-def _vote_notes(races: Races, ring: Ring) -> Notes:
+def _place_vote_labels(races: Races, ring: Ring) -> Notes:
     """Write "vote" at each arrow that has room for it between servers, texts and other arrows."""
     notes = Notes(ring.box)
     r = ring.radius + TIMER
@@ -281,19 +286,19 @@ def _vote_notes(races: Races, ring: Ring) -> Notes:
         notes.keep_clear(Box(x - r + DISC_SIDE_INSET, y - r, 2 * (r - DISC_SIDE_INSET), 2 * r))
         notes.keep_clear(Box(x - ring.plate / 2, y + PLATE_TOP, ring.plate, PLATE_AREA_HEIGHT))
         notes.keep_clear(servers.text_box(name, ring))
-    ways = {
+    paths = {
         f"vote/{race.candidate}/{voter}/text": ring.way(voter, race.candidate)
         for race, voter in _votes_from_others(races)
     }
-    for x, y in (point for way in ways.values() for point in _sample_points(way)):
+    for x, y in (point for path in paths.values() for point in _sample_points(path)):
         notes.keep_clear(_move_box(ARROW_POINT_AREA, x, y))
-    for own, way in ways.items():
-        x, y = between(*way, VOTE_LABEL_AT)
+    for shape_id, path in paths.items():
+        x, y = between(*path, VOTE_LABEL_AT)
         side = 1 if x >= ring.box.middle else -1
         # Above the arrow, outward, inward, diagonally above, and below.
         shifts = (0, -12), (22 * side, 0), (-22 * side, 0), (14, -14), (-14, -14), (0, 13)
         spots = [Spot(x + dx, y + dy, "middle") for dx, dy in shifts]
-        notes.write(own, [Words("vote", "选票")], spots, **GREEN_TEXT)
+        notes.write(shape_id, [Words("vote", "选票")], spots, **GREEN_TEXT)
     return notes
 
 
@@ -311,8 +316,8 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
     lines = Words("one more vote", "还有一票"), Words("is on its way", "在路上")
     if len(late) > 1:
         lines = say("{k} more votes", "还有 {k} 票", k=len(late)), Words("are on the way", "在路上")
-    notes = _vote_notes(races, ring)
-    wide = max(map(widest, lines))
+    notes = _place_vote_labels(races, ring)
+    width = max(map(widest, lines))
     for message in late:
         sent_us = message["sent_us"]
         share = (win.time_us - sent_us) / max(message["due_us"] - sent_us, 1)
@@ -324,7 +329,7 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
     free = [
         (x, y)
         for x, y in places
-        if notes.is_free(Box(x - wide / 2, y - LATE_HEIGHT / 2, wide, LATE_HEIGHT))
+        if notes.is_free(Box(x - width / 2, y - LATE_HEIGHT / 2, width, LATE_HEIGHT))
     ]
     if not free:
         return
@@ -337,11 +342,11 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
 def draw_ballot(name: str, ring: Ring, sign: str) -> Group:
     """Draw a server's answer at its upper left: "check", "cross" or "question"."""
     x, y = ring.places[name]
-    away = round((ring.radius + TIMER) * BALLOT_OFFSET_PER_RADIUS, 1)
+    offset = round((ring.radius + TIMER) * BALLOT_OFFSET_PER_RADIUS, 1)
     color = {"check": "green", "cross": "bad", "question": "muted"}[sign]
     r = BALLOT_RADIUS_IN_ROW if ring.labels == "inside" else BALLOT_RADIUS
     parts = (
         Circle(f"ballot/{name}/dot", 0, 0, r, fill="paper", stroke=color, width=2.2),
         Icon(f"ballot/{name}/sign", 0, 0, sign, size=r * 1.2, fill=color),
     )
-    return Group(f"ballot/{name}", x - away, y - away, parts, layer=4)
+    return Group(f"ballot/{name}", x - offset, y - offset, parts, layer=4)

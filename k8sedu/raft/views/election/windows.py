@@ -128,15 +128,15 @@ class Cutter(NamedTuple):
         """Return the windows of these events. `account` is the one before them, and `start_us` the
         beginning of the first window.
         """
-        found: list[Window] = []
+        windows: list[Window] = []
         before = account
         beats: list[Beat] = []
         origin_us = start_us
         closes_us: int | None = None
         for event in shown:
             time_us = max(event.last.time_us, start_us)
-            if beats and self._opens(event, account, time_us, start_us, closes_us):
-                found.append(self._window(start_us, time_us, before, beats, closes_us))
+            if beats and self._opens_new_window(event, account, time_us, start_us, closes_us):
+                windows.append(self._build_window(start_us, time_us, before, beats, closes_us))
                 start_us = self._start_us(event, time_us, origin_us if self.is_single else start_us)
                 before = account
                 beats = []
@@ -145,14 +145,18 @@ class Cutter(NamedTuple):
             beats.append(Beat(event, account, time_us))
             if closes_us is None and account.led != before.led and self.is_loss(beats[0].event):
                 closes_us = _after_win_us(beats, start_us)
-        found.append(self._window(start_us, self.end_us, before, beats, closes_us))
-        return [self._within(each, origin_us) for each in found] if self.is_single else found
+        windows.append(self._build_window(start_us, self.end_us, before, beats, closes_us))
+        return (
+            [self._widen_to_whole_run(window, origin_us) for window in windows]
+            if self.is_single
+            else windows
+        )
 
     def is_loss(self, event: Event) -> bool:
         """Return whether an event is the loss of a leader, which opens a window of its own."""
         return self.before_loss_us > 0 and (silences(event) or _cuts_off_leader(event))
 
-    def _opens(
+    def _opens_new_window(
         self, event: Event, account: Account, time_us: int, start_us: int, closes_us: int | None
     ) -> bool:
         if self.is_loss(event):
@@ -175,13 +179,13 @@ class Cutter(NamedTuple):
             return earliest_us
         return max(time_us - round(LEAD_IN * self.width_us), earliest_us)
 
-    def _within(self, window: Window, origin_us: int) -> Window:
+    def _widen_to_whole_run(self, window: Window, origin_us: int) -> Window:
         """Show the whole run instead of a window that would be almost as wide."""
         if window.end_us - window.start_us < (1 - LATE) * self.width_us:
             return window
         return window._replace(start_us=origin_us, end_us=origin_us + self.width_us)
 
-    def _window(
+    def _build_window(
         self,
         start_us: int,
         until_us: int,
@@ -191,19 +195,19 @@ class Cutter(NamedTuple):
     ) -> Window:
         end_us = start_us + self.width_us if closes_us is None else max(closes_us, until_us)
         lanes = lanes_of(beats, before.sides)
-        kept = (beats[0], *self._visible(beats[1:], lanes))
-        last = beats[-1].event.last.index
+        visible = (beats[0], *self._select_visible(beats[1:], lanes))
+        last_index = beats[-1].event.last.index
         return Window(
             start_us,
             end_us,
             until_us=min(until_us, end_us),
             before=before,
-            beats=kept,
+            beats=visible,
             lanes=lanes,
-            last_index=last,
+            last_index=last_index,
         )
 
-    def _visible(self, beats: Sequence[Beat], lanes: tuple[str, ...]) -> Iterator[Beat]:
+    def _select_visible(self, beats: Sequence[Beat], lanes: tuple[str, ...]) -> Iterator[Beat]:
         for beat in beats:
             event = beat.event
             is_large = len(frame_of(event.last)["nodes"]) > MOST_WATCHED
@@ -218,17 +222,17 @@ def _cuts_off_leader(event: Event) -> bool:
     if event.steps[0].kind != "partition":
         return False
     frame = frame_of(event.last)
-    leading = leaders(frame)
-    larger = majority_of(frame)
-    return len(leading) == 1 and bool(larger) and leading[0] not in larger
+    leader_names = leaders(frame)
+    majority_side = majority_of(frame)
+    return len(leader_names) == 1 and bool(majority_side) and leader_names[0] not in majority_side
 
 
 def _after_win_us(beats: Sequence[Beat], start_us: int) -> int:
     """Return where the window of a lost leader ends, whose last step so far is the next win."""
     won_us = beats[-1].time_us
-    wide_us = round((1 + AFTER_SHORT_WIN) * (won_us - start_us))
-    if any(vote.is_short(wide_us) for vote in rounds(beats) if vote.end_us == won_us):
-        return start_us + wide_us
+    width_us = round((1 + AFTER_SHORT_WIN) * (won_us - start_us))
+    if any(vote.is_short(width_us) for vote in rounds(beats) if vote.end_us == won_us):
+        return start_us + width_us
     return won_us + round(AFTER_WIN * (won_us - start_us))
 
 
@@ -259,12 +263,12 @@ def _is_unseen(event: Event) -> bool:
 
 def _list_subjects(beats: Sequence[Beat]) -> Iterator[str]:
     """Yield the servers that the headlines of these steps can name, the leaders first."""
-    titled = {beat.account.headline: beat for beat in beats}.values()
-    for beat in (beats[0], *titled):
+    one_per_headline = {beat.account.headline: beat for beat in beats}.values()
+    for beat in (beats[0], *one_per_headline):
         _, last_leader = beat.account.led
         yield last_leader
         yield from leaders(frame_of(beat.event.last))
-    for _, account, _ in titled:
+    for _, account, _ in one_per_headline:
         if account.headline == account.news:
             yield account.newsmaker
             yield from account.back[:MOST_NAMED]
@@ -277,16 +281,16 @@ def lanes_of(beats: Sequence[Beat], earlier: Sides = ()) -> tuple[str, ...]:
     servers of a side stand together, also after the partition has ended.
     """
     first = beats[0]
-    seen = dict.fromkeys(beat.account.sides for beat in beats)
-    nodes = by_sides(tuple(frame_of(first.event.last)["nodes"]), [*seen, earlier])
+    partitions = dict.fromkeys(beat.account.sides for beat in beats)
+    nodes = by_sides(tuple(frame_of(first.event.last)["nodes"]), [*partitions, earlier])
     if len(nodes) <= MOST_LANES:
         return nodes
-    acting = sorted(
+    role_changes = sorted(
         (ROLE_CHANGES.index(step.kind), step.index, step.actor)
         for beat in beats
         for step in beat.event.steps
         if step.kind in ROLE_CHANGES
     )
-    wanted = (*_list_subjects(beats), *(actor for _, _, actor in acting), *nodes)
-    chosen = [name for name in dict.fromkeys(wanted) if name in nodes][: MOST_LANES - 1]
-    return tuple(name for name in nodes if name in chosen)
+    by_priority = (*_list_subjects(beats), *(actor for _, _, actor in role_changes), *nodes)
+    selected = [name for name in dict.fromkeys(by_priority) if name in nodes][: MOST_LANES - 1]
+    return tuple(name for name in nodes if name in selected)
