@@ -37,11 +37,10 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
         and leader.transferee is None
         and not leader.pending_reads
     )
+    if not is_idle_leader or membership.outgoing or not leader.is_voter:
+        return False
     return (
-        is_idle_leader
-        and not membership.outgoing
-        and leader.is_voter
-        and len(membership.voters) == len(leader.progress) == len(followers) + 1
+        len(membership.voters) == len(leader.progress) == len(followers) + 1
         and leader.config.appends_inflight_max > 1
         and all(_is_caught_up(follower, leader, last_index) for follower in followers)
     )

@@ -104,7 +104,7 @@ def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, 
     def count_walls(order: tuple[str, ...]) -> list[int]:
         return [sum(side_of[a] != side_of[b] for a, b in pairwise(order)) for side_of in side_maps]
 
-    # Sort by the partitions in every order and direction, and keep the result with the fewest walls.
+    # Sort by the partitions in every order and direction, and keep the one with the fewest walls.
     choices = product(permutations(side_maps), product((1, -1), repeat=len(side_maps)))
     return min((sort_names(*choice) for choice in choices), key=count_walls)
 
