@@ -123,8 +123,8 @@ class Search(NamedTuple):
         names = self.flavours or tuple(
             name for rule in self.rules.off for name in LOOK_FIRST.get(rule, ())
         )
-        preferred = [flavor for flavor in (*FLAVOURS, *LATE) if flavor.name in names]
-        flavor = random.choice(preferred or FLAVOURS)
+        preferred_flavors = [flavor for flavor in (*FLAVOURS, *LATE) if flavor.name in names]
+        flavor = random.choice(preferred_flavors or FLAVOURS)
         steps = random.choice((40, 60, 120))
         config = CONFIG._replace(entries_per_append_max=random.choice((1, 64)))
         if all_rules_on:
@@ -313,10 +313,10 @@ def _choose_reporter(
     return _print_progress if progress else _ignore_progress
 
 
-def _print_progress(tried: int, schedules: int) -> None:
-    sys.stderr.write(f"\r{tried:,} of {schedules:,} schedules")
+def _print_progress(tried_count: int, schedules: int) -> None:
+    sys.stderr.write(f"\r{tried_count:,} of {schedules:,} schedules")
     sys.stderr.flush()
 
 
-def _ignore_progress(_tried: int, _schedules: int) -> None:
+def _ignore_progress(_tried_count: int, _schedules: int) -> None:
     """Do not report the progress."""

@@ -52,15 +52,15 @@ def _simplify_schedule(best: Schedule, attempt: Attempt) -> Schedule:
         if position >= len(best):
             break  # a replacement has shortened the schedule
         for simpler_action in _suggest_simpler_actions(best[position]):
-            changed = attempt((*best[:position], simpler_action, *best[position + 1 :]))
-            if changed is not None and len(changed) <= len(best):
-                best = changed
+            candidate = attempt((*best[:position], simpler_action, *best[position + 1 :]))
+            if candidate is not None and len(candidate) <= len(best):
+                best = candidate
                 break
     best = _merge_retries(best, attempt)
     for is_dense in (True, False):
-        renamed = attempt(_renumber_actors(best, dense=is_dense))
-        if renamed is not None and len(renamed) <= len(best):
-            return renamed
+        renumbered_schedule = attempt(_renumber_actors(best, dense=is_dense))
+        if renumbered_schedule is not None and len(renumbered_schedule) <= len(best):
+            return renumbered_schedule
     return best
 
 
@@ -74,12 +74,12 @@ def _merge_retries(best: Schedule, attempt: Attempt) -> Schedule:
             and retry.kind == "retry"
             and retry.text == request.text.partition(" ")[0]
         ):
-            moved = Action(request.kind, retry.node, request.text)
-            changed = attempt(
-                (*best[:first], *best[first + 1 : second], moved, *best[second + 1 :])
+            direct_request = Action(request.kind, retry.node, request.text)
+            candidate = attempt(
+                (*best[:first], *best[first + 1 : second], direct_request, *best[second + 1 :])
             )
-            if changed is not None and len(changed) < len(best):
-                return _merge_retries(changed, attempt)
+            if candidate is not None and len(candidate) < len(best):
+                return _merge_retries(candidate, attempt)
     return best
 
 

@@ -181,9 +181,9 @@ class Group:
         self.checker.crashed(name)
         self.listener("crash", name, {})
         storage = self.hosts[name].storage
-        lost = storage.lose_writes()
-        if lost:
-            self.listener("writes_lost", name, {"writes": lost, **storage.ends()})
+        lost_writes = storage.lose_writes()
+        if lost_writes:
+            self.listener("writes_lost", name, {"writes": lost_writes, **storage.ends()})
         return True
 
     def _do_unsafe_disk(self, action: Action) -> bool:
@@ -325,12 +325,17 @@ class Group:
         return True
 
     def _lose_message(self, number: int) -> None:
-        lost = self.messages.pop(number)
+        message = self.messages.pop(number)
         if self.listener is not _ignore_event:
             self.listener(
                 "message_lost",
-                lost.receiver,
-                {"message": number, "message_kind": lost.kind, "sender": lost.sender, "why": LOST},
+                message.receiver,
+                {
+                    "message": number,
+                    "message_kind": message.kind,
+                    "sender": message.sender,
+                    "why": LOST,
+                },
             )
 
     def _do_duplicate(self, action: Action) -> bool:

@@ -30,11 +30,11 @@ def crash(world: World, *, node: str) -> None:
         if world.checker is not None:
             world.checker.crashed(node)
         server.crash()
-        lost = server.storage.lose_writes()
+        lost_writes = server.storage.lose_writes()
         world.touch(server)
         world.record("crash", node)
-        if lost:
-            world.record("writes_lost", node, writes=lost, **server.storage.ends())
+        if lost_writes:
+            world.record("writes_lost", node, writes=lost_writes, **server.storage.ends())
 
 
 @shared.restart.does

@@ -28,16 +28,16 @@ def drive(
     """
     faults = parameters.faults
     with collector_asleep():
-        resumed = None
+        resumed_world = None
         from_us = 0
         if fork is not None:
-            resumed, from_us = fork.checkpoints.resume(fork.at_us, faults=faults)
-        world: World = resumed or new_world()
+            resumed_world, from_us = fork.checkpoints.resume(fork.at_us, faults=faults)
+        world: World = resumed_world or new_world()
         recorder = world.recorder
-        if resumed is not None:
+        if resumed_world is not None:
             recorder.parameters = parameters.frozen()
         with recorder.running(parameters.duration_us):
-            if resumed is None:
+            if resumed_world is None:
                 world.start()
             if fork is not None and fork.at_us > from_us:
                 # Later faults stay out of the checkpoint, because the next fork may replace them.

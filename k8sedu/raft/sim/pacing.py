@@ -49,11 +49,11 @@ class Pacing(NamedTuple):
         self, script: OneOrMoreFaults, parameters: Any, *, seed: int, prolongs: bool
     ) -> Any:
         """Return checked parameters with these lines; if it `prolongs`, the run covers them."""
-        added = self.read_script(script, parameters, seed=seed)
-        ends_us = [fault.end_us + round(self.margin_ms(fault) * 1000) for fault in added]
+        new_faults = self.read_script(script, parameters, seed=seed)
+        ends_us = [fault.end_us + round(self.margin_ms(fault) * 1000) for fault in new_faults]
         if prolongs:
             parameters = parameters._replace(duration_us=max([parameters.duration_us, *ends_us]))
-        return parameters._replace(faults=parameters.faults + added).checked()
+        return parameters._replace(faults=parameters.faults + new_faults).checked()
 
     def read_script(
         self, script: OneOrMoreFaults, parameters: Any, *, seed: int, start_us: int = 0
@@ -68,12 +68,18 @@ class Pacing(NamedTuple):
         if all(map(_is_timed, lines)):
             return earliest
         end_us = max(parameters.duration_us, *(fault.at_us for fault in earliest))
-        combined = parameters._replace(faults=parameters.faults + earliest, duration_us=end_us)
-        combined = combined.checked()
-        recorder = Recorder(self.system, seed=seed, parameters=combined.frozen(), frames=False)
-        check_steps(combined, recorder.step_limit)
-        world = self.create_world(combined, recorder, seed=seed, checks=False)
-        max_wait_us = PATIENCE_TIMEOUTS * combined.config.election_ticks_max * combined.tick_us
+        full_parameters = parameters._replace(
+            faults=parameters.faults + earliest, duration_us=end_us
+        )
+        full_parameters = full_parameters.checked()
+        recorder = Recorder(
+            self.system, seed=seed, parameters=full_parameters.frozen(), frames=False
+        )
+        check_steps(full_parameters, recorder.step_limit)
+        world = self.create_world(full_parameters, recorder, seed=seed, checks=False)
+        max_wait_us = (
+            PATIENCE_TIMEOUTS * full_parameters.config.election_ticks_max * full_parameters.tick_us
+        )
         with recorder.running(end_us):
             world.start()
             schedule_faults(world, self.kinds, parameters.faults)
@@ -85,12 +91,12 @@ class Pacing(NamedTuple):
         self, world: World, lines: list[Fault | str], *, start_us: int, max_wait_us: int
     ) -> tuple[Fault, ...]:
         """Run the world until every line has its time."""
-        planned: dict[int, tuple[Fault, ...]] = {}
+        faults_by_line: dict[int, tuple[Fault, ...]] = {}
         # The number of a line → the time of its next attempt, and the time of its first.
         waiting = {} if _is_timed(lines[0]) else {0: (start_us, start_us)}
 
         def plan(number: int, faults: tuple[Fault, ...]) -> None:
-            planned[number] = faults
+            faults_by_line[number] = faults
             schedule_faults(world, self.kinds, faults)
             if number + 1 < len(lines) and not _is_timed(lines[number + 1]):
                 next_us = faults[0].at_us + self.gap_us
@@ -108,7 +114,7 @@ class Pacing(NamedTuple):
                 plan(number, faults)
             else:
                 waiting[number] = now_us + self.gap_us, first_us
-        return tuple(fault for number in sorted(planned) for fault in planned[number])
+        return tuple(fault for number in sorted(faults_by_line) for fault in faults_by_line[number])
 
     def _can_run(self, world: World, faults: tuple[Fault, ...]) -> bool:
         if self.is_busy(world):

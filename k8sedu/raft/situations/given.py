@@ -78,11 +78,11 @@ def holds(log: Terms, entry: Terms) -> bool:
 
 def on_a_majority(servers: Sequence[Given]) -> Terms:
     """Return the longest log that a majority has. Two majorities overlap, so there is only one."""
-    needed = majority(len(servers))
+    quorum = majority(len(servers))
     logs = sorted(server.log for server in servers)
     # In sorted order, logs with a common prefix are adjacent. So the prefix that the first and the
     # last log of a window have in common is on every server in that window.
-    windows = zip(logs, logs[needed - 1 :], strict=False)
+    windows = zip(logs, logs[quorum - 1 :], strict=False)
     return max((shared(first, last) for first, last in windows), key=len)
 
 
@@ -149,17 +149,17 @@ def checked(
     if reason is not None:
         raise ImpossibleLogsError(reason)
     for term in _plausible_terms(servers):
-        filled = _fill_terms(servers, term)
-        voters = [server for server in filled if server.name not in outsiders]
+        with_terms = _fill_terms(servers, term)
+        voters = [server for server in with_terms if server.name not in outsiders]
         conflicts = (
             ()
             if broken_invariants & {"election_safety", "log_matching"}
-            else _find_conflicts(filled)
+            else _find_conflicts(with_terms)
         )
         history_problems = () if broken_invariants - {"linearizability"} else _check_history(voters)
         reason = next(chain(conflicts, history_problems), None)
         if reason is None:
-            return filled
+            return with_terms
     assert reason is not None
     raise ImpossibleLogsError(reason)
 
@@ -181,13 +181,13 @@ def _fill_terms(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
     """Put the servers without a term into this one; a deposed leader stays in its own."""
     leaders = [server for server in servers if server.is_leader]
     newest = max(leaders, key=lambda server: server.current_term, default=None)
-    deposed = [server for server in leaders if server is not newest]
-    filled = []
+    old_leaders = [server for server in leaders if server is not newest]
+    with_terms = []
     for server in servers:
-        keeps_term = server.term is not None or server in deposed
+        keeps_term = server.term is not None or server in old_leaders
         own_term = max(server.current_term, server.is_leader)  # at least 1 for a leader
-        filled.append(server._replace(term=own_term if keeps_term else term))
-    return tuple(filled)
+        with_terms.append(server._replace(term=own_term if keeps_term else term))
+    return tuple(with_terms)
 
 
 def at_start(
@@ -373,7 +373,7 @@ def _check_election(
 ) -> Iterator[Words]:
     """Yield the reason why the leader of a term cannot have had a majority of the votes."""
     leadership = leaderships[term]
-    needed = majority(len(voters))
+    quorum = majority(len(voters))
     in_older_term = [server for server in voters if server.current_term < term]
     ahead = [server for server in voters if _was_ahead(server, term, leaderships, voters)]
     non_supporters = [*in_older_term, *ahead]
@@ -382,7 +382,7 @@ def _check_election(
         for entry in _find_rival_branches(term, leaderships)
         if not any(holds(server.log, entry) for server in non_supporters)
     ]
-    if len(voters) - len(non_supporters) - len(rival_entries) >= needed:
+    if len(voters) - len(non_supporters) - len(rival_entries) >= quorum:
         return
     unnamed_leader = say("the leader of term {t}", "任期 {t} 的领导者", t=term)
     is_current = leadership.witness.is_leader and leadership.witness.term == term
@@ -390,7 +390,7 @@ def _check_election(
         "no quorum could have elected {who}: it needed {k} of {s} votes with {log}, but {why}.",
         "{who} 不可能得到法定人数的选票：它当时{log}，需要 {s} 票中的 {k} 票，但 {why}。",
         who=leadership.witness.name if is_current else unnamed_leader,
-        k=needed,
+        k=quorum,
         s=len(voters),
         log=_describe_log_end(leadership.before),
         why=_explain_missing_votes(in_older_term, ahead, rival_entries),

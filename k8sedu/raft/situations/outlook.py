@@ -73,16 +73,16 @@ def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
     ]
     granted = [server for server in willing if not server.is_down or server is candidate]
     refused = [server for server in servers if server not in willing and not server.is_down]
-    needed = majority(len(servers))
+    quorum = majority(len(servers))
     stopped_voters = [server for server in willing if server not in granted]
     reasons = [
         _describe_votes(candidate, granted, len(servers)),
         *_describe_refusals(candidate, refused),
     ]
-    if len(granted) < needed <= len(willing):
+    if len(granted) < quorum <= len(willing):
         reasons.append(_describe_win_after_restart(stopped_voters, len(willing)))
     reason = sentences(*reasons)
-    can_win = len(granted) >= needed and not candidate.is_down
+    can_win = len(granted) >= quorum and not candidate.is_down
     return Ballot(
         candidate=candidate.name,
         granted=_list_names(granted),
@@ -215,14 +215,14 @@ def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
     leader_logs = sorted(_find_future_leader_logs(servers))
     # The common prefix of the first and the last log in sorted order is common to all of them.
     safe = shared(leader_logs[0], leader_logs[-1])
-    committed, why_committed = _find_last_committed(servers)
+    committed_log, why_committed = _find_last_committed(servers)
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}
     safe = max((entry for entry in entries if holds(safe, entry)), key=len, default=())
     entry_fates = []
     for entry in sorted(entries, key=recency):
         holders = _find_holders(entry, servers)
         status: Status
-        if holds(committed, entry):
+        if holds(committed_log, entry):
             status = "committed"
             reason = why_committed
         elif holds(safe, entry):

@@ -130,10 +130,10 @@ class Situation:
 
     def _describe_assumptions(self) -> Iterator[Words]:
         pairs = zip(self.typed, self.servers, strict=True)
-        assumed = [server for original, server in pairs if original.term is None]
-        if not assumed:
+        without_term = [server for original, server in pairs if original.term is None]
+        if not without_term:
             return
-        term = max(server.current_term for server in assumed)
+        term = max(server.current_term for server in without_term)
         yield say(
             "Where no current term is given, it is taken to be {t}, the lowest that fits.",
             "未给出当前任期的服务器，按可能的最小任期 {t} 计算。",

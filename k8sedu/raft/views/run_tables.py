@@ -122,14 +122,18 @@ def requests(trace: Trace) -> Iterator[tuple[Row, Step, Step | None]]:
         elif step.kind in ("client_reply", "client_gives_up"):
             ends[step.actor, step.detail["serial"]] = step
     for request, steps in attempts.items():
-        sent = steps[0]
-        row = pending_row(sent) | {"attempts": len(steps)}
-        if "serial" in sent.detail:
-            row.update(client=sent.actor, server=steps[-1].detail["to"])
-        elif sent.detail.get("accepted") is False:
-            reason = "not the leader" if "leader" in sent.detail else sent.detail.get("why")
+        request_step = steps[0]
+        row = pending_row(request_step) | {"attempts": len(steps)}
+        if "serial" in request_step.detail:
+            row.update(client=request_step.actor, server=steps[-1].detail["to"])
+        elif request_step.detail.get("accepted") is False:
+            reason = (
+                "not the leader"
+                if "leader" in request_step.detail
+                else request_step.detail.get("why")
+            )
             row.update(outcome="rejected", result=reason)
-        yield row, sent, ends.get(request)
+        yield row, request_step, ends.get(request)
 
 
 def pending_row(sent: Step) -> Row:
@@ -148,14 +152,14 @@ def ending(sent: Step, last: Step, outcome: str) -> Row:
     return {"outcome": outcome, "latency_ms": (last.time_us - sent.time_us) / 1000}
 
 
-def _find_commit_outcome(trace: Trace, sent: Step) -> Row:
+def _find_commit_outcome(trace: Trace, request_step: Step) -> Row:
     """Return whether the entry of a request is the one that gets committed at its index."""
-    index = sent.detail["index"]
+    index = request_step.detail["index"]
     for step in trace.where("commit"):
         if step.detail["index"] >= index:
-            requested_entry = entry_at(frame_of(sent)["nodes"][sent.actor], index)
+            requested_entry = entry_at(frame_of(request_step)["nodes"][request_step.actor], index)
             committed_entry = entry_at(frame_of(step)["nodes"][step.actor], index)
             if requested_entry != committed_entry:
                 return {"outcome": "lost"}
-            return ending(sent, step, "ok")
+            return ending(request_step, step, "ok")
     return {}

@@ -66,9 +66,20 @@ def table(curves: Mapping[str, Curve]) -> str:
 
 def _format_row(curve: Curve) -> tuple[str, ...]:
     paper = PAPER.get(curve.name)
-    ours = (curve.quantile(0.1), curve.median_ms, curve.quantile(0.9), curve.mean_ms, curve.max_ms)
-    theirs = (paper.median_ms, paper.mean_ms) if paper else (None, None)
-    return (curve.name, *map(_format_time, ours), str(curve.trials), *map(_format_time, theirs))
+    our_times = (
+        curve.quantile(0.1),
+        curve.median_ms,
+        curve.quantile(0.9),
+        curve.mean_ms,
+        curve.max_ms,
+    )
+    paper_times = (paper.median_ms, paper.mean_ms) if paper else (None, None)
+    return (
+        curve.name,
+        *map(_format_time, our_times),
+        str(curve.trials),
+        *map(_format_time, paper_times),
+    )
 
 
 def _format_time(time_ms: float | None) -> str:

@@ -37,19 +37,19 @@ def consequence(trace: Trace, now_us: int) -> Step:
         return trace[-1] if is_violation else decisive
     # A server that is back has rejoined when it hears its leader. The reader may want to act before
     # it has caught up.
-    returned = {
+    returned_servers = {
         step.actor for step in later_steps if step.kind in RETURNS and step.time_us == now_us
     }
     first_contacts = {
         step.actor: step
         for step in reversed(later_steps)
-        if step.actor in returned and step.kind in HEARD
+        if step.actor in returned_servers and step.kind in HEARD
     }
     if first_contacts:
         return max(first_contacts.values(), key=lambda step: step.index)
     next_steps = trace.between(now_us, now_us + timeout_us)
-    if settled := [step for step in next_steps if step.kind in SETTLING]:
-        return settled[-1]
+    if settling_steps := [step for step in next_steps if step.kind in SETTLING]:
+        return settling_steps[-1]
     end_us = now_us + round(WATCHING * timeout_us)
     last = trace.at(end_us)
     if last.kind not in HEARTBEATS:

@@ -133,11 +133,13 @@ class Course(NamedTuple):
     @classmethod
     def of(cls, trace: Trace, window: Window) -> Course:
         """Read a window of a run. O(steps in the window)."""
-        inside = trace.between(window.start_us, window.until_us + 1)
+        window_steps = trace.between(window.start_us, window.until_us + 1)
         # A step at the very end that opens the next window belongs to that one.
-        inside = inside[: window.last_index + 1 - inside[0].index] if inside else ()
-        first = inside[0].index if inside else window.last_index + 1
-        steps = (*trace[max(first - 1, 0) : first], *inside)
+        window_steps = (
+            window_steps[: window.last_index + 1 - window_steps[0].index] if window_steps else ()
+        )
+        first = window_steps[0].index if window_steps else window.last_index + 1
+        steps = (*trace[max(first - 1, 0) : first], *window_steps)
         stretches = _collect_stretches(steps, window)
         messages = _collect_messages(steps, window)
         return cls(
@@ -226,11 +228,11 @@ def _collect_messages(
     steps: tuple[Step, ...], window: Window, *, has_replies: bool = False
 ) -> list[MessageFrame]:
     messages: dict[str, MessageFrame] = {}
-    dropped: dict[str, Step] = {}
+    loss_steps: dict[str, Step] = {}
     for step in steps:
         messages.update(frame_of(step)["messages"])
         if step.kind in ("message_lost", "message_dropped"):
-            dropped[str(step.detail.get("message"))] = step
+            loss_steps[str(step.detail.get("message"))] = step
     visible = []
     for number, message in messages.items():
         is_extra = message["reject"] or message["kind"] in ACKNOWLEDGMENTS
@@ -239,13 +241,13 @@ def _collect_messages(
             continue
         if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
             continue
-        last_step = dropped.get(number, steps[-1])
+        last_step = loss_steps.get(number, steps[-1])
         is_down = frame_of(last_step)["nodes"][message["receiver"]]["status"] == "stopped"
         is_across = (message["sender"], message["receiver"]) in frame_of(last_step)["blocked"]
-        is_lost = number in dropped or message["due_us"] > last_step.time_us
+        is_lost = number in loss_steps or message["due_us"] > last_step.time_us
         if is_across and is_lost and _is_replication(message) and not has_replies:
             continue
-        if number not in dropped and not (is_down and message["due_us"] > last_step.time_us):
+        if number not in loss_steps and not (is_down and message["due_us"] > last_step.time_us):
             visible.append(message)
         elif not is_down:
             visible.append(cast("MessageFrame", Frozen(message, lost=True)))
@@ -310,8 +312,8 @@ class Lanes(NamedTuple):
     @property
     def high(self) -> float:
         """The height of a lane."""
-        preferred = max(self.pitch * LANE_HEIGHT_PER_PITCH, MIN_LANE_HEIGHT)
-        return round(min(self.pitch - LANE_GAP, preferred), 1)
+        preferred_height = max(self.pitch * LANE_HEIGHT_PER_PITCH, MIN_LANE_HEIGHT)
+        return round(min(self.pitch - LANE_GAP, preferred_height), 1)
 
     def x(self, time_us: float) -> float:
         """Return the place of a time."""

@@ -58,9 +58,9 @@ def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
     last = beats[-1]
     if "violation" in last.event.kinds:
         return [*points[:-1], points[-1]._replace(role="ending")]
-    lost = [text for row, text in finder.dropped.items() if row[ROW_DATA]]
+    lost_values = [text for row, text in finder.dropped.items() if row[ROW_DATA]]
     end = endings.explain_end(
-        frame_of(last.event.last), last.account.races, setting.past, lost, finder.loss
+        frame_of(last.event.last), last.account.races, setting.past, lost_values, finder.loss
     )
     return [*points, Point(len(beats) - 1, "ending", end)]
 

@@ -408,35 +408,37 @@ class Stage:
         frame = frame_of(event.last)
         nodes = frame["nodes"]
         flights = {}
-        watched = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
+        lane_names = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
         # The picture of a win belongs to the votes, not to the winner's first entries.
         has_logs = beat.account.has_logs and not beat.account.shows_votes
         for number, original in frame["messages"].items():
             message = traffic.as_seen(original, frame) if frame["blocked"] else original
             receiver = message["receiver"]
-            if watched and (receiver not in watched or message["sender"] not in watched):
+            if lane_names and (receiver not in lane_names or message["sender"] not in lane_names):
                 continue
             is_receiver_down = receiver in nodes and nodes[receiver]["status"] == "stopped"
             if not setting.shows_all and (is_receiver_down or message["kind"] == "heartbeat_reply"):
                 continue
-            cached = self._flights.get(number)
-            if cached is None or cached[:3] != (message, ring, has_logs):
-                cached = (
+            cache_entry = self._flights.get(number)
+            if cache_entry is None or cache_entry[:3] != (message, ring, has_logs):
+                cache_entry = (
                     message,
                     ring,
                     has_logs,
                     self._draw_flight(message, ring, has_logs=has_logs),
                 )
-            flights[number] = cached
+            flights[number] = cache_entry
         self._flights = flights
         shapes = [shape for _, _, _, shape in flights.values()]
         if event.step.kind == "become_leader" and beat.account.races:
             shapes += traffic.draw_late_votes(frame, event.step, rivals(beat.account.races), ring)
         if event.last.kind in LOST_KINDS and event.before is not None:
-            lost = event.before["messages"].get(str(event.last.detail.get("message")))
-            if lost:
+            lost_message = event.before["messages"].get(str(event.last.detail.get("message")))
+            if lost_message:
                 shapes.append(
-                    traffic.draw_loss(traffic.as_seen(lost, frame), ring, event.last.time_us)
+                    traffic.draw_loss(
+                        traffic.as_seen(lost_message, frame), ring, event.last.time_us
+                    )
                 )
         return shapes
 

@@ -69,15 +69,15 @@ def join_windows(windows: Sequence[Window], period: Period) -> Window:
     beats = [beat for window in windows for beat in window.beats if beat.time_us <= end_us]
     earlier = [beat for beat in beats[:-1] if beat.time_us < start_us]
     before = earlier[-1].account if earlier else windows[0].before
-    inside = tuple(beats[len(earlier) :])
+    period_beats = tuple(beats[len(earlier) :])
     until_us = min(end_us, windows[-1].until_us)
-    lanes = lanes_of(inside, before.sides)
+    lanes = lanes_of(period_beats, before.sides)
     return Window(
         start_us,
         end_us,
         until_us,
         before,
-        beats=inside,
+        beats=period_beats,
         lanes=lanes,
         last_index=windows[-1].last_index,
     )
