@@ -1,6 +1,6 @@
 """Try the mutants of some areas in a copy of the project, and print those that survive.
 
-The command fails if the tests of an area kill less than 95 % of the mutants that change behavior.
+The command fails if the tests of an area kill fewer behavior-changing mutants than its goal.
 `equivalent.txt` lists the mutants that do not, each with the reason. If no test of
 `tests/fast.txt` kills a mutant, the cheapest test that does is added to that list.
 """
@@ -25,7 +25,6 @@ from mutants.mutations import Mutant, mutants_of
 from mutants.trials import Trials
 
 ROOT = Path(__file__).parents[2]
-GOAL = 0.95
 FAST_LIST = Path("tests/fast.txt")
 PLAIN_TESTS = ("-m", "not needs and not nightly and not bench")
 PYTEST_FLAGS = ("-qq", "--assert=plain", "--timeout=0", "--basetemp=temporary", "--capture=sys")
@@ -116,7 +115,7 @@ def _try_area(name: str, options: argparse.Namespace) -> int:
     share = dead / len(changing)
     equal = len(names & set(listed))
     _say(f"{name}: {dead} of {len(changing)} killed ({share:.1%}); {equal} more are equivalent")
-    return int(share < GOAL or bool(outdated))
+    return int(share < AREAS[name].goal or bool(outdated))
 
 
 def _mutants_in(area: Area) -> list[Mutant]:

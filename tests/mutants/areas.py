@@ -12,6 +12,8 @@ class Area(NamedTuple):
     """Patterns of `FILE::FUNCTION`, below k8sedu/."""
     tests: tuple[str, ...]
     """Arguments for pytest."""
+    goal: float = 0.95
+    """The share of the mutants that the tests must kill."""
 
 
 def _skipping(*names: str) -> tuple[str, str]:
@@ -19,6 +21,8 @@ def _skipping(*names: str) -> tuple[str, str]:
     return "-k", " and ".join(f"not {name}" for name in names)
 
 
+SAMPLED_GOAL = 0.7
+"""For an area of which only samples were tried, so that most equivalent mutants are not listed."""
 MARKING = "homework/marking"
 AREAS = {
     "raft": Area(("raft/algorithm/*.py::*",), ("tests/raft/algorithm", "k8sedu/raft/algorithm")),
@@ -36,13 +40,17 @@ AREAS = {
                 *("no_run_breaks", "same_seed", "no_returning_server"),
             ),
         ),
+        goal=SAMPLED_GOAL,
     ),
     "etcd-drivers": Area(
         ("etcd/sim/*.py::*",),
         (
-            *("tests/etcd/sim", "k8sedu/etcd/sim"),
-            *_skipping("test_simulate.py", "the_recorder_sees", "a_continued_frame"),
+            *("tests/etcd/sim", "k8sedu/etcd/sim", "tests/raft/sim/test_processes.py"),
+            *_skipping(
+                "test_simulate.py", "the_recorder_sees", "a_continued_frame", "needs_no_code"
+            ),
         ),
+        goal=SAMPLED_GOAL,
     ),
     "etcdserver": Area(
         ("etcd/etcdserver/*.py::*",),
@@ -51,6 +59,7 @@ AREAS = {
             "tests/raft/drivers/test_lockstep.py",
             *_skipping("test_server_oracle.py", "acknowledged_is_lost", "on_real_disks"),
         ),
+        goal=SAMPLED_GOAL,
     ),
     "plugins": Area(
         ("kube/scheduler/plugins/*.py::*",),
@@ -58,6 +67,7 @@ AREAS = {
             *("tests/kube/scheduler/plugins", "k8sedu/kube/scheduler/plugins"),
             *("tests/kube/scheduler/framework", "tests/kube/scheduler/preemption"),
         ),
+        goal=SAMPLED_GOAL,
     ),
     "scheduler": Area(
         ("kube/scheduler/queue/*.py::*", "kube/scheduler/framework/*.py::*"),
@@ -66,6 +76,7 @@ AREAS = {
             for root in ("tests", "k8sedu")
             for folder in ("queue", "framework", "plugins", "explain")
         ),
+        goal=SAMPLED_GOAL,
     ),
     "proxy": Area(
         tuple(
@@ -78,8 +89,11 @@ AREAS = {
             )
         ),
         ("tests/kube/proxy", "k8sedu/kube/proxy", *_skipping("views", "laboratory", "test_verbs")),
+        goal=SAMPLED_GOAL,
     ),
-    "borgmaster": Area(("borg/master/*.py::*",), ("tests/borg/master", "k8sedu/borg/master")),
+    "borgmaster": Area(
+        ("borg/master/*.py::*",), ("tests/borg/master", "k8sedu/borg/master"), goal=SAMPLED_GOAL
+    ),
     "borg": Area(("borg/scheduling/*.py::*",), ("tests/borg/scheduling", "k8sedu/borg/scheduling")),
     "preemption": Area(
         ("kube/scheduler/preemption/*.py::*",),

@@ -181,3 +181,14 @@ def test_an_entry_survives_a_crash_of_all_servers(compact_every: int, snapshot_i
         replicas.restart(name)
     env.run(until=env.now + SECOND)
     assert list(lines(replicas).values()) == [["kept"]] * 3
+
+
+def test_half_of_the_servers_are_no_quorum() -> None:
+    """A candidate sends one message to each other server."""
+    replicas = Replicas(simpy.Environment(), "abcd", machine=Lines, seed=0)
+    replicas.campaign("a")
+    assert replicas.messages == 3
+    replicas.crash("a")
+    assert replicas.has_quorum
+    replicas.crash("b")
+    assert not replicas.has_quorum

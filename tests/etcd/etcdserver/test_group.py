@@ -446,3 +446,19 @@ def test_a_write_does_not_cross_a_partition(cut_off: str, is_answered: bool) -> 
     ticket = group.ask("n1", PutRequest("a", "1"))
     assert (ticket.response is not None) is is_answered
     assert group.state_of(cut_off).store.revision == 1
+
+
+def test_a_finished_transfer_keeps_its_answer() -> None:
+    """The stop of the old leader no longer concerns it."""
+    group = group_of()
+    ticket = group.ask("n1", MoveLeaderRequest(2))
+    group.stop("n1")
+    assert ticket.response.header.raft_term == 2
+
+
+def test_each_member_has_a_url_below_that_of_the_group() -> None:
+    """Clients use it to reach one particular member."""
+    group = group_of(1)
+    group.client_url = "http://localhost:2379"
+    (member,) = group.ask("n1", MemberListRequest()).response.members
+    assert member.clientURLs == ("http://localhost:2379/k8sedu/n1",)

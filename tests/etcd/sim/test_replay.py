@@ -179,3 +179,12 @@ def test_a_replaced_command_leaves_no_steps_behind() -> None:
     replay.run("put a 1; put b 2")
     replay.run("put a 1; get c; get a")
     assert replay.run("put a 1; get c") == run_commands("put a 1; get c")
+
+
+def test_a_replaced_command_does_not_report_earlier_splits() -> None:
+    """The store has repeated them to get back to its state."""
+    puts = [f"put {key} 1" for key in "abcde"]
+    replay = Replay()
+    replay.run([*puts, "get a"])
+    detail = replay.run([*puts, "put a 2"]).where("index_change")[-1].detail
+    assert detail.splits == 0

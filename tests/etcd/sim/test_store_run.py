@@ -31,3 +31,9 @@ def test_each_request_of_the_store_ends_at_its_time_in_the_cluster() -> None:
     assert [fault.kind for fault in run[0].detail.faults][-2:] == ["crash", "restart"]
     times_us = [step.time_us for step in run]
     assert times_us == sorted(set(times_us))
+
+
+def test_a_crash_after_the_last_request_ends_the_run() -> None:
+    """No request is left to put it before."""
+    script = "at 0 timeout n1; at 100ms put a 1; at 200ms crash n1"
+    assert store_run(etcd.simulate(script, size=1, frames=False))[-1].kind == "crash"

@@ -103,3 +103,10 @@ def test_only_a_repeated_index_replaces_entries() -> None:
     run = write_log("append 1 1; append 1 2; append 2 2; append 3 1; state 3 1 1; mark 3 1")
     assert [step.detail.replaced for step in run.where("append")] == [0, 0, 2, 2]
     assert all(step.detail.sync for step in run[1:])
+
+
+def test_a_new_segment_begins_with_the_next_index() -> None:
+    """Its name has its own number and that index."""
+    cut = write_log("append 1 1; state 1 1 1; cut")[-1]
+    assert cut.detail.first_index == 2
+    assert cut.frame.segments[-1][0] == "0000000000000001-0000000000000002.wal"

@@ -324,3 +324,50 @@ def test_a_forwarded_keep_alive_times_out_after_seven_seconds() -> None:
     script = "at 10 use n2; at 20 pause n1; at 100 keep_alive 7"
     run = simulate(script, 8_000, size=2, clients=etcd.Clients(timeout_ms=9_000), frames=False)
     assert times_ms(run, "client_reply", ok=False) == [7_102]
+
+
+def test_a_forwarded_keep_alive_renews_once() -> None:
+    """The follower does not call again after the leader has answered."""
+    script = "at 10 grant 7 9; at 20 use n2; at 100 keep_alive 7; at 101 pause c1"
+    run = simulate(script, 3_000, size=2, clients=etcd.Clients(timeout_ms=9_000), frames=False)
+    assert times_ms(run, "keep_alive") == [102]
+
+
+def test_a_refused_renewal_moves_the_client_to_the_next_member() -> None:
+    """The isolated member has never had a leader."""
+    run = simulate("at 0 partition n3; at 10 grant 7 9; at 20 use n3; at 30 keep 7", 600, size=3)
+    assert [step.detail.to for step in run.where("keep_alive_sent")] == ["n3", "n1"]
+    assert run.at_ms(400).frame.clients.c1.leader == "n1"
+
+
+@pytest.mark.parametrize(
+    ("command", "reply_ms"), [("get a serializable", 62), ("keep_alive 7", 62), ("get a", 71)]
+)
+def test_what_needs_no_disk_is_answered_during_a_write(command: str, reply_ms: int) -> None:
+    """The disk is busy from 50 to 70 ms."""
+    run = simulate(f'at 50 request "put a 1" to n1; at 60 {command}', disk_ms=20, frames=False)
+    assert times_ms(run, "client_reply") == [reply_ms]
+
+
+@pytest.mark.parametrize("command", ["put a 2", "get a serializable"])
+def test_a_request_to_a_restarted_member_waits_for_the_election(command: str) -> None:
+    """It is the first attempt of a new request, and follows the entries that are skipped."""
+    run = simulate(f"at 10 put a 1; at 110 crash n1 until 120; at 130 {command}; at 200 timeout n1")
+    (received,) = run.where("receive_client_request", waits=True)
+    assert received.detail.get("accepted", True)
+    assert times_ms(run, "client_request", attempt=1) == [10, 130]
+    assert times_ms(run, "client_reply") == [12, 201]
+    assert run.where("entries_skipped")[0].index < run.where("empty_entry", term=2)[0].index
+
+
+def test_a_keeper_asks_again_for_a_lease_that_it_did_not_get() -> None:
+    """A request without an answer has failed."""
+    clients = etcd.Clients(keepers=1, think_ms_min=10, think_ms_max=10, timeout_ms=50)
+    requests = simulate("at 5 pause n1", 100, clients=clients).where("client_request")
+    assert [step.detail.command for step in requests] == ["grant 1001 3", "grant 1002 3"]
+
+
+def test_all_watches_of_a_client_share_one_ping() -> None:
+    """It starts with the first watch."""
+    run = simulate("at 10 watch a; at 20 watch b", 250, size=2, clients=etcd.Clients(ping_ms=100))
+    assert times_ms(run, "receive_client_request", command="progress") == [111, 211]

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from k8sedu.raft.algorithm.rules import Rules
 from k8sedu.raft.drivers.group import Group
 
 
@@ -105,3 +106,15 @@ def test_equal_messages_are_named_by_their_position() -> None:
     assert group.name_of(2) == "request_vote n1->n2 #2"
     group.lose_all()
     assert not group.messages
+
+
+def test_an_addition_that_counts_twice_is_not_linearizable() -> None:
+    """Without sessions, a retry is executed again, and the next read shows it."""
+    group = Group(3, rules=Rules.without("client_sessions"), invariants=["linearizability"])
+    group.elect("n1")
+    group.do("request n1 c1 x+=1")
+    group.do("retry n1 c1")
+    group.deliver_all()
+    group.do("read n1 c2 x")
+    group.deliver_all()
+    assert group.violation.name == "linearizability"

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from k8sedu import raft
+from k8sedu.errors import K8sEduError
 from k8sedu.raft.sim import Clients
 from k8sedu.trace import Trace
 
@@ -225,3 +226,27 @@ def test_a_line_without_its_leader_gets_a_warning() -> None:
     """It has a time, so it does not wait for the election."""
     with pytest.warns(UserWarning, match="there was no leader at 5 ms"):
         simulate("at 5 crash leader")
+
+
+def test_a_fork_keeps_the_faults_of_time_0() -> None:
+    """They are in the checkpoint that it takes."""
+    fork = simulate("at 0 crash n3").fork("at 50ms crash n2")
+    assert times_ms(fork, "crash") == [0, 50]
+
+
+def test_a_read_uses_no_lease_by_default() -> None:
+    """A single server answers at once, because it is its own majority."""
+    run = simulate(size=1, clients=ADDER._replace(reads_ratio=1, adds_ratio=0))
+    assert times_ms(run, "client_reply")[0] == 22
+    assert not run.where("receive_client_request", lease=True)
+
+
+def test_a_process_cannot_act_in_the_past() -> None:
+    """The error says how to run the line now."""
+
+    def crash_late(_env: Any, cluster: Any) -> Any:
+        yield cluster.sleep(50)
+        cluster.do("at 40ms crash n2")
+
+    with pytest.raises(K8sEduError, match="is in the past; leave out its time"):
+        simulate(processes=[crash_late])

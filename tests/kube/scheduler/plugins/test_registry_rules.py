@@ -175,3 +175,33 @@ def test_a_default_constraint_needs_a_skew_a_key_and_no_selector(wrong: dict[str
     PodTopologySpread({**listed, "defaultConstraints": [constraint(ZONE)]})
     with pytest.raises(K8sEduError, match=next(iter(wrong))):
         PodTopologySpread({**listed, "defaultConstraints": [constraint(ZONE, **wrong)]})
+
+
+def test_an_empty_list_of_default_constraints_turns_spreading_off(tables: Any) -> None:
+    """It replaces those of the system."""
+    metadata = {"name": "web", "namespace": "default"}
+    service = Service.of({"metadata": metadata, "spec": {"selector": WEB}})
+    cycle = cycle_for(pod("web", labels=WEB), service)
+    assert tables.scores(PodTopologySpread({"defaultingType": "List"}), cycle, NAMES) is None
+
+
+def test_a_pod_whose_owner_is_gone_is_not_spread(tables: Any) -> None:
+    """No selector says which Pods would count."""
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "controller": True}
+    incoming = Pod.of({"metadata": {"name": "web", "labels": WEB, "ownerReferences": [owner]}})
+    assert tables.scores(PodTopologySpread(), cycle_for(incoming), NAMES) is None
+
+
+def test_a_shape_ignores_a_resource_that_scores_nothing(tables: Any) -> None:
+    """Half of the cores give 50, and almost no memory does not halve that."""
+    ratio = {"shape": [{"utilization": 0, "score": 0}, {"utilization": 100, "score": 10}]}
+    strategy = {"type": "RequestedToCapacityRatio", "requestedToCapacityRatio": ratio}
+    plugin = NodeResourcesFit({"scoringStrategy": strategy})
+    assert tables.scores(plugin, cycle_for(pod("web", cpu="2", memory="1Mi")), ["b1"]) == {"b1": 50}
+
+
+def test_the_balance_ignores_a_resource_that_the_node_lacks(tables: Any) -> None:
+    """The other two are 75 % and 25 % full, which is a deviation of 25."""
+    resources = [{"name": name} for name in ("cpu", "memory", "ephemeral-storage")]
+    plugin = NodeResourcesBalancedAllocation({"resources": resources})
+    assert tables.scores(plugin, cycle_for(pod("web", cpu="3", memory="2Gi")), ["b1"]) == {"b1": 75}
