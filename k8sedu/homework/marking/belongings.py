@@ -1,4 +1,4 @@
-"""Know the files from which grades were made, so that no later command replaces them.
+"""Record the input files of the grades, so that no later command overwrites them.
 
 `grade` records their paths relative to the results, so that the course folder can be moved. Results
 of older releases have no such record; there, a file is recognized by its content.
@@ -34,7 +34,8 @@ def list_run_inputs(
     """
     notebooks = (notebook.path for entry in found for notebook in entry.notebooks)
     files = dict.fromkeys(filter(None, notebooks), SUBMISSION)
-    for path in filter(None, (source, place and str(resolve_from_results(store, place)))):
+    recorded_source = str(resolve_from_results(store, place)) if place else None
+    for path in filter(None, (source, recorded_source)):
         files |= dict.fromkeys(paths_of(loaded.notebook, Path(path)), ASSIGNMENT)
     return files
 

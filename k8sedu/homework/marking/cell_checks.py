@@ -37,28 +37,28 @@ def judged_cell(asked: Checks, points: float, found: dict[str, CallResult]) -> l
     verdicts = _judge_claims(asked, found)
     total = sum(claim.weight for claim in asked.claims)
     forfeits_all = asked.is_strict and any(verdict.fault for verdict in verdicts)
+    # As in nbgrader, a number in the cell's last line (`most`) gives partial credit.
     share = 1.0 if asked.most is None or not points else min(max(asked.most / points, 0), 1)
     results = []
     for claim, hidden, (fault, data, _) in zip(asked.claims, asked.hidden, verdicts, strict=True):
-        max_points = (
-            points * claim.weight / total if total else 0.0
-        )  # the visible checks of a released notebook may all have weight 0
+        # The visible checks of a released notebook may all have weight 0.
+        max_points = points * claim.weight / total if total else 0.0
         value = excerpt_of(claim.judge, found[key_of(claim.call)].value)
         is_own = not is_blocked(fault)  # otherwise, another check has the picture
         stored_value = value if is_own and len(json.dumps(value)) <= VALUE_MAX else None
-        hint = select_hint(fault, claim.hint)
-        texts = (fault and strip_volatile_text(fault), hint, _shorten_call(repr(claim.call)))
-        results.append(
-            CheckResult(
-                claim.label,
-                hidden,
-                0.0 if fault or forfeits_all else max_points * share,
-                max_points,
-                *texts,
-                stored_value,
-                data,
-            )
+        earned = 0.0 if fault or forfeits_all else max_points * share
+        result = CheckResult(
+            label=claim.label,
+            hidden=hidden,
+            points=earned,
+            max=max_points,
+            fault=fault and strip_volatile_text(fault),
+            hint=select_hint(fault, claim.hint),
+            answer=_shorten_call(repr(claim.call)),
+            value=stored_value,
+            data=data,
         )
+        results.append(result)
     return results
 
 
@@ -83,14 +83,11 @@ def _judge_claims(cell_checks: Checks, call_results: dict[str, CallResult]) -> l
     )
     # A check that has passed only thanks to the blame on another rule was not memorized.
     blocked = corrected_faults(results, may_pass=False)
-    return [
-        verdict
-        if verdict.fault or claim.call.name not in unearned_reasons
-        else Verdict(
-            blocked.get(index, Remark(unearned_reasons[claim.call.name].in_(), Kind.UNEARNED))
-        )
-        for index, (claim, verdict, _) in enumerate(judged)
-    ]
+    for index, claim in enumerate(cell_checks.claims):
+        if not verdicts[index].fault and claim.call.name in unearned_reasons:
+            reason = Remark(unearned_reasons[claim.call.name].in_(), Kind.UNEARNED)
+            verdicts[index] = Verdict(blocked.get(index, reason))
+    return verdicts
 
 
 def _summarize_answer(

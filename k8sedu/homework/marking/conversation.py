@@ -27,7 +27,7 @@ from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.beside import all_files_of
 from k8sedu.homework.assignment.checking import Answer, Claim, Spoken
 from k8sedu.homework.assignment.judging import verdict
-from k8sedu.homework.assignment.outline import Passes, key_of, with_own_given
+from k8sedu.homework.assignment.outline import Key, Passes, key_of, with_own_given
 from k8sedu.homework.assignment.scopes import Live
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.proxies.link import CHANGES, RAISES, Rules, Site, Sites, Stopped
@@ -76,11 +76,13 @@ class Conversation:
         asked: Mapping[str, Checks],
         permitted: Callable[[], Sites] | None,
     ) -> None:
-        self._lives = {name: split.live for name, split in assignment.splits.items() if split.live}
+        self._test_code = {
+            name: split.live for name, split in assignment.splits.items() if split.live
+        }
         self._outlines = asked
         self._notes: set[str] = set()
         self._values: dict[str, Value] = {}
-        self._places = {name: prepared.after[name, name] for name in self._lives}
+        self._test_positions = {name: prepared.after[name, name] for name in self._test_code}
         self._files = all_files_of(assignment.notebook)
         self._names = names
         self._budgets = _assign_budgets(assignment, prepared)
@@ -90,8 +92,8 @@ class Conversation:
         """The cells and tests that have had another try."""
         self.is_complete = True
         """False if a test has not run, through no fault of its answer."""
-        self._permitted = permitted
-        self._sites = None if permitted is None else frozenset[Any]()
+        self._find_trusted_sites = permitted
+        self._trusted_sites = None if permitted is None else frozenset[Any]()
         self._skipped: dict[str, Refusal] = {}
         """A test that has ended the notebook's process → the answer to its checks."""
         self.asked = dict(asked)
@@ -103,20 +105,21 @@ class Conversation:
 
     def calls(self, *, are_hidden: bool) -> dict[str, Answer]:
         """Return the calls that stand for the visible or the hidden checks in a job, by key."""
-        return {
-            claim.call.test: Answer(claim.call.name, (name, index))
-            for name, checks in self.asked.items()
-            for index, claim in enumerate(checks.claims)
-            if checks.hidden[index] == are_hidden
-        }
+        calls = {}
+        for name, checks in self.asked.items():
+            for index, claim in enumerate(checks.claims):
+                if checks.hidden[index] == are_hidden:
+                    calls[claim.call.test] = Answer(claim.call.name, (name, index))
+        return calls
 
     def run(self, job: Job, *, limits: Limits, unsandboxed: bool) -> Outcome:
         """Run a job, and answer the calls that stand for checks."""
+        # The arguments of such a call are the test cell's name and the check's index (`calls`).
         check_keys = [
             ("", 0) if call.name == FIGURES else call.arguments or () for call in job.calls
         ]
-        live_checks = [(name, index) for name, index in check_keys if name in self._lives]
-        has_hidden = self._sites is None or any(
+        live_checks = [(name, index) for name, index in check_keys if name in self._test_code]
+        has_hidden = self._trusted_sites is None or any(
             self.asked[name].hidden[index] for name, index in live_checks
         )
         # Hidden tests affect no later run, because a student could read their results there.
@@ -124,7 +127,7 @@ class Conversation:
 
         def run(isolated: Sites = frozenset()) -> tuple[_Run, Rules]:
             while True:
-                rules = Rules(self._sites, bool(isolated), isolated=isolated)
+                rules = Rules(self._trusted_sites, bool(isolated), isolated=isolated)
                 attempt = self._run_in_sandbox(
                     job, limits, rules, times, has_hidden=has_hidden, unsandboxed=unsandboxed
                 )
@@ -137,20 +140,23 @@ class Conversation:
                     return attempt if is_blamed else self._give_up(attempt), rules
 
         attempt, rules = run()
-        if rules.wanted and self._permitted is not None:
-            self._sites = self._permitted()
-            self._permitted = None
-            if any(site.operation != CHANGES for site in rules.wanted & self._sites):
+        if rules.wanted and self._find_trusted_sites is not None:
+            # Most answers need no trust, so the instructor's solution runs only now, and only once.
+            self._trusted_sites = self._find_trusted_sites()
+            self._find_trusted_sites = None
+            if any(site.operation != CHANGES for site in rules.wanted & self._trusted_sites):
                 attempt, rules = run()
         self.wanted = frozenset(rules.wanted)
-        untrusted_sites = frozenset() if self._sites is None else self.wanted - self._sites
+        untrusted_sites = (
+            frozenset() if self._trusted_sites is None else self.wanted - self._trusted_sites
+        )
         changes = frozenset(site for site in untrusted_sites if site.operation == CHANGES)
         # After `rows.clear()`, any function passes `assert f(rows) == sorted(rows)`.
         runs = [attempt, run(changes)[0]] if changes else [attempt]
         self.doubts |= {*rules.doubts, *map(_explain_refusal, untrusted_sites - changes)}
         answers = tuple(
             self._answer_check(name, index, runs, has_hidden=has_hidden)
-            if name in self._lives
+            if name in self._test_code
             else plain_answer
             for (name, index), plain_answer in zip(check_keys, attempt.outcome.answers, strict=True)
         )
@@ -184,7 +190,7 @@ class Conversation:
         tests = {
             name: ran
             for name, ran in run.tests.items()
-            if name != run.fatal and not _needs_later_cells(ran, self._lives[name])
+            if name != run.fatal and not _needs_later_cells(ran, self._test_code[name])
         }
         ended = "finished" if run.interruption == NOT_CHECKED else run.outcome.ended
         return _Run(run.outcome._replace(ended=ended, stopped_at=("", 0)), tests)
@@ -219,25 +225,26 @@ class Conversation:
                 self._values = tests.values
             driver = _NotebookDriver(job, link, tests, self._budgets, self._retried)
             with suppress(Stopped, StrangeLineError):
-                driver.through(self._tests(has_hidden=has_hidden), has_hidden=has_hidden)
+                driver.run_all(self._list_tests(has_hidden=has_hidden), has_hidden=has_hidden)
             link.hang_up()
         if talk.outcome.ended == "crashed" and not unsandboxed:
             sandbox.expect()  # the cause may be the machine, not the notebook
-        self._notes.update(["forged result"] * link.is_forged)
+        if link.is_forged:
+            self._notes.add("forged result")
         return driver.result(talk.outcome)
 
-    def _tests(self, *, has_hidden: bool) -> Iterator[tuple[str, Live, int]]:
+    def _list_tests(self, *, has_hidden: bool) -> Iterator[tuple[str, Live, int]]:
         """Yield each test with its place. A run for the hidden tests ends with the last of them."""
-        names = list(self._lives)
+        names = list(self._test_code)
         hidden = {name for name, checks in self.asked.items() if any(checks.hidden)}
-        while has_hidden and self._sites is not None and names[-1] not in hidden:
+        while has_hidden and self._trusted_sites is not None and names[-1] not in hidden:
             names.pop()
         for name in names:
-            live = self._lives[name]
+            live = self._test_code[name]
             if name in self._skipped or name not in self.asked:
                 nothing = compile("", live.whole.co_filename, "exec")
                 live = live._replace(visible=nothing, whole=nothing)
-            yield name, live, self._places[name]
+            yield name, live, self._test_positions[name]
 
     def _answer_check(
         self, name: str, index: int, runs: list[_Run], *, has_hidden: bool
@@ -246,14 +253,14 @@ class Conversation:
         if name in self._skipped:
             return self._skipped[name]
         checks = self.asked[name]
-        live = self._lives[name]
+        live = self._test_code[name]
         results = [
             _read_check_answer(self._outlines[name], index, live, run.tests.get(name))
             for run in runs
         ]
         failures = (result for result in results[:-1] if not _is_right(*result))
         claim, answer = next(failures, results[-1])
-        is_wrong = runs[1:] and answer != NOT_CHECKED and not _is_right(claim, answer)
+        is_wrong = len(runs) > 1 and answer != NOT_CHECKED and not _is_right(claim, answer)
         if is_wrong and _is_right(*results[0]):
             self.doubts.add(site_of(live, NEEDS_CHANGE))
         call = copy(claim.call)
@@ -283,11 +290,11 @@ class _NotebookDriver:
         self._tests = tests
         self._cells: dict[int, CellReport] = {}
         self._answers: dict[int, Value | Refusal] = {}
-        self._ran: dict[str, Ran] = {}
+        self._test_results: dict[str, Ran] = {}
         self._running: int | str = ""
         """The cell or the test that was started last."""
 
-    def through(self, tests: Iterator[tuple[str, Live, int]], *, has_hidden: bool) -> None:
+    def run_all(self, tests: Iterator[tuple[str, Live, int]], *, has_hidden: bool) -> None:
         """Run the cells and the tests. Those that lack a name run again at the end, because
         students run cells in any order.
         """
@@ -300,28 +307,33 @@ class _NotebookDriver:
                 break
             self._run_cell(index)
             self._collect_plots(index)
-            for name, live, _ in (test for test in all_tests if test[2] == index):
-                self._run_test(name, live, has_hidden=has_hidden)
-                if live.direct or not (live.lent or live.definitions):
-                    continue
-                needed_names = (names_of(cell.source).needs for cell in self._job.cells)
-                with self._start(name), suppress(Stopped):
-                    self._tests.around.lend(live, frozenset[str]().union(*needed_names))
-                self._expect_open()
+            for name, live, after_cell in all_tests:
+                if after_cell == index:
+                    self._run_test(name, live, has_hidden=has_hidden)
+                    self._lend_test_names(name, live)
         self._rerun_cells_with_name_errors()
         for name, live in self._find_tests_to_retry(all_tests):
-            first = self._ran[name]
+            first = self._test_results[name]
             self._run_test(name, live, has_hidden=has_hidden, is_again=True)
-            self._ran[name] = _merge(first, self._ran[name])
-            if self._ran[name] is not first:
+            self._test_results[name] = _merge(first, self._test_results[name])
+            if self._test_results[name] is not first:
                 self._link.rules.doubts.add(site_of(live, OUT_OF_ORDER))
         self._running = ""
+
+    def _lend_test_names(self, name: str, live: Live) -> None:
+        """Give the notebook the names that a test has defined and that the cells need."""
+        if live.direct or not (live.lent or live.definitions):
+            return
+        needed_names = (names_of(cell.source).needs for cell in self._job.cells)
+        with self._start(name), suppress(Stopped):
+            self._tests.around.lend(live, frozenset[str]().union(*needed_names))
+        self._expect_open()
 
     def _find_tests_to_retry(self, tests: list[tuple[str, Live, int]]) -> list[tuple[str, Live]]:
         return [
             (name, live)
             for name, live, _ in tests
-            if name in self._ran and _needs_later_cells(self._ran[name], live)
+            if name in self._test_results and _needs_later_cells(self._test_results[name], live)
         ]
 
     def _rerun_cells_with_name_errors(self) -> None:
@@ -364,7 +376,9 @@ class _NotebookDriver:
 
     def _run_test(self, name: str, live: Live, *, has_hidden: bool, is_again: bool = False) -> None:
         with self._start(name):
-            self._ran[name] = self._tests.run(live, with_hidden=has_hidden, is_again=is_again)
+            self._test_results[name] = self._tests.run(
+                live, with_hidden=has_hidden, is_again=is_again
+            )
         self._expect_open()
 
     def _expect_open(self) -> None:
@@ -373,18 +387,22 @@ class _NotebookDriver:
 
     def result(self, outcome: Outcome) -> _Run:
         """Return what has happened, with the way in which the process has ended."""
-        cells = enumerate(self._job.cells)
+        reports = tuple(
+            self._cells.get(index, CellReport(cell.id, "not reached"))
+            for index, cell in enumerate(self._job.cells)
+        )
         not_reached = missing("not reached")
+        answers = tuple(
+            self._answers.get(index, not_reached) for index in range(len(self._job.calls))
+        )
         is_cut = self._running != ""
         full_outcome = outcome._replace(
-            cells=tuple(
-                self._cells.get(at, CellReport(one.id, "not reached")) for at, one in cells
-            ),
-            answers=tuple(self._answers.get(at, not_reached) for at in range(len(self._job.calls))),
+            cells=reports,
+            answers=answers,
             ended="exited" if is_cut and outcome.ended == "finished" else outcome.ended,
             stopped_at=("cell", self._running) if isinstance(self._running, int) else ("", 0),
         )
-        return _Run(full_outcome, self._ran, self._running, self._link.interruption)
+        return _Run(full_outcome, self._test_results, self._running, self._link.interruption)
 
 
 def _assign_budgets(assignment: Assignment, prepared: Prepared) -> dict[int | str, str]:
@@ -410,11 +428,11 @@ def _merge(first: Ran, second: Ran) -> Ran:
     """Return the result of a test that has run twice. A check keeps the first value that it got."""
     if first.failure or second.failure:
         return first if second.failure else second
-    values = {
-        key: pair
-        for key, pair in second.checks.items()
-        if isinstance(pair[1], Value) and isinstance(first.checks.get(key, pair)[1], Refusal)
-    }
+    values: dict[Key, tuple[Claim, Value | Refusal]] = {}
+    for key, (claim, answer) in second.checks.items():
+        _, first_answer = first.checks.get(key, (claim, answer))
+        if isinstance(answer, Value) and isinstance(first_answer, Refusal):
+            values[key] = claim, answer
     return first._replace(checks={**first.checks, **values}) if values else first
 
 
@@ -451,6 +469,7 @@ def _read_check_answer(
         return claim._replace(call=failing_call, judge=Passes()), Value(message)
     if is_whole:
         return claim, Value(value=True)
+    # A check's key depends on the checks that ran before it, so count those first.
     counts: Counter[tuple[int, str]] = Counter()
     earlier = zip(checks.claims[: index + 1], checks.hidden, strict=False)
     keys = [

@@ -146,7 +146,8 @@ def _find_whole(name: str, folder: Path, origin: parts.Origin) -> str:
         return origin.whole
     file_name = Path(origin.whole).name or f"{name}.ipynb"
     # If the recorded file is gone, one with its name in some subfolder may be an old backup.
-    for pattern in SEARCHED_FOLDERS[:1] if origin.whole else SEARCHED_FOLDERS:
+    patterns = SEARCHED_FOLDERS[:1] if origin.whole else SEARCHED_FOLDERS
+    for pattern in patterns:
         matches = glob.glob(pattern + glob.escape(file_name), root_dir=folder)  # noqa: PTH207  # it skips hidden folders
         paths = sorted(path for path in matches if sources.is_instructors(folder / path))
         if len(paths) > 1:

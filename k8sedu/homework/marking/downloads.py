@@ -40,21 +40,21 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
         try:
             content = beside.read(submission.path, others=_own_files(assignment, submission))
         except beside.FilesError as error:
-            content, remarks = nb.read_bytes(submission.path), (*remarks, str(error))
+            content = nb.read_bytes(submission.path)
+            remarks = (*remarks, str(error))
         except (NotebookError, OSError) as error:
             fault = str(error)
-    text = assignment.notebook.content
-    facts = (submission.owner, remarks)
     return Task(
-        f"{assignment.name}.ipynb",
-        text,
-        submission.student,
-        content,
-        fault,
-        file,
-        submission.submitted,
-        settings,
-        *facts,
+        assignment_name=f"{assignment.name}.ipynb",
+        assignment=assignment.notebook.content,
+        student=submission.student,
+        content=content,
+        fault=fault,
+        file=file,
+        submitted=submission.submitted,
+        settings=settings,
+        owner=submission.owner,
+        remarks=remarks,
         has_older_asserts=assignment.has_older_asserts,
     )
 
@@ -78,12 +78,14 @@ def store_submissions(
         if kind_of(submission.fault) is Kind.NOT_SUBMITTED or sender in attempts:
             continue
         task = task_of(assignment, submission, Settings())
+        digest = store.add_file(task.content or b"")
+        submission_time = moment_of(task.submitted) if task.submitted else None
         attempts[sender] = Attempt(
             student=sender,
-            digest=store.add_file(task.content or b""),
+            digest=digest,
             fault=as_remark(task.fault),
             damage=_describe_damage(task),
-            submitted=moment_of(task.submitted) if task.submitted else None,
+            submitted=submission_time,
             folder=folder,
             file=task.file,
             platform_name=submission.sent,

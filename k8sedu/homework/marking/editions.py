@@ -57,11 +57,10 @@ def find(
     instructor_path = None if source else _find_instructor_file(store)
     if not notebooks and copy_path.is_file():
         instructor_path = instructor_path or copy_path
-    path = (
-        sources.find(source)
-        if source
-        else instructor_path or sources.of_owners(owners, copy_path, notebooks)
-    )
+    if source:
+        path = sources.find(source)
+    else:
+        path = instructor_path or sources.of_owners(owners, copy_path, notebooks)
     try:
         assignment = _load_instructor_notebook(path)
     except K8sEduError as error:
@@ -117,15 +116,16 @@ def apply_assert_semantics(
     copy_path = store.folder / sources.KEPT
     if "older_asserts" in store.rule:
         return older if store.rule["older_asserts"] else loaded
-    votes: Counter[bool] = Counter()
+    votes: Counter[str] = Counter()
     for path in notebooks:
         with suppress(K8sEduError, OSError):  # grading reports the error
             homework = nb.read(path).homework
-            votes.update(["assert" not in homework] if "edition" in homework else [])
+            if "edition" in homework:
+                votes["newer" if "assert" in homework else "older"] += 1
     # An earlier release has graded this class. It may have been a colleague's, after a newer one.
-    if copy_path.is_file() and votes[True] >= votes[False]:
+    if copy_path.is_file() and votes["older"] >= votes["newer"]:
         return older if has_only_direct_calls(nb.read(copy_path)) else loaded
-    is_older = votes[True] > votes[False] and has_only_direct_calls(loaded.notebook)
+    is_older = votes["older"] > votes["newer"] and has_only_direct_calls(loaded.notebook)
     return older if is_older else loaded
 
 
@@ -157,13 +157,15 @@ def _find_instructor_file(store: Store) -> Path | None:
         return None
     if path.is_file() and not sources.is_instructors(path):
         return copy_path  # a student's notebook has replaced the instructor's
-    return path if path.is_file() else copy_path if recorded_path else None
+    if path.is_file():
+        return path
+    return copy_path if recorded_path else None
 
 
 def has_changed(loaded: Assignment, owners: Sequence[Owner]) -> bool:
     """Return True if most notebooks were released with a different version."""
     released = Counter(owner.edition for owner in owners if owner.edition).most_common(1)
-    return bool(released) and released[0][0] != loaded.edition
+    return any(edition != loaded.edition for edition, _ in released)
 
 
 def find_ignored_notebook(loaded: Assignment) -> Path | None:
@@ -180,11 +182,9 @@ def name_missing_notebook(store: Store) -> str:
     exists, otherwise an empty string.
     """
     recorded_path = store.rule.get("notebook", "")
-    return (
-        ""
-        if not recorded_path or (store.folder / recorded_path).is_file()
-        else Path(recorded_path).name
-    )
+    if not recorded_path or (store.folder / recorded_path).is_file():
+        return ""
+    return Path(recorded_path).name
 
 
 def locate_notebook(store: Store, loaded: Assignment, source: str | None) -> str:
@@ -231,13 +231,12 @@ def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict
     class_assignment = load(store.folder / sources.KEPT)._replace(name=store.assignment)
     class_assignment = apply_assert_semantics(class_assignment, store, ())
     other_editions = {result.edition for result in results} - {class_assignment.edition}
-    return class_assignment, {
-        edition: load(store.folder / EDITION_FILE_NAME.format(edition))._replace(
-            name=class_assignment.name
-        )
-        for edition in store.rule.get("editions", ())
-        if edition in other_editions
-    }
+    by_edition = {}
+    for edition in store.rule.get("editions", ()):
+        if edition in other_editions:
+            version = load(store.folder / EDITION_FILE_NAME.format(edition))
+            by_edition[edition] = version._replace(name=class_assignment.name)
+    return class_assignment, by_edition
 
 
 def load_earlier_versions(store: Store, name: str) -> Iterator[Assignment]:

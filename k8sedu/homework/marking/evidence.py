@@ -93,6 +93,7 @@ class Evidence(NamedTuple):
     """The results of running a submission."""
 
     found: tuple[CallResult, ...]
+    """The result of each call, in the order of the calls."""
     notes: tuple[str, ...] = ()
     """Notes for the student about anything that the sandbox stopped."""
     flags: tuple[str, ...] = ()
@@ -156,16 +157,9 @@ def collect(
     files = prepared.files
     limits = LIMITS._replace(**prepared.limits)
     limits = limits._replace(files_bytes=limits.files_bytes + sum(map(len, files.values())))
-    after = prepared.after
-    visible_calls, hidden_calls = (
-        tuple(
-            sandbox.Call(
-                call.name, call.arguments, after.get((call.test, call.name), -1), call.is_labelled
-            )
-            for call in group
-        )
-        for group in (calls, hidden)
-    )
+    visible_calls = tuple(_build_sandbox_call(prepared, call) for call in calls)
+    hidden_calls = tuple(_build_sandbox_call(prepared, call) for call in hidden)
+    # Each plot takes two calls: one discards earlier figures, and one fetches those of its cells.
     plots = tuple(
         sandbox.Call(FIGURES, (is_wanted,), position)
         for first, last in prepared.plots.values()
@@ -198,6 +192,7 @@ def collect(
             *_flag_skipped_cells(visible),
         )
     )
+    pictures = dict(zip(prepared.plots, map(_extract_pictures, figure_answers), strict=True))
     return Evidence(
         found=results,
         notes=tuple(_describe_exit(outcome)),
@@ -205,8 +200,13 @@ def collect(
         sandboxed=outcome.sandboxed,
         cells=outcome.cells,
         cell_notes=tuple(_describe_failed_cells(outcome, prepared.cells)),
-        pictures=dict(zip(prepared.plots, map(_extract_pictures, figure_answers), strict=True)),
+        pictures=pictures,
     )
+
+
+def _build_sandbox_call(prepared: Prepared, call: Answer) -> sandbox.Call:
+    after_cell = prepared.after.get((call.test, call.name), -1)
+    return sandbox.Call(call.name, call.arguments, after_cell, call.is_labelled)
 
 
 def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
@@ -221,6 +221,7 @@ def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
 def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
     """Return the cells for the sandbox, each with its time limit."""
     seconds = (limits.cell_s * share if share < 1 else 0 for share in prepared.shares)
+    cells = zip(prepared.names, prepared.cells, seconds, prepared.typed, strict=True)
     return tuple(
         sandbox.Cell(
             id=name,
@@ -229,9 +230,7 @@ def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sa
             number=count,
             ran_at_home=name in prepared.ran_at_home,
         )
-        for name, source, limit_s, (count, _) in zip(
-            prepared.names, prepared.cells, seconds, prepared.typed, strict=True
-        )
+        for name, source, limit_s, (count, _) in cells
     )
 
 
@@ -394,14 +393,12 @@ def _describe_failed_cells(
     outcome: sandbox.Outcome, sources: Sequence[str]
 ) -> Iterator[tuple[int, str]]:
     """Yield the cells that failed, with Python's own message, and those with shell commands."""
-    english, chinese = (
-        (
-            "that run here without the network and without your own computer's files",
-            "在这里不能联网，也访问不到你自己电脑上的文件",
-        )
-        if outcome.sandboxed
-        else ("that do not run without a sandbox", "在没有沙箱时不会运行")
-    )
+    if outcome.sandboxed:
+        english = "that run here without the network and without your own computer's files"
+        chinese = "在这里不能联网，也访问不到你自己电脑上的文件"
+    else:
+        english = "that do not run without a sandbox"
+        chinese = "在没有沙箱时不会运行"
     for index, (cell, source) in enumerate(zip(outcome.cells, sources, strict=True)):
         if commands := COMMANDS.findall(source):
             note = Words(

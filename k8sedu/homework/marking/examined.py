@@ -29,6 +29,7 @@ class Examined(NamedTuple):
 
     prepared: Prepared
     asked: dict[str, Checks]
+    """grade_id of a test cell → its checks."""
     found: dict[str, CallResult]
     """Key of a call, from `key_of` → the result of the call."""
     evidence: Evidence
@@ -203,7 +204,8 @@ def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
     }
     prepared = prepare(assignment, assignment.notebook).patient
     sites = frozenset[Any]()
-    for form in (prepared, prepared.for_ipython)[: 1 + prepared.needs_ipython]:
+    forms = [prepared, prepared.for_ipython] if prepared.needs_ipython else [prepared]
+    for form in forms:
         conversation = Conversation(assignment, form, names, checks_by_cell, None)
         collect(form, [], given=sent_given(names), unsandboxed=unsandboxed, runner=conversation.run)
         if not conversation.is_complete:  # with too few sites, correct answers would fail

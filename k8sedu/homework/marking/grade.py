@@ -235,11 +235,14 @@ def run_plan(
             progress(result)
     for result in grade_once_per_group(plan.tasks, store.facts.groups, executor, workers):
         task = tasks[result.student]
+        digest = nb.digest_of(task.content or b"")
+        fault = "" if kind_of(task.fault) is Kind.NOT_SUBMITTED else task.fault
+        questions = plan.questions.get(task.student, ()) if result.status == "graded" else ()
         verdict = Verdict(
             student=task.student,
-            result=result._replace(submission=nb.digest_of(task.content or b"")),
-            fault="" if kind_of(task.fault) is Kind.NOT_SUBMITTED else task.fault,
-            questions=plan.questions.get(task.student, ()) if result.status == "graded" else (),
+            result=result._replace(submission=digest),
+            fault=fault,
+            questions=questions,
         )
         with store.transaction() as facts:
             facts.add(verdict, at=store.now)

@@ -78,18 +78,18 @@ def read_groups(
     seen_ids = set()
     previous_group = ""
     groups: dict[str, list[str]] = defaultdict(list)
-    is_first = folded(next(filter(None, table.header))) in map(
-        folded, (GROUP.name, *GROUP_HEADERS)
-    )  # in such a table, only the first row of a group may contain its name
+    first_header = folded(next(filter(None, table.header)))
+    # If the group is the first column, its name may be only in the row of its first member.
+    is_first = first_header in map(folded, (GROUP.name, *GROUP_HEADERS))
     for line, row in table:
         if isinstance(row, CellError):
             raise RosterError(f"{path.name}, line {line}: {row}")
-        names = [name for key, name in row.items() if key != GROUP.name and name] + [
-            f"{row['first name']} {row['last name']}".strip()
-        ]
-        previous_group = group = _normalize_group_name(row["group"]) or (
-            previous_group if is_first else ""
-        )
+        names = [name for key, name in row.items() if key != GROUP.name and name]
+        names.append(f"{row['first name']} {row['last name']}".strip())
+        group = _normalize_group_name(row["group"])
+        if not group and is_first:
+            group = previous_group
+        previous_group = group
         if group.casefold() in NO_GROUP_LABELS or is_sum(next(filter(None, names), "")):
             continue
         student = (
@@ -106,9 +106,10 @@ def read_groups(
                 " group"
             )
         seen_ids.add(student.id)
-        groups[
-            next((name for name in groups if name.casefold() == group.casefold()), group)
-        ].append(student.id)
+        first_spelling = next(
+            (name for name in groups if name.casefold() == group.casefold()), group
+        )
+        groups[first_spelling].append(student.id)
     _expect_one_each(path, groups)
     return {name: tuple(members) for name, members in groups.items()}
 
@@ -127,10 +128,11 @@ def has_group_column(class_list: Path | None) -> bool:
     """Return True if a class list has a column for groups. Moodle's grading worksheet has one
     exactly if students submit in groups.
     """
-    names = set(map(folded, (GROUP.name, *GROUP_HEADERS)))
-    return class_list is not None and not names.isdisjoint(
-        map(folded, opened(class_list)[1].header)
-    )
+    if class_list is None:
+        return False
+    table = opened(class_list)[1]
+    group_headers = set(map(folded, (GROUP.name, *GROUP_HEADERS)))
+    return not group_headers.isdisjoint(map(folded, table.header))
 
 
 def _normalize_group_name(group: str) -> str:

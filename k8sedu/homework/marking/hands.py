@@ -34,14 +34,13 @@ def parse_points(text: str, least: float, most: float) -> float:
     Raises:
         HandError: the string is not a number, or the number is out of range.
     """
-    sign, digits = (
-        (-1, text.strip()[1:]) if text.strip()[:1] in "-−–" and text.strip() else (1, text)
-    )
+    is_negative = text.strip().startswith(("-", "−", "–"))
+    sign = -1 if is_negative else 1
+    digits = text.strip()[1:] if is_negative else text
     try:
         numbers = [read(digits)]
-    except (
-        AmbiguousNumberError
-    ) as error:  # 1.500 means one and a half if 1,500 would be out of range
+    except AmbiguousNumberError as error:
+        # 1.500 means one and a half if 1,500 would be out of range.
         numbers = [read(reading) for reading in error.readings]
     in_range = [
         sign * float(number)
@@ -56,19 +55,13 @@ def parse_points(text: str, least: float, most: float) -> float:
 def describe_overrides(result: Result) -> Iterator[str]:
     """Return a sentence for the graders about each change, with its author and reason."""
     for name, mark in result.changes.items():
-        instead = next(
-            (
-                f" instead of {question._replace(hand=None).points:g}"
-                for question in result.questions
-                if question.id == name
-            ),
-            "",
-        )
-        noun = "points" if instead else inflected(mark.points, "point")
-        yield (
-            f"{name}: {mark.points:g}{instead} {noun}"
-            f" ({': '.join(filter(None, (mark.by, mark.why)))})"
-        )
+        question = next((question for question in result.questions if question.id == name), None)
+        if question is None:
+            points = f"{mark.points:g} {inflected(mark.points, 'point')}"
+        else:
+            points = f"{mark.points:g} instead of {question._replace(hand=None).points:g} points"
+        signature = ": ".join(filter(None, (mark.by, mark.why)))
+        yield f"{name}: {points} ({signature})"
 
 
 REASON = Words("{}: points set by hand to {}: {}", "{}：人工评定为 {} 分：{}")

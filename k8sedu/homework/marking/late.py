@@ -126,12 +126,10 @@ def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
     """
     try:
         iso_text = iso(text).strip()
-        is_midnight = bool(
-            re.search(r"[ T]24:00(?::00)?(?![:\d])", iso_text)
-        )  # the end of that day
-        date = datetime.fromisoformat(
-            iso_text.replace("24:00", "00:00") if is_midnight else iso_text
-        ) + timedelta(days=is_midnight)
+        if re.search(r"[ T]24:00(?::00)?(?![:\d])", iso_text):  # the end of that day
+            date = datetime.fromisoformat(iso_text.replace("24:00", "00:00")) + timedelta(days=1)
+        else:
+            date = datetime.fromisoformat(iso_text)
     except ValueError:
         parsed = read_written(text, zone)
         if parsed is None:

@@ -145,9 +145,8 @@ class Task(NamedTuple):
         changed, return the seed that belongs to the student.
         """
         assignment = self.assignment_name.removesuffix(".ipynb")
-        names = dict.fromkeys(
-            (assignment, self.owner.assignment)
-        )  # the instructor may have renamed the file
+        # The instructor may have renamed the file.
+        names = dict.fromkeys((assignment, self.owner.assignment))
         if self.owner.seed and any(
             is_genuine(self.owner, name, self.settings.secret) for name in names
         ):
@@ -182,10 +181,13 @@ def _mark_task(task: Task) -> Result:
             "failed",
             flags=(f"the grader failed with {type(error).__name__}: {error}"[:300],),
         )
+    flags = (*task.remarks, *map(strip_volatile_text, result.flags))
+    submitted_at = task.submitted.isoformat() if task.submitted else ""
+    graded_at = datetime.now(UTC).isoformat(timespec="seconds")
     return whole(result)._replace(
-        flags=(*task.remarks, *map(strip_volatile_text, result.flags)),
-        submitted=task.submitted.isoformat() if task.submitted else "",
-        graded=datetime.now(UTC).isoformat(timespec="seconds"),
+        flags=flags,
+        submitted=submitted_at,
+        graded=graded_at,
         late=task.settings.policy.of(task.submitted, student=task.student),
         duration_ms=round((time.perf_counter() - start) * 1000),
     )
@@ -261,12 +263,11 @@ def _replace_setup_cell(
         (cell.source for cell in assignment.notebook.cells if cell.purpose == "setup"), ""
     )
     lines = set(released_setup.splitlines())
-    cells = (
-        cell._replace(source="\n".join((current_setup, added(cell.source, released_setup))).strip())
-        if cell.kind == "code" and lines <= set(cell.source.splitlines())
-        else cell
-        for cell in submitted.cells
-    )
+    cells = list(submitted.cells)
+    for index, cell in enumerate(submitted.cells):
+        if cell.kind == "code" and lines <= set(cell.source.splitlines()):
+            student_code = added(cell.source, released_setup)
+            cells[index] = cell._replace(source=f"{current_setup}\n{student_code}".strip())
     return submitted._replace(cells=tuple(cells))
 
 
@@ -365,7 +366,7 @@ def _flag_question(assignment: Assignment, question: Question, choice: Choice) -
     if has_inconsistent_answers(question, choice.best, choice.eligible):
         yield INCONSISTENT_ANSWER_FLAG.format(question.id)
     doubts = frozenset(
-        doubt for doubt in choice.best.examined.doubts if doubt[1] not in FOR_THE_AUTHOR
+        doubt for doubt in choice.best.examined.doubts if doubt.operation not in FOR_THE_AUTHOR
     )
     yield from describe_doubts(assignment, doubts, [cell.grade_id for cell in question.tests])
 
@@ -380,15 +381,19 @@ def _choose_result_to_show(attempts: Sequence[tuple[Result, Examined]]) -> Resul
             and examined.has_drawn_all
         ):
             return result
-    return max(
-        attempts,
-        key=lambda run: (
-            rank(run[0].questions),
-            run[1].drawn,
-            not run[1].was_cut,
-            run[1].prepared.is_for_ipython,
-        ),
-    )[0]
+    best_result, _ = max(attempts, key=_rank_run)
+    return best_result
+
+
+def _rank_run(run: tuple[Result, Examined]) -> tuple[tuple[float, int], int, bool, bool]:
+    """Return the key by which runs are compared. It ignores the hidden checks."""
+    result, examined = run
+    return (
+        rank(result.questions),
+        examined.drawn,
+        not examined.was_cut,
+        examined.prepared.is_for_ipython,
+    )
 
 
 def _find_lost_checks(question: QuestionResult) -> list[CheckResult]:
@@ -420,24 +425,24 @@ def _mark_attempt(assignment: Assignment, submitted: Notebook, examined: Examine
         )
         for question in assignment.questions
     )
+    cell_notes = map(strip_volatile_text, _select_cell_notes(assignment, examined, questions))
+    notes = (*prepared.notes, *cell_notes, *evidence.notes)
+    code = tuple((name, source[:CODE_MAX]) for name, source in prepared.code)
+    as_typed = tuple((name, text[:CODE_MAX]) for name, text in prepared.as_typed)
     return Result(
         student="",
         assignment=assignment.name,
         edition=assignment.edition,
         status="graded",
         questions=questions,
-        notes=(
-            *prepared.notes,
-            *map(strip_volatile_text, _select_cell_notes(assignment, examined, questions)),
-            *evidence.notes,
-        ),
+        notes=notes,
         flags=(*prepared.flags, *evidence.flags),
         submission=submitted.digest,
         sandboxed=evidence.sandboxed,
         max=assignment.points,
-        code=tuple((name, source[:CODE_MAX]) for name, source in prepared.code),
+        code=code,
         language=assignment.language,
-        as_typed=tuple((name, text[:CODE_MAX]) for name, text in prepared.as_typed),
+        as_typed=as_typed,
     )
 
 

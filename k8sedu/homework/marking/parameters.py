@@ -83,9 +83,7 @@ def restore_released_parameters(
     if not older_tasks or not current_setup.text:
         return list(tasks)
     by_edition = {version.edition: _setup_of(version) for version in versions()}
-    by_text = {setup.text: setup for setup in by_edition.values()} | {
-        current_setup.text: current_setup
-    }
+    by_text = {setup.text: setup for setup in (*by_edition.values(), current_setup)}
     by_student = {
         task.student: by_edition.get(task.owner.edition) or _read_submitted_setup(task, by_text)
         for task in older_tasks
@@ -93,15 +91,19 @@ def restore_released_parameters(
     count = Counter(setup.text for setup in by_student.values())
     submission_count = sum(bool(task.content) for task in tasks)
     common = {
-        text for text, number in count.items() if MIN_NOTEBOOKS <= number > submission_count / 2
+        text
+        for text, number in count.items()
+        if number >= MIN_NOTEBOOKS and number > submission_count / 2
     }
-    return [
-        _attach_parameters(assignment, task, setup, is_common=setup.text in common)
-        if (setup := by_student.get(task.student, current_setup)).text
-        and setup[:2] != current_setup[:2]
-        else task
-        for task in tasks
-    ]
+
+    def restore(task: Task) -> Task:
+        setup = by_student.get(task.student, current_setup)
+        is_current = (setup.text, setup.modules) == (current_setup.text, current_setup.modules)
+        if not setup.text or is_current:
+            return task
+        return _attach_parameters(assignment, task, setup, is_common=setup.text in common)
+
+    return [restore(task) for task in tasks]
 
 
 def _setup_of(version: Assignment) -> Setup:

@@ -129,11 +129,9 @@ class QuestionResult(NamedTuple):
     @property
     def by_hand(self) -> float:
         """Return the points that graders have added or deducted so far."""
-        return (
-            round(self.hand.points - self.auto, 2)
-            if self.hand
-            else sum(manual.points or 0 for manual in self.manual)
-        )
+        if self.hand:
+            return round(self.hand.points - self.auto, 2)
+        return sum(manual.points or 0 for manual in self.manual)
 
     @property
     def points(self) -> float:
@@ -275,23 +273,22 @@ BONUS = "bonus"
 
 def as_json(result: Result) -> dict[str, Any]:
     """Return a result as JSON data."""
-    questions = [
-        question._asdict()
-        | {
-            "checks": [_dump_check(check) for check in question.checks],
-            "manual": [answer._asdict() for answer in question.manual],
-        }
-        | {"hand": question.hand and question.hand._asdict()}
-        for question in result.questions
-    ]
-    return result._asdict() | {
-        "questions": questions,
-        "flag_kinds": [kind_of(flag) for flag in result.flags],
-        "late": result.late._asdict(),
-        "bonus": result.bonus and result.bonus._asdict(),
-        "own_bonus": result.own_bonus and result.own_bonus._asdict(),
-        "change": result.change and result.change._asdict(),
-    }
+    data = result._asdict()
+    data["questions"] = [_dump_question(question) for question in result.questions]
+    data["flag_kinds"] = [kind_of(flag) for flag in result.flags]
+    data["late"] = result.late._asdict()
+    data["bonus"] = result.bonus and result.bonus._asdict()
+    data["own_bonus"] = result.own_bonus and result.own_bonus._asdict()
+    data["change"] = result.change and result.change._asdict()
+    return data
+
+
+def _dump_question(question: QuestionResult) -> dict[str, Any]:
+    data = question._asdict()
+    data["checks"] = [_dump_check(check) for check in question.checks]
+    data["manual"] = [answer._asdict() for answer in question.manual]
+    data["hand"] = question.hand and question.hand._asdict()
+    return data
 
 
 def _dump_check(check: CheckResult) -> dict[str, Any]:
@@ -305,30 +302,21 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
         ResultError: the data is not a result.
     """
     try:
-        data = dict(data)
-        flag_kinds = data.pop("flag_kinds", [""] * len(data["flags"]))
-        questions = tuple(_load_question(question) for question in data["questions"])
-        code = tuple((str(name), str(text)) for name, text in data["code"])
-        plain = {
-            "questions": questions,
-            "late": Late(**data["late"]),
-            "notes": tuple(data["notes"]),
-            "flags": tuple(map(_load_remark, data["flags"], flag_kinds)),
-        }
-        return Result(
-            **{
-                **data,
-                **plain,
-                "code": code,
-                "as_typed": _to_pairs(data.get("as_typed", ())),
-                "bonus": _load_override(data.get("bonus")),
-                "change": Change(**data["change"]) if data.get("change") else None,
-                "own_bonus": _load_override(data.get("own_bonus")),
-                "class_marks": tuple(data.get("class_marks", ())),
-                "unsettled": tuple(data.get("unsettled", ())),
-                "group": tuple(data.get("group", ())),
-            }
-        )
+        fields = dict(data)
+        flag_kinds = fields.pop("flag_kinds", [""] * len(fields["flags"]))
+        fields["questions"] = tuple(_load_question(question) for question in fields["questions"])
+        fields["code"] = tuple((str(name), str(text)) for name, text in fields["code"])
+        fields["late"] = Late(**fields["late"])
+        fields["notes"] = tuple(fields["notes"])
+        fields["flags"] = tuple(map(_load_remark, fields["flags"], flag_kinds))
+        # The results of earlier releases may lack the remaining fields.
+        fields["as_typed"] = _to_pairs(fields.get("as_typed", ()))
+        fields["bonus"] = _load_override(fields.get("bonus"))
+        fields["change"] = Change(**fields["change"]) if fields.get("change") else None
+        fields["own_bonus"] = _load_override(fields.get("own_bonus"))
+        for key in ("class_marks", "unsettled", "group"):
+            fields[key] = tuple(fields.get(key, ()))
+        return Result(**fields)
     except (KeyError, TypeError, ValueError) as error:
         raise ResultError(
             f"{where} has a missing or duplicate field ({error}), expected a result written by"
@@ -338,12 +326,7 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
 
 def _load_question(data: Mapping[str, Any]) -> QuestionResult:
     checks = tuple(map(_load_check, data["checks"]))
-    manual = tuple(
-        ManualResult(
-            **{**answer, **{key: _to_pairs(answer.get(key, ())) for key in ("rubric", "pictures")}}
-        )
-        for answer in data["manual"]
-    )
+    manual = tuple(map(_load_manual_answer, data["manual"]))
     restored_fields = {
         "checks": checks,
         "manual": manual,
@@ -351,6 +334,13 @@ def _load_question(data: Mapping[str, Any]) -> QuestionResult:
         "hand": _load_override(data.get("hand")),
     }
     return QuestionResult(**{**data, **restored_fields})
+
+
+def _load_manual_answer(data: Mapping[str, Any]) -> ManualResult:
+    fields = {**data}
+    fields["rubric"] = _to_pairs(data.get("rubric", ()))
+    fields["pictures"] = _to_pairs(data.get("pictures", ()))
+    return ManualResult(**fields)
 
 
 def _load_check(data: Mapping[str, Any]) -> CheckResult:

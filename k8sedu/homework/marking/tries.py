@@ -69,7 +69,8 @@ def rank_visible_checks(question: QuestionResult) -> tuple[float, int]:
     hidden assert that fails takes the points of its whole cell.
     """
     worth = sum(check.max for check in question.checks if check.holds and not check.hidden)
-    return round(worth, 6), rank([question])[1]
+    _, answer_count = rank([question])
+    return round(worth, 6), answer_count
 
 
 def is_alike(one: QuestionResult, other: QuestionResult) -> bool:

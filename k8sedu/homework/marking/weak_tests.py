@@ -13,7 +13,7 @@ from k8sedu.homework.assignment.assignment import REFERENCE, Assignment
 from k8sedu.homework.assignment.scopes import LOADS_CODE, RUNS_TEXT, Live
 from k8sedu.homework.assignment.split import checks
 from k8sedu.homework.marking.conversation import OUT_OF_ORDER
-from k8sedu.homework.proxies.link import CHANGES, RAISES, TEST, Sites
+from k8sedu.homework.proxies.link import CHANGES, RAISES, TEST, Site, Sites
 from k8sedu.homework.proxies.proxies import ARITHMETIC
 
 OPENS = re.compile(
@@ -31,16 +31,13 @@ def weak_tests(assignment: Assignment, sites: Sites) -> list[str]:
     """Return one sentence for each cause in each test cell."""
     first_lines: dict[tuple[str, str], int] = {}
     for site in sorted(sites):
-        places = [(file[len(TEST) : -1], line) for file, line in site.lines]
-        if places and site.operation not in {*INPUTS, RAISES}:
-            first_lines.setdefault(
-                (places[-1][0], _describe_operation(site.operation)), places[-1][1]
-            )
+        if site.lines and site.operation not in {*INPUTS, RAISES}:
+            name, line = _locate_in_test(site)
+            first_lines.setdefault((name, _describe_operation(site.operation)), line)
     for name, split in assignment.splits.items():
-        for line, message in (
-            _scan_source(split.live) if split.live and not split.live.direct else ()
-        ):
-            first_lines.setdefault((name, message), line)
+        if split.live and not split.live.direct:
+            for line, message in _scan_source(split.live):
+                first_lines.setdefault((name, message), line)
     order = [*assignment.splits]
     places_in_order = sorted(
         first_lines, key=lambda key: order.index(key[0]) if key[0] in order else -1
@@ -53,8 +50,9 @@ def weak_tests(assignment: Assignment, sites: Sites) -> list[str]:
 def describe_doubts(assignment: Assignment, doubts: Sites, tests: Collection[str]) -> list[str]:
     """Return a sentence for each reason why Python might judge one of these tests differently."""
     sentences = []
-    for lines, reason in sorted(doubts):
-        name = lines[-1][0][len(TEST) : -1] if lines else ""
+    for site in sorted(doubts):
+        name, _ = _locate_in_test(site)
+        reason = site.operation
         # `check("q1")` lets students run checks again, so their order is no surprise.
         if name in tests and (reason != OUT_OF_ORDER or assignment.splits[name].is_strict):
             sentences.append(f"Jupyter may give another verdict: {name} {reason}")
@@ -68,6 +66,14 @@ def find_all_or_nothing_cells(assignment: Assignment) -> list[str]:
     names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
     live_splits = (split for split in assignment.splits.values() if split.live and split.live.calls)
     return [split.name for split in live_splits if checks(split, names).is_strict]
+
+
+def _locate_in_test(site: Site) -> tuple[str, int]:
+    """Return the test cell and the line of a site's outermost call, if it has one."""
+    if not site.lines:
+        return "", 0
+    file, line = site.lines[-1]
+    return file[len(TEST) : -1], line  # the file name is "<test NAME>"
 
 
 def _describe_operation(operation: str) -> str:

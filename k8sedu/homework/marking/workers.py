@@ -30,9 +30,8 @@ def grade_once_per_group(
         group = groups.get(task.student, task.student)
         tasks_by_group.setdefault((group, task.content), []).append(task)
     teammates = {first.student: others for first, *others in tasks_by_group.values()}
-    for result in _run_tasks_with_retry(
-        [first for first, *_ in tasks_by_group.values()], executor, workers
-    ):
+    representatives = [first for first, *_ in tasks_by_group.values()]
+    for result in _run_tasks_with_retry(representatives, executor, workers):
         yield result
         for task in teammates[result.student]:
             yield result._replace(student=task.student)
@@ -85,12 +84,10 @@ def _run_on_executor(
 def _report_worker_death(task: Task) -> Result:
     """Return the result for a submission that killed its worker twice."""
     blank = mark_task(task._replace(content=None, fault="nothing could be graded"))
-    flags = (
-        (
-            "the worker process died twice on this submission; grade it by hand, or again with more"
-            " memory"
-        ),
+    flag = (
+        "the worker process died twice on this submission; grade it by hand, or again with more"
+        " memory"
     )
     return blank._replace(
-        status="failed", flags=flags, notes=(), submission=nb.digest_of(task.content or b"")
+        status="failed", flags=(flag,), notes=(), submission=nb.digest_of(task.content or b"")
     )

@@ -39,7 +39,7 @@ class Lender:
     """The objects that a test has handed to the student's code, by number."""
 
     def __init__(self, copied: Callable[[Any], int | None], folder: str) -> None:
-        self._copied = copied
+        self._find_original_number = copied
         self._folder = folder
         self.has_lent_instance = False
         """True if the test has handed over an object of a class that it defines."""
@@ -76,6 +76,7 @@ class Lender:
             found.append(is_proxy(one))
             return self._key(one) if found[-1] or self._stays(one) else None
 
+        # Pickling is only a way to visit every object in the value.
         _Writer(io.BytesIO(), key).dump(value)
         return any(found)
 
@@ -86,7 +87,7 @@ class Lender:
             return None
         if is_proxy(value):
             return "object", own(value, NUMBER)
-        if (number := self._copied(value)) is not None:
+        if (number := self._find_original_number(value)) is not None:
             return "object", number
         if kind is types.ModuleType:
             return "module", value.__name__
@@ -99,6 +100,7 @@ class Lender:
         return "borrowed", self._numbers[id(value)]
 
     def _stays(self, value: Any) -> bool:
+        """Return True for an object that is lent by number, instead of being copied."""
         if type(value) is object or isinstance(value, types.MethodType | Generator | Iterator):
             return True
         if isinstance(value, types.BuiltinMethodType):  # such as `calls.append`

@@ -76,6 +76,7 @@ class Rules:
     keeps_arguments: bool = False
     """True if changes to arguments are ignored at the `isolated` sites."""
     wanted: set[Site] = field(default_factory=set)
+    """The sites at which the student's code needed to be trusted, whether it was or not."""
     isolated: Sites = frozenset()
     doubts: set[Site] = field(default_factory=set)
     """The places at which Python might give another verdict, each with the reason."""
@@ -133,15 +134,17 @@ class Link:
         self._counter = count(-1, -1)
         self._sites: dict[int, Site] = {}
         """Number of a container → the last place at which the test has handed it over."""
-        self._recent: deque[Any] = deque(maxlen=COPIES_MAX)
+        self._recent_results: deque[Any] = deque(maxlen=COPIES_MAX)
         self._is_busy = False
         """True while a message is written or read. Hashing a proxy then makes a request, too."""
-        self._has_lost = False
+        self._needs_reset = False
+        """True if the next message must make both sides forget all shared containers."""
         self.is_forged = False
         """True after a line that the worker has not written."""
         self._depth = 0
-        self._is_in_step = False
-        self._allowed_s = self._last_s = math.inf
+        self._is_syncing = False
+        """True while `before` or `after` runs, whose own requests must not call them again."""
+        self._allowed_s = self._deadline_s = math.inf
         self.before: Callable[[tuple[Any, ...]], None] = lambda _: None
         """Runs before each request, with the arguments of a call."""
         self.after: Callable[[], None] = lambda: None
@@ -159,7 +162,7 @@ class Link:
         self._shared.cost = 0
         self.lender.has_lent_instance = False
         self.lender.has_failed_to_copy = False
-        self._last_s = time.process_time() + seconds
+        self._deadline_s = time.process_time() + seconds
 
     def ask(self, verb: str, *arguments: Any) -> Any:
         """Send a request, and return its result or raise its error."""
@@ -225,11 +228,11 @@ class Link:
         """Send a request, answer the questions of the student's code, and return the reply.
         With `by_value`, the sandbox gets copies that are not kept in step.
         """
-        if time.process_time() > self._last_s and not (self._depth or self._is_in_step):
+        if time.process_time() > self._deadline_s and not (self._depth or self._is_syncing):
             self.stop(missing("time", f"longer than {self._allowed_s:g} s"))
         if verb == "call" and self.notes_calls:
             self.calls.append(hash(self.lender.packed(arguments)))
-        reply = self._converse(verb, arguments, by_value=bool(by_value))
+        reply = self._run_request(verb, arguments, by_value=bool(by_value))
         if "stopped" in reply:
             with self._reading():
                 refusal = answer_in({key: reply["stopped"][key] for key in ("reason", "says")})
@@ -237,7 +240,7 @@ class Link:
             self.stop(refusal)
         return reply
 
-    def _converse(self, verb: str, arguments: Any, *, by_value: bool) -> dict[str, Any]:
+    def _run_request(self, verb: str, arguments: Any, *, by_value: bool) -> dict[str, Any]:
         reply = self._exchanged(verb, self._pack(arguments, by_value=by_value))
         while "asks" in reply:
             reply = self._exchanged("resume", self._answer(reply.get("value")))
@@ -284,7 +287,9 @@ class Link:
             self.stop(missing("no plain value", f"{type(error).__name__}: {error}"[:200]))
 
     def _answer(self, question: Any) -> bytes:
-        """Run a function of the test for the student's code, and return the result as a pickle."""
+        """Run a function of the test for the student's code. Return a pickle of (False, its value)
+        or (True, its error).
+        """
         with self._reading():
             number, verb, arguments, options = question
         self._depth += 1
@@ -317,9 +322,10 @@ class Link:
     # -- values ------------------------------------------------------------------------------------
 
     def _result(self, reply: dict[str, Any], *, may_end: bool = False) -> Any:
+        """Return the value in a reply, or raise its error. `may_end` allows StopIteration."""
         with self._reading():
             if "raised" not in reply:
-                self._recent.append(reply["value"])
+                self._recent_results.append(reply["value"])
                 return reply["value"]
             error, cause = reply["value"]
             kind = type(error)
@@ -364,8 +370,9 @@ class Link:
         if type(kind) is not Mirror:
             with suppress(Exception):  # some builtin errors need other arguments than they keep
                 return kind(*values)
-        builtin: Any = next(one for one in kind.__mro__ if type(one) is type)
-        builtin = next(one for one in builtin.__mro__ if one.__module__ == "builtins")
+        # Find the nearest ancestor that is not a mirror, and then the builtin error behind it.
+        local_class: Any = next(base for base in kind.__mro__ if type(base) is type)
+        builtin = next(base for base in local_class.__mro__ if base.__module__ == "builtins")
         error = builtin.__new__(kind)
         error.args = values
         vars(error)[TEXT] = str(text)
@@ -385,7 +392,7 @@ class Link:
         if self._is_busy:
             return self.lender.packed((value, None))
         shared = self._shared
-        if self._has_lost:
+        if self._needs_reset:
             shared.drop()
         with self._busy():
             site = current_site(CHANGES)
@@ -396,12 +403,12 @@ class Link:
             inner = containers_in([value, *changed.values()])
             new = {next(self._counter): one for one in inner if id(one) not in shared.numbers}
             contents = {number: one.copy() for number, one in changed.items()}
-            dropped = None if self._has_lost else shared.drop_unused()
+            dropped = None if self._needs_reset else shared.drop_unused()
             data = self.lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
             if is_watched:
                 self.watch(value, site)
-        self._has_lost = False
+        self._needs_reset = False
         return data
 
     def _unpack(self, reply: dict[str, Any]) -> Any:
@@ -431,7 +438,7 @@ class Link:
         shared.drop(reply.get("dropped", ()))
         if shared.cost > COST_MAX:
             self.rules.doubts.add(current_site(TOO_MANY))
-            self._has_lost = True
+            self._needs_reset = True
             shared.cost = 0
         return value
 
@@ -443,7 +450,7 @@ class Link:
         try:
             yield
         except BaseException:
-            self._has_lost = True
+            self._needs_reset = True
             raise
         finally:
             self._is_busy = was_busy
@@ -459,21 +466,21 @@ class Link:
 
     def _step(self, arguments: tuple[Any, ...]) -> None:
         """Bring the notebook up to date with the names and files that the test has changed."""
-        if not self._is_in_step:
+        if not self._is_syncing:
             with self._in_step():
                 self.before(arguments)
 
     @contextmanager
     def _in_step(self) -> Iterator[None]:
-        was_in_step = self._is_in_step
-        self._is_in_step = True
+        was_in_step = self._is_syncing
+        self._is_syncing = True
         try:
             yield
         finally:
-            self._is_in_step = was_in_step
+            self._is_syncing = was_in_step
 
     def forget(self) -> None:
         """Send the test's last changes, and let go of its recent results."""
         self.views.end_test()
-        self._recent.clear()
+        self._recent_results.clear()
         self._step(())

@@ -42,9 +42,8 @@ def inspects_memory(code: CodeType, names: dict[str, Any]) -> bool:
         codes += [constant for constant in current.co_consts if type(constant) is CodeType]
         for name in current.co_names:
             function: Any = dict.get(names, name)  # `names.get` would ask the notebook
-            is_in_cell = type(
-                function
-            ) is FunctionType and function.__code__.co_filename.startswith("<")
+            is_function = type(function) is FunctionType
+            is_in_cell = is_function and function.__code__.co_filename.startswith("<")
             if is_in_cell and function.__code__ not in codes:
                 codes.append(function.__code__)
     return False
@@ -87,7 +86,8 @@ class LooseViews:
 
     def add(self, container: Any, other: Any) -> None:
         """Note that two containers share memory in the sandbox."""
-        self._pairs = [*self._pairs[1 - PAIRS_MAX :], (_Watched(container), _Watched(other))]
+        self._pairs.append((_Watched(container), _Watched(other)))
+        self._pairs = self._pairs[-PAIRS_MAX:]
         self.may_matter |= self.are_inspected
 
     def note_arguments(self, arguments: Iterable[Any]) -> None:

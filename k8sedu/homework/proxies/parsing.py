@@ -63,9 +63,10 @@ class Reader:
         self.bases: dict[int, int] = {}
         """Number of a new view → that of its array."""
         self.has_aliases = False
-        self._kept = kept
-        self._count = 0
-        self._done: list[tuple[Any, int]] = []
+        self._resolve_reference = kept
+        self._item_count = 0
+        self._mutable_values: list[tuple[Any, int]] = []
+        """The mutable values so far, each with its number of items, for the tag "same"."""
 
     def value(self, described: Any, depth: int = 0) -> Any:
         """Return the value for a description.
@@ -73,43 +74,45 @@ class Reader:
         Raises:
             Exception: the description is not valid.
         """
-        self._count += 1
-        _expect(self._count <= ITEMS_MAX and depth <= 2 * DEPTH_MAX)
+        self._item_count += 1
+        _expect(self._item_count <= ITEMS_MAX and depth <= 2 * DEPTH_MAX)
         if type(described) is not list:
             _expect(type(described) is not dict)
             return described
         tag, *rest = described
         if tag in KEPT:
-            return self._kept(tag, *rest)
+            return self._resolve_reference(tag, *rest)
         if tag == "new":
             return self._new_container(rest[0], rest[1], depth)
         if tag == "shared":
             self.has_aliases = self.has_aliases or depth > 0
             return self.new[rest[0]] if rest[0] in self.new else self._shared[rest[0]]
         if tag == "same":
-            value, size = self._done[rest[0]]
-            self._count += size
-            _expect(self._count <= ITEMS_MAX)
+            value, size = self._mutable_values[rest[0]]
+            self._item_count += size
+            _expect(self._item_count <= ITEMS_MAX)
             return value
-        before = self._count
+        before = self._item_count
         parts = [self.value(part, depth + 1) for part in rest[0]]
         value = _CONTAINERS[tag](parts) if tag in _CONTAINERS else _VALUES[tag](*parts)
         if tag in CHANGEABLE:
-            self._done.append((value, self._count - before))
+            self._mutable_values.append((value, self._item_count - before))
         return value
 
     def _new_container(self, number: int, content: list[Any], depth: int) -> Any:
         # A second number for a container of the test would hide changes to it.
         _expect(type(number) is int and number > 0)
-        _expect(content[0] in _CONTAINERS or content[0] in _VALUES)
-        if content[0] in ("list", "dict"):  # it may contain itself
-            self.new[number] = _CONTAINERS[content[0]]([])
+        tag = content[0]
+        _expect(tag in _CONTAINERS or tag in _VALUES)
+        if tag in ("list", "dict"):  # it may contain itself
+            self.new[number] = _CONTAINERS[tag]([])
             fill(self.new[number], self.value(content, depth))
         else:
             self.new[number] = self.value(content, depth)
         _expect(is_changeable(self.new[number]))
-        if content[0] == "view" and content[1][0][0] in ("new", "shared"):
-            self.bases[number] = content[1][0][1]
+        # A view's first part describes its base array, which may be ["shared", its number].
+        if tag == "view" and (base := content[1][0])[0] in ("new", "shared"):
+            self.bases[number] = base[1]
         elif type(self.new[number]) not in NESTING:  # nothing else may share an array's memory
             self.new[number] = self.new[number].copy()
         return self.new[number]
@@ -118,6 +121,7 @@ class Reader:
 def expect_few_items(values: list[Any]) -> None:
     """Raise an error if aliases make a value so large that comparing it would never end."""
     sizes: dict[int, int] = {}
+    # Each value is visited twice: first alone, then with its inner containers once they have sizes.
     stack: list[tuple[Any, list[Any] | None]] = [(value, None) for value in values]
     while stack:
         value, inner = stack.pop()

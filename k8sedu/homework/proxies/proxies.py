@@ -87,6 +87,7 @@ def _link(value: Any) -> Remote:
 
 
 def _builtin(name: str) -> Callable[..., Any]:
+    """Return a method that applies this builtin function to the object in the sandbox."""
     return lambda self, *more: _link(self).ask("builtin", name, self, *more)
 
 
@@ -148,7 +149,7 @@ def _data(value: Any) -> Any:
 
 def _operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], Any]:
     """Return a special method with two operands."""
-    special = f"__{'r' * is_reflected}{name}__"
+    special = f"__r{name}__" if is_reflected else f"__{name}__"
     apply = getattr(operator, f"__{name}__")
 
     def method(self: Any, other: Any) -> Any:
@@ -207,11 +208,13 @@ def _forwarded(name: str) -> Callable[..., Any]:
 
 def _in_place(name: str) -> Callable[[Any, Any], Any]:
     special = f"__i{name}__"
-    return lambda self, other: (
-        _link(self).ask("special", self, special, other)
-        if is_proxy(other) or _link(self).permits(special)
-        else NotImplemented
-    )
+
+    def method(self: Any, other: Any) -> Any:
+        if is_proxy(other) or _link(self).permits(special):
+            return _link(self).ask("special", self, special, other)
+        return NotImplemented
+
+    return method
 
 
 def _exit(self: Any, kind: Any, error: Any, _: Any) -> bool:
@@ -273,8 +276,9 @@ def mirrored(
     content |= {LINK: link, NUMBER: number, REAL: real}
     errors = [parent for parent in parents if issubclass(parent, BaseException)]
     if errors:
+        bases = (real,) if real and is_error else tuple(errors)
         with suppress(TypeError):  # not every library's error can have a subclass
-            return Mirror(name, (real,) if real and is_error else (*errors,), content | _OF_ERRORS)
+            return Mirror(name, bases, content | _OF_ERRORS)
         return Mirror(name, (errors[0],), content | _OF_ERRORS)
     mirrors = tuple(parent for parent in parents if type(parent) is Mirror)
     content[LIKE] = next(filter(None, map(_like, parents)), None)

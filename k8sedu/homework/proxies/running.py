@@ -60,6 +60,15 @@ class Ran(NamedTuple):
     """The number in the cell's last line, which nbgrader takes as the points."""
 
 
+class _Comparison(NamedTuple):
+    """The operands of the last comparison in an assertion."""
+
+    line: int
+    """0 until the right operand has been evaluated."""
+    left: Any
+    right: Any
+
+
 class Tests:
     """The tests of one run of a notebook. They share their names, as in Jupyter."""
 
@@ -73,12 +82,12 @@ class Tests:
         self.values: dict[str, Value] = {}
         """The results of the direct calls that several checks share (`_fetch`)."""
         self._counts: Counter[tuple[int, str]] = Counter()
-        self._compared: tuple[int, Any, Any] | None = None
+        self._last_comparison: _Comparison | None = None
 
     def run(self, live: Live, *, with_hidden: bool, is_again: bool = False) -> Ran:
         """Run a test cell. No answer of the student's can make this method raise an error."""
         self._checks = {}
-        self._compared = None
+        self._last_comparison = None
         self._link.failure = None
         self._counts.clear()
         self._link.allow(self._seconds)
@@ -116,9 +125,10 @@ class Tests:
             self._link.reply("inspect_memory", ())
 
     def _note(self, value: Any, side: int) -> Any:
-        """Remember one side of a comparison in an assertion, for its message."""
-        left = self._compared[1] if side and self._compared else value
-        self._compared = sys._getframe(1).f_lineno if side else 0, left, value
+        """Remember the left (0) or right (1) side of an assertion's comparison, for its message."""
+        left = self._last_comparison.left if side and self._last_comparison else value
+        line = sys._getframe(1).f_lineno if side else 0
+        self._last_comparison = _Comparison(line, left, value)
         return value
 
     def _compare_identity(self, left: Any, right: Any, wanted: object) -> bool:
@@ -137,16 +147,20 @@ class Tests:
         trace = error.__traceback__
         while trace is not None:
             file = trace.tb_frame.f_code.co_filename
-            line = line or (trace.tb_lineno if file == live.whole.co_filename else 0)
-            last = trace.tb_lineno if file.startswith(TEST) else last
+            if not line and file == live.whole.co_filename:
+                line = trace.tb_lineno
+            if file.startswith(TEST):
+                last = trace.tb_lineno
             trace = trace.tb_next
         if self._link.lender.has_lent_instance:
             self._link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if not isinstance(error, AssertionError) or WHERE in vars(error):
             return Failure(line, _refusal(error, live))
         says = " ".join(_text(str, error).split())
-        if self._compared and self._compared[0] == last:
-            left, right = (_text(repr, side)[:200] for side in self._compared[1:])
+        comparison = self._last_comparison
+        if comparison and comparison.line == last:
+            left = _text(repr, comparison.left)[:200]
+            right = _text(repr, comparison.right)[:200]
             says = "; ".join(filter(None, (f"{left} ≠ {right}", says)))
         return Failure(line, says[:SAYS_MAX])
 

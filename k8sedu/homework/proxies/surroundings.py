@@ -101,7 +101,7 @@ class Surroundings:
 
     def __init__(self, link: Link, names: Mapping[str, Any], given: Iterable[str]) -> None:
         self.link = link
-        self._given = frozenset(given)
+        self._given_files = frozenset(given)
         self.names = _Globals(names)
         self._fallback = _Fallback(vars(builtins))
         self.names.link = self._fallback.link = link
@@ -237,7 +237,8 @@ class Surroundings:
             is_alike = type(own) is type(theirs) and described is not ABSENT
             if is_alike and is_changeable(own) and not live.uses_system:
                 self.link.watch(theirs, site)
-                self.link.rules.wanted.update([] if is_same else [site])
+                if not is_same:
+                    self.link.rules.wanted.add(site)
                 yield name, theirs
             elif not is_same:
                 self.link.rules.doubts.add(site_of(live, REPLACED.format(name)))
@@ -274,10 +275,14 @@ class Surroundings:
         """Delete a name on both sides."""
         is_local = self.names.pop(name, ABSENT) is not ABSENT
         self._bound[name] = ABSENT
-        with suppress(*[NameError] * is_local):
-            self.link.ask("bind", name)
+        try:
+            self.link.ask("bind", name)  # without a value, this deletes the name
+        except NameError:
+            if not is_local:
+                raise
 
     def _send(self, arguments: tuple[Any, ...]) -> None:
+        """Send the names, patches, seed and files that have changed since the last request."""
         for name, last in list(self._bound.items()):
             value = dict.get(self.names, name, ABSENT)
             is_input = not hasattr(builtins, name) or value is None or callable(value)
@@ -287,8 +292,12 @@ class Surroundings:
             value = _found(key)
             if value is not last:
                 self._patches[key] = original, value
-                state = {id(ABSENT): "deleted", id(original): "restored"}.get(id(value), "replaced")
-                self.link.reply("patch", (*key, state, value if state == "replaced" else None))
+                if value is original:
+                    self.link.reply("patch", (*key, "restored", None))
+                elif value is ABSENT:
+                    self.link.reply("patch", (*key, "deleted", None))
+                else:
+                    self.link.reply("patch", (*key, "replaced", value))
         if self._is_seeded:
             self._is_seeded = False
             numpy = sys.modules.get("numpy.random")
@@ -307,12 +316,14 @@ class Surroundings:
 
     def _fetch(self) -> None:
         """Copy the files that the student's code has written, if the test names them."""
-        names = sorted(name for name in self._files.keys() - self._given)
+        names = sorted(name for name in self._files.keys() - self._given_files)
         names = [name for name in names if not RUNNABLE.fullmatch(name)]
         if not names or not self._live or self._live.loads_code:
             return
         changed = self.link.ask("read", names)
-        for name in names if type(changed) is dict else ():
+        if type(changed) is not dict:
+            return
+        for name in names:
             content = changed.get(name, ABSENT)
             # A file that only the test has written may contain the expected result.
             is_free = content is not ABSENT and _content(name) == self._files[name]

@@ -39,7 +39,7 @@ class TimedLink(Link):
         self._spent_s = dict(account.lost_s)
         self._timed_out: set[str] = set()
         self._budget = ""
-        self._before_s = 0.0
+        self._spent_before_step_s = 0.0
         self._step_start = self._request_start = self._clock.read()
         self._is_in_request = False
         self._wait_ratio = BUSY_RATIO
@@ -53,7 +53,7 @@ class TimedLink(Link):
     def charge_to(self, budget: str, *, is_retry: bool) -> Iterator[None]:
         """Charge a cell or a test to a budget. In a retry, its code may wait much longer."""
         self._budget = budget
-        self._before_s = self._spent_s.get(budget, 0)
+        self._spent_before_step_s = self._spent_s.get(budget, 0)
         self._wait_ratio = BUSY_RATIO * STRETCH_RATIO if is_retry else BUSY_RATIO
         self._step_start = self._clock.read()
         try:
@@ -67,17 +67,17 @@ class TimedLink(Link):
 
     def _charge(self) -> float:
         """Return what the current budget has spent so far, and record it."""
-        spent_s = self._before_s + self._clock.measure_since(self._step_start).own_s
-        if self._before_s < self._budget_s <= spent_s:
+        spent_s = self._spent_before_step_s + self._clock.measure_since(self._step_start).own_s
+        if self._spent_before_step_s < self._budget_s <= spent_s:
             # However long the last call took, it leaves the reserve intact.
-            spent_s = self._before_s = self._budget_s
+            spent_s = self._spent_before_step_s = self._budget_s
             self._step_start = self._clock.read()
         self._spent_s[self._budget] = spent_s
         return spent_s
 
-    def _converse(self, verb: str, arguments: Any, *, by_value: bool) -> dict[str, Any]:
+    def _run_request(self, verb: str, arguments: Any, *, by_value: bool) -> dict[str, Any]:
         if self._is_in_request:  # the limit of the outer request applies
-            return super()._converse(verb, arguments, by_value=by_value)
+            return super()._run_request(verb, arguments, by_value=by_value)
         self._is_in_request = True
         self._request_start = self._clock.read()
         try:
@@ -85,7 +85,7 @@ class TimedLink(Link):
             name = arguments[1]["name"] if action == "call" else ""
             key = f"{self._budget}: {name}"
             self._set_alarm(self._choose_limit_s(action, key))
-            reply = super()._converse(verb, arguments, by_value=by_value)
+            reply = super()._run_request(verb, arguments, by_value=by_value)
             if self.interruption:  # the reply came too late to save the worker
                 self.stop(self.interruption)
             if _reports_timeout(reply):
@@ -99,7 +99,7 @@ class TimedLink(Link):
 
     def _choose_limit_s(self, action: str, key: str) -> float | None:
         """Return the limit for the next request, or None if it has the usual one."""
-        if self._is_in_step:  # a test's patches must be undone, even if it has no time left
+        if self._is_syncing:  # a test's patches must be undone, even if it has no time left
             return None
         spent_s = self._charge()
         if spent_s >= self._budget_s + self._reserve_s and action != "cell":
@@ -115,14 +115,14 @@ class TimedLink(Link):
     def _set_alarm(self, limit_s: float | None) -> None:
         if self._alarm != (limit_s, self._wait_ratio):
             self._alarm = limit_s, self._wait_ratio
-            super()._converse("lead", ("alarm", *self._alarm), by_value=False)
+            super()._run_request("lead", ("alarm", *self._alarm), by_value=False)
 
     def _confirm_timeout(self) -> None:
         """End the run if the load has caused the timeout. To the worker, waiting for a thread or a
         test that gets no processor looks like sleeping.
         """
         times = self._clock.measure_since(self._request_start)
-        limit_s = super()._converse("lead", ("overslept",), by_value=False).get("report")
+        limit_s = super()._run_request("lead", ("overslept",), by_value=False).get("report")
         if isinstance(limit_s, int | float) and is_starved(times, BUSY_RATIO * limit_s):
             self.interruption = NOT_CHECKED
             self.is_open = False

@@ -65,11 +65,13 @@ def describe_question(result: Result, question: QuestionResult, outline: Outline
     other_code = [_read_piece(name, source) for name, source in result.code if name not in cells]
     needed = [name for source in answers for name in names_of(source).needs]
     written = [answer.answer for answer in question.manual]
+    text = "\n\n".join([*_find_used_code(needed, other_code), *answers, *written])
+    pictures = (image for answer in question.manual for image in answer.handed_in)
     return Basis(
         notebook=result.submission,
         edition=result.edition,
-        answer="\n\n".join([*_find_used_code(needed, other_code), *answers, *written]),
-        pictures=_hash_values(image for answer in question.manual for image in answer.handed_in),
+        answer=text,
+        pictures=_hash_values(pictures),
         test=outline.test if outline else "",
         max=question.max,
         auto=question.auto,
@@ -93,12 +95,10 @@ def outline_edition(assignment: Assignment) -> Edition:
         tests = [piece for cell in question.tests for piece in _split_cell(cell.source)]
         needed = [name for _, names in tests for name in names.needs]
         code = [*_find_used_code(needed, locked_code), *(source for source, _ in tests)]
-        grading = [
-            *map(without_module_paths, code),
-            *_hash_used_files(files, [*code, *(cell.source for cell in question.cells)]),
-            *(float(cell.points) for cell in question.cells if cell.grade),
-            *map(assignment.rubric, question.manual),
-        ]
+        file_digests = _hash_used_files(files, [*code, *(cell.source for cell in question.cells)])
+        points = [float(cell.points) for cell in question.cells if cell.grade]
+        rubrics = map(assignment.rubric, question.manual)
+        grading = [*map(without_module_paths, code), *file_digests, *points, *rubrics]
         outlines[question.id] = Outline(
             title=question.title,
             max=question.points,
@@ -122,7 +122,7 @@ def _find_used_code(names: Iterable[str], pieces: Sequence[Piece]) -> list[str]:
     """Return the pieces that bind these names, and those that they need in turn."""
     needed = set(names)
     while True:
-        used = [piece for piece in pieces if piece[1].gives & needed]
+        used = [(source, own_names) for source, own_names in pieces if own_names.gives & needed]
         also_needed = {name for _, own_names in used for name in own_names.needs}
         if also_needed <= needed:
             return [source for source, _ in used]

@@ -23,7 +23,8 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
     """
     result = grade.result
     state = ", unsettled" if result.unsettled else ""
-    yield f"{one_line(with_name(result.student, facts.policy.class_list))}: {result.points:g} of {_format_points(result.max)}{state}"
+    student = one_line(with_name(result.student, facts.policy.class_list))
+    yield f"{student}: {result.points:g} of {_format_points(result.max)}{state}"
     rows = list(_list_summands(facts, grade))
     width = max(len(name) for name, _, _ in rows)
     for name, points, source in rows:
@@ -32,13 +33,13 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
     yield "submissions:" if attempts else "submissions: none"
     for attempt in attempts:
         state = "counts" if attempt is grade.attempt else "does not count"
-        yield f"  {describe_attempt(facts, attempt)}: {_describe_withdrawal(facts, attempt.id) or state}"
+        withdrawal = _describe_withdrawal(facts, attempt.id)
+        yield f"  {describe_attempt(facts, attempt)}: {withdrawal or state}"
     decisions = _list_relevant_decisions(facts, result.student)
     yield "decisions:" if decisions else "decisions: none"
     for decision in decisions:
-        state = _describe_withdrawal(facts, decision.number) or _describe_effect(
-            facts, grade, decision
-        )
+        withdrawal = _describe_withdrawal(facts, decision.number)
+        state = withdrawal or _describe_effect(facts, grade, decision)
         yield f"  {describe_decision(decision)}: {state}"
     for flag in result.flags:
         yield f"note: {one_line(flag)}"
@@ -136,7 +137,8 @@ def _describe_withdrawal(facts: Facts, number: int) -> str:
     withdrawal = facts.withdrawals.get(number)
     if withdrawal is None:
         return ""
-    return f"withdrawn by #{withdrawal.number}{_format_signature(withdrawal.by, withdrawal.at, withdrawal.why)}"
+    signature = _format_signature(withdrawal.by, withdrawal.at, withdrawal.why)
+    return f"withdrawn by #{withdrawal.number}{signature}"
 
 
 def _compare_answers(review: Review) -> Iterator[str]:

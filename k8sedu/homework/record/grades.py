@@ -139,9 +139,8 @@ def _review_decisions(facts: Facts, checked: Checked) -> tuple[Review, ...]:
             relevant = decisions
             if checked.result.student in facts.groups:
                 # A member's own points take precedence over those of the group.
-                relevant = [
-                    decision for decision in decisions if not decision.is_for_group
-                ] or decisions
+                personal = [decision for decision in decisions if not decision.is_for_group]
+                relevant = personal or decisions
             review = _review_target(relevant, find_basis(facts, checked, matter, target))
             reviews.append(
                 review._replace(doubt="") if is_accepted(facts, checked, target) else review
@@ -245,13 +244,13 @@ def _apply_decisions(
     bonuses = [decision for decision in applied if decision.matter is Matter.BONUS]
     own_bonus = next((mark_of(bonus) for bonus in bonuses if bonus.student != WHOLE_CLASS), None)
     for_class = [decision for decision in applied if decision.student == WHOLE_CLASS]
+    questions = tuple(_decide_question(question, applied, reviews) for question in result.questions)
+    class_marks = tuple(sorted(decision.target or BONUS for decision in for_class))
     return result._replace(
-        questions=tuple(
-            _decide_question(question, applied, reviews) for question in result.questions
-        ),
+        questions=questions,
         bonus=_add_bonuses([mark_of(bonus) for bonus in bonuses]),
         own_bonus=own_bonus if len(bonuses) > 1 else None,
-        class_marks=tuple(sorted(decision.target or BONUS for decision in for_class)),
+        class_marks=class_marks,
     )
 
 
@@ -292,12 +291,10 @@ def _describe_points(decision: Decision) -> str:
 def _add_bonuses(bonuses: Sequence[HandMark]) -> HandMark | None:
     if len(bonuses) < 2:
         return next(iter(bonuses), None)
-    return HandMark(
-        points=round(sum(bonus.points for bonus in bonuses), 6),
-        why=", ".join(f"{bonus.why} ({bonus.points:+g})" for bonus in bonuses),
-        by=", ".join(dict.fromkeys(bonus.by for bonus in bonuses if bonus.by)),
-        at=max(bonus.at for bonus in bonuses),
-    )
+    points = round(sum(bonus.points for bonus in bonuses), 6)
+    reasons = ", ".join(f"{bonus.why} ({bonus.points:+g})" for bonus in bonuses)
+    authors = ", ".join(dict.fromkeys(bonus.by for bonus in bonuses if bonus.by))
+    return HandMark(points=points, why=reasons, by=authors, at=max(bonus.at for bonus in bonuses))
 
 
 # -- the submission --------------------------------------------------------------------------------

@@ -52,18 +52,16 @@ class Near(Judge):
     def fault(self, value: Any) -> str:
         """Compare the numbers one by one."""
         count = len(self.expected)
-        if (
-            type(value) is not list
-            or [type(item) in (int, float) for item in value] != [True] * count
-        ):
+        is_numeric = type(value) is list and all(type(item) in (int, float) for item in value)
+        if not is_numeric or len(value) != count:
             return gave(value, Words(f"a list of {plural(count, 'number')}", f"{count} 个数的列表"))
         far = [
             abs(met - wanted) > self.within
             for met, wanted in zip(value, self.expected, strict=True)
         ]
-        wrong = far.index(True) if any(far) else None
-        if wrong is None:
+        if not any(far):
             return ""
+        wrong = far.index(True)
         met = shown(value[wrong])
         wanted = f"{self.expected[wrong]:.6g}"
         return Words(

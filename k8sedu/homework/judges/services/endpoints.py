@@ -42,13 +42,10 @@ def ready(service: Mapping[str, Any], pods: Sequence[PlainPod]) -> list[str]:
     api_service = _service(service)
     selected = selectors.of_labels(service["selector"])
     api_pods = [_pod(number, pod) for number, pod in enumerate(pods)]
-    drafts = (
-        wanted_of(
-            api_service, [pod for pod in api_pods if selected.matches(pod.labels)], "IPv4", {}
-        )
-        if service["selector"]
-        else {}
-    )
+    if not service["selector"]:
+        return []  # the controller ignores a Service without a selector
+    selected_pods = [pod for pod in api_pods if selected.matches(pod.labels)]
+    drafts = wanted_of(api_service, selected_pods, "IPv4", {})
     return sorted(
         socket_text(endpoint.addresses[0], port.port)
         for draft in drafts.values()
@@ -59,9 +56,10 @@ def ready(service: Mapping[str, Any], pods: Sequence[PlainPod]) -> list[str]:
 
 
 def _service(service: Mapping[str, Any]) -> Service:
+    port = {"name": "main", "port": 80, "targetPort": service["targetPort"]}
     spec = {
         "selector": dict(service["selector"]),
-        "ports": [{"name": "main", "port": 80, "targetPort": service["targetPort"]}],
+        "ports": [port],
         "publishNotReadyAddresses": service["publishNotReadyAddresses"],
         "clusterIP": "10.96.0.7",
         "clusterIPs": ["10.96.0.7"],
@@ -83,13 +81,7 @@ def _pod(number: int, pod: PlainPod) -> Pod:
     ports = [{"name": name, "containerPort": port} for name, port in pod["ports"].items()]
     address = {"podIP": pod["ip"], "podIPs": [{"ip": pod["ip"]}]} if pod["ip"] else {}
     condition = {"type": "Ready", "status": "True" if pod["ready"] else "False"}
-    return Pod.of(
-        {
-            "metadata": meta | ending,
-            "spec": {
-                "nodeName": "node-1",
-                "containers": [{"name": "main", "image": "main:1", "ports": ports}],
-            },
-            "status": {"phase": pod["phase"], "conditions": [condition], **address},
-        }
-    )
+    container = {"name": "main", "image": "main:1", "ports": ports}
+    spec = {"nodeName": "node-1", "containers": [container]}
+    status = {"phase": pod["phase"], "conditions": [condition], **address}
+    return Pod.of({"metadata": meta | ending, "spec": spec, "status": status})

@@ -31,6 +31,7 @@ CLIENTS = ("10.244.1.20", "10.244.2.99")
 
 @cache
 def _rules_by_manifest() -> dict[str, Any]:
+    """Return the rules of five clusters: one with two Services, then those with 1 to 4 Pods."""
     texts = [walks.TINY.replace("replicas: 3", f"replicas: {count}") for count in (1, 2, 3, 4)]
     return {text: walks.rules(text, "node-1") for text in (texts[0] + SECOND_SERVICE, *texts)}
 
@@ -42,18 +43,18 @@ def _manifest_of(rules: Any) -> str:
 def _packet(
     random: Random, *, sources: Sequence[str] = CLIENTS, clusters: slice = slice(2, 5)
 ) -> Arguments:
+    """Return the arguments of `walk` for one of these clusters of `_rules_by_manifest`."""
     rules = random.choice(list(_rules_by_manifest().values())[clusters])
     draws = random.choices((0.1, 0.3, 0.4, 0.5, 0.5, 0.9), k=4)
     return rules, [random.choice(sources), "10.96.0.7", 80], draws
 
 
 def _stray_packet(random: Random) -> Arguments:
+    """Return the arguments of `walk` for a packet that may match no Service."""
     rules, (source, *_), draws = _packet(random, clusters=slice(2))
-    return (
-        rules,
-        [source, random.choice(("10.96.0.7", "10.96.0.70")), random.choice((80, 81))],
-        draws,
-    )
+    destination = random.choice(("10.96.0.7", "10.96.0.70"))
+    port = random.choice((80, 81))
+    return rules, [source, destination, port], draws
 
 
 WALK = PublishedExam(
@@ -270,7 +271,9 @@ def weighted_probabilities(weight: int) -> Exam:
     """Return the variant in which the first endpoint counts this many times."""
 
     def model(count: int) -> list[str]:
-        return [f"{weight / (count + weight - 1):.10f}", *probabilities(count - 1)][: count - 1]
+        first = f"{weight / (count + weight - 1):.10f}"
+        # The slice matters for a single endpoint, whose rule has no probability.
+        return [first, *probabilities(count - 1)][: count - 1]
 
     return replace(PROBABILITIES, model=model, draw=draw_beside(model, _draw_probabilities))
 
@@ -292,24 +295,23 @@ def repair_checks(scene: Mapping[str, Any], *, revised: bool = False) -> list[Cr
     app = scene["app"]
     judge = partial(answers, scene["manifest"], scene["around"])
     selects = partial(judge, ignores_port=revised)
-    return [
-        Criterion(
-            ("only selector and target port are changed", "只改了选择算符和目标端口"),
-            selects_only(scene["manifest"]),
-            weight=0,
-        ),
-        Criterion(
-            ("the Service answers", "Service 有应答"),
-            judge(),
-            ("compare it with the labels and ports of each version", "与每个版本的标签和端口对照"),
-            2,
-        ),
-        Criterion(
-            ("every Pod of both versions", "两个版本的每个 Pod"),
-            selects(all_of=[f"{app}/stable", f"{app}/canary"]),
-            weight=2,
-        ),
-        Criterion(
-            ("and no other Pod", "没有其他 Pod"), selects(none_of=[f"{app}-admin"]), weight=2
-        ),
-    ]
+    form = Criterion(
+        ("only selector and target port are changed", "只改了选择算符和目标端口"),
+        selects_only(scene["manifest"]),
+        weight=0,
+    )
+    responds = Criterion(
+        ("the Service answers", "Service 有应答"),
+        judge(),
+        ("compare it with the labels and ports of each version", "与每个版本的标签和端口对照"),
+        2,
+    )
+    reaches_all = Criterion(
+        ("every Pod of both versions", "两个版本的每个 Pod"),
+        selects(all_of=[f"{app}/stable", f"{app}/canary"]),
+        weight=2,
+    )
+    reaches_no_other = Criterion(
+        ("and no other Pod", "没有其他 Pod"), selects(none_of=[f"{app}-admin"]), weight=2
+    )
+    return [form, responds, reaches_all, reaches_no_other]

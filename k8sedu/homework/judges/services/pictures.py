@@ -38,7 +38,9 @@ ELSE = Words("else", "其余")
 def chains(shop: Mapping[str, Any]) -> Picture:
     """Draw an example of a packet's path through the student's own chains."""
     service = shop["services"]["many"]
-    packet = [shop["nodes"]["node-a"][1] + "50", service["ip"], service["port"]]
+    _, gateway_ip = shop["nodes"]["node-a"]
+    client_ip = gateway_ip + "50"  # x.y.z.1 becomes x.y.z.150, in the node's Pod network
+    packet = [client_ip, service["ip"], service["port"]]
     title = Words("An example with draws = [0.6, 0.4]", "示例：draws = [0.6, 0.4]")
     return Picture(_draw_step(shop["manifest"], packet, [0.6, 0.4], 2), title)
 
@@ -104,9 +106,13 @@ def _draw_step(text: str, packet: walks.Asked, draws: Sequence[float], step: int
     numbers = walks.Drawn([*draws, 0.1])
     walk = route(walks.packet(packet), node, "iptables", rng=numbers, with_misses=True)
     course = list(moments(walk, node))
-    turns = [one for one in course if one.step and one.step.chain.startswith(walks.SHOWN[:3])]
-    # If no rule matches, the first page shows all of them crossed out.
-    moment = turns[: step + 1][-1] if turns else course[0]._replace(number=len(walk.steps) - 1)
+    routing_chains = walks.SHOWN[:3]  # all but KUBE-MARK-MASQ
+    turns = [one for one in course if one.step and one.step.chain.startswith(routing_chains)]
+    if turns:
+        moment = turns[min(step, len(turns) - 1)]
+    else:
+        # If no rule matches, the first page shows all of them crossed out.
+        moment = course[0]._replace(number=len(walk.steps) - 1)
     return _draw_moment(moment, walk, cluster, name)
 
 
@@ -216,7 +222,7 @@ def _draw_routing(
     pods: Sequence[PodFacts],
     endpoints: Sequence[str],
     counts: Mapping[Count, int] | None,
-    selected: int,
+    selected_count: int,
     *,
     rule_notes: Mapping[str, str | Words] | None = None,
 ) -> Scene:
@@ -236,5 +242,5 @@ def _draw_routing(
         node="node-1",
         node_ip="",
     )
-    routing = routing._replace(counts=counts, selected=selected, rule_notes=rule_notes or {})
+    routing = routing._replace(counts=counts, selected=selected_count, rule_notes=rule_notes or {})
     return routing_scene(routing, title="", caption="")

@@ -69,9 +69,10 @@ def answers(
             trial = tried(text, around, "iptables")
             if any(walk.is_answered for walk in trial.walks):
                 return _wrong_pods(*trial, all_of, none_of)
-        return next(
-            filter(None, (_fault(found, around, mode, all_of, none_of) for mode in modes)), ""
-        )
+        for mode in modes:
+            if fault := _fault(found, around, mode, all_of, none_of):
+                return fault
+        return ""
 
     return Manifest(given, MAY_CHANGE, question, lambda found: drawn(found, around))
 
@@ -107,11 +108,11 @@ def _wrong_pods(
     if missing:
         return Words(f"never reaches {', '.join(missing)}", f"从不到达 {'、'.join(missing)}").in_()
     strangers = sorted(names & set(none_of))
-    return (
-        Words(f"reaches {', '.join(strangers)}, too", f"也到达了 {'、'.join(strangers)}").in_()
-        if strangers
-        else ""
-    )
+    if strangers:
+        return Words(
+            f"reaches {', '.join(strangers)}, too", f"也到达了 {'、'.join(strangers)}"
+        ).in_()
+    return ""
 
 
 class Trial(NamedTuple):
@@ -129,7 +130,8 @@ def tried(service: str, around: str, mode: str) -> Trial:
     (repaired,) = manifest.load(service)
     cluster = ProxyCluster((*manifest.load(around), repaired))
     name = next(iter(cluster.machines))
-    node, rng = cluster.node(name, (mode,)), Random(1)  # type: ignore[arg-type]  # one of four names
+    node = cluster.node(name, (mode,))  # type: ignore[arg-type]  # one of four names
+    rng = Random(1)
     api_service = cluster.services["default", repaired.name]
     client = cluster.machines[name].pod_cidr.rpartition(".")[0] + ".250"
     packets = (
@@ -151,15 +153,13 @@ def _is_served(cluster: ProxyCluster, walk: Walk) -> bool:
 
 
 def _silent(cluster: ProxyCluster, walks: Sequence[Walk]) -> str:
-    return ", ".join(
-        sorted(
-            {
-                f"{pod.name}:{walk.endpoint.rpartition(':')[2]}"
-                for walk in walks
-                if (pod := _pod(cluster, walk))
-            }
-        )
-    )
+    """Return the Pods and ports that these packets reach, as "web-1:80, web-2:80"."""
+    targets = {
+        f"{pod.name}:{walk.endpoint.rpartition(':')[2]}"
+        for walk in walks
+        if (pod := _pod(cluster, walk))
+    }
+    return ", ".join(sorted(targets))
 
 
 def _pod(cluster: ProxyCluster, walk: Walk) -> Pod | None:

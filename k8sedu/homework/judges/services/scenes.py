@@ -24,40 +24,37 @@ def shop(*, seed: int) -> dict[str, Any]:
     a node port; `local` has the policy Local. `empty` selects no Pods.
     """
     random = Random(seed)
-    apps = random.sample(APPS, 2)
+    replicated_app, single_app = random.sample(APPS, 2)
     network = random.randrange(100, 250)
-    nodes = {
-        f"node-{letter}": [f"192.168.{network}.{10 + place}", f"10.{network}.{place}.1"]
-        for place, letter in enumerate("ab", 1)
-    }
+    nodes = {}
+    documents = []
+    node_names = {1: "node-a", 2: "node-b"}
+    for node_number, name in node_names.items():
+        node_ip = f"192.168.{network}.{10 + node_number}"
+        pod_subnet = f"10.{network}.{node_number}"
+        nodes[name] = [node_ip, f"{pod_subnet}.1"]
+        documents.append(_node(name, node_ip, f"{pod_subnet}.0/24"))
     target = random.randrange(8_001, 9_000)
     ports = random.sample(range(30_000, 32_767), 2)
     ips = [f"10.96.{random.randrange(1, 250)}.{10 + place}" for place in range(4)]
-    spots = [
-        (f"{apps[0]}-{number}", apps[0], place, number + 2)
-        for number, place in enumerate((1, 2, 1))
-    ]
-    spots.append((f"{apps[1]}-0", apps[1], 2, 9))
-    pods = {
-        name: [f"node-{'ab'[place - 1]}", f"10.{network}.{place}.{host}"]
-        for name, _, place, host in spots
-    }
-    services = {
-        "many": _service("many", ips[0], random.randrange(80, 90), apps[0], target),
-        "empty": _service("empty", ips[3], 80, "nobody", target),
-        "one": _service("one", ips[1], 80, apps[1], target, node_port=ports[0]),
-        "local": _service(
-            "local", ips[2], 80, apps[1], target, node_port=ports[1], externalTrafficPolicy="Local"
-        ),
-    }
-    documents = [
-        *(
-            _node(name, addresses[0], f"10.{network}.{place}.0/24")
-            for place, (name, addresses) in enumerate(nodes.items(), 1)
-        ),
-        *(_pod(name, app, pods[name], target) for name, app, _, _ in spots),
-        *services.values(),
-    ]
+    pods = {}
+    for app, replica, node_number, host in (
+        (replicated_app, 0, 1, 2),
+        (replicated_app, 1, 2, 3),
+        (replicated_app, 2, 1, 4),
+        (single_app, 0, 2, 9),
+    ):
+        name = f"{app}-{replica}"
+        pods[name] = [node_names[node_number], f"10.{network}.{node_number}.{host}"]
+        documents.append(_pod(name, app, pods[name], target))
+    services = {}
+    services["many"] = _service("many", ips[0], random.randrange(80, 90), replicated_app, target)
+    services["empty"] = _service("empty", ips[3], 80, "nobody", target)
+    services["one"] = _service("one", ips[1], 80, single_app, target, node_port=ports[0])
+    services["local"] = _service(
+        "local", ips[2], 80, single_app, target, node_port=ports[1], externalTrafficPolicy="Local"
+    )
+    documents += services.values()
     plain_services = {name: _told(service) for name, service in services.items()}
     return {
         "nodes": nodes,
@@ -72,17 +69,21 @@ def cases(scene: dict[str, Any], *, seed: int) -> dict[str, list[Any]]:
     """Return six packets: letter → [node that receives it, source, destination, port]."""
     random = Random(seed)
     services = scene["services"]
-    (first, second) = scene["nodes"].items()
-    client = f"{OUTSIDE}{random.randrange(2, 250)}"
-    beside = scene["nodes"][first[0]][1].rpartition(".")[0] + f".{random.randrange(100, 200)}"
-    single = next(ip for name, (_, ip) in reversed(scene["pods"].items()))
+    node_a, node_b = scene["nodes"]
+    ip_of_a, gateway_of_a = scene["nodes"][node_a]
+    ip_of_b, _ = scene["nodes"][node_b]
+    outside_client = f"{OUTSIDE}{random.randrange(2, 250)}"
+    pod_on_a = gateway_of_a.rpartition(".")[0] + f".{random.randrange(100, 200)}"
+    _, single_pod_ip = next(reversed(scene["pods"].values()))
+    cluster_ip = services["one"]["ip"]
+    local_port = services["local"]["nodePort"]
     return {
-        "A": [first[0], beside, services["one"]["ip"], 80],
-        "B": [first[0], client, first[1][0], services["one"]["nodePort"]],
-        "C": [second[0], client, second[1][0], services["local"]["nodePort"]],
-        "D": [first[0], client, first[1][0], services["local"]["nodePort"]],
-        "E": [first[0], beside, services["empty"]["ip"], 80],
-        "F": [second[0], single, services["one"]["ip"], 80],
+        "A": [node_a, pod_on_a, cluster_ip, 80],
+        "B": [node_a, outside_client, ip_of_a, services["one"]["nodePort"]],
+        "C": [node_b, outside_client, ip_of_b, local_port],
+        "D": [node_a, outside_client, ip_of_a, local_port],
+        "E": [node_a, pod_on_a, services["empty"]["ip"], 80],
+        "F": [node_b, single_pod_ip, cluster_ip, 80],
     }
 
 
@@ -99,18 +100,16 @@ def silent(*, seed: int) -> dict[str, Any]:
     name, wrong = random.choice(
         (("http", "web"), ("main", "http"), ("rest", "api"), ("front", "http"))
     )
-    deployments = [
-        _deployment(
-            f"{app}-stable", {"app": app, "track": "stable", "tier": "front"}, 2, name, number
-        ),
-        _deployment(
-            f"{app}-canary", {"app": app, "track": "canary", "tier": "front"}, 1, name, number + 1
-        ),
-        _deployment(f"{app}-admin", {"app": f"{app}-admin", "tier": "front"}, 1, name, number),
-    ]
-    text = SILENT.format(
-        app=app, wrong=f"{app.partition('-')[0]}s-{app.partition('-')[2]}", port=wrong
+    stable = _deployment(
+        f"{app}-stable", {"app": app, "track": "stable", "tier": "front"}, 2, name, number
     )
+    canary = _deployment(
+        f"{app}-canary", {"app": app, "track": "canary", "tier": "front"}, 1, name, number + 1
+    )
+    admin = _deployment(f"{app}-admin", {"app": f"{app}-admin", "tier": "front"}, 1, name, number)
+    deployments = [stable, canary, admin]
+    misspelled_app = app.replace("-", "s-", 1)  # "carts-17" instead of "cart-17"
+    text = SILENT.format(app=app, wrong=misspelled_app, port=wrong)
     return {"app": app, "around": "---\n".join(map(to_text, deployments)), "manifest": text}
 
 
@@ -141,14 +140,14 @@ def _told(service: dict[str, Any]) -> dict[str, Any]:
 
 
 def _service(
-    name: str, ip: str, port: int, app: str, target: int, *, node_port: int = 0, **more: str
+    name: str, ip: str, port: int, app: str, target_port: int, *, node_port: int = 0, **more: str
 ) -> dict[str, Any]:
     ports = [
         {
             "name": "main",
             "port": port,
             "protocol": "TCP",
-            "targetPort": target,
+            "targetPort": target_port,
             **({"nodePort": node_port} if node_port else {}),
         }
     ]
@@ -173,10 +172,10 @@ def _node(name: str, ip: str, cidr: str) -> dict[str, Any]:
     }
 
 
-def _pod(name: str, app: str, place: list[str], target: int) -> dict[str, Any]:
+def _pod(name: str, app: str, place: list[str], port: int) -> dict[str, Any]:
     node, ip = place
     containers = [
-        {"name": "main", "image": f"{app}:1", "ports": [{"name": "main", "containerPort": target}]}
+        {"name": "main", "image": f"{app}:1", "ports": [{"name": "main", "containerPort": port}]}
     ]
     status = {
         "phase": "Running",
@@ -195,10 +194,14 @@ def _pod(name: str, app: str, place: list[str], target: int) -> dict[str, Any]:
 
 
 def _deployment(
-    name: str, labels: dict[str, str], replicas: int, port: str, number: int
+    name: str, labels: dict[str, str], replicas: int, port_name: str, number: int
 ) -> dict[str, Any]:
     containers = [
-        {"name": "main", "image": f"{name}:1", "ports": [{"name": port, "containerPort": number}]}
+        {
+            "name": "main",
+            "image": f"{name}:1",
+            "ports": [{"name": port_name, "containerPort": number}],
+        }
     ]
     template = {"metadata": {"labels": labels}, "spec": {"containers": containers}}
     spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}

@@ -102,17 +102,13 @@ def _plain(parts: Parts) -> dict[str, Any]:
         if module.value("--probability"):
             match["probability"] = float(module.value("--probability"))
     if parts.target == "DNAT":
-        return {
-            "match": match,
-            "dnat": next(
-                option.value for option in parts.options if option.name == "--to-destination"
-            ),
-        }
-    return (
-        {"match": match, "mark": True}
-        if parts.target == "MARK"
-        else {"match": match, "jump": parts.target}
-    )
+        endpoint = next(
+            option.value for option in parts.options if option.name == "--to-destination"
+        )
+        return {"match": match, "dnat": endpoint}
+    if parts.target == "MARK":
+        return {"match": match, "mark": True}
+    return {"match": match, "jump": parts.target}
 
 
 class Drawn(Random):

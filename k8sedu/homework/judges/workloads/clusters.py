@@ -46,10 +46,12 @@ ANY_SIZE = Capacity(2**31)
 """A judge's cluster accepts any number of replicas, because `go_on` has stricter limits and tells
 the student about them.
 """
-PODS_MAX, STEPS_MAX = 100, 1_500
-"""Maximum number of Pods that all controllers together may request, and maximum number of steps; a
-reasonable answer needs a third of these numbers.
+PODS_MAX = 100
+"""Maximum number of Pods that all controllers together may request; a reasonable answer needs a
+third as many.
 """
+STEPS_MAX = 1_500
+"""Maximum number of steps; a reasonable answer needs a third as many."""
 OWNERS = (Deployment, ReplicaSet, ReplicationController, Job, CronJob)
 """The kinds of objects that own Pods."""
 ASKED_S = 30
@@ -84,9 +86,10 @@ class Given(NamedTuple):
         texts = renamed([*chain(*self.files), *self.lines], names)
         if texts is None:
             return None
-        files = texts[: 2 * len(self.files)]
-        lines = texts[2 * len(self.files) :]
-        return Given(tuple(zip(files[::2], files[1::2], strict=True)), lines, self.nodes)
+        file_texts = texts[: 2 * len(self.files)]  # names and contents alternate
+        files = tuple(zip(file_texts[::2], file_texts[1::2], strict=True))
+        lines = texts[len(file_texts) :]
+        return Given(files, lines, self.nodes)
 
     def begin(
         self,
@@ -103,7 +106,10 @@ class Given(NamedTuple):
         settings = Settings(
             nodes=self.nodes, etcd_members=0, stop_ms=3_000, requests_per_s=requests_per_s
         )
-        run = LiveCluster if is_drawn else RolloutRun if only_rolls_out else BriefRun
+        if is_drawn:
+            run: type[LiveCluster] = LiveCluster
+        else:
+            run = RolloutRun if only_rolls_out else BriefRun
         live = run(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
         live.cluster.proxies.rewrite = drop_ungraded_fields
         return live
@@ -197,7 +203,9 @@ def _wanted(spec: Value) -> int:
 
 def _numbers(value: Any) -> Iterator[int]:
     """Yield every desired number of Pods in a manifest, at any level."""
-    for name, count in value.items() if isinstance(value, dict) else ():
+    if not isinstance(value, dict):
+        return
+    for name, count in value.items():
         if name in {"replicas", "parallelism"} and isinstance(count, int):
             yield count
         yield from _numbers(count)
@@ -226,5 +234,7 @@ def tell(scene: Mapping[str, Any], *commands: str) -> str:
         if step.kind == "command":
             lines.append(f"$ kubectl {step.detail.text.removeprefix('kubectl ')}")
         elif step.kind == "answer":
-            lines += [*step.detail.lines, *filter(None, [step.detail.problem])]
+            lines += step.detail.lines
+            if step.detail.problem:
+                lines.append(step.detail.problem)
     return "\n".join(lines)

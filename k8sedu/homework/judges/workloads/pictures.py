@@ -26,6 +26,11 @@ PODS_MAX = 30
 VERSIONS = Words(
     "Each box is a Pod: v1 is old, v2 is new.", "每个方块是一个 Pod：v1 是旧版本，v2 是新版本。"
 )
+_ROW_HEIGHT = 30
+_POD_SIZE = 24
+_POD_PITCH = 27
+_LABEL_RIGHT = 116
+_PODS_LEFT = 126
 
 
 def open_limits(scene: Mapping[str, Any]) -> Picture:
@@ -39,7 +44,8 @@ def open_limits(scene: Mapping[str, Any]) -> Picture:
 def open_steps(scene: Mapping[str, Any]) -> Picture:
     """Draw only the first and the last step of a rollout."""
     first = [scene["replicas"], 0]
-    rows: list[Row] = [(str(first), first), ("…", None), (str(first[::-1]), first[::-1])]
+    last = [0, scene["replicas"]]
+    rows: list[Row] = [(str(first), first), ("…", None), (str(last), last)]
     title = Words("Which steps come in between?", "中间经过哪些步骤？")
     return Picture(_draw_pods(rows), title, VERSIONS)
 
@@ -74,8 +80,9 @@ def draw_limits(answer: Any, replicas: int, surge: int | str, unavailable: int |
     most = None
     least = None
     if _is_pair(answer):
-        most = [min(answer[0], replicas), max(answer[0] - replicas, 0)]
-        least = [answer[1], 0]
+        max_pods, min_ready = answer
+        most = [min(max_pods, replicas), max(max_pods - replicas, 0)]
+        least = [min_ready, 0]
     rows: list[Row] = [
         (Words("before", "发布前"), [replicas, 0]),
         (Words("at most", "最多"), most),
@@ -109,18 +116,20 @@ def _draw_pods(rows: Sequence[Row], caption: str = "") -> Scene:
     shapes: list[Shape] = []
     width = WIDTH - 10
     for row, (label, sizes) in enumerate(rows):
-        y = 30 * row
-        shapes.append(bold_right(f"{row}/name", 116, y + 12, label, size=14))
+        y = _ROW_HEIGHT * row
+        middle_y = y + _POD_SIZE // 2
+        shapes.append(bold_right(f"{row}/name", _LABEL_RIGHT, middle_y, label, size=14))
         if sizes is None or not 0 < sum(sizes) <= PODS_MAX or min(sizes) < 0:
             text = "?" if sizes is None else str(sum(sizes))
-            shapes.append(body_text(f"{row}/count", 132, y + 12, text, size=14))
+            shapes.append(body_text(f"{row}/count", _PODS_LEFT + 6, middle_y, text, size=14))
             continue
-        for at, (version, role) in enumerate(
-            [("v1", "blue")] * sizes[0] + [("v2", "purple")] * sizes[1]
-        ):
+        old_count, new_count = sizes
+        pods = [("v1", "blue")] * old_count + [("v2", "purple")] * new_count
+        for column, (version, role) in enumerate(pods):
+            x = _PODS_LEFT + _POD_PITCH * column
             box = Rect(
-                f"{row}/{at}", 126 + 27 * at, y, 24, 24, r=4, fill=f"tint:{role}", stroke=role
+                f"{row}/{column}", x, y, _POD_SIZE, _POD_SIZE, r=4, fill=f"tint:{role}", stroke=role
             )
             shapes += named_box(box, TextRow("version", version))
-            width = max(width, 152 + 27 * at)
-    return Scene(shapes=tuple(shapes), caption=caption, width=width, height=30 * len(rows))
+            width = max(width, x + _POD_SIZE + 2)
+    return Scene(shapes=tuple(shapes), caption=caption, width=width, height=_ROW_HEIGHT * len(rows))

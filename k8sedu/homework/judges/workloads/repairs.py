@@ -71,9 +71,10 @@ class Case(NamedTuple):
     def names(self) -> dict[str, str]:
         """Return the application's name and version → the usual ones."""
         version = self.image.rpartition(".")[0]
+        major_version = version.partition(":")[2][0]  # `scenes` makes a label from it
         return {
             f"{version}.": f"{USUAL}:1.1.",
-            f"{self.app}-{version.partition(':')[2][0]}": f"{USUAL}-1",
+            f"{self.app}-{major_version}": f"{USUAL}-1",
             self.app: USUAL,
         }
 
@@ -86,6 +87,7 @@ class Repair(NamedTuple):
     changed: str
     """Message about the first unintended change."""
     lost: int
+    """The number of requests that were lost after the repair began."""
     wanted: int | None
     """The number of Pods that the Deployment requests; None if the Deployment no longer exists."""
     new: int
@@ -172,7 +174,8 @@ def _usual(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
     given = case.given.renamed(names)
     if texts is None or given is None:
         return text, case, {}
-    return texts[0], Case(given, USUAL, texts[1], 0), names
+    answer, image = texts
+    return answer, Case(given, USUAL, image, seed=0), names
 
 
 def _drawn(text: str, case: Case) -> str:
@@ -188,7 +191,8 @@ def _film_of(text: str, case: Case) -> str:
     repair = _repaired(text, case)
     if isinstance(run, str) or isinstance(repair, str):
         return ""
-    return film(run[0], ASKED_S, _find_mistake(run[0], case, repair, changes))
+    trace, _, _ = run
+    return film(trace, ASKED_S, _find_mistake(trace, case, repair, changes))
 
 
 def _find_mistake(trace: Trace, case: Case, repair: Repair, changes: list[str]) -> Step | None:
@@ -240,14 +244,16 @@ def _repaired(text: str, case: Case) -> Repair | str:
         if pod.ready and pod.images[0].partition(":")[0] == case.app
     ]
     new = ready.count((case.image,))
+    desired_count = None if deployment is None else deployment.replicas
+    updated_count = 0 if deployment is None else deployment.updated
     return Repair(
         refused,
         changed,
         lost=_lost(frame, case.app) - noticed,
-        wanted=None if deployment is None else deployment.replicas,
+        wanted=desired_count,
         new=new,
         others=len(ready) - new,
-        updated=0 if deployment is None else deployment.updated,
+        updated=updated_count,
         has_gap=_find_gap(trace, case.app) is not None,
     )
 
@@ -318,11 +324,9 @@ def carried_out(scene: Mapping[str, Any], *, seed: int = 0) -> Judge:
     """Return a judge that checks whether kubectl can run every command."""
 
     def question(repair: Repair) -> str:
-        return (
-            told(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
-            if repair.refused
-            else ""
-        )
+        if repair.refused:
+            return told(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
+        return ""
 
     return Mended(Case.of(scene, seed), question)
 
@@ -360,9 +364,11 @@ def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
     case = Case.of(scene, seed)
 
     def question(repair: Repair) -> str:
-        return _wrong(repair, case) or (
-            told(f"changes {repair.changed}", f"改动了 {repair.changed}") if repair.changed else ""
-        )
+        if fault := _wrong(repair, case):
+            return fault
+        if repair.changed:
+            return told(f"changes {repair.changed}", f"改动了 {repair.changed}")
+        return ""
 
     return Mended(case, question)
 

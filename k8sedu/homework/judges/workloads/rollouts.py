@@ -40,7 +40,7 @@ def sizes(replicas: int, most: int, least: int, *, saves_pods: bool = False) -> 
         if following == now:
             following = next_sizes(now, replicas, bounds, ready=ready)
         if following == now:
-            ready = now.new
+            ready = now.new  # the controller has to wait until the new Pods are ready
         else:
             steps.append(following)
         now = following

@@ -10,6 +10,7 @@ difficulty.
 from __future__ import annotations
 
 from collections.abc import Callable
+from math import ceil
 from random import Random
 from typing import Any
 
@@ -98,11 +99,13 @@ def stuck(*, seed: int) -> dict[str, Any]:
     return {"app": app, "image": new, "nodes": 3, **reason(app, replicas, old, new)}
 
 
-def _workload(app: str, replicas: int, image: str, *, surge: int = 1, more: str = "") -> str:
+def _workload(
+    app: str, replicas: int, image: str, *, surge: int = 1, container_lines: str = ""
+) -> str:
     text = WORKLOAD.format(
         app=app, replicas=replicas, image=image, surge=surge, unavailable=1 - surge
     )
-    return text + more + SERVICE.format(app=app)
+    return text + container_lines + SERVICE.format(app=app)
 
 
 def _update(app: str, image: str) -> str:
@@ -134,7 +137,10 @@ def _no_room(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
         WORKLOAD.format(app="batch", replicas=8 - replicas, image="batch:1", surge=1, unavailable=0)
         + REQUEST
     )
-    files = {"batch.yaml": other, f"{app}.yaml": _workload(app, replicas, old, more=REQUEST)}
+    files = {
+        "batch.yaml": other,
+        f"{app}.yaml": _workload(app, replicas, old, container_lines=REQUEST),
+    }
     return {
         "files": files,
         "lines": ["at 0s apply -f batch.yaml", f"at 0s apply -f {app}.yaml", _update(app, new)],
@@ -156,11 +162,8 @@ def _selector(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
     """The manifest of the next version has different labels, which the selector does not match."""
     text = _workload(app, replicas, new)
     head, template, rest = text.partition("  template:\n")
-    changed = (
-        head
-        + template
-        + rest.replace(f"app: {app}\n", f"app: {app}-{new.partition(':')[2][0]}\n", 1)
-    )
+    major_version = new.partition(":")[2][0]
+    changed = head + template + rest.replace(f"app: {app}\n", f"app: {app}-{major_version}\n", 1)
     files = {f"{app}.yaml": _workload(app, replicas, old), f"{app}-next.yaml": changed}
     return {
         "files": files,
@@ -180,6 +183,9 @@ REASONS: tuple[Callable[[str, int, str, str], dict[str, Any]], ...] = (
 
 # -- a fast rollout --------------------------------------------------------------------------------
 
+_FEASIBLE_ROLLOUTS = ((6, 1, 1), (6, 2, 1), (8, 1, 1), (8, 2, 2), (9, 1, 2), (9, 2, 1))
+"""The replicas, `maxSurge` and `maxUnavailable` from which a student's limits are derived."""
+
 
 def hurry(*, seed: int) -> dict[str, Any]:
     """Return a Deployment whose programs take a while to respond, and the limits for its next
@@ -192,28 +198,30 @@ def hurry(*, seed: int) -> dict[str, Any]:
     random = Random(seed)
     app = random.choice(APPS)
     version = random.randrange(2, 9)
-    replicas, surge, unavailable = random.choice(
-        ((6, 1, 1), (6, 2, 1), (8, 1, 1), (8, 2, 2), (9, 1, 2), (9, 2, 1))
-    )
+    replicas, surge, unavailable = random.choice(_FEASIBLE_ROLLOUTS)
     serves_s = random.randrange(2, 5)
     lives_s = random.randrange(3, 6)
-    images = {number: f"{app}:{version + number}" for number in range(3)}
+    old_image, new_image, bad_image = (f"{app}:{version + number}" for number in range(3))
     text = WORKLOAD.format(
-        app=app, replicas=replicas, image=images[0], surge="25%", unavailable="25%"
+        app=app, replicas=replicas, image=old_image, surge="25%", unavailable="25%"
     )
-    waves = -(-replicas // (surge + unavailable))
+    waves = ceil(replicas / (surge + unavailable))
     seconds = waves * (WAVE_S + serves_s + lives_s)
+    serves = f"serves after {serves_s}s"
     lines = [
-        *(f"at 0s image {images[number]} serves after {serves_s}s" for number in range(2)),
-        f"at 0s image {images[2]} serves after {serves_s}s, crashes after {serves_s + lives_s}s",
+        "at 0s apply -f service.yaml",
+        f"at 0s image {old_image} {serves}",
+        f"at 0s image {new_image} {serves}",
+        f"at 0s image {bad_image} {serves}, crashes after {serves_s + lives_s}s",
     ]
+    service = SERVICE.format(app=app).removeprefix("---\n")
     return {
         "app": app,
-        "image": images[1],
-        "bad": images[2],
+        "image": new_image,
+        "bad": bad_image,
         "manifest": text,
-        "files": {"service.yaml": SERVICE.format(app=app)[4:]},
-        "lines": ["at 0s apply -f service.yaml", *lines],
+        "files": {"service.yaml": service},
+        "lines": lines,
         "nodes": 3,
         "ready": replicas - unavailable,
         "seconds": seconds,

@@ -44,10 +44,10 @@ MAY_CHANGE = (
 )
 BEGIN_S = 15
 """Time at which the rollout of the next version starts."""
-BAD_S, LONGEST_S = 35, 120
-"""Time for which a bad version is observed, and maximum length of a rollout that `trial` measures,
-in seconds.
-"""
+BAD_S = 35
+"""Time for which a bad version is observed."""
+LONGEST_S = 120
+"""Maximum length of a rollout that `trial` measures."""
 
 SHARED_S = 60
 """Minimum time limit of a simulated rollout, so that students with different limits can share one
@@ -106,11 +106,11 @@ class Plan(NamedTuple):
         if image is None or given is None:
             return None
         runs = f"{text} {image[0]}"
-        lines = (
-            line
-            for line in given.lines
-            if not (known := re.search(r" image (\S+)", line)) or re.search(rf"{known[1]}\b", runs)
-        )
+        lines = []
+        for line in given.lines:
+            image_match = re.search(r" image (\S+)", line)
+            if not image_match or re.search(rf"{image_match[1]}\b", runs):
+                lines.append(line)
         given = given._replace(lines=tuple(lines))
         return self._replace(given=given, app=USUAL, image=image[0], seed=0)
 
@@ -158,6 +158,7 @@ def _find_violation(trace: Trace, plan: Plan, bound: Bound) -> Step:
 
 
 def _lacks_pods(frame: Frozen, plan: Plan, bound: Bound) -> bool:
+    """Return True if the bound is a minimum number of ready Pods, and the frame has fewer."""
     name, least = bound
     ready = [pod.images for pod in staying(frame) if pod.ready]
     counts = {"fewest": len(ready), "old": len(ready) - ready.count((plan.image,))}
@@ -267,20 +268,25 @@ def measured(trace: Trace, plan: Plan) -> Cost:
         for step in trace
         if step.time_us >= BEGIN_S * SECOND_US and step.frame is not None
     ]
-    wanted = frames[0][1].deployments[f"default/{plan.app}"].replicas
-    service = f"default/{plan.app}"
-    done = next((time_us for time_us, frame in frames if _is_done(frame, plan)), None)
-    last = frames[-1][1]
+    _, first = frames[0]
+    _, last = frames[-1]
+    key = f"default/{plan.app}"
+    replicas = first.deployments[key].replicas
+    done_us = next((time_us for time_us, frame in frames if _is_done(frame, plan)), None)
+    seconds = None if done_us is None else done_us / SECOND_US - BEGIN_S
+    lost = last.services[key].lost - first.services[key].lost
+    min_ready = min(sum(pod.ready for pod in staying(frame)) for _, frame in frames)
+    surplus_pod_us = sum(
+        max(0, len(staying(frame)) - replicas) * (end_us - start_us)
+        for (start_us, frame), (end_us, _) in pairwise(frames)
+    )
+    old_count = sum(pod.ready and pod.images != (plan.image,) for pod in staying(last))
     return Cost(
-        seconds=None if done is None else done / SECOND_US - BEGIN_S,
-        lost=last.services[service].lost - frames[0][1].services[service].lost,
-        fewest=min(sum(pod.ready for pod in staying(frame)) for _, frame in frames),
-        surplus=sum(
-            max(0, len(staying(frame)) - wanted) * (after - now)
-            for (now, frame), (after, _) in pairwise(frames)
-        )
-        / SECOND_US,
-        old=sum(pod.ready and pod.images != (plan.image,) for pod in staying(last)),
+        seconds=seconds,
+        lost=lost,
+        fewest=min_ready,
+        surplus=surplus_pod_us / SECOND_US,
+        old=old_count,
     )
 
 
@@ -290,7 +296,7 @@ def _asked(
     bound: Bound,
     *,
     seed: int,
-    image: str = "image",
+    image_key: str = "image",
     seconds: int = 0,
     counts_requests: bool = True,
 ) -> Judge:
@@ -298,7 +304,7 @@ def _asked(
     plan = Plan(
         given=Given.of(scene),
         app=scene["app"],
-        image=scene[image],
+        image=scene[image_key],
         seconds=seconds or scene["seconds"],
         seed=seed,
     )
@@ -364,12 +370,8 @@ def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether all requests are answered during the rollout."""
 
     def question(cost: Cost) -> str:
-        return _done(
-            cost,
-            told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
-            if cost.lost
-            else "",
-        )
+        fault = told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+        return _done(cost, fault if cost.lost else "")
 
     return _asked(scene, question, ("lost", 0), seed=seed)
 
@@ -382,14 +384,8 @@ def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
         english = (
             f"has only {plural(cost.fewest, 'ready Pod')} for a while, expected {least} or more"
         )
-        return _done(
-            cost,
-            (
-                told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {least} 个")
-                if cost.fewest < least
-                else ""
-            ),
-        )
+        fault = told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {least} 个")
+        return _done(cost, fault if cost.fewest < least else "")
 
     return _asked(scene, question, ("fewest", least), seed=seed)
 
@@ -402,14 +398,8 @@ def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
 
     def question(cost: Cost) -> str:
         english = f"costs {cost.surplus:.0f} Pod seconds, expected at most {most}"
-        return _done(
-            cost,
-            (
-                told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {most}")
-                if cost.surplus > most
-                else ""
-            ),
-        )
+        fault = told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {most}")
+        return _done(cost, fault if cost.surplus > most else "")
 
     return _asked(scene, question, ("surplus", most), seed=seed)
 
@@ -424,18 +414,15 @@ def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
         english = (
             f"leaves {plural(cost.old, 'Pod')} of the working version, expected {least} or more"
         )
-        return (
-            told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {least} 个")
-            if cost.old < least
-            else ""
-        )
+        fault = told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {least} 个")
+        return fault if cost.old < least else ""
 
     return _asked(
         scene,
         question,
         ("old", least),
         seed=seed,
-        image="bad",
+        image_key="bad",
         seconds=BAD_S,
         counts_requests=False,
     )
