@@ -35,14 +35,14 @@ def judged_cell(asked: Checks, points: float, found: dict[str, CallResult]) -> l
     none.
     """
     verdicts = _judge_claims(asked, found)
-    total = sum(claim.weight for claim in asked.claims)
+    total_weight = sum(claim.weight for claim in asked.claims)
     forfeits_all = asked.is_strict and any(verdict.fault for verdict in verdicts)
     # As in nbgrader, a number in the cell's last line (`most`) gives partial credit.
     share = 1.0 if asked.most is None or not points else min(max(asked.most / points, 0), 1)
     results = []
     for claim, hidden, (fault, data, _) in zip(asked.claims, asked.hidden, verdicts, strict=True):
         # The visible checks of a released notebook may all have weight 0.
-        max_points = points * claim.weight / total if total else 0.0
+        max_points = points * claim.weight / total_weight if total_weight else 0.0
         value = excerpt_of(claim.judge, found[key_of(claim.call)].value)
         is_own = not is_blocked(fault)  # otherwise, another check has the picture
         stored_value = value if is_own and len(json.dumps(value)) <= VALUE_MAX else None
@@ -74,10 +74,10 @@ def _judge_claims(cell_checks: Checks, call_results: dict[str, CallResult]) -> l
         verdicts[index] = verdicts[index]._replace(fault=Remark(verdicts[index].fault, kind))
     for index, fault in corrected_faults(results).items():
         verdicts[index] = Verdict(fault)
-    judged = list(zip(cell_checks.claims, verdicts, cell_checks.hidden, strict=True))
+    judged_claims = list(zip(cell_checks.claims, verdicts, cell_checks.hidden, strict=True))
     unearned_reasons = unearned(
         _summarize_answer(claim, call_results[key_of(claim.call)], verdict.fault, is_hidden=hidden)
-        for claim, verdict, hidden in judged
+        for claim, verdict, hidden in judged_claims
         # Calls that were never made would look like one constant, wrong answer.
         if kind_of(verdict.fault) is not Kind.NOT_CHECKED
     )

@@ -179,8 +179,8 @@ class Conversation:
         if isinstance(run.fatal, int) or run.fatal in self._skipped:
             return False
         self._notes.update(run.outcome.notes)
-        ran = run.tests.get(run.fatal)
-        is_slow = run.outcome.ended == "time" or (ran and _has_refusal(ran, "time"))
+        test_result = run.tests.get(run.fatal)
+        is_slow = run.outcome.ended == "time" or (test_result and _has_refusal(test_result, "time"))
         self._skipped[run.fatal] = run.interruption or (missing("time") if is_slow else EXITED)
         return True
 
@@ -188,9 +188,9 @@ class Conversation:
         """Return a run that blames no step, and has only the tests whose results are final."""
         self.is_complete = False
         tests = {
-            name: ran
-            for name, ran in run.tests.items()
-            if name != run.fatal and not _needs_later_cells(ran, self._test_code[name])
+            name: test_result
+            for name, test_result in run.tests.items()
+            if name != run.fatal and not _needs_later_cells(test_result, self._test_code[name])
         }
         ended = "finished" if run.interruption == NOT_CHECKED else run.outcome.ended
         return _Run(run.outcome._replace(ended=ended, stopped_at=("", 0)), tests)
@@ -315,7 +315,7 @@ class _NotebookDriver:
         for name, live in self._find_tests_to_retry(all_tests):
             first = self._test_results[name]
             self._run_test(name, live, has_hidden=has_hidden, is_again=True)
-            self._test_results[name] = _merge(first, self._test_results[name])
+            self._test_results[name] = _merge_test_results(first, self._test_results[name])
             if self._test_results[name] is not first:
                 self._link.rules.doubts.add(site_of(live, OUT_OF_ORDER))
         self._running = ""
@@ -325,7 +325,7 @@ class _NotebookDriver:
         if live.direct or not (live.lent or live.definitions):
             return
         needed_names = (names_of(cell.source).needs for cell in self._job.cells)
-        with self._start(name), suppress(Stopped):
+        with self._start_step(name), suppress(Stopped):
             self._tests.around.lend(live, frozenset[str]().union(*needed_names))
         self._expect_open()
 
@@ -350,7 +350,7 @@ class _NotebookDriver:
             for index in failing_cells:
                 self._run_cell(index)
 
-    def _start(self, step: int | str) -> AbstractContextManager[None]:
+    def _start_step(self, step: int | str) -> AbstractContextManager[None]:
         """Return the context in which a cell or a test runs."""
         self._running = step
         return self._link.charge_to(self._budgets[step], is_retry=step in self._retried)
@@ -359,7 +359,7 @@ class _NotebookDriver:
         cell = self._job.cells[index]
         report = {"status": "ok"}
         if cell.source not in ("", "pass"):
-            with self._start(index):
+            with self._start_step(index):
                 reply = self._link.reply("lead", ("cell", index)).get("report")
             report = (
                 dict(zip(("status", "says"), reply, strict=False)) if type(reply) is list else {}
@@ -375,7 +375,7 @@ class _NotebookDriver:
                 self._answers[number] = answer_in(reply if type(reply) is dict else {})
 
     def _run_test(self, name: str, live: Live, *, has_hidden: bool, is_again: bool = False) -> None:
-        with self._start(name):
+        with self._start_step(name):
             self._test_results[name] = self._tests.run(
                 live, with_hidden=has_hidden, is_again=is_again
             )
@@ -420,11 +420,11 @@ def _assign_budgets(assignment: Assignment, prepared: Prepared) -> dict[int | st
 def _explain_refusal(site: Site) -> Site:
     if site.operation == RAISES:
         return site._replace(operation="gets a RuntimeError for StopIteration or SystemExit")
-    says = f"does not use the student's own {site.operation}, because your solution needs none"
-    return site._replace(operation=says)
+    reason = f"does not use the student's own {site.operation}, because your solution needs none"
+    return site._replace(operation=reason)
 
 
-def _merge(first: Ran, second: Ran) -> Ran:
+def _merge_test_results(first: Ran, second: Ran) -> Ran:
     """Return the result of a test that has run twice. A check keeps the first value that it got."""
     if first.failure or second.failure:
         return first if second.failure else second
@@ -436,14 +436,19 @@ def _merge(first: Ran, second: Ran) -> Ran:
     return first._replace(checks={**first.checks, **values}) if values else first
 
 
-def _has_refusal(ran: Ran, reason: str) -> bool:
-    errors = [ran.failure and ran.failure.error, *(one for _, one in ran.checks.values())]
-    return any(isinstance(one, Refusal) and one.reason == reason for one in errors)
+def _has_refusal(test_result: Ran, reason: str) -> bool:
+    errors = [
+        test_result.failure and test_result.failure.error,
+        *(answer for _, answer in test_result.checks.values()),
+    ]
+    return any(isinstance(error, Refusal) and error.reason == reason for error in errors)
 
 
-def _needs_later_cells(ran: Ran, live: Live) -> bool:
+def _needs_later_cells(test_result: Ran, live: Live) -> bool:
     """Return True if a test may have failed only because a cell below it has not run yet."""
-    return _has_refusal(ran, "no name") or bool(live.direct and _has_refusal(ran, "error"))
+    return _has_refusal(test_result, "no name") or bool(
+        live.direct and _has_refusal(test_result, "error")
+    )
 
 
 def _is_right(claim: Claim, answer: Value | Refusal) -> bool:
@@ -451,14 +456,16 @@ def _is_right(claim: Claim, answer: Value | Refusal) -> bool:
 
 
 def _read_check_answer(
-    checks: Checks, index: int, live: Live, ran: Ran | None
+    checks: Checks, index: int, live: Live, test_result: Ran | None
 ) -> tuple[Claim, Value | Refusal]:
     """Return a check with the call that it has made, and its answer in one run."""
     claim = checks.claims[index]
-    if ran is None:
+    if test_result is None:
         return claim, NOT_CHECKED
-    is_whole = isinstance(claim.judge, Passes)
-    failure = ran.failure or (_first_wrong(ran) if is_whole else None)
+    is_all_or_nothing = isinstance(claim.judge, Passes)
+    failure = test_result.failure or (
+        _find_first_failure(test_result) if is_all_or_nothing else None
+    )
     if failure is not None:
         failing_call = Spoken(
             _quote_line(live.source, failure.line) or repr(claim.call), claim.call.name, ()
@@ -467,7 +474,7 @@ def _read_check_answer(
             return claim._replace(call=failing_call), failure.error
         message = Words(f"fails: {failure.error}", f"不成立：{failure.error}").in_().rstrip(": ：")
         return claim._replace(call=failing_call, judge=Passes()), Value(message)
-    if is_whole:
+    if is_all_or_nothing:
         return claim, Value(value=True)
     # A check's key depends on the checks that ran before it, so count those first.
     counts: Counter[tuple[int, str]] = Counter()
@@ -477,12 +484,12 @@ def _read_check_answer(
         for earlier_claim, is_hidden in earlier
         if checks.hidden[index] or not is_hidden
     ]
-    return ran.checks.get(keys[-1], (claim, missing("not reached")))
+    return test_result.checks.get(keys[-1], (claim, missing("not reached")))
 
 
-def _first_wrong(ran: Ran) -> Failure | None:
+def _find_first_failure(test_result: Ran) -> Failure | None:
     """Return the first `check` that fails in a cell that earns all points or none."""
-    for claim, answer in ran.checks.values():
+    for claim, answer in test_result.checks.values():
         if isinstance(answer, Refusal):
             return Failure(claim.line, answer)
         if fault := verdict(claim.judge, answer.value).fault:

@@ -38,7 +38,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     if submission.path is not None:
         file = submission.path.name
         try:
-            content = beside.read(submission.path, others=_own_files(assignment, submission))
+            content = beside.read(submission.path, others=_list_added_files(assignment, submission))
         except beside.FilesError as error:
             content = nb.read_bytes(submission.path)
             remarks = (*remarks, str(error))
@@ -59,7 +59,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     )
 
 
-def _own_files(assignment: Assignment, submission: Submission) -> dict[str, Path]:
+def _list_added_files(assignment: Assignment, submission: Submission) -> dict[str, Path]:
     """Return the files that a student handed in beside the notebook, without the assignment's own,
     which every worker has.
     """
@@ -134,6 +134,8 @@ def _list_new_senders(store: Store, folder: Path) -> list[str]:
         # By now, the folder may have the submissions for the next assignment.
         if submission.path and submission.owner.assignment == policy.assignment:
             digest = nb.digest_of(task_of(assignment, submission, Settings()).content or b"")
-            if all(known.digest != digest for known in list_attempts(facts, submission.student)):
+            if all(
+                attempt.digest != digest for attempt in list_attempts(facts, submission.student)
+            ):
                 students.append(submission.student)
     return students

@@ -164,8 +164,8 @@ def _find_instructor_file(store: Store) -> Path | None:
 
 def has_changed(loaded: Assignment, owners: Sequence[Owner]) -> bool:
     """Return True if most notebooks were released with a different version."""
-    released = Counter(owner.edition for owner in owners if owner.edition).most_common(1)
-    return any(edition != loaded.edition for edition, _ in released)
+    most_common = Counter(owner.edition for owner in owners if owner.edition).most_common(1)
+    return any(edition != loaded.edition for edition, _ in most_common)
 
 
 def find_ignored_notebook(loaded: Assignment) -> Path | None:

@@ -213,9 +213,11 @@ def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
     """Yield a note for the grader on each cell that has ended the notebook's process."""
     for index, cell in enumerate(run.outcome.cells):
         if cell.status == "exited":
-            ended = run.endings.get(index, "exited")
-            how = f"was stopped: {EXIT_MESSAGES[ended].en}" if ended in EXCESSES else "ended Python"
-            yield f"the cell {cell.id} {how}; the others ran without it"
+            ending = run.endings.get(index, "exited")
+            description = (
+                f"was stopped: {EXIT_MESSAGES[ending].en}" if ending in EXCESSES else "ended Python"
+            )
+            yield f"the cell {cell.id} {description}; the others ran without it"
 
 
 def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
@@ -286,8 +288,8 @@ def _run_to_the_end(
         cells[index] = cells[index]._replace(source="")
         job = job._replace(cells=tuple(cells))
     reports = list(outcome.cells)
-    for index, ended in endings.items():
-        message = EXIT_MESSAGES[ended].in_() if ended in EXCESSES else "it exited Python"
+    for index, ending in endings.items():
+        message = EXIT_MESSAGES[ending].in_() if ending in EXCESSES else "it exited Python"
         reports[index] = sandbox.CellReport(job.cells[index].id, "exited", message)
     return _LastRun(outcome._replace(cells=tuple(reports)), job, endings)
 

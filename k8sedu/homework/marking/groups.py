@@ -45,9 +45,11 @@ GROUP_HEADERS = (
     "組",
 )
 GROUP = Column("group", others=GROUP_HEADERS)
-_NO_NAMES = ("due", "role", "identifier", "handed in", "status")
+_NON_IDENTIFYING_COLUMNS = ("due", "role", "identifier", "handed in", "status")
 STUDENT_COLUMNS = tuple(
-    column._replace(is_needed=False) for column in COLUMNS if column.name not in _NO_NAMES
+    column._replace(is_needed=False)
+    for column in COLUMNS
+    if column.name not in _NON_IDENTIFYING_COLUMNS
 )
 NO_GROUP_LABELS = frozenset(
     {"", "-", "no groups", "keine gruppen", "aucun groupe", "sin grupos", "没有小组"}
@@ -80,14 +82,14 @@ def read_groups(
     groups: dict[str, list[str]] = defaultdict(list)
     first_header = folded(next(filter(None, table.header)))
     # If the group is the first column, its name may be only in the row of its first member.
-    is_first = first_header in map(folded, (GROUP.name, *GROUP_HEADERS))
+    is_group_first = first_header in map(folded, (GROUP.name, *GROUP_HEADERS))
     for line, row in table:
         if isinstance(row, CellError):
             raise RosterError(f"{path.name}, line {line}: {row}")
         names = [name for key, name in row.items() if key != GROUP.name and name]
         names.append(f"{row['first name']} {row['last name']}".strip())
         group = _normalize_group_name(row["group"])
-        if not group and is_first:
+        if not group and is_group_first:
             group = previous_group
         previous_group = group
         if group.casefold() in NO_GROUP_LABELS or is_sum(next(filter(None, names), "")):
@@ -110,7 +112,7 @@ def read_groups(
             (name for name in groups if name.casefold() == group.casefold()), group
         )
         groups[first_spelling].append(student.id)
-    _expect_one_each(path, groups)
+    _expect_one_group_per_row(path, groups)
     return {name: tuple(members) for name, members in groups.items()}
 
 
@@ -140,23 +142,23 @@ def _normalize_group_name(group: str) -> str:
     return re.sub(r"^(\d+)[.,]0$", r"\1", " ".join(group.split()))
 
 
-def _expect_one_each(path: Path, groups: Iterable[str]) -> None:
+def _expect_one_group_per_row(path: Path, groups: Iterable[str]) -> None:
     """Check that each row has one group, because Moodle writes all of a student's groups into one
     field.
 
     Raises:
         RosterError: there is no group, or two groups share a part of their names.
     """
-    seen: dict[str, str] = {}
+    field_by_group: dict[str, str] = {}
     for name in groups:
         for part in map(str.strip, name.split(",")):
-            if other := seen.get(part):
+            if other := field_by_group.get(part):
                 raise RosterError(
                     f"{path.name} lists the group {part!r} in {other!r} and in {name!r}; list one"
                     " group per row"
                 )
-            seen[part] = name
-    if not seen:
+            field_by_group[part] = name
+    if not field_by_group:
         raise RosterError(
             f"{path.name} assigns no student to a group; each row needs a student and a group"
         )
@@ -164,10 +166,10 @@ def _expect_one_each(path: Path, groups: Iterable[str]) -> None:
 
 def one_per_group(results: Iterable[Result]) -> list[Result]:
     """Return one result per group, so that the same answer is read and compared only once."""
-    seen: set[str] = set()
+    covered_students: set[str] = set()
     unique = []
     for result in results:
-        if result.student not in seen:
+        if result.student not in covered_students:
             unique.append(result)
-        seen.update(result.group)
+        covered_students.update(result.group)
     return unique

@@ -137,5 +137,5 @@ def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
                 f"the date is {text!r}, expected a form such as 2026-12-01T18:00+01:00"
             ) from None
         date = parsed
-    is_day = len(iso_text) == len("2026-12-01") or (date.hour, date.minute) == (23, 59)
-    return placed(date.replace(hour=23, minute=59, second=59) if is_day else date, zone)
+    is_end_of_day = len(iso_text) == len("2026-12-01") or (date.hour, date.minute) == (23, 59)
+    return placed(date.replace(hour=23, minute=59, second=59) if is_end_of_day else date, zone)

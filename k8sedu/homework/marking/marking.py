@@ -239,7 +239,7 @@ def _parse_and_mark(assignment: Assignment, task: Task) -> Result:
         seed=task.seed,
         unsandboxed=task.settings.unsandboxed,
     )
-    flags = _seed_flags(task)
+    flags = _flag_foreign_seed(task)
     if task.setup:
         notebook = _replace_setup_cell(assignment, notebook, task.setup)
     if task.given is not None:
@@ -262,16 +262,16 @@ def _replace_setup_cell(
     current_setup = next(
         (cell.source for cell in assignment.notebook.cells if cell.purpose == "setup"), ""
     )
-    lines = set(released_setup.splitlines())
+    released_lines = set(released_setup.splitlines())
     cells = list(submitted.cells)
     for index, cell in enumerate(submitted.cells):
-        if cell.kind == "code" and lines <= set(cell.source.splitlines()):
+        if cell.kind == "code" and released_lines <= set(cell.source.splitlines()):
             student_code = added(cell.source, released_setup)
             cells[index] = cell._replace(source=f"{current_setup}\n{student_code}".strip())
     return submitted._replace(cells=tuple(cells))
 
 
-def _seed_flags(task: Task) -> tuple[str, ...]:
+def _flag_foreign_seed(task: Task) -> tuple[str, ...]:
     """Warn if the student answered different questions, because the notebook is last term's or the
     line with the seed was changed.
     """
@@ -400,7 +400,7 @@ def _find_lost_checks(question: QuestionResult) -> list[CheckResult]:
     return [check for check in question.checks if check.points < check.max]
 
 
-def _last_place(prepared: Prepared, *questions: Question) -> int:
+def _find_last_checked_cell(prepared: Prepared, *questions: Question) -> int:
     """Return the last cell after which the checks of these questions run, or -1."""
     tests = {cell.grade_id for question in questions for cell in question.tests}
     return max(
@@ -458,7 +458,7 @@ def _select_cell_notes(
         for question in questions
         if question.shows_fault or all(check.hidden for check in question.checks)
     }
-    last_cell = _last_place(
+    last_cell = _find_last_checked_cell(
         examined.prepared,
         *(candidate for candidate in assignment.questions if candidate.id in failing_ids),
     )

@@ -93,7 +93,7 @@ class Editions:
                     f"{GRADED_BY} {actual.edition}, whose questions the notebook contains, although"
                     f" its metadata names edition {declared.edition}"
                 )
-        if _grading_rules(actual) != _grading_rules(usual.notebook):
+        if _list_grading_rules(actual) != _list_grading_rules(usual.notebook):
             notes.append(
                 f"{GRADED_BY} {actual.edition}, which has other checks than the class's edition"
                 f" {usual.edition}: make sure that you handed it out"
@@ -110,22 +110,22 @@ def scale_to(result: Result, total: float) -> Result:
         return result
     earned = round(result.raw * result.late.factor, 2)
     difference = earned * total / result.max - earned
-    why = SCALED.in_(result.language).format(earned, result.max, total)
+    reason = SCALED.in_(result.language).format(earned, result.max, total)
     if result.bonus:
-        why = f"{result.bonus.why}; {why}"
-    return result._replace(max=total, bonus=HandMark(round(result.extra + difference, 2), why))
+        reason = f"{result.bonus.why}; {reason}"
+    return result._replace(max=total, bonus=HandMark(round(result.extra + difference, 2), reason))
 
 
 def _lines_of(sources: Iterable[str]) -> set[str]:
     return {line.strip() for source in sources for line in source.splitlines()}
 
 
-def _look_alike(one: Notebook, other: Notebook) -> bool:
+def _look_alike(first: Notebook, second: Notebook) -> bool:
     """Return True if students see no difference between two editions."""
-    return one is other or list(map(visible, one.cells)) == list(map(visible, other.cells))
+    return first is second or list(map(visible, first.cells)) == list(map(visible, second.cells))
 
 
-def _grading_rules(notebook: Notebook) -> list[tuple[str, float, str]]:
+def _list_grading_rules(notebook: Notebook) -> list[tuple[str, float, str]]:
     """Return the points, checks and parameters, which do not depend on the language."""
     return [
         (cell.grade_id, cell.points, "" if cell.solution else without_module_paths(cell.source))

@@ -68,9 +68,9 @@ def rank_visible_checks(question: QuestionResult) -> tuple[float, int]:
     """Return how well a question does in its visible checks. Their points would not tell, because a
     hidden assert that fails takes the points of its whole cell.
     """
-    worth = sum(check.max for check in question.checks if check.holds and not check.hidden)
+    passed_points = sum(check.max for check in question.checks if check.holds and not check.hidden)
     _, answer_count = rank([question])
-    return round(worth, 6), answer_count
+    return round(passed_points, 6), answer_count
 
 
 def is_alike(one: QuestionResult, other: QuestionResult) -> bool:

@@ -73,5 +73,5 @@ def format_students(students: Collection[str]) -> str:
     >>> format_students({"bo", "ada"}), format_students(list("abcde"))
     ('ada, bo', 'a, b, c and 2 more')
     """
-    more = f" and {len(students) - MAX_NAMES} more" if len(students) > MAX_NAMES else ""
-    return ", ".join(sorted(students)[:MAX_NAMES]) + more
+    suffix = f" and {len(students) - MAX_NAMES} more" if len(students) > MAX_NAMES else ""
+    return ", ".join(sorted(students)[:MAX_NAMES]) + suffix

@@ -53,16 +53,18 @@ class Lender:
         knows, by ID. `by_value` is sent even if the sandbox has its original.
         """
 
-        def key(one: Any) -> Any:
-            if type(one) is float and math.isnan(one) and (module := name_of_nan(one)):
+        def find_reference(item: Any) -> Any:
+            if type(item) is float and math.isnan(item) and (module := name_of_nan(item)):
                 return "nan", module
-            if type(one) in PLAIN or one is by_value:
+            if type(item) in PLAIN or item is by_value:
                 return None
-            return ("shared", shared[id(one)]) if id(one) in shared else self._key(one)
+            return (
+                ("shared", shared[id(item)]) if id(item) in shared else self._find_reference(item)
+            )
 
         file = io.BytesIO()
         try:
-            _Writer(file, key).dump(value)
+            _Writer(file, find_reference).dump(value)
         except (pickle.PicklingError, TypeError, NotImplementedError) as error:
             self.has_failed_to_copy = True
             raise TypeError(f"the test's argument cannot be sent to the sandbox: {error}") from None
@@ -70,17 +72,21 @@ class Lender:
 
     def has_proxies(self, value: Any) -> bool:
         """Return True if a value is a proxy, or contains one."""
-        found: list[bool] = []
+        are_proxies: list[bool] = []
 
-        def key(one: Any) -> Any:
-            found.append(is_proxy(one))
-            return self._key(one) if found[-1] or self._stays(one) else None
+        def visit(item: Any) -> Any:
+            are_proxies.append(is_proxy(item))
+            return (
+                self._find_reference(item)
+                if are_proxies[-1] or self._must_stay_here(item)
+                else None
+            )
 
         # Pickling is only a way to visit every object in the value.
-        _Writer(io.BytesIO(), key).dump(value)
-        return any(found)
+        _Writer(io.BytesIO(), visit).dump(value)
+        return any(are_proxies)
 
-    def _key(self, value: Any) -> tuple[str, Any] | None:
+    def _find_reference(self, value: Any) -> tuple[str, Any] | None:
         """Return how the sandbox finds an object that is not sent as data."""
         kind = type(value)
         if kind in PLAIN or kind in (list, dict):
@@ -91,7 +97,7 @@ class Lender:
             return "object", number
         if kind is types.ModuleType:
             return "module", value.__name__
-        if not self._stays(value):
+        if not self._must_stay_here(value):
             return None
         self.has_lent_instance = self.has_lent_instance or kind.__module__ == "__main__"
         if id(value) not in self._numbers:
@@ -99,18 +105,18 @@ class Lender:
             self.objects.append(value)
         return "borrowed", self._numbers[id(value)]
 
-    def _stays(self, value: Any) -> bool:
+    def _must_stay_here(self, value: Any) -> bool:
         """Return True for an object that is lent by number, instead of being copied."""
         if type(value) is object or isinstance(value, types.MethodType | Generator | Iterator):
             return True
         if isinstance(value, types.BuiltinMethodType):  # such as `calls.append`
             return not isinstance(value.__self__, types.ModuleType | type | None)
-        named = value if isinstance(value, types.FunctionType | type) else type(value)
-        module = str(named.__module__)
+        definition = value if isinstance(value, types.FunctionType | type) else type(value)
+        module = str(definition.__module__)
         if module == "simpy.exceptions":  # `except simpy.Interrupt` needs the sandbox's class
             return False
         file = getattr(sys.modules.get(module), "__file__", None) or ""
-        is_local = "<" in named.__qualname__ or module not in sys.modules
+        is_local = "<" in definition.__qualname__ or module not in sys.modules
         return is_local or module.partition(".")[0] in OF_THE_TEST or file.startswith(self._folder)
 
     def used(self, number: int, verb: str, arguments: Any, options: Any) -> Any:
@@ -126,8 +132,8 @@ class Lender:
         elif verb == "__bool__":
             value = bool(target)
         elif verb in ("__str__", "__repr__"):  # a bound method would show its object
-            is_own = type(target).__module__ == "__main__"
-            value = getattr(target, verb)() if is_own else f"<{type(target).__name__}>"
+            is_defined_by_test = type(target).__module__ == "__main__"
+            value = getattr(target, verb)() if is_defined_by_test else f"<{type(target).__name__}>"
         elif verb in BORROWED:
             method = getattr(operator, verb, None) or getattr(type(target), verb, None)
             if method is None:
@@ -145,7 +151,7 @@ class _Writer(pickle.Pickler):
 
     def __init__(self, file: io.BytesIO, key: Callable[[Any], Any]) -> None:
         super().__init__(file, 4)
-        self._key = key
+        self._find_reference = key
 
     def persistent_id(self, obj: Any) -> Any:
-        return self._key(obj)
+        return self._find_reference(obj)

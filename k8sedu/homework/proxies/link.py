@@ -166,9 +166,9 @@ class Link:
 
     def ask(self, verb: str, *arguments: Any) -> Any:
         """Send a request, and return its result or raise its error."""
-        self._step(())
+        self._sync_notebook(())
         is_next = verb == "special" and arguments[1] in ("__next__", "send", "throw")
-        return self._result(self.reply(verb, arguments), may_end=is_next)
+        return self._return_or_raise(self.reply(verb, arguments), may_end=is_next)
 
     def close(self, generator: Any) -> None:
         """Close a generator in the sandbox. Python does so whenever it frees one that waits for it:
@@ -180,42 +180,47 @@ class Link:
 
     def call(self, function: Any, arguments: tuple[Any, ...], options: dict[str, Any]) -> Any:
         """Call a function in the sandbox."""
-        self._step((*arguments, *options.values()))
+        self._sync_notebook((*arguments, *options.values()))
         if any(map(loses_views, (*arguments, *options.values()))):
             self.rules.doubts.add(current_site(LOSES_VIEWS))
         self.views.note_arguments((*arguments, *options.values()))
         reply = self.reply("call", (function, arguments, options))
-        with self._in_step():
+        with self._mark_syncing():
             self.after()
         if reply.get("has_used_copy"):
             self.rules.doubts.add(current_site(USES_COPY))
-        with self._reading():
-            sent = reply.get("warnings", ())
-            warned = [
-                self._error(self._classes[kind], ["list", [text]], text) for kind, text in sent
+        with self._stop_if_unreadable():
+            raw_warnings = reply.get("warnings", ())
+            raised_warnings = [
+                self._make_error(self._classes[kind], ["list", [text]], text)
+                for kind, text in raw_warnings
             ]
-        for warning in warned:
+        for warning in raised_warnings:
             warnings.warn(warning, stacklevel=1)
-        return self._result(reply)
+        return self._return_or_raise(reply)
 
     def fetch(self, call: Answer) -> Value | Refusal:
         """Return the value of a direct call, as a judge reads it."""
-        self._step(call.arguments or ())
+        self._sync_notebook(call.arguments or ())
         request = {"name": call.name, "arguments": call.arguments, "is_labelled": call.is_labelled}
         report = self.reply("lead", ("call", json.loads(json.dumps(request))), by_value=True)
-        with self._reading():
+        with self._stop_if_unreadable():
             return answer_in(report["report"])
 
     def plain(self, value: Any, *, is_labelled: bool) -> Value | Refusal:
         """Return a value as a judge reads it. The sandbox converts the student's own objects."""
         if not self.lender.has_proxies(value):
             try:
-                form = plain(value, is_labelled=is_labelled)
+                plain_value = plain(value, is_labelled=is_labelled)
             except AnswerError as error:
                 return missing("no plain value", f"it {error}")
-            return Value(form) if len(json.dumps(form)) <= BYTES_MAX else missing("too large")
+            return (
+                Value(plain_value)
+                if len(json.dumps(plain_value)) <= BYTES_MAX
+                else missing("too large")
+            )
         report = self.reply("lead", ("plain", value, is_labelled))
-        with self._reading():
+        with self._stop_if_unreadable():
             return answer_in(report["report"])
 
     def permits(self, operation: str) -> bool:
@@ -234,16 +239,16 @@ class Link:
             self.calls.append(hash(self.lender.packed(arguments)))
         reply = self._run_request(verb, arguments, by_value=bool(by_value))
         if "stopped" in reply:
-            with self._reading():
+            with self._stop_if_unreadable():
                 refusal = answer_in({key: reply["stopped"][key] for key in ("reason", "says")})
             assert isinstance(refusal, Refusal)
             self.stop(refusal)
         return reply
 
     def _run_request(self, verb: str, arguments: Any, *, by_value: bool) -> dict[str, Any]:
-        reply = self._exchanged(verb, self._pack(arguments, by_value=by_value))
+        reply = self._send_and_receive(verb, self._pack_message(arguments, by_value=by_value))
         while "asks" in reply:
-            reply = self._exchanged("resume", self._answer(reply.get("value")))
+            reply = self._send_and_receive("resume", self._run_callback(reply.get("value")))
         return reply
 
     def stop(self, refusal: Refusal) -> Any:
@@ -251,7 +256,7 @@ class Link:
         self.failure = self.failure or Stopped(refusal)
         raise Stopped(refusal)
 
-    def _exchanged(self, verb: str, data: bytes) -> dict[str, Any]:
+    def _send_and_receive(self, verb: str, data: bytes) -> dict[str, Any]:
         was_open = self.is_open
         self.is_open = False  # an interruption leaves a reply unread
         request = verb.encode() + b" " + b2a_base64(data, newline=False)
@@ -264,20 +269,22 @@ class Link:
         except (ValueError, LookupError, TypeError, RecursionError):
             self.is_forged = True
             self.stop(missing("forged"))
-        with self._reading():
-            for number, *names, parents, special in classes:
-                known = [self._classes[parent] for parent in parents]
-                self._classes[number] = mirrored(self, int(number), names, known, special)
+        with self._stop_if_unreadable():
+            for number, *names, parents, special_methods in classes:
+                parent_classes = [self._classes[parent] for parent in parents]
+                self._classes[number] = mirrored(
+                    self, int(number), names, parent_classes, special_methods
+                )
             if reply["printed"]:
                 sys.stdout.write(reply["printed"])
         self.is_open = True
         if "value" in reply or "dropped" in reply:
-            with self._reading(), self._busy():
-                reply["value"] = self._unpack(reply)
+            with self._stop_if_unreadable(), self._mark_busy():
+                reply["value"] = self._unpack_message(reply)
         return reply
 
     @contextmanager
-    def _reading(self) -> Iterator[None]:
+    def _stop_if_unreadable(self) -> Iterator[None]:
         """Turn any error in reading a reply into the end of the test, which must not mistake it for
         an error that it expects.
         """
@@ -286,34 +293,34 @@ class Link:
         except Exception as error:
             self.stop(missing("no plain value", f"{type(error).__name__}: {error}"[:200]))
 
-    def _answer(self, question: Any) -> bytes:
+    def _run_callback(self, request: Any) -> bytes:
         """Run a function of the test for the student's code. Return a pickle of (False, its value)
         or (True, its error).
         """
-        with self._reading():
-            number, verb, arguments, options = question
+        with self._stop_if_unreadable():
+            number, verb, arguments, options = request
         self._depth += 1
         try:
             if self._depth > DEPTH_MAX:
                 raise RecursionError("the test and the notebook call each other too deeply")
             value = self.lender.used(number, verb, arguments, options)
             # SimPy's classes in the sandbox add to an event's callbacks. That is no test's data.
-            return self._pack(
+            return self._pack_message(
                 (False, value), is_watched=not is_of_simpy(self.lender.objects[number])
             )
         except AssertionError as error:
             self.failure = self.failure or error
-            return self._pack((True, AssertionError()))  # its text may be the answer
+            return self._pack_message((True, AssertionError()))  # its text may be the answer
         except Exception as error:
-            return self._pack((True, self._stand_in(error)))
+            return self._pack_message((True, self._make_sendable_error(error)))
         finally:
             self._depth -= 1
 
-    def _stand_in(self, error: Exception) -> Exception:
+    def _make_sendable_error(self, error: Exception) -> Exception:
         """Return an error that the sandbox can raise. If it comes back, the test gets its own."""
         if NUMBER in vars(error):
             return error
-        kind = next(one for one in type(error).__mro__ if one.__module__ == "builtins")
+        kind = next(base for base in type(error).__mro__ if base.__module__ == "builtins")
         stand_in: Exception = copy(error) if type(error) is kind else kind(str(error))
         vars(stand_in)[ORIGINAL] = len(self._errors)
         self._errors.append(error)
@@ -321,9 +328,9 @@ class Link:
 
     # -- values ------------------------------------------------------------------------------------
 
-    def _result(self, reply: dict[str, Any], *, may_end: bool = False) -> Any:
+    def _return_or_raise(self, reply: dict[str, Any], *, may_end: bool = False) -> Any:
         """Return the value in a reply, or raise its error. `may_end` allows StopIteration."""
-        with self._reading():
+        with self._stop_if_unreadable():
             if "raised" not in reply:
                 self._recent_results.append(reply["value"])
                 return reply["value"]
@@ -339,10 +346,10 @@ class Link:
             vars(error)[WHERE] = str(reply.get("where", ""))[:300]
         raise error
 
-    def _value(self, described: Any) -> Any:
-        return Reader(self._kept).value(described)
+    def _parse_value(self, description: Any) -> Any:
+        return Reader(self._resolve_reference).value(description)
 
-    def _kept(self, tag: str, number: int, *more: Any) -> Any:
+    def _resolve_reference(self, tag: str, number: int, *details: Any) -> Any:
         """Return the proxy for an object in the sandbox. Each object has one, so `is` works."""
         if tag == "borrowed":
             return self.lender.objects[number]
@@ -351,20 +358,22 @@ class Link:
         if tag == "class":
             return self._classes[number]
         if number not in self._objects:
-            kind = self._classes[more[0]]
-            made = self._error(kind, *more[1:]) if tag == "error" else self._proxy(kind)
-            own(made, "__dict__")[NUMBER] = int(number)
-            self._objects[number] = made
+            kind = self._classes[details[0]]
+            proxy = (
+                self._make_error(kind, *details[1:]) if tag == "error" else self._make_proxy(kind)
+            )
+            own(proxy, "__dict__")[NUMBER] = int(number)
+            self._objects[number] = proxy
         return self._objects[number]
 
-    def _proxy(self, kind: type) -> Any:
+    def _make_proxy(self, kind: type) -> Any:
         if type(kind) is not Mirror:  # a plain `object()`, or a very long range
             special = ("__iter__", "__len__", "__getitem__") if kind is not object else ()
             kind = mirrored(self, -1, ("", kind.__name__, ""), [kind], special)
         return object.__new__(kind)
 
-    def _error(self, kind: Any, arguments: Any, text: str) -> Any:
-        values = tuple(self._value(arguments))
+    def _make_error(self, kind: Any, arguments: Any, text: str) -> Any:
+        values = tuple(self._parse_value(arguments))
         if not issubclass(kind, BaseException):
             raise TypeError("an error must have the class of an error")
         if type(kind) is not Mirror:
@@ -387,22 +396,28 @@ class Link:
             return number
         return None
 
-    def _pack(self, value: Any, *, by_value: bool = False, is_watched: bool = True) -> bytes:
+    def _pack_message(
+        self, value: Any, *, by_value: bool = False, is_watched: bool = True
+    ) -> bytes:
         """Return a message with a value, and with what has happened to the shared containers."""
         if self._is_busy:
             return self.lender.packed((value, None))
         shared = self._shared
         if self._needs_reset:
             shared.drop()
-        with self._busy():
+        with self._mark_busy():
             site = current_site(CHANGES)
             if by_value or (is_watched and self.isolates(site)):
                 value = self.lender.packed(value)  # a pickle of its own shares nothing
             changed = shared.find_changed()
             self.views.look_for_changes()
-            inner = containers_in([value, *changed.values()])
-            new = {next(self._counter): one for one in inner if id(one) not in shared.numbers}
-            contents = {number: one.copy() for number, one in changed.items()}
+            containers = containers_in([value, *changed.values()])
+            new = {
+                next(self._counter): container
+                for container in containers
+                if id(container) not in shared.numbers
+            }
+            contents = {number: container.copy() for number, container in changed.items()}
             dropped = None if self._needs_reset else shared.drop_unused()
             data = self.lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
@@ -411,11 +426,11 @@ class Link:
         self._needs_reset = False
         return data
 
-    def _unpack(self, reply: dict[str, Any]) -> Any:
+    def _unpack_message(self, reply: dict[str, Any]) -> Any:
         """Return the value in a message, and apply its changes to the shared containers."""
         shared = self._shared
-        reader = Reader(self._kept, shared)
-        contents = {number: reader.value(one) for number, one in reply.get("changed", ())}
+        reader = Reader(self._resolve_reference, shared)
+        contents = {number: reader.value(content) for number, content in reply.get("changed", ())}
         value = reader.value(reply.get("value"))
         changed = {number: shared[number] for number in contents}
         for number, container in changed.items():
@@ -425,7 +440,7 @@ class Link:
         for view, base in reader.bases.items():  # changing a view changes its base
             if base in self._sites:
                 self._sites[view] = self._sites[base]
-        self.rules.wanted.update(self._sites[one] for one in changed if one in self._sites)
+        self.rules.wanted.update(self._sites[number] for number in changed if number in self._sites)
         shared.record(changed | reader.new)
         self.views.note_changes_by_answer(changed.values())
         for number, other in reply.get("loose_views", ()):
@@ -443,7 +458,7 @@ class Link:
         return value
 
     @contextmanager
-    def _busy(self) -> Iterator[None]:
+    def _mark_busy(self) -> Iterator[None]:
         """Write or read a message. If that fails halfway, both sides start with an empty table."""
         was_busy = self._is_busy
         self._is_busy = True
@@ -464,23 +479,23 @@ class Link:
         for container in containers_in([value]):
             self._sites[self._shared.numbers.get(id(container), 0)] = site
 
-    def _step(self, arguments: tuple[Any, ...]) -> None:
+    def _sync_notebook(self, arguments: tuple[Any, ...]) -> None:
         """Bring the notebook up to date with the names and files that the test has changed."""
         if not self._is_syncing:
-            with self._in_step():
+            with self._mark_syncing():
                 self.before(arguments)
 
     @contextmanager
-    def _in_step(self) -> Iterator[None]:
-        was_in_step = self._is_syncing
+    def _mark_syncing(self) -> Iterator[None]:
+        was_syncing = self._is_syncing
         self._is_syncing = True
         try:
             yield
         finally:
-            self._is_syncing = was_in_step
+            self._is_syncing = was_syncing
 
     def forget(self) -> None:
         """Send the test's last changes, and let go of its recent results."""
         self.views.end_test()
         self._recent_results.clear()
-        self._step(())
+        self._sync_notebook(())

@@ -49,7 +49,7 @@ def inspects_memory(code: CodeType, names: dict[str, Any]) -> bool:
     return False
 
 
-class _Watched:
+class _WatchedContainer:
     """An array or a table, with its content at the last look."""
 
     def __init__(self, container: Any) -> None:
@@ -72,7 +72,7 @@ class LooseViews:
     """The pairs of shared arrays and tables that have common memory on one side only."""
 
     def __init__(self) -> None:
-        self._pairs: list[tuple[_Watched, _Watched]] = []
+        self._pairs: list[tuple[_WatchedContainer, _WatchedContainer]] = []
         self._overlapping: set[int] = set()
         """The IDs of the last call's arguments that overlap here, but not in the sandbox."""
         self.are_inspected = False
@@ -86,7 +86,7 @@ class LooseViews:
 
     def add(self, container: Any, other: Any) -> None:
         """Note that two containers share memory in the sandbox."""
-        self._pairs.append((_Watched(container), _Watched(other)))
+        self._pairs.append((_WatchedContainer(container), _WatchedContainer(other)))
         self._pairs = self._pairs[-PAIRS_MAX:]
         self.may_matter |= self.are_inspected
 

@@ -75,41 +75,41 @@ class Reader:
             Exception: the description is not valid.
         """
         self._item_count += 1
-        _expect(self._item_count <= ITEMS_MAX and depth <= 2 * DEPTH_MAX)
+        _expect_valid(self._item_count <= ITEMS_MAX and depth <= 2 * DEPTH_MAX)
         if type(described) is not list:
-            _expect(type(described) is not dict)
+            _expect_valid(type(described) is not dict)
             return described
-        tag, *rest = described
+        tag, *fields = described
         if tag in KEPT:
-            return self._resolve_reference(tag, *rest)
+            return self._resolve_reference(tag, *fields)
         if tag == "new":
-            return self._new_container(rest[0], rest[1], depth)
+            return self._new_container(fields[0], fields[1], depth)
         if tag == "shared":
             self.has_aliases = self.has_aliases or depth > 0
-            return self.new[rest[0]] if rest[0] in self.new else self._shared[rest[0]]
+            return self.new[fields[0]] if fields[0] in self.new else self._shared[fields[0]]
         if tag == "same":
-            value, size = self._mutable_values[rest[0]]
+            value, size = self._mutable_values[fields[0]]
             self._item_count += size
-            _expect(self._item_count <= ITEMS_MAX)
+            _expect_valid(self._item_count <= ITEMS_MAX)
             return value
-        before = self._item_count
-        parts = [self.value(part, depth + 1) for part in rest[0]]
+        count_before = self._item_count
+        parts = [self.value(part, depth + 1) for part in fields[0]]
         value = _CONTAINERS[tag](parts) if tag in _CONTAINERS else _VALUES[tag](*parts)
         if tag in CHANGEABLE:
-            self._mutable_values.append((value, self._item_count - before))
+            self._mutable_values.append((value, self._item_count - count_before))
         return value
 
     def _new_container(self, number: int, content: list[Any], depth: int) -> Any:
         # A second number for a container of the test would hide changes to it.
-        _expect(type(number) is int and number > 0)
+        _expect_valid(type(number) is int and number > 0)
         tag = content[0]
-        _expect(tag in _CONTAINERS or tag in _VALUES)
+        _expect_valid(tag in _CONTAINERS or tag in _VALUES)
         if tag in ("list", "dict"):  # it may contain itself
             self.new[number] = _CONTAINERS[tag]([])
             fill(self.new[number], self.value(content, depth))
         else:
             self.new[number] = self.value(content, depth)
-        _expect(is_changeable(self.new[number]))
+        _expect_valid(is_changeable(self.new[number]))
         # A view's first part describes its base array, which may be ["shared", its number].
         if tag == "view" and (base := content[1][0])[0] in ("new", "shared"):
             self.bases[number] = base[1]
@@ -127,7 +127,7 @@ def expect_few_items(values: list[Any]) -> None:
         value, inner = stack.pop()
         if inner is not None:
             sizes[id(value)] += sum(sizes[id(item)] for item in inner)
-            _expect(sizes[id(value)] <= ITEMS_MAX)
+            _expect_valid(sizes[id(value)] <= ITEMS_MAX)
         elif id(value) not in sizes:
             items = items_of(value)
             sizes[id(value)] = len(items)
@@ -135,103 +135,115 @@ def expect_few_items(values: list[Any]) -> None:
             stack += [(value, inner), *((item, None) for item in inner)]
 
 
-def _expect(is_valid: object) -> None:
+def _expect_valid(is_valid: object) -> None:
     if not is_valid:
         raise StrangeValueError("the sandbox sent a value that is too large or not valid")
 
 
-def _pairs(parts: list[Any]) -> dict[Any, Any]:
+def _build_dict(parts: list[Any]) -> dict[Any, Any]:
     return dict(zip(parts[::2], parts[1::2], strict=True))
 
 
-def _range(*ends: int) -> range:
-    _expect(len(range(*ends)) <= RANGE_MAX)
-    return range(*ends)
+def _build_range(*bounds: int) -> range:
+    _expect_valid(len(range(*bounds)) <= RANGE_MAX)
+    return range(*bounds)
 
 
-def _decimal(text: str) -> Decimal:
+def _build_decimal(text: str) -> Decimal:
     number = Decimal(text)
-    _expect(abs(number.adjusted()) < DIGITS_MAX)  # 1e999999999 would take hours to become an int
+    _expect_valid(
+        abs(number.adjusted()) < DIGITS_MAX
+    )  # 1e999999999 would take hours to become an int
     return number
 
 
-def _fraction(above: int, below: int) -> Fraction:
-    _expect(type(above) is int and type(below) is int)
-    return Fraction(above, below)
+def _build_fraction(numerator: int, denominator: int) -> Fraction:
+    _expect_valid(type(numerator) is int and type(denominator) is int)
+    return Fraction(numerator, denominator)
 
 
-def _numpy() -> Any:
+def _import_numpy() -> Any:
     return import_module("numpy")
 
 
-def _pandas() -> Any:
+def _import_pandas() -> Any:
     return import_module("pandas")
 
 
-def _dtype(layout: Any) -> Any:
+def _build_dtype(layout: Any) -> Any:
     if type(layout) is str:
-        _expect(DTYPE.fullmatch(layout))
-        return _numpy().dtype(layout)
-    return _numpy().dtype([(name, _dtype(inner), *shape) for name, inner, *shape in layout])
+        _expect_valid(DTYPE.fullmatch(layout))
+        return _import_numpy().dtype(layout)
+    return _import_numpy().dtype(
+        [(name, _build_dtype(inner), *shape) for name, inner, *shape in layout]
+    )
 
 
-def _array(dtype: Any, shape: tuple[int, ...], content: Any) -> Any:
-    numpy = _numpy()
-    _expect(issubclass(type(dtype), numpy.dtype) and all(size <= ITEMS_MAX for size in shape))
+def _build_array(dtype: Any, shape: tuple[int, ...], content: Any) -> Any:
+    numpy = _import_numpy()
+    _expect_valid(issubclass(type(dtype), numpy.dtype) and all(size <= ITEMS_MAX for size in shape))
     if not dtype.hasobject:  # bytes must never become pointers
-        _expect(type(content) is bytes)
+        _expect_valid(type(content) is bytes)
         return numpy.frombuffer(content, dtype).reshape(shape).copy()
-    _expect(type(content) is list)
+    _expect_valid(type(content) is list)
     return numpy.fromiter(content, dtype, len(content)).reshape(shape)
 
 
-def _view(base: Any, dtype: Any, shape: tuple[int, ...], offset: int, strides: Any) -> Any:
+def _build_view(base: Any, dtype: Any, shape: tuple[int, ...], offset: int, strides: Any) -> Any:
     """Return an array in the memory of another. NumPy's own check of the bounds can overflow."""
-    numpy = _numpy()
-    _expect(type(base) is numpy.ndarray and issubclass(type(dtype), numpy.dtype))
-    _expect(not (base.dtype.hasobject or dtype.hasobject) and type(shape) is type(strides) is tuple)
-    _expect(all(type(number) is int for number in (offset, *shape, *strides)))
-    _expect(min(shape, default=1) > 0 and math.prod(shape) * dtype.itemsize <= 8 * ITEMS_MAX)
+    numpy = _import_numpy()
+    _expect_valid(type(base) is numpy.ndarray and issubclass(type(dtype), numpy.dtype))
+    _expect_valid(
+        not (base.dtype.hasobject or dtype.hasobject) and type(shape) is type(strides) is tuple
+    )
+    _expect_valid(all(type(number) is int for number in (offset, *shape, *strides)))
+    _expect_valid(min(shape, default=1) > 0 and math.prod(shape) * dtype.itemsize <= 8 * ITEMS_MAX)
     spans = [(size - 1) * stride for size, stride in zip(shape, strides, strict=True)]
-    first = offset + sum(span for span in spans if span < 0)
-    _expect(first >= 0 and first + sum(map(abs, spans)) + dtype.itemsize <= base.nbytes)
+    first_byte = offset + sum(span for span in spans if span < 0)
+    _expect_valid(
+        first_byte >= 0 and first_byte + sum(map(abs, spans)) + dtype.itemsize <= base.nbytes
+    )
     return numpy.ndarray(shape, dtype, numpy.ascontiguousarray(base), offset, strides)
 
 
-def _sparse(kind: str, shape: tuple[int, int], *cells: Any) -> Any:
-    _expect(SPARSE.fullmatch(kind) and max(shape) <= ITEMS_MAX)
+def _build_sparse_matrix(kind: str, shape: tuple[int, int], *cells: Any) -> Any:
+    _expect_valid(SPARSE.fullmatch(kind) and max(shape) <= ITEMS_MAX)
     sparse = import_module("scipy.sparse")
     (data, rows, columns) = cells
     return getattr(sparse, kind)(sparse.coo_matrix((data, (rows, columns)), shape))
 
 
-def _words(name: str) -> str:
-    _expect(WORDS.fullmatch(name))
+def _check_name(name: str) -> str:
+    _expect_valid(WORDS.fullmatch(name))
     return name
 
 
-def _moment(moment: Any, zone: str | None) -> Any:
-    found = _pandas().Timestamp(moment)
-    return found if zone is None else found.tz_localize("UTC").tz_convert(_words(zone))
+def _build_timestamp(moment: Any, zone: str | None) -> Any:
+    timestamp = _import_pandas().Timestamp(moment)
+    return timestamp if zone is None else timestamp.tz_localize("UTC").tz_convert(_check_name(zone))
 
 
-def _index(cells: Any, name: Any, step: str | None) -> Any:
-    index = _pandas().Index(cells, dtype=cells.dtype, name=name, tupleize_cols=False)
-    has_steps = step and isinstance(index, _pandas().DatetimeIndex | _pandas().TimedeltaIndex)
-    return type(index)(index, freq=step) if has_steps else index
+def _build_index(cells: Any, name: Any, frequency: str | None) -> Any:
+    index = _import_pandas().Index(cells, dtype=cells.dtype, name=name, tupleize_cols=False)
+    has_frequency = frequency and isinstance(
+        index, _import_pandas().DatetimeIndex | _import_pandas().TimedeltaIndex
+    )
+    return type(index)(index, freq=frequency) if has_frequency else index
 
 
-def _range_index(start: int, stop: int, step: int, name: Any) -> Any:
-    return _pandas().RangeIndex(_range(start, stop, step), name=name)
+def _build_range_index(start: int, stop: int, step: int, name: Any) -> Any:
+    return _import_pandas().RangeIndex(_build_range(start, stop, step), name=name)
 
 
-def _series(cells: Any, index: Any = None, name: Any = None) -> Any:
-    return _pandas().Series(cells, index, cells.dtype, name)
+def _build_series(cells: Any, index: Any = None, name: Any = None) -> Any:
+    return _import_pandas().Series(cells, index, cells.dtype, name)
 
 
-def _table(index: Any, names: Any, *columns: Any) -> Any:
-    _expect(all(len(column) == len(index) for column in columns))
-    table = _pandas().DataFrame(dict(enumerate(map(_series, columns))), range(len(index)))
+def _build_data_frame(index: Any, names: Any, *columns: Any) -> Any:
+    _expect_valid(all(len(column) == len(index) for column in columns))
+    table = _import_pandas().DataFrame(
+        dict(enumerate(map(_build_series, columns))), range(len(index))
+    )
     return table.set_axis(index, axis=0).set_axis(names, axis=1)
 
 
@@ -240,10 +252,10 @@ _CONTAINERS: dict[str, Callable[[list[Any]], Any]] = {
     "tuple": tuple,
     "set": set,
     "frozenset": frozenset,
-    "dict": _pairs,
-    "OrderedDict": lambda parts: OrderedDict(_pairs(parts)),
-    "Counter": lambda parts: Counter(_pairs(parts)),
-    "defaultdict": lambda parts: defaultdict(parts[0], _pairs(parts[1:])),
+    "dict": _build_dict,
+    "OrderedDict": lambda parts: OrderedDict(_build_dict(parts)),
+    "Counter": lambda parts: Counter(_build_dict(parts)),
+    "defaultdict": lambda parts: defaultdict(parts[0], _build_dict(parts[1:])),
     "deque": lambda parts: deque(parts[1:], parts[0]),
 }
 _VALUES: dict[str, Callable[..., Any]] = {
@@ -252,38 +264,40 @@ _VALUES: dict[str, Callable[..., Any]] = {
     "complex": complex,
     "bytes": a2b_base64,
     "bytearray": lambda content: bytearray(memoryview(content)),
-    "range": _range,
+    "range": _build_range,
     "slice": slice,
     "ellipsis": lambda: ...,
     "NotImplementedType": lambda: NotImplemented,
-    "Fraction": _fraction,
-    "Decimal": _decimal,
+    "Fraction": _build_fraction,
+    "Decimal": _build_decimal,
     "date": date.fromisoformat,
     "time": time.fromisoformat,
     "datetime": datetime.fromisoformat,
     "timedelta": timedelta,
     "Path": Path,
-    "dtype": _dtype,
-    "ndarray": _array,
-    "view": _view,
-    "generic": lambda array: _numpy().array(array)[()],
-    "matrix": lambda array: _numpy().asarray(array).view(_numpy().matrix),
-    "sparse": _sparse,
-    "NaTType": lambda: _pandas().NaT,
-    "NAType": lambda: _pandas().NA,
-    "Timestamp": _moment,
-    "Timedelta": lambda length: _pandas().Timedelta(length),
-    "Interval": lambda left, right, closed: _pandas().Interval(left, right, closed),
-    "Period": lambda number, step: _pandas().Period(ordinal=number, freq=step),
-    "Index": _index,
-    "RangeIndex": _range_index,
-    "MultiIndex": lambda names, *levels: _pandas().MultiIndex.from_arrays(levels, names=names),
-    "Categorical": lambda codes, kinds, order: _pandas().Categorical.from_codes(
+    "dtype": _build_dtype,
+    "ndarray": _build_array,
+    "view": _build_view,
+    "generic": lambda array: _import_numpy().array(array)[()],
+    "matrix": lambda array: _import_numpy().asarray(array).view(_import_numpy().matrix),
+    "sparse": _build_sparse_matrix,
+    "NaTType": lambda: _import_pandas().NaT,
+    "NAType": lambda: _import_pandas().NA,
+    "Timestamp": _build_timestamp,
+    "Timedelta": lambda length: _import_pandas().Timedelta(length),
+    "Interval": lambda left, right, closed: _import_pandas().Interval(left, right, closed),
+    "Period": lambda number, step: _import_pandas().Period(ordinal=number, freq=step),
+    "Index": _build_index,
+    "RangeIndex": _build_range_index,
+    "MultiIndex": lambda names, *levels: _import_pandas().MultiIndex.from_arrays(
+        levels, names=names
+    ),
+    "Categorical": lambda codes, kinds, order: _import_pandas().Categorical.from_codes(
         codes, categories=kinds, ordered=order
     ),
-    "CategoricalDtype": lambda kinds, ordered: _pandas().CategoricalDtype(kinds, ordered),
-    "ExtensionArray": lambda dtype, cells: _pandas().array(cells, _words(dtype)),
-    "ExtensionDtype": lambda name: _pandas().api.types.pandas_dtype(_words(name)),
-    "Series": _series,
-    "DataFrame": _table,
+    "CategoricalDtype": lambda kinds, ordered: _import_pandas().CategoricalDtype(kinds, ordered),
+    "ExtensionArray": lambda dtype, cells: _import_pandas().array(cells, _check_name(dtype)),
+    "ExtensionDtype": lambda name: _import_pandas().api.types.pandas_dtype(_check_name(name)),
+    "Series": _build_series,
+    "DataFrame": _build_data_frame,
 }

@@ -81,14 +81,14 @@ def is_proxy(value: Any) -> bool:
     return type(value) is Mirror or type(type(value)) is Mirror
 
 
-def _link(value: Any) -> Remote:
+def _link_of(value: Any) -> Remote:
     link: Remote = own(value if type(value) is Mirror else type(value), LINK)
     return link
 
 
-def _builtin(name: str) -> Callable[..., Any]:
+def _forward_builtin(name: str) -> Callable[..., Any]:
     """Return a method that applies this builtin function to the object in the sandbox."""
-    return lambda self, *more: _link(self).ask("builtin", name, self, *more)
+    return lambda self, *arguments: _link_of(self).ask("builtin", name, self, *arguments)
 
 
 class Mirror(type):
@@ -96,12 +96,12 @@ class Mirror(type):
 
     def __call__(cls, /, *arguments: Any, **options: Any) -> Any:
         """Create an object in the sandbox."""
-        return _link(cls).call(cls, arguments, options)
+        return _link_of(cls).call(cls, arguments, options)
 
     def __getattr__(cls, name: str) -> Any:
         if name.startswith((*NEVER, "_k8sedu", "_abc")):
             raise AttributeError(name)
-        return _link(cls).ask("builtin", "getattr", cls, name)
+        return _link_of(cls).ask("builtin", "getattr", cls, name)
 
     def __eq__(cls, other: object) -> bool:
         return cls is other or (other is not None and other is vars(cls).get(REAL))
@@ -112,42 +112,46 @@ class Mirror(type):
     def __bool__(cls) -> bool:
         return True
 
-    __setattr__ = _builtin("setattr")
-    __delattr__ = _builtin("delattr")
-    __dir__ = _builtin("dir")
-    __iter__ = _builtin("iter")
-    __len__ = _builtin("len")
-    __getitem__ = _builtin("__getitem__")
+    __setattr__ = _forward_builtin("setattr")
+    __delattr__ = _forward_builtin("delattr")
+    __dir__ = _forward_builtin("dir")
+    __iter__ = _forward_builtin("iter")
+    __len__ = _forward_builtin("len")
+    __getitem__ = _forward_builtin("__getitem__")
 
 
-def _attribute(self: Any, name: str) -> Any:
+def _get_attribute(self: Any, name: str) -> Any:
     """Return an attribute of a proxy."""
     kind = type(self)
     if name == "__class__":  # `isinstance` reads it, for the classes of libraries
         return vars(kind).get(REAL) or vars(kind).get(LIKE) or kind
-    if name.startswith(NEVER) or name in _LOCAL:
+    if name.startswith(NEVER) or name in _LOCAL_NAMES:
         return object.__getattribute__(self, name)
     if vars(kind).get(REAL) is types.GeneratorType and name in ("send", "throw", "close"):
         # A simulation drives a process with these, and expects StopIteration at its end.
-        link = _link(self)
-        return partial(link.close, self) if name == "close" else partial(_resume, self, name)
-    if name in COMPARING_METHODS and not _link(self).permits(name):
-        return getattr(_data(self), name)
-    return _link(self).ask("builtin", "getattr", self, name)
+        link = _link_of(self)
+        return (
+            partial(link.close, self) if name == "close" else partial(_resume_generator, self, name)
+        )
+    if name in COMPARING_METHODS and not _link_of(self).permits(name):
+        return getattr(_fetch_data(self), name)
+    return _link_of(self).ask("builtin", "getattr", self, name)
 
 
-def _resume(generator: Any, method: str, value: Any, *more: Any) -> Any:
+def _resume_generator(generator: Any, method: str, value: Any, *error_details: Any) -> Any:
     # `yield from` passes on an error as its class, its value and its traceback.
-    return _link(generator).ask("special", generator, method, more[0] if more else value)
+    return _link_of(generator).ask(
+        "special", generator, method, error_details[0] if error_details else value
+    )
 
 
-def _data(value: Any) -> Any:
+def _fetch_data(value: Any) -> Any:
     """Return the number, string, container or array that a proxy stands for, or None."""
-    data = _link(value).ask("data", value)
+    data = _link_of(value).ask("data", value)
     return None if is_proxy(data) else data
 
 
-def _operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], Any]:
+def _make_operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], Any]:
     """Return a special method with two operands."""
     special = f"__r{name}__" if is_reflected else f"__{name}__"
     apply = getattr(operator, f"__{name}__")
@@ -155,13 +159,13 @@ def _operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], 
     def method(self: Any, other: Any) -> Any:
         is_defined = special in own(type(self), SPECIAL)
         if is_defined and name in ARITHMETIC and is_proxy(other):
-            return _link(self).ask("special", self, special, other)
-        data = _data(self)
+            return _link_of(self).ask("special", self, special, other)
+        data = _fetch_data(self)
         is_inherited = f"own {special}" not in own(type(self), SPECIAL)
         if data is not None and name in COMPARISONS and is_inherited:
             return apply(data, other)
-        if is_defined and _link(self).permits(special):
-            return _decided(self, special, other)
+        if is_defined and _link_of(self).permits(special):
+            return _call_student_operator(self, special, other)
         if data is None:
             return NotImplemented
         return apply(other, data) if is_reflected else apply(data, other)
@@ -169,93 +173,95 @@ def _operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], 
     return method
 
 
-def _decided(value: Any, special: str, other: Any) -> Any:
+def _call_student_operator(value: Any, special: str, other: Any) -> Any:
     """Let the student's method decide. An object that equals anything equals nothing."""
-    link = _link(value)
+    link = _link_of(value)
     if special in ("__eq__", "__ne__") and link.ask("equals_anything", value) is not False:
         return special == "__ne__"
     return link.ask("special", value, special, other)
 
 
-def _differs(self: Any, other: Any) -> Any:
+def _is_unequal(self: Any, other: Any) -> Any:
     if "__ne__" in own(type(self), SPECIAL):
-        return _operator("ne")(self, other)
-    is_equal = _operator("eq")(self, other)
+        return _make_operator("ne")(self, other)
+    is_equal = _make_operator("eq")(self, other)
     return is_equal if is_equal is NotImplemented else not is_equal
 
 
-def _contains(self: Any, item: Any) -> bool:
-    data = _data(self)
+def _has_item(self: Any, item: Any) -> bool:
+    data = _fetch_data(self)
     if data is not None:
         return item in data
-    if _link(self).permits("__contains__"):
-        return bool(_link(self).ask("special", self, "__contains__", item))
+    if _link_of(self).permits("__contains__"):
+        return bool(_link_of(self).ask("special", self, "__contains__", item))
     return item in iter(self)
 
 
-def _hash(self: Any) -> int:
+def _compute_hash(self: Any) -> int:
     if "__eq__" not in own(type(self), SPECIAL):
         return int(own(self, NUMBER))
-    data = _data(self)
-    return int(_builtin("hash")(self)) if data is None else hash(data)
+    data = _fetch_data(self)
+    return int(_forward_builtin("hash")(self)) if data is None else hash(data)
 
 
-def _forwarded(name: str) -> Callable[..., Any]:
+def _forward_special_method(name: str) -> Callable[..., Any]:
     if name == "call":
-        return lambda self, /, *arguments, **options: _link(self).call(self, arguments, options)
-    return lambda self, *more: _link(self).ask("special", self, f"__{name}__", *more)
+        return lambda self, /, *arguments, **options: _link_of(self).call(self, arguments, options)
+    return lambda self, *operands: _link_of(self).ask("special", self, f"__{name}__", *operands)
 
 
-def _in_place(name: str) -> Callable[[Any, Any], Any]:
+def _make_in_place_operator(name: str) -> Callable[[Any, Any], Any]:
     special = f"__i{name}__"
 
     def method(self: Any, other: Any) -> Any:
-        if is_proxy(other) or _link(self).permits(special):
-            return _link(self).ask("special", self, special, other)
+        if is_proxy(other) or _link_of(self).permits(special):
+            return _link_of(self).ask("special", self, special, other)
         return NotImplemented
 
     return method
 
 
-def _exit(self: Any, kind: Any, error: Any, _: Any) -> bool:
+def _exit_context(self: Any, kind: Any, error: Any, _: Any) -> bool:
     """Leave a `with` block. The student's code neither sees nor swallows a failed assertion."""
     if kind is not None and not is_proxy(error) and NUMBER not in vars(error):
         is_plain = kind.__module__ == "builtins" and issubclass(kind, Exception)
         kind = kind if is_plain else AssertionError
         error = AssertionError() if kind is AssertionError else error
-    is_handled = _link(self).ask("special", self, "__exit__", kind, error, None)
+    is_handled = _link_of(self).ask("special", self, "__exit__", kind, error, None)
     return bool(is_handled) and kind is not AssertionError
 
 
-def _copied(name: str) -> Callable[..., Any]:
-    return lambda self, *_: getattr(_link(self).ask("import", "copy", ()), name)(self)
+def _forward_copy(name: str) -> Callable[..., Any]:
+    return lambda self, *_: getattr(_link_of(self).ask("import", "copy", ()), name)(self)
 
 
-_ALWAYS: dict[str, Any] = {
-    **{f"__{name}__": _operator(name) for name in COMPARISONS},
-    **{f"__{name}__": _builtin(name) for name in ("repr", "str", "format", "bool", "dir")},
-    "__ne__": _differs,
-    "__hash__": _hash,
-    "__getattribute__": _attribute,
-    "__setattr__": _builtin("setattr"),
-    "__delattr__": _builtin("delattr"),
-    "__copy__": _copied("copy"),
-    "__deepcopy__": _copied("deepcopy"),
+_COMMON_METHODS: dict[str, Any] = {
+    **{f"__{name}__": _make_operator(name) for name in COMPARISONS},
+    **{f"__{name}__": _forward_builtin(name) for name in ("repr", "str", "format", "bool", "dir")},
+    "__ne__": _is_unequal,
+    "__hash__": _compute_hash,
+    "__getattribute__": _get_attribute,
+    "__setattr__": _forward_builtin("setattr"),
+    "__delattr__": _forward_builtin("delattr"),
+    "__copy__": _forward_copy("copy"),
+    "__deepcopy__": _forward_copy("deepcopy"),
 }
-_IF_DEFINED: dict[str, Any] = {
-    **{f"__{name}__": _forwarded(name) for name in FORWARDED},
-    **{f"__{name}__": _operator(name) for name in ARITHMETIC},
-    **{f"__r{name}__": _operator(name, is_reflected=True) for name in ARITHMETIC},
-    **{f"__i{name}__": _in_place(name) for name in ARITHMETIC},
-    "__contains__": _contains,
-    "__exit__": _exit,
-    "__array__": lambda self, dtype=None, **_: sys.modules["numpy"].asarray(_data(self), dtype),
+_OPTIONAL_METHODS: dict[str, Any] = {
+    **{f"__{name}__": _forward_special_method(name) for name in FORWARDED},
+    **{f"__{name}__": _make_operator(name) for name in ARITHMETIC},
+    **{f"__r{name}__": _make_operator(name, is_reflected=True) for name in ARITHMETIC},
+    **{f"__i{name}__": _make_in_place_operator(name) for name in ARITHMETIC},
+    "__contains__": _has_item,
+    "__exit__": _exit_context,
+    "__array__": lambda self, dtype=None, **_: sys.modules["numpy"].asarray(
+        _fetch_data(self), dtype
+    ),
 }
-_LOCAL = frozenset({*_ALWAYS, *_IF_DEFINED})
-_OF_ERRORS: dict[str, Any] = {
+_LOCAL_NAMES = frozenset({*_COMMON_METHODS, *_OPTIONAL_METHODS})
+_ERROR_METHODS: dict[str, Any] = {
     "__str__": lambda self: vars(self)[TEXT],
     "__getattr__": lambda self, name: (
-        object.__getattribute__(self, name) if name.startswith("_") else _attribute(self, name)
+        object.__getattribute__(self, name) if name.startswith("_") else _get_attribute(self, name)
     ),
 }
 
@@ -266,27 +272,33 @@ def mirrored(
     """Return the class that stands for a class in the sandbox. `names` are its module, its name and
     its docstring.
     """
-    module, name, text = map(str, names)
-    real = _real(module, name)
-    is_error = issubclass(real or object, BaseException)
-    if real is not None and (_is_value_type(real) or (is_error and module == "builtins")):
-        return real
-    known = frozenset(special)
-    content: dict[str, Any] = {"__module__": module, "__doc__": text or None, SPECIAL: known}
-    content |= {LINK: link, NUMBER: number, REAL: real}
-    errors = [parent for parent in parents if issubclass(parent, BaseException)]
-    if errors:
-        bases = (real,) if real and is_error else tuple(errors)
+    module, name, docstring = map(str, names)
+    local_class = _find_local_class(module, name)
+    is_error = issubclass(local_class or object, BaseException)
+    if local_class is not None and (
+        _is_value_type(local_class) or (is_error and module == "builtins")
+    ):
+        return local_class
+    special_names = frozenset(special)
+    namespace: dict[str, Any] = {
+        "__module__": module,
+        "__doc__": docstring or None,
+        SPECIAL: special_names,
+    }
+    namespace |= {LINK: link, NUMBER: number, REAL: local_class}
+    error_parents = [parent for parent in parents if issubclass(parent, BaseException)]
+    if error_parents:
+        bases = (local_class,) if local_class and is_error else tuple(error_parents)
         with suppress(TypeError):  # not every library's error can have a subclass
-            return Mirror(name, bases, content | _OF_ERRORS)
-        return Mirror(name, (errors[0],), content | _OF_ERRORS)
+            return Mirror(name, bases, namespace | _ERROR_METHODS)
+        return Mirror(name, (error_parents[0],), namespace | _ERROR_METHODS)
     mirrors = tuple(parent for parent in parents if type(parent) is Mirror)
-    content[LIKE] = next(filter(None, map(_like, parents)), None)
-    methods = {name: method for name, method in _IF_DEFINED.items() if name in known}
-    return Mirror(name, mirrors, content | _ALWAYS | methods)
+    namespace[LIKE] = next(filter(None, map(_find_local_parent, parents)), None)
+    methods = {name: method for name, method in _OPTIONAL_METHODS.items() if name in special_names}
+    return Mirror(name, mirrors, namespace | _COMMON_METHODS | methods)
 
 
-def _like(parent: type) -> type | None:
+def _find_local_parent(parent: type) -> type | None:
     """Return the class of the grader's that an object with this parent counts as, if any."""
     if type(parent) is Mirror:
         return vars(parent).get(REAL) or vars(parent).get(LIKE)
@@ -294,21 +306,21 @@ def _like(parent: type) -> type | None:
     return None if parent is object or is_data else parent
 
 
-def _real(module: str, name: str) -> type | None:
+def _find_local_class(module: str, name: str) -> type | None:
     """Return the grader's own class with this name, if a proxy may pass as an instance of it."""
     package = module.partition(".")[0]
     if module == "builtins":
-        known = {kind.__name__: kind for kind in (*VALUE_TYPES, *FUNCTION_TYPES)}
-        found = known.get(name) or vars(builtins).get(name)
-        is_error = isinstance(found, type) and issubclass(found, BaseException)
-        return found if name in known or is_error else None
-    found = getattr(sys.modules.get(module), "__dict__", {}).get(name)
-    if not isinstance(found, type) or package in ("__main__", "k8sedu", "unittest", "_pytest"):
+        allowed = {kind.__name__: kind for kind in (*VALUE_TYPES, *FUNCTION_TYPES)}
+        candidate = allowed.get(name) or vars(builtins).get(name)
+        is_error = isinstance(candidate, type) and issubclass(candidate, BaseException)
+        return candidate if name in allowed or is_error else None
+    candidate = getattr(sys.modules.get(module), "__dict__", {}).get(name)
+    if not isinstance(candidate, type) or package in ("__main__", "k8sedu", "unittest", "_pytest"):
         return None
-    if issubclass(found, Exception) or _is_value_type(found):
-        return found
+    if issubclass(candidate, Exception) or _is_value_type(candidate):
+        return candidate
     is_data = package in ("numpy", "pandas")  # their functions would trust the proxy's methods
-    return None if is_data or package in sys.stdlib_module_names else found
+    return None if is_data or package in sys.stdlib_module_names else candidate
 
 
 def _is_value_type(kind: type) -> bool:

@@ -80,7 +80,7 @@ class Tests:
         self.around = Surroundings(link, names, given)
         self._checks: dict[Key, tuple[Claim, Value | Refusal]] = {}
         self.values: dict[str, Value] = {}
-        """The results of the direct calls that several checks share (`_fetch`)."""
+        """The results of the direct calls that several checks share (`_call_directly`)."""
         self._counts: Counter[tuple[int, str]] = Counter()
         self._last_comparison: _Comparison | None = None
 
@@ -94,10 +94,12 @@ class Tests:
         names = self.around.names
         failure = None
         names[RESULT] = None
-        names.update({COMPARED: self._note, IDENTICAL: self._compare_identity, CHECK: check})
+        names.update(
+            {COMPARED: self._record_operand, IDENTICAL: self._compare_identity, CHECK: check}
+        )
         try:
             with at_most(TESTING_RATIO * self._seconds), as_notebook(self.around):
-                with asking(lambda claim: self._check(claim, live)), seeded(live):
+                with asking(lambda claim: self._run_check(claim, live)), seeded(live):
                     self.around.prepare(live._replace(steps=()) if is_again else live)
                     self._watch_views(live.whole if with_hidden else live.visible)
                     with self.around.shared(live):
@@ -107,7 +109,7 @@ class Tests:
         except KeyboardInterrupt:
             raise
         except BaseException as error:  # a test may fail with `sys.exit` or `pytest.fail`
-            failure = self._failure(error, live)
+            failure = self._describe_failure(error, live)
         if self._link.lender.has_failed_to_copy:
             self._link.rules.doubts.add(site_of(live, UNCOPYABLE))
         if self._link.views.may_matter:
@@ -124,61 +126,65 @@ class Tests:
         if are_inspected:
             self._link.reply("inspect_memory", ())
 
-    def _note(self, value: Any, side: int) -> Any:
+    def _record_operand(self, value: Any, side: int) -> Any:
         """Remember the left (0) or right (1) side of an assertion's comparison, for its message."""
         left = self._last_comparison.left if side and self._last_comparison else value
         line = sys._getframe(1).f_lineno if side else 0
         self._last_comparison = _Comparison(line, left, value)
         return value
 
-    def _compare_identity(self, left: Any, right: Any, wanted: object) -> bool:
-        """Return the result of `is`, or of `is not` if `wanted` is False."""
+    def _compare_identity(self, left: Any, right: Any, expects_same: object) -> bool:
+        """Return the result of `is`, or of `is not` if `expects_same` is False."""
         if left is right or type(left) is not type(right) or is_proxy(left) or is_changeable(left):
-            return (left is right) == wanted
+            return (left is right) == expects_same
         is_copy = type(left) in ATOMS or parts_of(left) is not None
         if is_copy and repr(left) == repr(right):
             self._link.rules.doubts.add(current_site(IDENTITY))
             return True
-        return not wanted
+        return not expects_same
 
-    def _failure(self, error: BaseException, live: Live) -> Failure:
+    def _describe_failure(self, error: BaseException, live: Live) -> Failure:
         line = 0
-        last = 0
-        trace = error.__traceback__
-        while trace is not None:
-            file = trace.tb_frame.f_code.co_filename
+        innermost_line = 0
+        traceback = error.__traceback__
+        while traceback is not None:
+            file = traceback.tb_frame.f_code.co_filename
             if not line and file == live.whole.co_filename:
-                line = trace.tb_lineno
+                line = traceback.tb_lineno
             if file.startswith(TEST):
-                last = trace.tb_lineno
-            trace = trace.tb_next
+                innermost_line = traceback.tb_lineno
+            traceback = traceback.tb_next
         if self._link.lender.has_lent_instance:
             self._link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if not isinstance(error, AssertionError) or WHERE in vars(error):
-            return Failure(line, _refusal(error, live))
-        says = " ".join(_text(str, error).split())
+            return Failure(line, _to_refusal(error, live))
+        message = " ".join(_format_safely(str, error).split())
         comparison = self._last_comparison
-        if comparison and comparison.line == last:
-            left = _text(repr, comparison.left)[:200]
-            right = _text(repr, comparison.right)[:200]
-            says = "; ".join(filter(None, (f"{left} ≠ {right}", says)))
-        return Failure(line, says[:SAYS_MAX])
+        if comparison and comparison.line == innermost_line:
+            left = _format_safely(repr, comparison.left)[:200]
+            right = _format_safely(repr, comparison.right)[:200]
+            message = "; ".join(filter(None, (f"{left} ≠ {right}", message)))
+        return Failure(line, message[:SAYS_MAX])
 
-    def _check(self, claim: Claim, live: Live) -> None:
+    def _run_check(self, claim: Claim, live: Live) -> None:
         """Make the call of a `check`. If it fails, only this check is lost."""
         link = self._link
         call = call_of(claim, live, self.around.names)
         link.calls.clear()
-        earlier = link.failure
+        earlier_failure = link.failure
         answer: Value | Refusal
         try:
             is_direct = not isinstance(call, Spoken)
-            answer = self._fetch(call, claim.judge, live) if is_direct else self._evaluate(claim)
+            answer = (
+                self._call_directly(call, claim.judge, live)
+                if is_direct
+                else self._evaluate_lambda(claim)
+            )
         except (Exception, Stopped) as error:
-            answer = _refusal(error, live)
-        if link.failure is not earlier:
-            answer = _refusal(link.failure or RuntimeError(), live)
-            link.failure = earlier
+            answer = _to_refusal(error, live)
+        if link.failure is not earlier_failure:
+            answer = _to_refusal(link.failure or RuntimeError(), live)
+            link.failure = earlier_failure
         if link.lender.has_lent_instance and _is_wrong(claim, answer):
             link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if isinstance(call, Spoken):
@@ -186,11 +192,11 @@ class Tests:
             call.arguments = (hash(tuple(link.calls)),) if link.calls and name else None
         self._checks[key_of(claim, self._counts)] = claim._replace(call=call), answer
 
-    def _evaluate(self, claim: Claim) -> Value | Refusal:
+    def _evaluate_lambda(self, claim: Claim) -> Value | Refusal:
         """Run a check's lambda on copies of the test's data, as `check` does in a notebook."""
         names = self.around.names
-        used = {name: dict.get(names, name) for name in claim.written_call.__code__.co_names}
-        data = {name: value for name, value in used.items() if is_changeable(value)}
+        used_values = {name: dict.get(names, name) for name in claim.written_call.__code__.co_names}
+        data = {name: value for name, value in used_values.items() if is_changeable(value)}
         self._link.notes_calls = True
         try:
             with self.around.override(with_own_given(data)):
@@ -198,12 +204,12 @@ class Tests:
         finally:
             self._link.notes_calls = False
 
-    def _fetch(self, call: Answer, judge: Judge, live: Live) -> Value | Refusal:
+    def _call_directly(self, call: Answer, judge: Judge, live: Live) -> Value | Refusal:
         """Make a direct call. The course's judges each test one property of the same answer, so
         they share one value. So do the checks of a cell that only reads variables.
         """
         has_calls = any(text.startswith(f"{name}(") for text, name in live.calls.values())
-        if has_calls and not (_is_ours(judge) or live.has_older_asserts):
+        if has_calls and not (_is_course_judge(judge) or live.has_older_asserts):
             return self._link.fetch(call)
         key = json.dumps((live.whole.co_filename, call.name, call.arguments, call.is_labelled))
         answer = self.values.get(key) or self._link.fetch(call)
@@ -219,28 +225,28 @@ def _is_wrong(claim: Claim, answer: Value | Refusal) -> bool:
     return answer.reason == "error" and not TEMPLATE_ERROR.search(answer.says)
 
 
-def _is_ours(judge: Judge) -> bool:
-    is_ours = type(judge).__module__.startswith("k8sedu.homework.judges.")
-    return is_ours or any(map(_is_ours, getattr(judge, "judges", ())))
+def _is_course_judge(judge: Judge) -> bool:
+    is_built_in = type(judge).__module__.startswith("k8sedu.homework.judges.")
+    return is_built_in or any(map(_is_course_judge, getattr(judge, "judges", ())))
 
 
-def _refusal(error: BaseException, live: Live) -> Refusal:
+def _to_refusal(error: BaseException, live: Live) -> Refusal:
     if isinstance(error, Stopped):
         return error.refusal
     if isinstance(error, TooLongError):
         return missing("time", str(error))
-    says = f"{type(error).__name__}: {_text(str, error)}"[:SAYS_MAX]
-    name = says.removeprefix("NameError: name '").partition("'")[0]
+    message = f"{type(error).__name__}: {_format_safely(str, error)}"[:SAYS_MAX]
+    name = message.removeprefix("NameError: name '").partition("'")[0]
     if (
         type(error) is NameError
         and not vars(error).get(WHERE)
         and name in {*live.owned, *live.answers, *live.imported}
     ):
         return missing("no name", name)
-    return missing("error", says + vars(error).get(WHERE, ""))
+    return missing("error", message + vars(error).get(WHERE, ""))
 
 
-def _text(convert: Any, value: Any) -> str:
+def _format_safely(convert: Any, value: Any) -> str:
     try:
         return str(convert(value))
     except (Exception, Stopped):  # a student's own `__repr__` may fail

@@ -59,8 +59,8 @@ class _Globals(dict[str, Any]):
     link: Link
 
     def __contains__(self, name: object) -> bool:
-        is_own = super().__contains__(name)
-        return is_own or (not str(name).startswith("__") and name in self.link.ask("names"))
+        is_local = super().__contains__(name)
+        return is_local or (not str(name).startswith("__") and name in self.link.ask("names"))
 
     def __missing__(self, name: str) -> Any:
         fallback = super().__getitem__("__builtins__")
@@ -105,7 +105,7 @@ class Surroundings:
         self.names = _Globals(names)
         self._fallback = _Fallback(vars(builtins))
         self.names.link = self._fallback.link = link
-        self._fallback.update(self._builtins())
+        self._fallback.update(self._make_builtins())
         self.names.update(__name__="__main__", __builtins__=self._fallback)
         self._live: Live | None = None
         self._bound: dict[str, Any] = {}
@@ -117,34 +117,34 @@ class Surroundings:
         """The running test's data that is too large to be kept in step."""
         self._checksums: dict[str, set[int]] = {}
         """Name of such data → its checksums before each test, which may change its copy."""
-        link.before = self._send
-        link.after = self._fetch
+        link.before = self._send_changes
+        link.after = self._fetch_files
 
-    def _builtins(self) -> dict[str, Any]:
-        def evaluate(mode: str) -> Any:  # the text may be the student's
+    def _make_builtins(self) -> dict[str, Any]:
+        def make_evaluator(mode: str) -> Any:  # the text may be the student's
             return lambda source, *scopes: self.link.ask("evaluate", source, mode, *scopes)
 
-        def listed(*value: Any) -> list[str]:
+        def list_names(*value: Any) -> list[str]:
             return dir(*value) if value else sorted({*self.names, *self.link.ask("names")})
 
         return {
-            "__import__": self._import,
+            "__import__": self._import_module,
             "__forget__": self.forget,
             "__seeded__": lambda: setattr(self, "_is_seeded", True),
-            "eval": evaluate("eval"),
-            "exec": evaluate("exec"),
-            "dir": listed,
+            "eval": make_evaluator("eval"),
+            "exec": make_evaluator("exec"),
+            "dir": list_names,
             "display": lambda *_, **__: None,
         }
 
-    def _import(self, name: str, *scopes: Any, **options: Any) -> Any:
+    def _import_module(self, name: str, *arguments: Any, **options: Any) -> Any:
         """Import a module. Plots, and modules that the notebook writes, are in the sandbox."""
         if self._live and name.partition(".")[0] in self._live.modules:
-            wanted = scopes[2] if len(scopes) > 2 else options.get("fromlist")
-            return self.link.ask("import", name, tuple(wanted or ()))
+            from_list = arguments[2] if len(arguments) > 2 else options.get("fromlist")
+            return self.link.ask("import", name, tuple(from_list or ()))
         if name.partition(".")[0] == "nose":
             sys.modules.update(nose_tools.modules())
-        return builtins.__import__(name, *scopes, **options)
+        return builtins.__import__(name, *arguments, **options)
 
     def prepare(self, live: Live) -> None:
         """Run the instructor's code between the last test and this one. A name that it cannot bind
@@ -169,16 +169,21 @@ class Surroundings:
     def shared(self, live: Live) -> Iterator[None]:
         """Keep both sides in step while a test runs, and afterwards undo its patches of modules."""
         self._bound = {name: dict.get(self.names, name, ABSENT) for name in live.shared}
-        self._patches = {key: (_found(key), _found(key)) for key in (*PATCHED, *live.patched)}
+        self._patches = {
+            key: (_read_module_attribute(key), _read_module_attribute(key))
+            for key in (*PATCHED, *live.patched)
+        }
         self._files = dict.fromkeys(live.files) | self._files
         try:
-            self._fetch()
-            with self.override(dict(self._imports(live)) | dict(self._data(live))):
+            self._fetch_files()
+            with self.override(
+                dict(self._find_missing_imports(live)) | dict(self._fetch_notebook_data(live))
+            ):
                 yield
         finally:
             self._fallback.undefined = frozenset()
             for (module, name), (original, _) in self._patches.items():
-                _put(module, name, original)
+                _set_module_attribute(module, name, original)
             self.link.forget()
             self._compare_large_data(live)
             self._bound = {}
@@ -187,14 +192,14 @@ class Surroundings:
     @contextmanager
     def override(self, values: Mapping[str, Any]) -> Iterator[None]:
         """Give some of the test's names other values for a while. `ABSENT` removes a name."""
-        own = {name: self.names.pop(name) for name in values}
+        originals = {name: self.names.pop(name) for name in values}
         self.names.update({name: value for name, value in values.items() if value is not ABSENT})
         try:
             yield
         finally:
-            self.names.update(own)
+            self.names.update(originals)
 
-    def _imports(self, live: Live) -> Iterator[tuple[str, Any]]:
+    def _find_missing_imports(self, live: Live) -> Iterator[tuple[str, Any]]:
         """Yield the imports of the solution that the student's notebook lacks."""
         for name in sorted((live.imported.keys() & self.names.keys()) - live.direct):
             is_defined = False
@@ -205,11 +210,11 @@ class Surroundings:
             if type(self.names[name]) is ModuleType or COMPARES.search(name):
                 self._fallback.undefined |= {name}
                 if is_defined:
-                    says = f"does not trust the student's own {name!r} in place of your import"
-                    self.link.rules.doubts.add(site_of(live, says))
+                    reason = f"does not trust the student's own {name!r} in place of your import"
+                    self.link.rules.doubts.add(site_of(live, reason))
             yield name, ABSENT
 
-    def _data(self, live: Live) -> Iterator[tuple[str, Any]]:
+    def _fetch_notebook_data(self, live: Live) -> Iterator[tuple[str, Any]]:
         """Yield the notebook's own objects for the instructor's containers, so that a test notices
         aliases of them and changes to them. Each counts as an argument of the whole cell.
         """
@@ -217,29 +222,31 @@ class Surroundings:
         if live.direct or live.has_older_asserts or self.link.isolates(site):
             return
         for name in sorted(live.data & self.names.keys()):
-            own = self.names[name]
-            if _describe_data(own) is ABSENT:
-                if is_changeable(own) and _count_items(own) > DATA_MAX:
+            local_value = self.names[name]
+            if _describe_data(local_value) is ABSENT:
+                if is_changeable(local_value) and _count_items(local_value) > DATA_MAX:
                     self.link.rules.doubts.add(site_of(live, TOO_LARGE))
                     with suppress(TypeError, RecursionError):  # a table's cells may be lists
-                        checksum = compute_checksum(own)
+                        checksum = compute_checksum(local_value)
                         self._checksums.setdefault(name, set()).add(checksum)
                         self._large_data.add(name)
                 continue
             try:
-                theirs = self.link.ask("name", name)
+                notebook_value = self.link.ask("name", name)
             except Exception:  # its cell may need a file that only the grader has
                 continue
-            described = _describe_data(theirs)
-            is_same = described == _describe_data(own)
+            description = _describe_data(notebook_value)
+            is_same = description == _describe_data(local_value)
             with suppress(ValueError, TypeError):  # sets have another order; arrays have no `==`
-                is_same = is_same or (described is not ABSENT and (own == theirs) is True)
-            is_alike = type(own) is type(theirs) and described is not ABSENT
-            if is_alike and is_changeable(own) and not live.uses_system:
-                self.link.watch(theirs, site)
+                is_same = is_same or (
+                    description is not ABSENT and (local_value == notebook_value) is True
+                )
+            is_alike = type(local_value) is type(notebook_value) and description is not ABSENT
+            if is_alike and is_changeable(local_value) and not live.uses_system:
+                self.link.watch(notebook_value, site)
                 if not is_same:
                     self.link.rules.wanted.add(site)
-                yield name, theirs
+                yield name, notebook_value
             elif not is_same:
                 self.link.rules.doubts.add(site_of(live, REPLACED.format(name)))
 
@@ -281,16 +288,16 @@ class Surroundings:
             if not is_local:
                 raise
 
-    def _send(self, arguments: tuple[Any, ...]) -> None:
+    def _send_changes(self, arguments: tuple[Any, ...]) -> None:
         """Send the names, patches, seed and files that have changed since the last request."""
-        for name, last in list(self._bound.items()):
+        for name, last_sent in list(self._bound.items()):
             value = dict.get(self.names, name, ABSENT)
             is_input = not hasattr(builtins, name) or value is None or callable(value)
-            if value is not last and value is not ABSENT and is_input:
+            if value is not last_sent and value is not ABSENT and is_input:
                 self.bind(name)
-        for key, (original, last) in self._patches.items():
-            value = _found(key)
-            if value is not last:
+        for key, (original, last_sent) in self._patches.items():
+            value = _read_module_attribute(key)
+            if value is not last_sent:
                 self._patches[key] = original, value
                 if value is original:
                     self.link.reply("patch", (*key, "restored", None))
@@ -306,15 +313,19 @@ class Surroundings:
 
     def _send_files(self, arguments: tuple[Any, ...]) -> None:
         """Send the files that the test has written, if a call or the notebook names them."""
-        paths = (one for one in arguments if type(one) is str or issubclass(type(one), PurePath))
-        named = {name for name in map(str, paths) if _is_file_name(name)}
-        for name in sorted(named.union(self._live.inputs if self._live else ())):
-            content = _content(name)
+        paths = (
+            argument
+            for argument in arguments
+            if type(argument) is str or issubclass(type(argument), PurePath)
+        )
+        file_names = {name for name in map(str, paths) if _is_file_name(name)}
+        for name in sorted(file_names.union(self._live.inputs if self._live else ())):
+            content = _read_file(name)
             if content != self._files.setdefault(name, None):
                 self._files[name] = content
                 self.link.reply("write", (name, content))
 
-    def _fetch(self) -> None:
+    def _fetch_files(self) -> None:
         """Copy the files that the student's code has written, if the test names them."""
         names = sorted(name for name in self._files.keys() - self._given_files)
         names = [name for name in names if not RUNNABLE.fullmatch(name)]
@@ -326,8 +337,8 @@ class Surroundings:
         for name in names:
             content = changed.get(name, ABSENT)
             # A file that only the test has written may contain the expected result.
-            is_free = content is not ABSENT and _content(name) == self._files[name]
-            if is_free and (content is None or type(content) is bytes):
+            may_overwrite = content is not ABSENT and _read_file(name) == self._files[name]
+            if may_overwrite and (content is None or type(content) is bytes):
                 self._files[name] = content
                 Path(name).unlink(missing_ok=True)
                 beside.write({} if content is None else {name: content}, Path())
@@ -367,14 +378,17 @@ def _describe_data(value: Any) -> Any:
 
 
 def _count_items(value: Any) -> int:
-    return sum(one.size if hasattr(one, "size") else len(one) for one in containers_in([value]))
+    return sum(
+        container.size if hasattr(container, "size") else len(container)
+        for container in containers_in([value])
+    )
 
 
 def _is_file_name(text: str) -> bool:
     return len(text) < 200 and FILE.fullmatch(text) is not None
 
 
-def _content(name: str) -> bytes | None:
+def _read_file(name: str) -> bytes | None:
     """Return a file's content. The test may have replaced `open`."""
     if not Path(name).is_file():
         return None
@@ -382,7 +396,7 @@ def _content(name: str) -> bytes | None:
         return file.readall()
 
 
-def _found(key: tuple[str, str]) -> Any:
+def _read_module_attribute(key: tuple[str, str]) -> Any:
     module, name = key
     if module not in sys.modules:
         with suppress(ImportError):
@@ -390,7 +404,7 @@ def _found(key: tuple[str, str]) -> Any:
     return getattr(sys.modules.get(module), "__dict__", {}).get(name, ABSENT)
 
 
-def _put(module: str, name: str, value: Any) -> None:
+def _set_module_attribute(module: str, name: str, value: Any) -> None:
     names = getattr(sys.modules.get(module), "__dict__", {})
     if value is ABSENT:
         names.pop(name, None)
@@ -398,7 +412,7 @@ def _put(module: str, name: str, value: Any) -> None:
         names[name] = value
 
 
-class _Nowhere(io.TextIOBase):
+class _NullWriter(io.TextIOBase):
     """Drops what tests print."""
 
     def write(self, text: str) -> int:
@@ -417,7 +431,11 @@ def apart(files: Mapping[str, bytes]) -> Iterator[str]:
         temporary = tempfile.TemporaryDirectory(prefix="k8sedu-", ignore_cleanup_errors=True)
         folder = stack.enter_context(temporary)
         beside.write(files, Path(folder))
-        for manager in (chdir(folder), redirect_stdout(_Nowhere()), redirect_stderr(_Nowhere())):
+        for manager in (
+            chdir(folder),
+            redirect_stdout(_NullWriter()),
+            redirect_stderr(_NullWriter()),
+        ):
             stack.enter_context(manager)
         stack.enter_context(catch_warnings())
         simplefilter("ignore")
@@ -440,18 +458,18 @@ def apart(files: Mapping[str, bytes]) -> Iterator[str]:
 def as_notebook(around: Surroundings) -> Iterator[None]:
     """Let `__main__` and `inspect` refer to the student's notebook."""
     main = sys.modules["__main__"]
-    read = inspect.getsourcelines
+    read_local_source = inspect.getsourcelines
 
-    def lines(value: Any) -> tuple[list[str], int]:
+    def read_source(value: Any) -> tuple[list[str], int]:
         if not is_proxy(value):
-            return read(value)
+            return read_local_source(value)
         # Python would open the file that the student's object names.
         return str(around.link.ask("source", value)).splitlines(keepends=True), 1
 
     sys.modules["__main__"] = _Main(around)
-    inspect.getsourcelines = lines  # type: ignore[assignment]  # the same signature
+    inspect.getsourcelines = read_source  # type: ignore[assignment]  # the same signature
     try:
         yield
     finally:
         sys.modules["__main__"] = main
-        inspect.getsourcelines = read
+        inspect.getsourcelines = read_local_source

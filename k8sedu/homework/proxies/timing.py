@@ -59,13 +59,13 @@ class TimedLink(Link):
         try:
             yield
         finally:
-            self._charge()
+            self._update_spent_time()
             # Only a budget with a timeout carries its costs into later runs. So a correct answer
             # never pays for the runs that other answers cause.
             if budget in self._timed_out:
                 self._account.lost_s[budget] = self._spent_s[budget]
 
-    def _charge(self) -> float:
+    def _update_spent_time(self) -> float:
         """Return what the current budget has spent so far, and record it."""
         spent_s = self._spent_before_step_s + self._clock.measure_since(self._step_start).own_s
         if self._spent_before_step_s < self._budget_s <= spent_s:
@@ -101,7 +101,7 @@ class TimedLink(Link):
         """Return the limit for the next request, or None if it has the usual one."""
         if self._is_syncing:  # a test's patches must be undone, even if it has no time left
             return None
-        spent_s = self._charge()
+        spent_s = self._update_spent_time()
         if spent_s >= self._budget_s + self._reserve_s and action != "cell":
             self._timed_out.add(self._budget)
             self.stop(missing("time", f"longer than {self._budget_s:g} s for the whole question"))

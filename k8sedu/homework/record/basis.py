@@ -64,8 +64,8 @@ def describe_question(result: Result, question: QuestionResult, outline: Outline
     answers = [source for name, source in result.code if name in cells]
     other_code = [_read_piece(name, source) for name, source in result.code if name not in cells]
     needed = [name for source in answers for name in names_of(source).needs]
-    written = [answer.answer for answer in question.manual]
-    text = "\n\n".join([*_find_used_code(needed, other_code), *answers, *written])
+    written_answers = [answer.answer for answer in question.manual]
+    text = "\n\n".join([*_find_used_code(needed, other_code), *answers, *written_answers])
     pictures = (image for answer in question.manual for image in answer.handed_in)
     return Basis(
         notebook=result.submission,
@@ -122,10 +122,12 @@ def _find_used_code(names: Iterable[str], pieces: Sequence[Piece]) -> list[str]:
     """Return the pieces that bind these names, and those that they need in turn."""
     needed = set(names)
     while True:
-        used = [(source, own_names) for source, own_names in pieces if own_names.gives & needed]
-        also_needed = {name for _, own_names in used for name in own_names.needs}
+        used_pieces = [
+            (source, piece_names) for source, piece_names in pieces if piece_names.gives & needed
+        ]
+        also_needed = {name for _, piece_names in used_pieces for name in piece_names.needs}
         if also_needed <= needed:
-            return [source for source, _ in used]
+            return [source for source, _ in used_pieces]
         needed |= also_needed
 
 

@@ -41,7 +41,7 @@ class ResultsFolder:
         """
         if self._open_transaction:
             return self._facts
-        with self._read() as database:
+        with self._open_for_reading() as database:
             if database:
                 self._facts.add(*database.read_facts(after=len(self._facts.entries)))
                 return self._facts
@@ -50,7 +50,7 @@ class ResultsFolder:
         return self._older_facts
 
     @contextmanager
-    def _read(self) -> Iterator[Database | None]:
+    def _open_for_reading(self) -> Iterator[Database | None]:
         """Yield the database, or None if nothing has been committed to it yet."""
         if self._open_transaction:
             yield self._open_transaction
@@ -71,7 +71,7 @@ class ResultsFolder:
         """Yield the facts, and store all that the block adds, or nothing if it fails. Other writers
         wait until then. A transaction inside another one is a part of it.
         """
-        with self._write():
+        with self._open_for_writing():
             facts = self._facts
             count = len(facts.entries)
             yield facts
@@ -79,10 +79,10 @@ class ResultsFolder:
 
     def without_other_writers(self) -> AbstractContextManager[object]:
         """Keep other graders' commands waiting during a block, without creating a record."""
-        return self._write() if self._path.exists() else nullcontext()
+        return self._open_for_writing() if self._path.exists() else nullcontext()
 
     @contextmanager
-    def _write(self) -> Iterator[Database]:
+    def _open_for_writing(self) -> Iterator[Database]:
         if self._open_transaction:
             yield self._open_transaction
             return
@@ -119,12 +119,12 @@ class ResultsFolder:
 
     def add_file(self, content: bytes) -> str:
         """Store the bytes of a file, and return their digest."""
-        with self._write() as database:
+        with self._open_for_writing() as database:
             return database.add_file(content)
 
     def read_file(self, digest: str) -> bytes | None:
         """Return the stored bytes with this digest. Earlier releases stored no submissions."""
-        with self._read() as database:
+        with self._open_for_reading() as database:
             return database.read_file(digest) if database else None
 
     def list_copies(self) -> dict[str, str]:
@@ -141,7 +141,7 @@ class ResultsFolder:
         """Record a file, which appears in the folder once the transaction is committed. `replaces`
         is the name under which an earlier version was recorded, if that may differ.
         """
-        with self._write() as database:
+        with self._open_for_writing() as database:
             digest = database.add_file(content)
             if self.list_copies().get(name) != digest or replaces not in ("", name):
                 self._facts.add(Copy(name=name, digest=digest), at=self.now)
@@ -155,7 +155,7 @@ class ResultsFolder:
             path = self.folder / name
             if path.is_file() and digest_of(path.read_bytes()) == digest:
                 continue
-            with self._write() as database:
+            with self._open_for_writing() as database:
                 is_foreign = path.is_file() and not database.read_file(digest_of(path.read_bytes()))
                 if is_foreign and (new_name := set_aside(path, "")):
                     renamed.append(new_name)
@@ -164,7 +164,7 @@ class ResultsFolder:
 
     def remember_table(self, path: Path) -> None:
         """Note that a command wrote this table, so that no other grader takes it for edited."""
-        with self._write() as database:
+        with self._open_for_writing() as database:
             database.add_table(digest_of(path.read_bytes()))
 
     def has_written(self, table: Path) -> bool:
@@ -172,5 +172,5 @@ class ResultsFolder:
         if not table.is_file():
             return False
         digest = digest_of(table.read_bytes())
-        with self._read() as database:
+        with self._open_for_reading() as database:
             return database is not None and database.has_table(digest)

@@ -344,8 +344,8 @@ def _list_flags(facts: Facts, student: str, attempt: Attempt) -> Iterator[str]:
             yield remark
     if time_decision and time_decision.basis.notebook not in ("", attempt.digest):
         yield "the notebook has changed since its time was set with --handed-in; that time counts"
-    listed = facts.class_list.get(student)
-    if listed and listed.is_draft and not attempt.fault:
+    class_list_entry = facts.class_list.get(student)
+    if class_list_entry and class_list_entry.is_draft and not attempt.fault:
         yield DRAFT
     edition_flags = facts.latest(EditionFlags, student)
     if edition_flags and edition_flags.digest == attempt.digest:

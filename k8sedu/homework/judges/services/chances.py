@@ -22,7 +22,7 @@ def probabilities(count: int) -> list[str]:
     """Return the probabilities of a chain with this many endpoints, as kube-proxy writes them; its
     last rule has none.
     """
-    return [rule_probability(count - place) for place in range(count - 1)]
+    return [rule_probability(count - position) for position in range(count - 1)]
 
 
 def shares(given: Sequence[float]) -> list[float]:
@@ -39,7 +39,7 @@ def rules_asked(count: int) -> float:
     >>> rules_asked(1), round(rules_asked(3), 6)
     (1.0, 2.0)
     """
-    return sum(place * share for place, share in enumerate(chances(count), 1))
+    return sum(position * share for position, share in enumerate(chances(count), 1))
 
 
 class Near(Judge):
@@ -55,18 +55,18 @@ class Near(Judge):
         is_numeric = type(value) is list and all(type(item) in (int, float) for item in value)
         if not is_numeric or len(value) != count:
             return gave(value, Words(f"a list of {plural(count, 'number')}", f"{count} 个数的列表"))
-        far = [
-            abs(met - wanted) > self.within
-            for met, wanted in zip(value, self.expected, strict=True)
+        mismatches = [
+            abs(actual - expected) > self.within
+            for actual, expected in zip(value, self.expected, strict=True)
         ]
-        if not any(far):
+        if not any(mismatches):
             return ""
-        wrong = far.index(True)
-        met = shown(value[wrong])
-        wanted = f"{self.expected[wrong]:.6g}"
+        position = mismatches.index(True)
+        actual = shown(value[position])
+        expected = f"{self.expected[position]:.6g}"
         return Words(
-            f"has {met} at position {wrong}, expected {wanted}",
-            f"第 {wrong} 项是 {met}，应为 {wanted}",
+            f"has {actual} at position {position}, expected {expected}",
+            f"第 {position} 项是 {actual}，应为 {expected}",
         ).in_()
 
 

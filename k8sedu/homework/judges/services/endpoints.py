@@ -39,12 +39,12 @@ def ready(service: Mapping[str, Any], pods: Sequence[PlainPod]) -> list[str]:
     """Return the sorted addresses that accept new connections: the ready endpoints in the slices
     that have a port.
     """
-    api_service = _service(service)
-    selected = selectors.of_labels(service["selector"])
-    api_pods = [_pod(number, pod) for number, pod in enumerate(pods)]
+    api_service = _build_service(service)
+    selector = selectors.of_labels(service["selector"])
+    api_pods = [_build_pod(number, pod) for number, pod in enumerate(pods)]
     if not service["selector"]:
         return []  # the controller ignores a Service without a selector
-    selected_pods = [pod for pod in api_pods if selected.matches(pod.labels)]
+    selected_pods = [pod for pod in api_pods if selector.matches(pod.labels)]
     drafts = wanted_of(api_service, selected_pods, "IPv4", {})
     return sorted(
         socket_text(endpoint.addresses[0], port.port)
@@ -55,7 +55,7 @@ def ready(service: Mapping[str, Any], pods: Sequence[PlainPod]) -> list[str]:
     )
 
 
-def _service(service: Mapping[str, Any]) -> Service:
+def _build_service(service: Mapping[str, Any]) -> Service:
     port = {"name": "main", "port": 80, "targetPort": service["targetPort"]}
     spec = {
         "selector": dict(service["selector"]),
@@ -70,18 +70,18 @@ def _service(service: Mapping[str, Any]) -> Service:
     )
 
 
-def _pod(number: int, pod: PlainPod) -> Pod:
+def _build_pod(number: int, pod: PlainPod) -> Pod:
     meta = {
         "name": f"pod-{number}",
         "namespace": "default",
         "uid": f"pod-{number}",
         "labels": dict(pod["labels"]),
     }
-    ending = {"deletionTimestamp": "2026-01-01T00:00:00Z"} if pod["terminating"] else {}
+    deletion = {"deletionTimestamp": "2026-01-01T00:00:00Z"} if pod["terminating"] else {}
     ports = [{"name": name, "containerPort": port} for name, port in pod["ports"].items()]
     address = {"podIP": pod["ip"], "podIPs": [{"ip": pod["ip"]}]} if pod["ip"] else {}
     condition = {"type": "Ready", "status": "True" if pod["ready"] else "False"}
     container = {"name": "main", "image": "main:1", "ports": ports}
     spec = {"nodeName": "node-1", "containers": [container]}
     status = {"phase": pod["phase"], "conditions": [condition], **address}
-    return Pod.of({"metadata": meta | ending, "spec": spec, "status": status})
+    return Pod.of({"metadata": meta | deletion, "spec": spec, "status": status})

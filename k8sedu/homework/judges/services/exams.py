@@ -37,10 +37,10 @@ def _rules_by_manifest() -> dict[str, Any]:
 
 
 def _manifest_of(rules: Any) -> str:
-    return next(text for text, own in _rules_by_manifest().items() if own == rules)
+    return next(text for text, candidate in _rules_by_manifest().items() if candidate == rules)
 
 
-def _packet(
+def _generate_packet(
     random: Random, *, sources: Sequence[str] = CLIENTS, clusters: slice = slice(2, 5)
 ) -> Arguments:
     """Return the arguments of `walk` for one of these clusters of `_rules_by_manifest`."""
@@ -49,9 +49,9 @@ def _packet(
     return rules, [random.choice(sources), "10.96.0.7", 80], draws
 
 
-def _stray_packet(random: Random) -> Arguments:
+def _generate_stray_packet(random: Random) -> Arguments:
     """Return the arguments of `walk` for a packet that may match no Service."""
-    rules, (source, *_), draws = _packet(random, clusters=slice(2))
+    rules, (source, *_), draws = _generate_packet(random, clusters=slice(2))
     destination = random.choice(("10.96.0.7", "10.96.0.70"))
     port = random.choice((80, 81))
     return rules, [source, destination, port], draws
@@ -62,13 +62,13 @@ WALK = PublishedExam(
     {
         "service": Rule(
             ("the packet finds its Service", "数据包找到它的 Service"),
-            _stray_packet,
+            _generate_stray_packet,
             ("all conditions of a rule must be true", "规则的所有条件都要成立"),
             2,
         ),
         "draws": Rule(
             ("the draws choose an endpoint", "随机数选出端点"),
-            _packet,
+            _generate_packet,
             (
                 "each probability uses the next number, which must be smaller",
                 "每个概率用掉下一个数，这个数必须更小",
@@ -78,7 +78,9 @@ WALK = PublishedExam(
         "marks": Rule(
             ("a marked packet continues", "打了标记的数据包继续前进"),
             partial(
-                _packet, sources=("203.0.113.7", "10.245.0.2", "10.244.1.2"), clusters=slice(3)
+                _generate_packet,
+                sources=("203.0.113.7", "10.245.0.2", "10.244.1.2"),
+                clusters=slice(3),
             ),
             (
                 "list the jump to KUBE-MARK-MASQ, then return from that chain",
@@ -87,7 +89,9 @@ WALK = PublishedExam(
             2,
         ),
     },
-    lambda yours, rules, *more: pictures.draw_wrong_turn(yours, _manifest_of(rules), *more),
+    lambda yours, rules, *arguments: pictures.draw_wrong_turn(
+        yours, _manifest_of(rules), *arguments
+    ),
     shrink=lambda *_: iter(()),  # the smallest cluster is among the generated ones
     exercises={
         "draws": lambda rules, *_: "probability" in str(rules),
@@ -112,24 +116,27 @@ POD_CHANGES: dict[str, list[dict[str, Any]]] = {
 }
 
 
-def _service_and_pods(random: Random, topics: str) -> Arguments:
+def _generate_service_and_pods(random: Random, topics: str) -> Arguments:
     service = {
         "selector": LABELS,
         "targetPort": random.choice(("http", "http", "grpc", 7000)) if "ports" in topics else 8080,
         "publishNotReadyAddresses": "publish" in topics,
     }
-    usual = {
+    healthy_pod = {
         "labels": LABELS,
         "phase": "Running",
         "ready": True,
         "terminating": False,
         "ports": {"http": 8080},
     }
-    changes = [{}, *(one for topic in POD_CHANGES if topic in topics for one in POD_CHANGES[topic])]
+    changes = [
+        {},
+        *(change for topic in POD_CHANGES if topic in topics for change in POD_CHANGES[topic]),
+    ]
     # With two digits each, the addresses sort in the same way as text and as numbers.
     hosts = random.sample(range(10, 100), 3)
     return service, [
-        {"ip": f"10.244.1.{host}", **usual, **random.choice(changes)} for host in hosts
+        {"ip": f"10.244.1.{host}", **healthy_pod, **random.choice(changes)} for host in hosts
     ]
 
 
@@ -140,7 +147,7 @@ def _has_change(topic: str, _: object, pods: Sequence[Mapping[str, Any]]) -> boo
 ENDPOINTS = PublishedExam(
     ready,
     {
-        topics: Rule(label, partial(_service_and_pods, topics=topics), hint, weight)
+        topics: Rule(label, partial(_generate_service_and_pods, topics=topics), hint, weight)
         for topics, label, hint, weight in (
             (
                 "labels",
@@ -193,7 +200,7 @@ ENDPOINTS = PublishedExam(
 )
 
 
-def _shorter_chain(count: int) -> Iterator[Arguments]:
+def _shrink_chain(count: int) -> Iterator[Arguments]:
     if count > 1:
         yield (count // 2,)
 
@@ -217,7 +224,7 @@ PROBABILITIES = Exam(
         )
     },
     draw_beside(probabilities, _draw_probabilities),
-    _shorter_chain,
+    _shrink_chain,
     count=8,
 )
 SHARES = PublishedExam(
@@ -256,12 +263,14 @@ RULES_ASKED = Exam(
         )
     },
     lambda yours, count: pictures.draw_cost(yours, round(rules_asked(count), 3), count),
-    _shorter_chain,
+    _shrink_chain,
     count=8,
 )
 
 SHARES_OF_SKIPS = replace(
-    SHARES, model=lambda probabilities: near(shares([1 - one for one in probabilities])), draw=None
+    SHARES,
+    model=lambda probabilities: near(shares([1 - skip for skip in probabilities])),
+    draw=None,
 )
 """A rule of `k8sedu homework vary`."""
 
@@ -284,7 +293,7 @@ def sender_judge(given: Mapping[str, Any], letter: str) -> Judge:
     case = given["q1b"][letter]
     return Illustrated(
         among(letter, walks.seen(text, case[0], case[1:])),
-        lambda seen: pictures.draw_sender(seen[letter], text, letter, case),
+        lambda answer: pictures.draw_sender(answer[letter], text, letter, case),
     )
 
 

@@ -87,33 +87,37 @@ def draw_wrong_turn(
     """Return the packet's path as HTML, up to the step at which the answer leaves it."""
     path = walks.walk(text, next(iter(walks.network(text).machines)), packet, draws)
     pairs = enumerate(zip_longest(answer, path, fillvalue=Words("the path ends", "路径结束")))
-    step, (yours, right) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
+    step, (yours, expected) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
     title = say("Your path differs at step {step}", "你的路径在第 {step} 步出现分歧", step=step + 1)
     caption = say(
         "**Your answer:** {yours}. **The kernel:** {right}.",
         "**你的回答：** {yours}。**内核：** {right}。",
         yours=yours,
-        right=right,
+        right=expected,
     )
     return Picture(_draw_step(text, packet, draws, step), title, caption).html()
 
 
-def _draw_step(text: str, packet: walks.Asked, draws: Sequence[float], step: int) -> Scene:
-    cluster = walks.network(text)
-    name = next(iter(cluster.machines))
-    node = cluster.node(name)
+def _draw_step(manifests: str, packet: walks.Asked, draws: Sequence[float], step: int) -> Scene:
+    cluster = walks.network(manifests)
+    node_name = next(iter(cluster.machines))
+    node = cluster.node(node_name)
     # Masquerading uses a further number to choose its port.
     numbers = walks.Drawn([*draws, 0.1])
     walk = route(walks.packet(packet), node, "iptables", rng=numbers, with_misses=True)
-    course = list(moments(walk, node))
+    all_moments = list(moments(walk, node))
     routing_chains = walks.SHOWN[:3]  # all but KUBE-MARK-MASQ
-    turns = [one for one in course if one.step and one.step.chain.startswith(routing_chains)]
+    turns = [
+        moment
+        for moment in all_moments
+        if moment.step and moment.step.chain.startswith(routing_chains)
+    ]
     if turns:
         moment = turns[min(step, len(turns) - 1)]
     else:
         # If no rule matches, the first page shows all of them crossed out.
-        moment = course[0]._replace(number=len(walk.steps) - 1)
-    return _draw_moment(moment, walk, cluster, name)
+        moment = all_moments[0]._replace(number=len(walk.steps) - 1)
+    return _draw_moment(moment, walk, cluster, node_name)
 
 
 def _draw_moment(moment: Moment, walk: Walk, cluster: ProxyCluster, node: str) -> Scene:
@@ -125,15 +129,17 @@ def _draw_moment(moment: Moment, walk: Walk, cluster: ProxyCluster, node: str) -
 
 def draw_sender(answer: Any, text: str, letter: str, case: Sequence[Any]) -> str:
     """Return one of the lettered packets as HTML, at the Pod or at the rule that stops it."""
-    name, *packet = case
-    walk = walks.followed(text, name, packet)
+    node_name, *packet = case
+    walk = walks.followed(text, node_name, packet)
     cluster = walks.network(text)
-    course = list(moments(walk, cluster.node(name)))
-    moment = next((one for one in course if one.kind == "arrive"), course[-1])
-    scene = _draw_moment(moment, walk, cluster, name)
-    title = say("Packet {letter} on {node}", "{node} 上的数据包 {letter}", letter=letter, node=name)
+    all_moments = list(moments(walk, cluster.node(node_name)))
+    moment = next((moment for moment in all_moments if moment.kind == "arrive"), all_moments[-1])
+    scene = _draw_moment(moment, walk, cluster, node_name)
+    title = say(
+        "Packet {letter} on {node}", "{node} 上的数据包 {letter}", letter=letter, node=node_name
+    )
     return Picture(
-        with_answers(scene, answer, walks.seen(text, name, packet), "Linux"), title
+        with_answers(scene, answer, walks.seen(text, node_name, packet), "Linux"), title
     ).html()
 
 
@@ -144,12 +150,12 @@ def draw_endpoints(
     endpoints = {address_of(endpoint): endpoint for endpoint in answer}
     target = service["targetPort"]
     boxes = []
-    selected = len(pods)
+    selected_count = len(pods)
     for number, pod in enumerate(pods, 1):
         problem: str | Words = ""
         if missing := service["selector"].items() - pod["labels"].items():
             problem = say("lacks {label}", "缺少 {label}", label="=".join(min(missing)))
-            selected -= 1
+            selected_count -= 1
         elif pod["phase"] in ("Succeeded", "Failed"):
             problem = pod["phase"]
         elif not pod["ip"]:
@@ -158,12 +164,12 @@ def draw_endpoints(
             problem = say("no port {name}", "没有端口 {name}", name=target)
         state: State = "ready" if pod["ready"] else "not ready"
         state = "terminating" if pod["terminating"] else state
-        usual = f"{pod['ip'] or number}:{pod['ports'].get(target, target)}"
-        endpoint = endpoints.get(pod["ip"], usual)
+        default_endpoint = f"{pod['ip'] or number}:{pod['ports'].get(target, target)}"
+        endpoint = endpoints.get(pod["ip"], default_endpoint)
         boxes.append(PodFacts(f"pod-{number}", endpoint, "node-1", state, problem=problem))
     selector = ",".join(map("=".join, service["selector"].items()))
     facts = ServiceFacts(service["selector"]["app"], selector=selector, target_port=str(target))
-    return replace(_draw_routing(facts, boxes, answer, None, selected), caption=str(answer))
+    return replace(_draw_routing(facts, boxes, answer, None, selected_count), caption=str(answer))
 
 
 def draw_service(cluster: ProxyCluster, counts: Mapping[Count, int] | None) -> Scene:
@@ -179,10 +185,14 @@ def draw_service(cluster: ProxyCluster, counts: Mapping[Count, int] | None) -> S
         name = pod.name.replace(f"{service.name}-", "…")  # the version must stay readable
         boxes.append(PodFacts(name, key.endpoint, pod.spec.node_name, "ready", problem=problem))
     selector = selectors.of_labels(service.spec.selector)
-    selected = sum(selector.matches(pod.labels) for pod in cluster.pods.values())
+    selected_count = sum(selector.matches(pod.labels) for pod in cluster.pods.values())
     endpoints = [key.endpoint for key in reached.values()]
     return _draw_routing(
-        service_facts(service), boxes, endpoints, counts, selected if service.spec.selector else 0
+        service_facts(service),
+        boxes,
+        endpoints,
+        counts,
+        selected_count if service.spec.selector else 0,
     )
 
 
@@ -193,7 +203,9 @@ def draw_shares(answer: Sequence[float] | None, probabilities: Sequence[float]) 
 
 def draw_cost(answer: Any, right: float, count: int) -> str:
     """Return a chain with numbered rules as HTML, above both averages."""
-    scene = _draw_chain([f"#{at}" for at in range(1, count)], [1 / count] * count, f"#{count}")
+    scene = _draw_chain(
+        [f"#{number}" for number in range(1, count)], [1 / count] * count, f"#{count}"
+    )
     title = Words(
         "A connection that matches rule #k has checked k rules",
         "匹配第 k 条规则的连接检查了 k 条规则",
@@ -202,16 +214,19 @@ def draw_cost(answer: Any, right: float, count: int) -> str:
 
 
 def _draw_chain(
-    labels: Sequence[str], shares: Sequence[float] | None, last: str | Words = ELSE
+    labels: Sequence[str], shares: Sequence[float] | None, last_label: str | Words = ELSE
 ) -> Scene:
     endpoints = [f"10.244.1.{host + 2}:80" for host in range(len(labels) + 1)]
-    pods = [PodFacts(f"web-{at}", one, "node-1", "ready") for at, one in enumerate(endpoints, 1)]
+    pods = [
+        PodFacts(f"web-{number}", endpoint, "node-1", "ready")
+        for number, endpoint in enumerate(endpoints, 1)
+    ]
     counts = {
         Count("client", endpoint, "answered"): round(CONNECTIONS * share)
         for endpoint, share in zip(endpoints, shares or (), strict=False)
     }
     # The lessons label a rule with its share, which these questions ask for.
-    notes: dict[str, str | Words] = dict(zip(endpoints, [*labels, last], strict=True))
+    notes: dict[str, str | Words] = dict(zip(endpoints, [*labels, last_label], strict=True))
     notes[REST] = "…"
     service = ServiceFacts(target_port="80")
     return _draw_routing(service, pods, endpoints, counts or None, len(pods), rule_notes=notes)
@@ -228,17 +243,17 @@ def _draw_routing(
 ) -> Scene:
     from k8sedu.kube.proxy.views.service.scene import routing_scene
 
-    ruled = tuple(pod.endpoint for pod in pods if pod.endpoint in endpoints)
+    routed_endpoints = tuple(pod.endpoint for pod in pods if pod.endpoint in endpoints)
     # The slice also lists selected Pods that are not ready, although no rule leads to them.
     unready = [pod for pod in pods if pod.state != "ready" and not pod.problem]
-    listed = {pod.endpoint: pod.state for pod in unready}
-    for endpoint in ruled:
-        listed[endpoint] = "ready"
+    slice_states = {pod.endpoint: pod.state for pod in unready}
+    for endpoint in routed_endpoints:
+        slice_states[endpoint] = "ready"
     routing = Routing(
         service,
         pods=tuple(pods),
-        listed=listed,
-        rules=Rules(inside=ruled),
+        listed=slice_states,
+        rules=Rules(inside=routed_endpoints),
         node="node-1",
         node_ip="",
     )

@@ -62,55 +62,65 @@ def answers(
         ignores_port: if the target port is wrong, check only which Pods the selector matches.
     """
 
-    def question(found: ApiObject) -> str:
-        if ignores_port and _fault(found, around, "iptables", (), ()):
+    def find_fault(service: ApiObject) -> str:
+        if ignores_port and _find_fault_in_mode(service, around, "iptables", (), ()):
             # With a number as its target port, a Service has an endpoint for each selected Pod.
-            text = re.sub(r"targetPort: .*", "targetPort: 1", manifest.to_yaml(found))
+            text = re.sub(r"targetPort: .*", "targetPort: 1", manifest.to_yaml(service))
             trial = tried(text, around, "iptables")
             if any(walk.is_answered for walk in trial.walks):
-                return _wrong_pods(*trial, all_of, none_of)
+                return _describe_wrong_pods(*trial, all_of, none_of)
         for mode in modes:
-            if fault := _fault(found, around, mode, all_of, none_of):
+            if fault := _find_fault_in_mode(service, around, mode, all_of, none_of):
                 return fault
         return ""
 
-    return Manifest(given, MAY_CHANGE, question, lambda found: drawn(found, around))
+    return Manifest(given, MAY_CHANGE, find_fault, lambda service: drawn(service, around))
 
 
-def _fault(
-    found: ApiObject, around: str, mode: str, all_of: Collection[str], none_of: Collection[str]
+def _find_fault_in_mode(
+    service: ApiObject,
+    other_manifests: str,
+    mode: str,
+    all_of: Collection[str],
+    none_of: Collection[str],
 ) -> str:
-    cluster, walks = tried(manifest.to_yaml(found), around, mode)
-    lost = next((walk for walk in walks if not walk.is_answered), None)
-    if lost is not None:
-        head = Words(f"gets no response in mode {mode}: ", f"在 {mode} 模式下没有应答：")
-        return f"{head.in_()}{lost.reason.in_() or lost.outcome}"
-    silent = _silent(cluster, [walk for walk in walks if not _is_served(cluster, walk)])
-    if silent:
+    cluster, walks = tried(manifest.to_yaml(service), other_manifests, mode)
+    unanswered = next((walk for walk in walks if not walk.is_answered), None)
+    if unanswered is not None:
+        prefix = Words(f"gets no response in mode {mode}: ", f"在 {mode} 模式下没有应答：")
+        return f"{prefix.in_()}{unanswered.reason.in_() or unanswered.outcome}"
+    closed_ports = _format_targets(
+        cluster, [walk for walk in walks if not _is_served(cluster, walk)]
+    )
+    if closed_ports:
         return Words(
-            f"sends packets to {silent}, where no program listens",
-            f"把数据包发往没有程序监听的 {silent}",
+            f"sends packets to {closed_ports}, where no program listens",
+            f"把数据包发往没有程序监听的 {closed_ports}",
         ).in_()
-    return _wrong_pods(cluster, walks, all_of, none_of)
+    return _describe_wrong_pods(cluster, walks, all_of, none_of)
 
 
-def _wrong_pods(
+def _describe_wrong_pods(
     cluster: ProxyCluster, walks: Sequence[Walk], all_of: Collection[str], none_of: Collection[str]
 ) -> str:
-    names = {_owner(cluster, walk) for walk in walks}
-    wanted = {
-        name: [pod for pod in cluster.pods.values() if _name(pod.labels) == name] for name in all_of
+    reached_apps = {_find_reached_app(cluster, walk) for walk in walks}
+    required_pods = {
+        name: [pod for pod in cluster.pods.values() if _format_app_name(pod.labels) == name]
+        for name in all_of
     }
-    met = {walk.endpoint.rpartition(":")[0] for walk in walks}
+    reached_ips = {walk.endpoint.rpartition(":")[0] for walk in walks}
     missing = sorted(
-        pod.name for pods in wanted.values() for pod in pods if pod.status.pod_ip not in met
+        pod.name
+        for pods in required_pods.values()
+        for pod in pods
+        if pod.status.pod_ip not in reached_ips
     )
     if missing:
         return Words(f"never reaches {', '.join(missing)}", f"从不到达 {'、'.join(missing)}").in_()
-    strangers = sorted(names & set(none_of))
-    if strangers:
+    forbidden = sorted(reached_apps & set(none_of))
+    if forbidden:
         return Words(
-            f"reaches {', '.join(strangers)}, too", f"也到达了 {'、'.join(strangers)}"
+            f"reaches {', '.join(forbidden)}, too", f"也到达了 {'、'.join(forbidden)}"
         ).in_()
     return ""
 
@@ -152,26 +162,26 @@ def _is_served(cluster: ProxyCluster, walk: Walk) -> bool:
     )
 
 
-def _silent(cluster: ProxyCluster, walks: Sequence[Walk]) -> str:
+def _format_targets(cluster: ProxyCluster, walks: Sequence[Walk]) -> str:
     """Return the Pods and ports that these packets reach, as "web-1:80, web-2:80"."""
     targets = {
         f"{pod.name}:{walk.endpoint.rpartition(':')[2]}"
         for walk in walks
-        if (pod := _pod(cluster, walk))
+        if (pod := _find_reached_pod(cluster, walk))
     }
     return ", ".join(sorted(targets))
 
 
-def _pod(cluster: ProxyCluster, walk: Walk) -> Pod | None:
+def _find_reached_pod(cluster: ProxyCluster, walk: Walk) -> Pod | None:
     return cluster.pod_at(walk.endpoint.rpartition(":")[0])
 
 
-def _owner(cluster: ProxyCluster, walk: Walk) -> str:
-    pod = _pod(cluster, walk)
-    return "" if pod is None else _name(pod.labels)
+def _find_reached_app(cluster: ProxyCluster, walk: Walk) -> str:
+    pod = _find_reached_pod(cluster, walk)
+    return "" if pod is None else _format_app_name(pod.labels)
 
 
-def _name(labels: Mapping[str, str]) -> str:
+def _format_app_name(labels: Mapping[str, str]) -> str:
     return "/".join(filter(None, (labels.get("app", ""), labels.get("track", ""))))
 
 

@@ -33,10 +33,10 @@ def shop(*, seed: int) -> dict[str, Any]:
         node_ip = f"192.168.{network}.{10 + node_number}"
         pod_subnet = f"10.{network}.{node_number}"
         nodes[name] = [node_ip, f"{pod_subnet}.1"]
-        documents.append(_node(name, node_ip, f"{pod_subnet}.0/24"))
-    target = random.randrange(8_001, 9_000)
-    ports = random.sample(range(30_000, 32_767), 2)
-    ips = [f"10.96.{random.randrange(1, 250)}.{10 + place}" for place in range(4)]
+        documents.append(_build_node(name, node_ip, f"{pod_subnet}.0/24"))
+    target_port = random.randrange(8_001, 9_000)
+    node_ports = random.sample(range(30_000, 32_767), 2)
+    ips = [f"10.96.{random.randrange(1, 250)}.{10 + index}" for index in range(4)]
     pods = {}
     for app, replica, node_number, host in (
         (replicated_app, 0, 1, 2),
@@ -46,21 +46,31 @@ def shop(*, seed: int) -> dict[str, Any]:
     ):
         name = f"{app}-{replica}"
         pods[name] = [node_names[node_number], f"10.{network}.{node_number}.{host}"]
-        documents.append(_pod(name, app, pods[name], target))
+        documents.append(_build_pod(name, app, pods[name], target_port))
     services = {}
-    services["many"] = _service("many", ips[0], random.randrange(80, 90), replicated_app, target)
-    services["empty"] = _service("empty", ips[3], 80, "nobody", target)
-    services["one"] = _service("one", ips[1], 80, single_app, target, node_port=ports[0])
-    services["local"] = _service(
-        "local", ips[2], 80, single_app, target, node_port=ports[1], externalTrafficPolicy="Local"
+    services["many"] = _build_service(
+        "many", ips[0], random.randrange(80, 90), replicated_app, target_port
+    )
+    services["empty"] = _build_service("empty", ips[3], 80, "nobody", target_port)
+    services["one"] = _build_service(
+        "one", ips[1], 80, single_app, target_port, node_port=node_ports[0]
+    )
+    services["local"] = _build_service(
+        "local",
+        ips[2],
+        80,
+        single_app,
+        target_port,
+        node_port=node_ports[1],
+        externalTrafficPolicy="Local",
     )
     documents += services.values()
-    plain_services = {name: _told(service) for name, service in services.items()}
+    plain_services = {name: _summarize_service(service) for name, service in services.items()}
     return {
         "nodes": nodes,
         "pods": pods,
         "services": plain_services,
-        "target": target,
+        "target": target_port,
         "manifest": "---\n".join(map(to_text, documents)),
     }
 
@@ -96,20 +106,22 @@ def silent(*, seed: int) -> dict[str, Any]:
     """
     random = Random(seed)
     app = f"{random.choice(APPS)}-{random.randrange(10, 100)}"
-    number = random.randrange(8_001, 8_999)
-    name, wrong = random.choice(
+    port = random.randrange(8_001, 8_999)
+    port_name, wrong_port_name = random.choice(
         (("http", "web"), ("main", "http"), ("rest", "api"), ("front", "http"))
     )
-    stable = _deployment(
-        f"{app}-stable", {"app": app, "track": "stable", "tier": "front"}, 2, name, number
+    stable = _build_deployment(
+        f"{app}-stable", {"app": app, "track": "stable", "tier": "front"}, 2, port_name, port
     )
-    canary = _deployment(
-        f"{app}-canary", {"app": app, "track": "canary", "tier": "front"}, 1, name, number + 1
+    canary = _build_deployment(
+        f"{app}-canary", {"app": app, "track": "canary", "tier": "front"}, 1, port_name, port + 1
     )
-    admin = _deployment(f"{app}-admin", {"app": f"{app}-admin", "tier": "front"}, 1, name, number)
+    admin = _build_deployment(
+        f"{app}-admin", {"app": f"{app}-admin", "tier": "front"}, 1, port_name, port
+    )
     deployments = [stable, canary, admin]
     misspelled_app = app.replace("-", "s-", 1)  # "carts-17" instead of "cart-17"
-    text = SILENT.format(app=app, wrong=misspelled_app, port=wrong)
+    text = SILENT.format(app=app, wrong=misspelled_app, port=wrong_port_name)
     return {"app": app, "around": "---\n".join(map(to_text, deployments)), "manifest": text}
 
 
@@ -132,15 +144,22 @@ spec:
 """
 
 
-def _told(service: dict[str, Any]) -> dict[str, Any]:
+def _summarize_service(service: dict[str, Any]) -> dict[str, Any]:
     spec = service["spec"]
     port = spec["ports"][0]
     node_port = {"nodePort": port["nodePort"]} if "nodePort" in port else {}
     return {"ip": spec["clusterIP"], "port": port["port"], **node_port}
 
 
-def _service(
-    name: str, ip: str, port: int, app: str, target_port: int, *, node_port: int = 0, **more: str
+def _build_service(
+    name: str,
+    ip: str,
+    port: int,
+    app: str,
+    target_port: int,
+    *,
+    node_port: int = 0,
+    **extra_spec: str,
 ) -> dict[str, Any]:
     ports = [
         {
@@ -152,7 +171,7 @@ def _service(
         }
     ]
     kind = "NodePort" if node_port else "ClusterIP"
-    spec = {"type": kind, "clusterIP": ip, "selector": {"app": app}, "ports": ports, **more}
+    spec = {"type": kind, "clusterIP": ip, "selector": {"app": app}, "ports": ports, **extra_spec}
     return {
         "apiVersion": "v1",
         "kind": "Service",
@@ -161,7 +180,7 @@ def _service(
     }
 
 
-def _node(name: str, ip: str, cidr: str) -> dict[str, Any]:
+def _build_node(name: str, ip: str, cidr: str) -> dict[str, Any]:
     address = {"addresses": [{"type": "InternalIP", "address": ip}]}
     return {
         "apiVersion": "v1",
@@ -172,8 +191,8 @@ def _node(name: str, ip: str, cidr: str) -> dict[str, Any]:
     }
 
 
-def _pod(name: str, app: str, place: list[str], port: int) -> dict[str, Any]:
-    node, ip = place
+def _build_pod(name: str, app: str, node_and_ip: list[str], port: int) -> dict[str, Any]:
+    node, ip = node_and_ip
     containers = [
         {"name": "main", "image": f"{app}:1", "ports": [{"name": "main", "containerPort": port}]}
     ]
@@ -193,14 +212,14 @@ def _pod(name: str, app: str, place: list[str], port: int) -> dict[str, Any]:
     }
 
 
-def _deployment(
-    name: str, labels: dict[str, str], replicas: int, port_name: str, number: int
+def _build_deployment(
+    name: str, labels: dict[str, str], replicas: int, port_name: str, port_number: int
 ) -> dict[str, Any]:
     containers = [
         {
             "name": "main",
             "image": f"{name}:1",
-            "ports": [{"name": port_name, "containerPort": number}],
+            "ports": [{"name": port_name, "containerPort": port_number}],
         }
     ]
     template = {"metadata": {"labels": labels}, "spec": {"containers": containers}}

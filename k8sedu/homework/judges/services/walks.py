@@ -63,11 +63,11 @@ def network(text: str) -> ProxyCluster:
 
 
 @lru_cache(maxsize=8)  # an exam sends many packets through the same rules
-def _iptables(text: str, node: str) -> tuple[ProxyNode, Iptables]:
-    programmed = network(text).node(node)
-    mode = programmed.mode("iptables")
+def _program_iptables(manifests: str, node: str) -> tuple[ProxyNode, Iptables]:
+    proxy_node = network(manifests).node(node)
+    mode = proxy_node.mode("iptables")
     assert isinstance(mode, Iptables)  # that mode was requested
-    return programmed, mode
+    return proxy_node, mode
 
 
 def rules(text: str, node: str) -> dict[str, list[dict[str, Any]]]:
@@ -77,10 +77,10 @@ def rules(text: str, node: str) -> dict[str, list[dict[str, Any]]]:
     `match` may contain `source` and `not_source` (networks), `destination` and `port`, and
     `probability`.
     """
-    _, mode = _iptables(text, node)
+    _, mode = _program_iptables(text, node)
     chains = mode.ruleset().tables["nat"]
     rules = {
-        chain: [_plain(parse_rule(line)) for line in lines]
+        chain: [_to_plain_rule(parse_rule(line)) for line in lines]
         for chain, lines in chains.items()
         if chain.startswith(SHOWN)
     }
@@ -90,7 +90,7 @@ def rules(text: str, node: str) -> dict[str, list[dict[str, Any]]]:
     }
 
 
-def _plain(parts: Parts) -> dict[str, Any]:
+def _to_plain_rule(parts: Parts) -> dict[str, Any]:
     match: dict[str, Any] = {}
     for option in parts.head:
         if option.name in ("-s", "-d"):
@@ -127,17 +127,17 @@ def walk(text: str, node: str, asked: Asked, draws: Sequence[float]) -> list[str
     """Return the chains that a packet passes through, beginning with KUBE-SERVICES, followed by its
     endpoint if it reaches one.
     """
-    programmed, mode = _iptables(text, node)
-    settings = programmed.settings
+    proxy_node, mode = _program_iptables(text, node)
+    settings = proxy_node.settings
     walker = ChainWalker(mode.ruleset(), State(settings.is_local_address, Drawn(draws)), settings)
-    ended = walker.chain("nat", "KUBE-SERVICES", packet(asked), hook="PREROUTING")
+    result = walker.chain("nat", "KUBE-SERVICES", packet(asked), hook="PREROUTING")
     jumps = [
         step.verdict.removeprefix("jump ")
         for step in walker.steps
         if step.verdict.startswith("jump ")
     ]
-    arrived = socket_text(ended.packet.destination, ended.packet.destination_port)
-    return [*jumps, arrived] if ended.verdict == "ACCEPT" else jumps
+    endpoint = socket_text(result.packet.destination, result.packet.destination_port)
+    return [*jumps, endpoint] if result.verdict == "ACCEPT" else jumps
 
 
 def packet(asked: Asked) -> Packet:
@@ -148,8 +148,8 @@ def packet(asked: Asked) -> Packet:
 
 def followed(text: str, node: str, asked: Asked, mode: str = "iptables", *, seed: int = 0) -> Walk:
     """Follow a packet through a node whose rules were just written."""
-    programmed = network(text).node(node, (mode,))  # type: ignore[arg-type]  # one of four names
-    return route(packet(asked), programmed, mode, rng=Random(seed))
+    proxy_node = network(text).node(node, (mode,))  # type: ignore[arg-type]  # one of four names
+    return route(packet(asked), proxy_node, mode, rng=Random(seed))
 
 
 def seen(text: str, node: str, asked: Asked, mode: str = "iptables") -> list[str | None]:

@@ -107,10 +107,10 @@ class Given(NamedTuple):
             nodes=self.nodes, etcd_members=0, stop_ms=3_000, requests_per_s=requests_per_s
         )
         if is_drawn:
-            run: type[LiveCluster] = LiveCluster
+            cluster_class: type[LiveCluster] = LiveCluster
         else:
-            run = RolloutRun if only_rolls_out else BriefRun
-        live = run(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
+            cluster_class = RolloutRun if only_rolls_out else BriefRun
+        live = cluster_class(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
         live.cluster.proxies.rewrite = drop_ungraded_fields
         return live
 
@@ -146,10 +146,14 @@ def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> Non
     live.go_on(lines, until_us=live.now_us)
     storage = live.cluster.connect("judge").storage
     owners: list[Any] = [item for kind in OWNERS for item in storage.all(kind)]
-    wanted = sum(_wanted(owner.spec) for owner in owners)
-    if wanted > PODS_MAX:
-        english = f"makes a cluster request {wanted} Pods, expected an answer that changes little"
-        raise TooMuchError(Words(english, f"让集群请求 {wanted} 个 Pod，应为改动很小的答案").in_())
+    desired_pods = sum(_count_desired_pods(owner.spec) for owner in owners)
+    if desired_pods > PODS_MAX:
+        english = (
+            f"makes a cluster request {desired_pods} Pods, expected an answer that changes little"
+        )
+        raise TooMuchError(
+            Words(english, f"让集群请求 {desired_pods} 个 Pod，应为改动很小的答案").in_()
+        )
     until_us = round(until_s * SECOND_US)
     while live.now_us < until_us and not live.is_over:
         live.go_on(until_us=min(live.now_us + SECOND_US, until_us))
@@ -173,13 +177,13 @@ def film(trace: Trace, start_s: int, mistake: Step | None = None) -> str:
         document = views.film(part, since_s=start_s - BEFORE_S)
     else:
         document = node_film(trace)
-    later = (
+    start_frames = (
         number
         for number, frame in enumerate(document.frames)
         if frame.time_us >= start_s * SECOND_US
         and (mistake is None or (frame.reached or 0) > mistake.index)
     )
-    return page_part(replace(document, start=next(later, len(document.frames) - 1)))
+    return page_part(replace(document, start=next(start_frames, len(document.frames) - 1)))
 
 
 def film_of_student(page: str, names: Mapping[str, str]) -> str:
@@ -187,28 +191,28 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
     film's packed data.
     """
 
-    def repacked(match: re.Match[str]) -> str:
+    def repack(match: re.Match[str]) -> str:
         data = gzip.decompress(base64.b64decode(match[1])).decode()
         data = SHORTENED.sub(lambda start: own(USUAL, names)[: len(start[0])], data)
         return base64.b64encode(gzip.compress(own(data, names).encode(), mtime=0)).decode()
 
-    return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repacked, page, count=1)
+    return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repack, page, count=1)
 
 
 @memoized
-def _wanted(spec: Value) -> int:
+def _count_desired_pods(spec: Value) -> int:
     """Return the number of Pods that an object with this spec should have."""
-    return sum(_numbers(plain(spec)))
+    return sum(_find_replica_counts(plain(spec)))
 
 
-def _numbers(value: Any) -> Iterator[int]:
+def _find_replica_counts(value: Any) -> Iterator[int]:
     """Yield every desired number of Pods in a manifest, at any level."""
     if not isinstance(value, dict):
         return
-    for name, count in value.items():
-        if name in {"replicas", "parallelism"} and isinstance(count, int):
-            yield count
-        yield from _numbers(count)
+    for name, child in value.items():
+        if name in {"replicas", "parallelism"} and isinstance(child, int):
+            yield child
+        yield from _find_replica_counts(child)
 
 
 def tell(scene: Mapping[str, Any], *commands: str) -> str:
@@ -226,7 +230,7 @@ def tell(scene: Mapping[str, Any], *commands: str) -> str:
     live = Given.of(scene).begin(seed=0)
     live.go_on(planned(scene["lines"]), until_us=ASKED_S * SECOND_US)
     live.go_on(
-        (command(text, ASKED_S + place) for place, text in enumerate(commands)),
+        (command(text, ASKED_S + index) for index, text in enumerate(commands)),
         until_us=(ASKED_S + len(commands)) * SECOND_US,
     )
     lines = []

@@ -19,13 +19,13 @@ from k8sedu.kube.controllers.deployments.rolling_arithmetic import rounded_down,
 PERCENTAGES = ("5%", "25%", "33%", "50%", "67%", "100%")
 
 
-def _settings_from(
+def _make_settings_generator(
     surges: Sequence[int | str], unavailable: Sequence[int | str]
 ) -> Callable[[Random], Arguments]:
     return lambda random: (random.randint(4, 12), random.choice(surges), random.choice(unavailable))
 
 
-def _with_fewer_replicas(replicas: int, *settings: int | str) -> Iterator[Arguments]:
+def _shrink_replicas(replicas: int, *settings: int | str) -> Iterator[Arguments]:
     if replicas > 1:
         yield replicas - 1, *settings
 
@@ -41,36 +41,36 @@ LIMITS = Exam(
     {
         "numbers": Rule(
             ("whole numbers", "整数"),
-            _settings_from(range(4), range(4)),
+            _make_settings_generator(range(4), range(4)),
             ("this many more, and this many fewer", "多这么多，少这么多"),
             applies=lambda replicas, surge, missing: missing <= replicas and surge + missing > 0,
         ),
         "surge": Rule(
             ("maxSurge as a percentage", "maxSurge 是百分比"),
-            _settings_from(PERCENTAGES, [1]),
+            _make_settings_generator(PERCENTAGES, [1]),
             ("which way is a fraction of a Pod rounded?", "不是整数时往哪边取整？"),
         ),
         "unavailable": Rule(
             ("maxUnavailable as a percentage", "maxUnavailable 是百分比"),
-            _settings_from([1], PERCENTAGES),
+            _make_settings_generator([1], PERCENTAGES),
             ("round the number of Pods that may be missing", "要取整的是可以缺少的 Pod 数"),
         ),
         "zero": Rule(
             ("both settings come to 0", "两项设置都折合为 0"),
-            _settings_from([0, "0%"], ["0%", "10%"]),
+            _make_settings_generator([0, "0%"], ["0%", "10%"]),
             ("after rounding, can the rollout still start?", "取整之后，发布还能开始吗？"),
             0.5,
             lambda replicas, _, missing: not rounded_down(missing, replicas),
         ),
         "all": Rule(
             ("more than the number of Pods", "比总数还多"),
-            _settings_from([1], [5, 8]),
+            _make_settings_generator([1], [5, 8]),
             ("the number is never below 0", "再少也不会少于零"),
             0.5,
         ),
     },
     draw=draw_beside(limits, draw_limits),
-    shrink=_with_fewer_replicas,
+    shrink=_shrink_replicas,
 )
 LIMITS_ROUNDED_UP = replace(
     LIMITS, model=_limits_rounded_up, draw=draw_beside(_limits_rounded_up, draw_limits)
@@ -84,9 +84,9 @@ def _generate_limits(
     return replicas, replicas + random.choice(surges), max(0, replicas - random.choice(unavailable))
 
 
-def _with_one_pod_less(replicas: int, most: int, least: int) -> Iterator[Arguments]:
+def _shrink_limits(replicas: int, max_pods: int, min_ready: int) -> Iterator[Arguments]:
     if replicas > 1:
-        yield replicas - 1, most - 1, max(0, least - 1)
+        yield replicas - 1, max_pods - 1, max(0, min_ready - 1)
 
 
 SIZES = Exam(
@@ -115,7 +115,7 @@ SIZES = Exam(
         ),
     },
     draw=lambda yours, *numbers: draw_steps(yours, sizes(*numbers)),
-    shrink=_with_one_pod_less,
+    shrink=_shrink_limits,
     count=10,
 )
 SIZES_OLD_FIRST = replace(

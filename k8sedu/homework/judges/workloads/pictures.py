@@ -77,16 +77,16 @@ def next_versions(scene: Mapping[str, Any]) -> Picture:
 
 def draw_limits(answer: Any, replicas: int, surge: int | str, unavailable: int | str) -> Scene:
     """Draw the Pods before a rollout, and at both limits of an answer."""
-    most = None
-    least = None
+    at_maximum = None
+    at_minimum = None
     if _is_pair(answer):
         max_pods, min_ready = answer
-        most = [min(max_pods, replicas), max(max_pods - replicas, 0)]
-        least = [min_ready, 0]
+        at_maximum = [min(max_pods, replicas), max(max_pods - replicas, 0)]
+        at_minimum = [min_ready, 0]
     rows: list[Row] = [
         (Words("before", "发布前"), [replicas, 0]),
-        (Words("at most", "最多"), most),
-        (Words("ready, at least", "至少就绪"), least),
+        (Words("at most", "最多"), at_maximum),
+        (Words("ready, at least", "至少就绪"), at_minimum),
     ]
     return _draw_pods(rows, f"maxSurge: {surge}, maxUnavailable: {unavailable}")
 
@@ -95,12 +95,16 @@ def draw_steps(yours: Any, right: list[list[int]]) -> str:
     """Draw both rollouts up to their first difference, which is marked."""
     if type(yours) is not list or yours == right or not all(map(_is_pair, yours)):
         return ""
-    at = next(at for at, (own, other) in enumerate(zip_longest(yours, right)) if own != other)
+    first_difference = next(
+        index
+        for index, (actual, expected) in enumerate(zip_longest(yours, right))
+        if actual != expected
+    )
     pictures = []
     for title, sign, steps in ((YOURS, "✗", yours), (EXPECTED, "✓", right)):
-        rows: list[Row] = [(str(step), step) for step in steps[:at]]
-        if at < len(steps):
-            rows.append((f"{sign} {steps[at]}", steps[at]))
+        rows: list[Row] = [(str(step), step) for step in steps[:first_difference]]
+        if first_difference < len(steps):
+            rows.append((f"{sign} {steps[first_difference]}", steps[first_difference]))
         else:
             rows.append((Words(f"{sign} the end", f"{sign} 结束"), [0, 0]))
         pictures.append(Picture(_draw_pods(rows), title, VERSIONS))

@@ -112,8 +112,12 @@ def lines_of(text: str) -> tuple[str, ...]:
     """
     lines = [line.strip() for line in text.replace("\\\n", " ").splitlines()]
     commands = tuple(line for line in lines if line and not line.startswith("#"))
-    first = commands[0].removeprefix("$").split() if commands else []
-    return commands if first and first[0].lower() in {"kubectl", "k", *Kubectl.verbs} else ()
+    first_words = commands[0].removeprefix("$").split() if commands else []
+    return (
+        commands
+        if first_words and first_words[0].lower() in {"kubectl", "k", *Kubectl.verbs}
+        else ()
+    )
 
 
 def kept(live: LiveCluster, app: str) -> dict[str, Any]:
@@ -126,14 +130,14 @@ def kept(live: LiveCluster, app: str) -> dict[str, Any]:
         for kind in KEPT
         for item in server.list(kind).items
     }
-    own = objects.get(f"Deployment {app}", {})
+    deployment_spec = objects.get(f"Deployment {app}", {})
     return {
         **objects,
-        f"Deployment {app}": {name: own.get(name) for name in ("replicas", "selector")},
+        f"Deployment {app}": {name: deployment_spec.get(name) for name in ("replicas", "selector")},
     }
 
 
-def _lost(frame: Frozen, app: str) -> int:
+def _count_lost_requests(frame: Frozen, app: str) -> int:
     service = frame.services.get(f"default/{app}")
     return service.lost if service is not None else 0
 
@@ -157,38 +161,38 @@ def repaired(text: str, case: Case) -> Repair | str:
     Seeds only change delays by a few milliseconds. So with the usual names, equal answers have the
     same result for all students, and each answer runs only once in each kind of cluster.
     """
-    answer, usual, names = _usual(text, case)
-    result = _repaired(answer, usual)
+    answer, normalized_case, names = _normalize_names(text, case)
+    result = _measure_repair(answer, normalized_case)
     if isinstance(result, str):
         return result
     refused, changed = (own(text, names) for text in (result.refused, result.changed))
     return result._replace(refused=refused, changed=changed)
 
 
-def _usual(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
+def _normalize_names(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
     """Return the answer and the cluster with the usual names, and the names that were replaced. If
     new names would change the answer's meaning, no names are replaced.
     """
     names = case.names
     texts = renamed([normal_form(text), case.image], names)
-    given = case.given.renamed(names)
-    if texts is None or given is None:
+    cluster = case.given.renamed(names)
+    if texts is None or cluster is None:
         return text, case, {}
     answer, image = texts
-    return answer, Case(given, USUAL, image, seed=0), names
+    return answer, Case(cluster, USUAL, image, seed=0), names
 
 
-def _drawn(text: str, case: Case) -> str:
+def _draw_repair(text: str, case: Case) -> str:
     """Return a film of the student's repair."""
-    answer, usual, names = _usual(text, case)
-    return film_of_student(_film_of(answer, usual), names)
+    answer, normalized_case, names = _normalize_names(text, case)
+    return film_of_student(_render_film(answer, normalized_case), names)
 
 
 @remembered(str)
-def _film_of(text: str, case: Case) -> str:
+def _render_film(text: str, case: Case) -> str:
     changes: list[str] = []
-    run = _run(text, case, is_drawn=True, changes=changes)
-    repair = _repaired(text, case)
+    run = _simulate_repair(text, case, is_drawn=True, changes=changes)
+    repair = _measure_repair(text, case)
     if isinstance(run, str) or isinstance(repair, str):
         return ""
     trace, _, _ = run
@@ -199,12 +203,12 @@ def _find_mistake(trace: Trace, case: Case, repair: Repair, changes: list[str]) 
     """Return the step that shows why the first of the failing checks fails."""
     steps = [step for step in trace if step.time_us >= ASKED_S * 1_000_000]
     if repair.refused:
-        return next((one for one in steps if one.detail.get("problem") == repair.refused), None)
-    if _wrong(repair, case):
+        return next((step for step in steps if step.detail.get("problem") == repair.refused), None)
+    if _describe_failed_rollout(repair, case):
         return trace[-1]
     if repair.changed:
         commands = (step for step in steps if step.kind == "command")
-        return next(compress(commands, (one == repair.changed for one in changes)), None)
+        return next(compress(commands, (change == repair.changed for change in changes)), None)
     return next((step for step in steps if step.kind == "lost"), _find_gap(trace, case.app))
 
 
@@ -227,38 +231,38 @@ def normal_form(text: str) -> str:
 
 
 @remembered(lambda result: result if isinstance(result, str) else Repair(*result))
-def _repaired(text: str, case: Case) -> Repair | str:
-    run = _run(text, case, is_drawn=EVENTS.search(text) is not None)
+def _measure_repair(text: str, case: Case) -> Repair | str:
+    run = _simulate_repair(text, case, is_drawn=EVENTS.search(text) is not None)
     if isinstance(run, str):
         return run
-    trace, changed, noticed = run
+    trace, changed, lost_before = run
     answers = [step.detail for step in trace.where("answer") if step.time_us >= ASKED_S * 1_000_000]
     refused = next(
         (answer.problem for answer in answers if answer.problem and not answer.lines), ""
     )
     frame = trace[-1].expect_frame()
     deployment = frame.deployments.get(f"default/{case.app}")
-    ready = [
+    ready_images = [
         pod.images
         for pod in frame.pods.values()
         if pod.ready and pod.images[0].partition(":")[0] == case.app
     ]
-    new = ready.count((case.image,))
+    new_count = ready_images.count((case.image,))
     desired_count = None if deployment is None else deployment.replicas
     updated_count = 0 if deployment is None else deployment.updated
     return Repair(
         refused,
         changed,
-        lost=_lost(frame, case.app) - noticed,
+        lost=_count_lost_requests(frame, case.app) - lost_before,
         wanted=desired_count,
-        new=new,
-        others=len(ready) - new,
+        new=new_count,
+        others=len(ready_images) - new_count,
         updated=updated_count,
         has_gap=_find_gap(trace, case.app) is not None,
     )
 
 
-def _run(
+def _simulate_repair(
     text: str, case: Case, *, is_drawn: bool, changes: list[str] | None = None
 ) -> tuple[Trace, str, int] | str:
     """Return the run, the first unintended change, and the number of requests that were lost before
@@ -268,20 +272,20 @@ def _run(
     live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
     live.go_on(planned(case.given.lines), until_us=ASKED_S * 1_000_000)
     before = kept(live, case.app)
-    noticed = _lost(live.cluster.recording.frame(), case.app)
+    lost_before = _count_lost_requests(live.cluster.recording.frame(), case.app)
     lines = lines_of(text)
     if not lines:
         live.files[FILE] = text
         lines = (f"apply -f {FILE}",)
     try:
-        for place, line in enumerate(lines):
-            go_on(live, ASKED_S + place + 1, [command(line, ASKED_S + place)])
+        for index, line in enumerate(lines):
+            go_on(live, ASKED_S + index + 1, [command(line, ASKED_S + index)])
             if changes is not None:
                 changes.append(difference(before, kept(live, case.app)))
         go_on(live, END_S)
     except TooMuchError as error:
         return str(error)
-    return live.trace(), difference(before, kept(live, case.app)), noticed
+    return live.trace(), difference(before, kept(live, case.app)), lost_before
 
 
 class Mended(Judge):
@@ -317,21 +321,21 @@ class Mended(Judge):
         """Return the repair as a film."""
         value = text_of(value)
         is_short = type(value) is str and value.strip() and len(lines_of(value)) <= LINES_MAX
-        return _drawn(value, self.case) if is_short else ""
+        return _draw_repair(value, self.case) if is_short else ""
 
 
 def carried_out(scene: Mapping[str, Any], *, seed: int = 0) -> Judge:
     """Return a judge that checks whether kubectl can run every command."""
 
-    def question(repair: Repair) -> str:
+    def find_fault(repair: Repair) -> str:
         if repair.refused:
             return told(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
         return ""
 
-    return Mended(Case.of(scene, seed), question)
+    return Mended(Case.of(scene, seed), find_fault)
 
 
-def _wrong(repair: Repair, case: Case) -> str:
+def _describe_failed_rollout(repair: Repair, case: Case) -> str:
     """Return why the desired version does not run, or an empty string if it does."""
     if repair.wanted is None:
         return told(f"ends without the Deployment {case.app}", f"结束时没有 Deployment {case.app}")
@@ -354,7 +358,7 @@ def runs(scene: Mapping[str, Any], *, seed: int) -> Judge:
     version.
     """
     case = Case.of(scene, seed)
-    return Mended(case, lambda repair: _wrong(repair, case))
+    return Mended(case, lambda repair: _describe_failed_rollout(repair, case))
 
 
 def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -363,14 +367,14 @@ def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """
     case = Case.of(scene, seed)
 
-    def question(repair: Repair) -> str:
-        if fault := _wrong(repair, case):
+    def find_fault(repair: Repair) -> str:
+        if fault := _describe_failed_rollout(repair, case):
             return fault
         if repair.changed:
             return told(f"changes {repair.changed}", f"改动了 {repair.changed}")
         return ""
 
-    return Mended(case, question)
+    return Mended(case, find_fault)
 
 
 def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -380,9 +384,9 @@ def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """
     case = Case.of(scene, seed)
 
-    def question(repair: Repair) -> str:
-        if wrong := _wrong(repair, case):
-            return wrong
+    def find_fault(repair: Repair) -> str:
+        if fault := _describe_failed_rollout(repair, case):
+            return fault
         if repair.lost:
             return told(f"loses {plural(repair.lost, 'request')}", f"丢了 {repair.lost} 个请求")
         gap = told(
@@ -391,4 +395,4 @@ def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
         )
         return gap if repair.has_gap else ""
 
-    return Mended(case, question)
+    return Mended(case, find_fault)

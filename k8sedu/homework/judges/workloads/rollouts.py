@@ -31,17 +31,17 @@ def sizes(replicas: int, most: int, least: int, *, saves_pods: bool = False) -> 
     ones before it adds new ones.
     """
     bounds = Bounds(most - replicas, replicas - least)
-    now = Sizes(replicas, 0)
+    current = Sizes(replicas, 0)
     ready = 0
-    steps = [now]
-    while now != (0, replicas):
-        full = bounds._replace(surge=sum(now) - replicas)  # without room for new Pods
-        following = next_sizes(now, replicas, full, ready=ready) if saves_pods else now
-        if following == now:
-            following = next_sizes(now, replicas, bounds, ready=ready)
-        if following == now:
-            ready = now.new  # the controller has to wait until the new Pods are ready
+    steps = [current]
+    while current != (0, replicas):
+        no_surge = bounds._replace(surge=sum(current) - replicas)  # without room for new Pods
+        following = next_sizes(current, replicas, no_surge, ready=ready) if saves_pods else current
+        if following == current:
+            following = next_sizes(current, replicas, bounds, ready=ready)
+        if following == current:
+            ready = current.new  # the controller has to wait until the new Pods are ready
         else:
             steps.append(following)
-        now = following
+        current = following
     return [list(sizes) for sizes in steps]

@@ -93,13 +93,18 @@ def stuck(*, seed: int) -> dict[str, Any]:
     app = random.choice(APPS)
     replicas = random.randrange(4, 7)
     version = f"{random.randrange(1, 5)}.{random.randrange(1, 9)}"
-    reason = random.choice(REASONS)
-    old = f"{app}:{version}.0"
-    new = f"{app}:{version}.1"
-    return {"app": app, "image": new, "nodes": 3, **reason(app, replicas, old, new)}
+    build_scenario = random.choice(REASONS)
+    old_image = f"{app}:{version}.0"
+    new_image = f"{app}:{version}.1"
+    return {
+        "app": app,
+        "image": new_image,
+        "nodes": 3,
+        **build_scenario(app, replicas, old_image, new_image),
+    }
 
 
-def _workload(
+def _format_workload(
     app: str, replicas: int, image: str, *, surge: int = 1, container_lines: str = ""
 ) -> str:
     text = WORKLOAD.format(
@@ -108,63 +113,74 @@ def _workload(
     return text + container_lines + SERVICE.format(app=app)
 
 
-def _update(app: str, image: str) -> str:
+def _format_update_line(app: str, image: str) -> str:
     return f"at 20s set image deployment/{app} {app}={image}"
 
 
-def _never_ready(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
+def _block_by_readiness(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
     """The next version never becomes ready, but the version after that one does."""
-    lines = [f"at 0s apply -f {app}.yaml", f"at 0s image {new} is never ready", _update(app, new)]
+    lines = [
+        f"at 0s apply -f {app}.yaml",
+        f"at 0s image {new_image} is never ready",
+        _format_update_line(app, new_image),
+    ]
     return {
-        "files": {f"{app}.yaml": _workload(app, replicas, old)},
+        "files": {f"{app}.yaml": _format_workload(app, replicas, old_image)},
         "lines": lines,
-        "image": f"{new[:-1]}2",
+        "image": f"{new_image[:-1]}2",
     }
 
 
-def _quota(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
+def _block_by_quota(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
     """The namespace's quota equals the current number of Pods."""
-    text = _workload(app, replicas, old) + QUOTA.format(replicas=replicas)
+    text = _format_workload(app, replicas, old_image) + QUOTA.format(replicas=replicas)
     return {
         "files": {f"{app}.yaml": text},
-        "lines": [f"at 0s apply -f {app}.yaml", _update(app, new)],
+        "lines": [f"at 0s apply -f {app}.yaml", _format_update_line(app, new_image)],
     }
 
 
-def _no_room(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
+def _block_by_full_nodes(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
     """This application and another one fill two nodes with four cores each."""
-    other = (
+    batch_manifest = (
         WORKLOAD.format(app="batch", replicas=8 - replicas, image="batch:1", surge=1, unavailable=0)
         + REQUEST
     )
     files = {
-        "batch.yaml": other,
-        f"{app}.yaml": _workload(app, replicas, old, container_lines=REQUEST),
+        "batch.yaml": batch_manifest,
+        f"{app}.yaml": _format_workload(app, replicas, old_image, container_lines=REQUEST),
     }
     return {
         "files": files,
-        "lines": ["at 0s apply -f batch.yaml", f"at 0s apply -f {app}.yaml", _update(app, new)],
+        "lines": [
+            "at 0s apply -f batch.yaml",
+            f"at 0s apply -f {app}.yaml",
+            _format_update_line(app, new_image),
+        ],
         "nodes": 2,
     }
 
 
-def _paused(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
+def _block_by_pause(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
     """The Deployment was paused."""
     lines = [
         f"at 0s apply -f {app}.yaml",
         f"at 10s rollout pause deployment/{app}",
-        _update(app, new),
+        _format_update_line(app, new_image),
     ]
-    return {"files": {f"{app}.yaml": _workload(app, replicas, old)}, "lines": lines}
+    return {"files": {f"{app}.yaml": _format_workload(app, replicas, old_image)}, "lines": lines}
 
 
-def _selector(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
+def _block_by_selector(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
     """The manifest of the next version has different labels, which the selector does not match."""
-    text = _workload(app, replicas, new)
-    head, template, rest = text.partition("  template:\n")
-    major_version = new.partition(":")[2][0]
-    changed = head + template + rest.replace(f"app: {app}\n", f"app: {app}-{major_version}\n", 1)
-    files = {f"{app}.yaml": _workload(app, replicas, old), f"{app}-next.yaml": changed}
+    text = _format_workload(app, replicas, new_image)
+    head, template, tail = text.partition("  template:\n")
+    major_version = new_image.partition(":")[2][0]
+    relabeled = head + template + tail.replace(f"app: {app}\n", f"app: {app}-{major_version}\n", 1)
+    files = {
+        f"{app}.yaml": _format_workload(app, replicas, old_image),
+        f"{app}-next.yaml": relabeled,
+    }
     return {
         "files": files,
         "lines": [f"at 0s apply -f {app}.yaml", f"at 20s apply -f {app}-next.yaml"],
@@ -172,11 +188,11 @@ def _selector(app: str, replicas: int, old: str, new: str) -> dict[str, Any]:
 
 
 REASONS: tuple[Callable[[str, int, str, str], dict[str, Any]], ...] = (
-    _never_ready,
-    _quota,
-    _no_room,
-    _paused,
-    _selector,
+    _block_by_readiness,
+    _block_by_quota,
+    _block_by_full_nodes,
+    _block_by_pause,
+    _block_by_selector,
 )
 """Reasons for a stuck rollout."""
 

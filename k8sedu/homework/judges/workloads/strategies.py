@@ -94,7 +94,10 @@ class Plan(NamedTuple):
         lines = " ".join(self.given.lines)
         versions = sorted(set(re.findall(rf"\b{self.app}:(\d+)\b", lines)), key=int)
         ports = dict.fromkeys(re.findall(r"\blistens on (\d+)\b", lines), USUAL_PORT)
-        images = {f"{self.app}:{one}": f"{USUAL}:{at}" for at, one in enumerate(versions, 1)}
+        images = {
+            f"{self.app}:{version}": f"{USUAL}:{number}"
+            for number, version in enumerate(versions, 1)
+        }
         return {**images, **ports, self.app: USUAL}
 
     def usual(self, text: str) -> Plan | None:
@@ -102,17 +105,17 @@ class Plan(NamedTuple):
         not run. Return None if the usual names would change its meaning.
         """
         image = renamed([self.image], self.names)
-        given = self.given.renamed(self.names)
-        if image is None or given is None:
+        cluster = self.given.renamed(self.names)
+        if image is None or cluster is None:
             return None
-        runs = f"{text} {image[0]}"
+        text_with_images = f"{text} {image[0]}"
         lines = []
-        for line in given.lines:
+        for line in cluster.lines:
             image_match = re.search(r" image (\S+)", line)
-            if not image_match or re.search(rf"{image_match[1]}\b", runs):
+            if not image_match or re.search(rf"{image_match[1]}\b", text_with_images):
                 lines.append(line)
-        given = given._replace(lines=tuple(lines))
-        return self._replace(given=given, app=USUAL, image=image[0], seed=0)
+        cluster = cluster._replace(lines=tuple(lines))
+        return self._replace(given=cluster, app=USUAL, image=image[0], seed=0)
 
 
 def cost_of(found: ApiObject, plan: Plan) -> Cost | str:
@@ -122,8 +125,8 @@ def cost_of(found: ApiObject, plan: Plan) -> Cost | str:
     Seeds only change delays by a few milliseconds. So with the usual names, the cost is the same
     for all students, and each strategy runs only once for each kind of program.
     """
-    text, usual, names = _usual(found, plan)
-    cost = _cost_of(text, usual)
+    text, normalized_plan, names = _normalize_names(found, plan)
+    cost = _simulate_cost(text, normalized_plan)
     return own(cost, names) if isinstance(cost, str) else cost
 
 
@@ -131,12 +134,12 @@ def film_of(found: ApiObject, plan: Plan, begin_s: int, bound: Bound | None = No
     """Return the film of a rollout with this Deployment. It opens where the rollout breaks a bound,
     or without one at this second.
     """
-    text, usual, names = _usual(found, plan)
-    return film_of_student(_film_of(text, usual, begin_s, bound), names)
+    text, normalized_plan, names = _normalize_names(found, plan)
+    return film_of_student(_render_film(text, normalized_plan, begin_s, bound), names)
 
 
 @remembered(str)
-def _film_of(text: str, plan: Plan, begin_s: int, bound: Bound | None) -> str:
+def _render_film(text: str, plan: Plan, begin_s: int, bound: Bound | None) -> str:
     if bound and bound[0] == "seconds":
         plan = plan._replace(seconds=bound[1])  # the film ends at the deadline
     trace = rolled_out(text, plan, is_drawn=True, bound=bound)
@@ -159,26 +162,26 @@ def _find_violation(trace: Trace, plan: Plan, bound: Bound) -> Step:
 
 def _lacks_pods(frame: Frozen, plan: Plan, bound: Bound) -> bool:
     """Return True if the bound is a minimum number of ready Pods, and the frame has fewer."""
-    name, least = bound
+    name, minimum = bound
     ready = [pod.images for pod in staying(frame) if pod.ready]
     counts = {"fewest": len(ready), "old": len(ready) - ready.count((plan.image,))}
-    return counts.get(name, least) < least
+    return counts.get(name, minimum) < minimum
 
 
-def _usual(found: ApiObject, plan: Plan) -> tuple[str, Plan, dict[str, str]]:
+def _normalize_names(deployment: ApiObject, plan: Plan) -> tuple[str, Plan, dict[str, str]]:
     """Return the Deployment and the rollout with the usual names, and the names that were replaced.
     If the usual names would change the meaning, no names are replaced.
     """
     names = plan.names
-    text = renamed([normal_form(found)], names)
-    usual = plan.usual(text[0]) if text else None
-    if text is None or usual is None:
-        return to_text(plain(found)), plan, {}
-    return text[0], usual, names
+    text = renamed([normal_form(deployment)], names)
+    normalized_plan = plan.usual(text[0]) if text else None
+    if text is None or normalized_plan is None:
+        return to_text(plain(deployment)), plan, {}
+    return text[0], normalized_plan, names
 
 
 @remembered(lambda result: result if isinstance(result, str) else Cost(*result))
-def _cost_of(text: str, plan: Plan) -> Cost | str:
+def _simulate_cost(text: str, plan: Plan) -> Cost | str:
     trace = rolled_out(text, plan)
     return trace if isinstance(trace, str) else measured(trace, plan)
 
@@ -193,10 +196,10 @@ def normal_form(found: ApiObject) -> str:
         surge = bounds.max_surge
         unavailable = bounds.max_unavailable
         if _is_valid(surge, unavailable):
-            most, least = limits(found.spec.replicas, surge or 0, unavailable or 0)
+            max_pods, min_ready = limits(found.spec.replicas, surge or 0, unavailable or 0)
             numbers = {
-                "maxSurge": most - found.spec.replicas,
-                "maxUnavailable": found.spec.replicas - least,
+                "maxSurge": max_pods - found.spec.replicas,
+                "maxUnavailable": found.spec.replicas - min_ready,
             }
             document["spec"]["strategy"] = {"rollingUpdate": numbers}
     return to_text(document)
@@ -290,9 +293,9 @@ def measured(trace: Trace, plan: Plan) -> Cost:
     )
 
 
-def _asked(
+def _make_rollout_judge(
     scene: Mapping[str, Any],
-    question: Callable[[Cost], str],
+    find_fault: Callable[[Cost], str],
     bound: Bound,
     *,
     seed: int,
@@ -308,17 +311,22 @@ def _asked(
         seconds=seconds or scene["seconds"],
         seed=seed,
     )
-    shared = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
+    shared_plan = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
 
-    def ask(found: ApiObject) -> str:
-        cost = cost_of(found, shared if counts_requests else shared._replace(requests_per_s=0))
+    def judge_deployment(deployment: ApiObject) -> str:
+        cost = cost_of(
+            deployment, shared_plan if counts_requests else shared_plan._replace(requests_per_s=0)
+        )
         if isinstance(cost, str):
             return cost
         is_late = cost.seconds is not None and cost.seconds >= plan.seconds
-        return question(cost._replace(seconds=None) if is_late else cost)
+        return find_fault(cost._replace(seconds=None) if is_late else cost)
 
     return Simulated(
-        scene["manifest"], MAY_CHANGE, ask, lambda found: film_of(found, shared, BEGIN_S, bound)
+        scene["manifest"],
+        MAY_CHANGE,
+        judge_deployment,
+        lambda deployment: film_of(deployment, shared_plan, BEGIN_S, bound),
     )
 
 
@@ -329,7 +337,7 @@ def trial(scene: Mapping[str, Any], text: str, *, seed: int = 1) -> dict[str, An
     plan = Plan(
         given=Given.of(scene), app=scene["app"], image=scene["image"], seconds=LONGEST_S, seed=seed
     )
-    cost = _cost_of(text, plan)
+    cost = _simulate_cost(text, plan)
     if isinstance(cost, str):
         return {"fault": cost}
     return {
@@ -351,7 +359,7 @@ def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether all Pods run the next version in time."""
     english = f"is not done after {scene['seconds']} s"
     chinese = f"{scene['seconds']} 秒后还没有完成"
-    return _asked(
+    return _make_rollout_judge(
         scene,
         lambda cost: told(english, chinese) if cost.seconds is None else "",
         ("seconds", scene["seconds"]),
@@ -359,7 +367,7 @@ def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
     )
 
 
-def _done(cost: Cost, fault: str) -> str:
+def _require_completion(cost: Cost, fault: str) -> str:
     """Return the fault only if the rollout finished. An unfinished rollout loses no requests, but
     earns no points.
     """
@@ -369,58 +377,58 @@ def _done(cost: Cost, fault: str) -> str:
 def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether all requests are answered during the rollout."""
 
-    def question(cost: Cost) -> str:
+    def find_fault(cost: Cost) -> str:
         fault = told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
-        return _done(cost, fault if cost.lost else "")
+        return _require_completion(cost, fault if cost.lost else "")
 
-    return _asked(scene, question, ("lost", 0), seed=seed)
+    return _make_rollout_judge(scene, find_fault, ("lost", 0), seed=seed)
 
 
 def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether enough Pods are ready at all times."""
-    least = scene["ready"]
+    min_ready = scene["ready"]
 
-    def question(cost: Cost) -> str:
+    def find_fault(cost: Cost) -> str:
         english = (
-            f"has only {plural(cost.fewest, 'ready Pod')} for a while, expected {least} or more"
+            f"has only {plural(cost.fewest, 'ready Pod')} for a while, expected {min_ready} or more"
         )
-        fault = told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {least} 个")
-        return _done(cost, fault if cost.fewest < least else "")
+        fault = told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {min_ready} 个")
+        return _require_completion(cost, fault if cost.fewest < min_ready else "")
 
-    return _asked(scene, question, ("fewest", least), seed=seed)
+    return _make_rollout_judge(scene, find_fault, ("fewest", min_ready), seed=seed)
 
 
 def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether the rollout creates few extra Pods, or deletes the extra
     Pods soon.
     """
-    most = scene["cost"]
+    max_cost = scene["cost"]
 
-    def question(cost: Cost) -> str:
-        english = f"costs {cost.surplus:.0f} Pod seconds, expected at most {most}"
-        fault = told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {most}")
-        return _done(cost, fault if cost.surplus > most else "")
+    def find_fault(cost: Cost) -> str:
+        english = f"costs {cost.surplus:.0f} Pod seconds, expected at most {max_cost}"
+        fault = told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {max_cost}")
+        return _require_completion(cost, fault if cost.surplus > max_cost else "")
 
-    return _asked(scene, question, ("surplus", most), seed=seed)
+    return _make_rollout_judge(scene, find_fault, ("surplus", max_cost), seed=seed)
 
 
 def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether the rollout keeps Pods of the working version if the new
     one crashes a little later.
     """
-    least = scene["ready"]
+    min_ready = scene["ready"]
 
-    def question(cost: Cost) -> str:
+    def find_fault(cost: Cost) -> str:
         english = (
-            f"leaves {plural(cost.old, 'Pod')} of the working version, expected {least} or more"
+            f"leaves {plural(cost.old, 'Pod')} of the working version, expected {min_ready} or more"
         )
-        fault = told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {least} 个")
-        return fault if cost.old < least else ""
+        fault = told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {min_ready} 个")
+        return fault if cost.old < min_ready else ""
 
-    return _asked(
+    return _make_rollout_judge(
         scene,
-        question,
-        ("old", least),
+        find_fault,
+        ("old", min_ready),
         seed=seed,
         image_key="bad",
         seconds=BAD_S,
