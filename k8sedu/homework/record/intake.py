@@ -125,8 +125,8 @@ def _withdraw_moved_files(
         # A migrated attempt may be from another download, so only a stranger's is given up.
         if known.problem and (known.folder or (listed and known.student not in listed)):
             why = "the file is no longer in its download"
-        for copy in copies if not known.problem else ():
-            if _is_moved(facts, known, copy):
+        for copy in copies:
+            if not known.problem and _is_moved(facts, known, copy):
                 why = f"the notebook now belongs to {copy.student}"
         if why:
             yield Withdrawal(student=known.student, withdrawn=known.id, why=why, is_automatic=True)

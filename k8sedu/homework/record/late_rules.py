@@ -32,8 +32,9 @@ def read_late_rule(options: Mapping[str, Any], class_list: Sequence[Student]) ->
             deadlines[student.id] = read_own_date(student.id, student.due)
         if time := read_written(student.submitted, UNPLACED):
             submission_times[student.id] = moment_of(time)
+    class_deadline = read_moment(due) if due and not is_off else None
     return LateRule(
-        due=read_moment(due) if due and not is_off else None,
+        due=class_deadline,
         zone=options.get("zone") or "",
         per_day=options.get("late_per_day") or 0,
         at_least=options.get("late_at_least") or 0,

@@ -164,9 +164,11 @@ def _record_class(
     class_list = tuple(Student(*fields) for fields in class_data.get("listed", ()))
     digests = {result.student: result.submission for result in results}
     notebook = folder / KEPT
+    assignment = class_data["assignment"] if class_data else results[0].assignment
+    edition = nb.digest_of(notebook.read_bytes())[:12] if notebook.is_file() else ""
     policy = Policy(
-        assignment=class_data["assignment"] if class_data else results[0].assignment,
-        edition=nb.digest_of(notebook.read_bytes())[:12] if notebook.is_file() else "",
+        assignment=assignment,
+        edition=edition,
         published_editions=tuple(options.get("editions", ())),
         students=tuple(class_data["students"] if class_data else digests),
         class_list=class_list,
@@ -194,6 +196,12 @@ def describe_class_mark(name: str, mark: HandMark, results: Sequence[Result]) ->
     maxima = [
         question.max for result in results for question in result.questions if question.id == name
     ]
+    max_points = maxima[0] if maxima else decisions.BONUS_TARGET.max
+    excluded = tuple(
+        result.student
+        for result in submitted
+        if not older_results.is_same_mark(mark, result.changes.get(name))
+    )
     return Decision(
         matter=Matter.BONUS if name == BONUS else Matter.OVERRIDE,
         target="" if name == BONUS else name,
@@ -201,12 +209,8 @@ def describe_class_mark(name: str, mark: HandMark, results: Sequence[Result]) ->
         why=mark.why,
         by=mark.by,
         at=mark.at,
-        basis=Basis(max=next(iter(maxima), decisions.BONUS_TARGET.max)),
-        excluded=tuple(
-            result.student
-            for result in submitted
-            if not older_results.is_same_mark(mark, result.changes.get(name))
-        ),
+        basis=Basis(max=max_points),
+        excluded=excluded,
     )
 
 

@@ -86,13 +86,15 @@ def _describe_attempt(facts: Facts, result: Result) -> Attempt | None:
         student in facts.policy.late_rule.listed_submission_times
         or facts.decisions(Matter.SUBMISSION_TIME, student, *result.group)
     )
+    submitted = Moment(result.submitted) if result.submitted and is_own_time else None
+    listed_time = facts.policy.late_rule.listed_submission_times.get(student)
     return Attempt(
         student=student,
         digest=result.submission,
         fault=Remark("" if has_file else problem),
         damage=problem if has_file else "",
-        submitted=Moment(result.submitted) if result.submitted and is_own_time else None,
-        listed_time=facts.policy.late_rule.listed_submission_times.get(student),
+        submitted=submitted,
+        listed_time=listed_time,
         platform_name=result.sent,
         remarks=_select_flags(result, Kind.LATE_WITHOUT_TIME),
         at=result.graded,
@@ -111,9 +113,10 @@ def _strip_decisions(result: Result) -> Result:
             for answer in question.manual
         )
         questions.append(question._replace(manual=answers, hand=None))
+    flags = tuple(flag for flag in result.flags if kind_of(flag) not in DERIVED_FLAGS)
     return result._replace(
         questions=tuple(questions),
-        flags=tuple(flag for flag in result.flags if kind_of(flag) not in DERIVED_FLAGS),
+        flags=flags,
         submission=NO_NOTEBOOK if result.status == "missing" else result.submission,
         bonus=None,
         own_bonus=None,

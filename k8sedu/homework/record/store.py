@@ -116,7 +116,9 @@ class Store(ResultsFolder):
         """Return the options from the last run of `grade`, with the dates of single students."""
         facts = self.facts
         options = dict(facts.policy.options)
-        for name, matter in DATE_OPTIONS.items() if "due" in options else ():
+        if "due" not in options:
+            return options
+        for name, matter in DATE_OPTIONS.items():
             options[name] = {
                 decision.student: decision.date.iso if decision.date else NO_DEADLINE
                 for decision in facts.decisions(matter, *facts.policy.students)
@@ -166,10 +168,11 @@ class Store(ResultsFolder):
     ) -> None:
         """Record the graded students, the groups, and the options for the assignment."""
         with self.transaction() as facts:
+            students = tuple(result.student for result in results)
             policy = replace(
                 facts.policy,
                 assignment=assignment,
-                students=tuple(result.student for result in results),
+                students=students,
                 class_list=tuple(listed),
                 options=dict(rule or {}),
                 groups=facts.policy.groups if groups is None else groups,

@@ -62,11 +62,13 @@ def _format_row(result: Result, name: str, questions: list[str]) -> list[Any]:
     doubts = (f"unsettled: {one_line(doubt).replace(';', ',')}" for doubt in result.unsettled)
     notes = "; ".join((*doubts, *describe_overrides(result), *others))
     not_asked = "" if result.status == "graded" else 0  # a question of another edition
+    question_points = [points.get(question, not_asked) for question in questions]
+    changed_at = result.change.at[: len("2026-12-01 18:00:00")] if result.change else ""
     cells = [
         *head,
-        *(points.get(question, not_asked) for question in questions),
+        *question_points,
         str(result.change or ""),
-        result.change.at[: len("2026-12-01 18:00:00")].replace("T", " ") if result.change else "",
+        changed_at.replace("T", " "),
         "yes" if result.sandboxed else "NO",
         result.graded,
         notes,

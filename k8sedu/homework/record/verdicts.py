@@ -74,14 +74,16 @@ def _make_placeholder(facts: Facts, student: str, attempt: Attempt | None) -> Ve
     questions = [
         QuestionResult(name, outline.title, outline.max) for name, outline in outlines.items()
     ]
+    is_waiting = attempt or facts.unfinished_runs(student)
+    max_points = sum(question.max for question in questions)
     result = Result(
         student=student,
         assignment=facts.policy.assignment,
         edition=facts.policy.edition,
-        status="waiting" if attempt or facts.unfinished_runs(student) else "missing",
+        status="waiting" if is_waiting else "missing",
         questions=tuple(questions),
         submission=attempt.digest if attempt else NO_NOTEBOOK,
-        max=sum(question.max for question in questions),
+        max=max_points,
     )
     return Verdict(result=result)
 

@@ -38,24 +38,19 @@ def draw_answers(assignment: Assignment, result: Result) -> dict[str, tuple[str,
     pictures: dict[str, tuple[str, ...]] = {}
     for question in assignment.questions:
         chosen: dict[str, tuple[Claim, CheckResult]] = {}
-        for claim, check in _pair_claims(
-            question, assignment, names, values.get(question.id, iter(()))
-        ):
+        check_results = values.get(question.id, iter(()))
+        for claim, check in _pair_claims(question, assignment, names, check_results):
             # One mistake in an examined function often breaks several rules.
             key = claim.call.name + ("" if claim.judge.batch else shown(check.value))
-            if (
-                check.value is not None
-                and not check.hidden
-                and (key not in chosen or chosen[key][1].holds)
-            ):
+            was_rejected = key in chosen and not chosen[key][1].holds
+            if check.value is not None and not check.hidden and not was_rejected:
                 chosen[key] = (claim, check)
-        pictures[question.id] = tuple(
-            picture
+        drawings = (
+            _draw_claim(claim, check.value)
             for claim, check in chosen.values()
             if claim.judge.draws_right_answers or not check.holds
-            for picture in [_draw_claim(claim, check.value)]
-            if picture
         )
+        pictures[question.id] = tuple(filter(None, drawings))
     return pictures
 
 

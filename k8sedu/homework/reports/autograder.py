@@ -104,26 +104,16 @@ def package(
     """
     people = Directory(students)
     marks = [
-        {
-            "notebook": result.submission,
-            "names": [
-                name
-                for student in result.group or (result.student,)
-                for name in _names(student, people)
-            ],
-            "result": gradescope(result),
-        }
+        _build_marks_entry(result, people)
         for result in shared(results)
         if result.status != "missing"
     ]
     packages = [*needed(), *requirements_of(assignment.notebook).packages]
-    files: dict[str, str | bytes] = {
-        "requirements.txt": "\n".join(packages) + "\n",
-        f"{PRIVATE}/{assignment.name}.ipynb": assignment.notebook.content,
-        f"{PRIVATE}/course.secret": secret,
-        f"{PRIVATE}/marks.json": as_text(marks),
-        **dict(_own_files()),
-    }
+    files: dict[str, str | bytes] = {"requirements.txt": "\n".join(packages) + "\n"}
+    files[f"{PRIVATE}/{assignment.name}.ipynb"] = assignment.notebook.content
+    files[f"{PRIVATE}/course.secret"] = secret
+    files[f"{PRIVATE}/marks.json"] = as_text(marks)
+    files.update(_own_files())
     if assignment.has_older_asserts:
         files[f"{PRIVATE}/older-asserts"] = ""
     for number, notebook in enumerate(published.notebooks.values() if published else ()):
@@ -147,6 +137,13 @@ def shared(results: Iterable[Result]) -> list[Result]:
     for result in sorted(results, key=lambda one: len(one.own_changes)):
         by_group.setdefault(result.group or (result.student,), result)
     return list(by_group.values())
+
+
+def _build_marks_entry(result: Result, directory: Directory) -> dict[str, Any]:
+    """Return a submission's entry in marks.json."""
+    members = result.group or (result.student,)
+    names = [name for student in members for name in _names(student, directory)]
+    return {"notebook": result.submission, "names": names, "result": gradescope(result)}
 
 
 def _names(called: str, people: Directory) -> list[str]:
@@ -276,9 +273,8 @@ def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[s
     """
     same = [mark for mark in marks if mark["notebook"] == notebook]
     own = [[mark for mark in same if folded(name) in mark["names"]] for name in senders]
-    if notebook != nb.digest_of(
-        b""
-    ):  # a submission without a notebook must not get the marks of another student
+    # A submission without a notebook must not get the marks of another student.
+    if notebook != nb.digest_of(b""):
         own.append(same)
     return next((matches[0]["result"] for matches in own if len(matches) == 1), None)
 

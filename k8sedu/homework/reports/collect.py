@@ -140,11 +140,8 @@ def collect(
 
 def _another(output: Path) -> Path:
     """Return a path that does not exist yet."""
-    return next(
-        place
-        for number in count(2)
-        if not (place := output.with_name(f"{output.name}-{number}")).exists()
-    )
+    candidates = (output.with_name(f"{output.name}-{number}") for number in count(2))
+    return next(path for path in candidates if not path.exists())
 
 
 @contextmanager
@@ -202,11 +199,11 @@ def _seen(folder: Path) -> list[Path]:
 def _holds_a_class(folder: Path) -> bool:
     """Return True if a folder contains files from several students, not just one."""
     lying = _seen(folder)
-    is_students = sender(folder.name).platform
-    return not is_students and (
-        any(path.is_dir() or sender(path.stem).platform for path in lying)
-        or len(set(map(_made_for, lying))) > 1
-    )
+    if sender(folder.name).platform:  # the platform has named the folder after one student
+        return False
+    if any(path.is_dir() or sender(path.stem).platform for path in lying):
+        return True
+    return len(set(map(_made_for, lying))) > 1
 
 
 def _made_for(path: Path) -> str:

@@ -90,14 +90,14 @@ def visible_part(question: QuestionResult) -> QuestionResult:
         Given(_function(check), check.answer, as_text(check.value), check.is_right)
         for check in known
     )
-    checks = (
-        check._replace(points=0.0, fault="", hint="")
-        if check.hidden
-        else check._replace(points=check.max, fault="", hint="")
-        if check.is_right and _function(check) not in ignores
-        else check
-        for check in question.checks
-    )
+    checks = []
+    for check in question.checks:
+        if check.hidden:
+            checks.append(check._replace(points=0.0, fault="", hint=""))
+        elif check.is_right and _function(check) not in ignores:
+            checks.append(check._replace(points=check.max, fault="", hint=""))
+        else:
+            checks.append(check)
     most = question.max - sum(check.max for check in question.checks if check.hidden)
     return question._replace(checks=tuple(checks), max=round(most, 2))
 

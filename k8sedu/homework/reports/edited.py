@@ -64,20 +64,19 @@ def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ())
     rows = [(line, row) for line, row in table if isinstance(row, dict)]
     known_rows = [(line, row, people.find(as_written(row["student"]))) for line, row in rows]
     for line, row, student in known_rows:
-        changes = (
-            list(_changed(f"line {line}", row, student.id, marks[student.id])) if student else []
-        )
-        if (
-            changes
-            and student
-            and all(any(_changed("", row, student.id, _marks(old))) for old in older(student.id))
-        ):
+        if not student:
+            continue
+        changes = list(_changed(f"line {line}", row, student.id, marks[student.id]))
+        if changes and not any(_matches_result(row, old) for old in older(student.id)):
             yield from changes
     missing = marks.keys() - {student.id for _, _, student in known_rows if student}
-    if (
-        len(rows) < len(marks) and missing
-    ):  # otherwise, a spreadsheet may have shortened the student's number
+    # If there are enough rows, a spreadsheet may only have shortened the student's number.
+    if len(rows) < len(marks) and missing:
         yield f"it has no row for {min(missing)}"
+
+
+def _matches_result(row: Row, result: Result) -> bool:
+    return not any(_changed("", row, result.student, _marks(result)))
 
 
 def _marks(result: Result) -> dict[str, float]:

@@ -25,7 +25,13 @@ from typing import Any
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.marking.hands import reasons
 from k8sedu.homework.marking.late import LateError, describe_penalty, read_date
-from k8sedu.homework.marking.results import NO_DEADLINE, CheckResult, QuestionResult, Result
+from k8sedu.homework.marking.results import (
+    NO_DEADLINE,
+    CheckResult,
+    ManualResult,
+    QuestionResult,
+    Result,
+)
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.disclosed import visible_part
 from k8sedu.homework.submissions.students import Directory, Student
@@ -140,6 +146,12 @@ def gradescope(result: Result) -> dict[str, Any]:
     """
     tests = [test for question in result.questions for test in _tests(question)]
     notes = "\n".join(_explanations(result))
+    extra_data = {
+        "assignment": result.assignment,
+        "edition": result.edition,
+        "sandboxed": result.sandboxed,
+        "late": result.late.factor,
+    }
     return {
         "score": result.points,
         "execution_time": round(result.duration_ms / 1000, 3),
@@ -147,10 +159,7 @@ def gradescope(result: Result) -> dict[str, Any]:
         "visibility": "visible",
         "stdout_visibility": "hidden",
         "tests": tests,
-        "extra_data": (
-            {name: getattr(result, name) for name in ("assignment", "edition", "sandboxed")}
-            | {"late": result.late.factor}
-        ),
+        "extra_data": extra_data,
     }
 
 
@@ -159,42 +168,54 @@ def _tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
     lost = []
     now = visible_part(question._replace(hand=None)).checks
     for number, (check, shown) in enumerate(zip(question.checks, now, strict=True), 1):
-        hidden += check.hidden
-        name = f"hidden check {hidden}" if check.hidden else check.label
-        yield _test(question, check if check.hidden else shown, number, name)
-        lost += [check] if not check.hidden and check.points < shown.points else []
+        if check.hidden:
+            hidden += 1
+            yield _test(question, check, number, f"hidden check {hidden}")
+        else:
+            yield _test(question, shown, number, check.label)
+            if check.points < shown.points:
+                lost.append(check)
     if lost:
         faults = dict.fromkeys(f"{check.label}: {check.fault or ALL_OR_NONE}" for check in lost)
+        # The fault is never shown; it only makes the test count as failed.
         deduction = CheckResult("", hidden=True, points=0, max=0, fault="x")
         number = 1 + len(question.checks) + len(question.manual)
         test = _test(question, deduction, number, "points that do not count")
         yield test | {"output": ". ".join(faults)}
     for number, manual in enumerate(question.manual, 1 + len(question.checks)):
-        yield {
-            "name": f"{question.id}: {manual.id}",
-            "number": f"{question.id}.{number}",
-            "score": round(manual.points or 0, 4),
-            "max_score": manual.max,
-            "output": manual.comment,
-            "visibility": "visible",
-            "tags": ["manual"],
-            **(
-                {} if manual.points is None else {"status": "passed" if manual.points else "failed"}
-            ),
-        }
+        yield _format_manual_test(question, manual, number)
+
+
+def _format_manual_test(
+    question: QuestionResult, answer: ManualResult, number: int
+) -> dict[str, Any]:
+    test = _start_test(question, number, answer.id, answer.points or 0)
+    test["max_score"] = answer.max
+    test["output"] = answer.comment
+    test["visibility"] = "visible"
+    test["tags"] = ["manual"]
+    if answer.points is not None:
+        test["status"] = "passed" if answer.points else "failed"
+    return test
 
 
 def _test(question: QuestionResult, check: CheckResult, number: int, name: str) -> dict[str, Any]:
-    lines = () if check.hidden else (check.fault, f"Hint: {check.hint}" if check.hint else "")
+    hint = f"Hint: {check.hint}" if check.hint else ""
+    test = _start_test(question, number, name, check.points)
+    test["max_score"] = round(check.max, 4)
+    test["status"] = "passed" if check.holds else "failed"
+    test["output"] = "" if check.hidden else ". ".join(filter(None, (check.fault, hint)))
+    test["visibility"] = "after_published" if check.hidden else "visible"
+    test["tags"] = ["hidden"] if check.hidden else []
+    return test
+
+
+def _start_test(question: QuestionResult, number: int, name: str, points: float) -> dict[str, Any]:
+    """Return the first fields of a test in Gradescope's format."""
     return {
         "name": f"{question.id}: {name}",
         "number": f"{question.id}.{number}",
-        "score": round(check.points, 4),
-        "max_score": round(check.max, 4),
-        "status": "passed" if check.holds else "failed",
-        "output": ". ".join(part for part in lines if part),
-        "visibility": "after_published" if check.hidden else "visible",
-        "tags": ["hidden"] if check.hidden else [],
+        "score": round(points, 4),
     }
 
 

@@ -139,19 +139,17 @@ def page(
         _section(assignment, result, question, pictures.get(question.id, ()), lang)
         for question in known
     )
-    nothing = WORDS["refused" if result.status == "graded" else result.status].in_(lang)
-    body = (
-        _overview(questions, known, lang) + sections
-        if result.status == "graded"
-        else f"<p>{escape(nothing)}</p>"
-    )
+    if result.status == "graded":
+        body = _overview(questions, known, lang) + sections
+    else:
+        body = f"<p>{escape(WORDS[result.status].in_(lang))}</p>"
+    label = label_tag(assignment.notebook, result)
+    header = _head(title, assignment, result, lang)
     return (
         f'<!doctype html>\n<html lang="{lang}"><head><meta charset="utf-8"><meta name="viewport"'
-        ' content="width=device-width">'
-        f"{label_tag(assignment.notebook, result)}"
+        f' content="width=device-width">{label}'
         f"<title>{escape(title)}</title><style>{STYLE}</style></head>\n"
-        f"<body><header>{_head(title, assignment, result, lang)}</header>\n{body}{player}"
-        "</body></html>\n"
+        f"<body><header>{header}</header>\n{body}{player}</body></html>\n"
     )
 
 
@@ -189,9 +187,8 @@ def notebook(
     known = [answered[question.id] for question in assignment.questions if question.id in answered]
     # Jupyter may remove MathML's tags, which would turn a fraction into two digits.
     parts += [_section(assignment, result, one, (), lang, has_mathml=False) for one in known]
-    metadata = {
-        "kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}
-    }  # otherwise Jupyter asks for a kernel
+    # Without this, Jupyter asks for a kernel.
+    metadata = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
     return to_text(
         {
             "cells": [_text_cell(part) for part in parts],
@@ -282,14 +279,14 @@ def _overview(
 ) -> str:
     """Return an overview of the points for each question, with links to the questions."""
     waits = f" <small>{WORDS['waits'].in_(lang)}</small>"
-    rows = (
-        "<span><a"
-        f' href="#{escape(result.id)}">{with_code(without_points(questions[result.id].title))}</a>'
-        f"{waits if _is_open(result) else ''}</span><i"
-        f' style="background-size:{100 * result.points / (result.max or 1):.0f}%'
-        f' 100%"></i><b>{result.points:g} / {result.max:g}</b>'
-        for result in results
-    )
+    rows = []
+    for result in results:
+        title = with_code(without_points(questions[result.id].title))
+        link = f'<a href="#{escape(result.id)}">{title}</a>'
+        note = waits if _is_open(result) else ""
+        percent = 100 * result.points / (result.max or 1)
+        bar = f'<i style="background-size:{percent:.0f}% 100%"></i>'
+        rows.append(f"<span>{link}{note}</span>{bar}<b>{result.points:g} / {result.max:g}</b>")
     return f'<nav class="over">{"".join(rows)}</nav>\n'
 
 
@@ -311,36 +308,26 @@ def _section(
     """
     question = next(question for question in assignment.questions if question.id == result.id)
     code = dict((*whole.code, *whole.as_typed))
-    notes = [
-        *([reason(result.id, result.hand, lang)] if result.hand else []),
-        *(note for note in whole.notes if _concerns(note, question)),
-    ]
+    notes = [reason(result.id, result.hand, lang)] if result.hand else []
+    notes += [note for note in whole.notes if _concerns(note, question)]
     points = _score(result.points, result.max, lang)
     answers = [
         code[cell.grade_id] for cell in question.cells if cell.is_answer and cell.grade_id in code
     ]
-    parts = [
-        (
-            f'<div class="head"><h2>{with_code(without_points(question.title))}</h2><span'
-            f' class="points">{points}</span></div>'
-        ),
-        *(f'<p class="note">{escape(note)}</p>' for note in notes),
-        f"<details><summary>{WORDS['asked'].in_(lang)}</summary>{_html(question.prose)}</details>",
-        *(
-            "<details"
-            f" open><summary>{WORDS['yours'].in_(lang)}</summary><pre>{escape(answer)}</pre></details>"
-            for answer in answers
-        ),
-        _table(whole, result, lang) if result.checks else "",
-        *(
-            f'<p><b>{WORDS["did"].in_(lang)}</b></p><div class="film">{picture}</div>'
-            for picture in pictures
-        ),
-        *(
-            _html(_prompt(assignment, answer.id)) + _manual(answer, lang, has_mathml=has_mathml)
-            for answer in result.manual
-        ),
-    ]
+    title = with_code(without_points(question.title))
+    parts = [f'<div class="head"><h2>{title}</h2><span class="points">{points}</span></div>']
+    parts += [f'<p class="note">{escape(note)}</p>' for note in notes]
+    prose = _html(question.prose)
+    parts.append(f"<details><summary>{WORDS['asked'].in_(lang)}</summary>{prose}</details>")
+    summary = f"<summary>{WORDS['yours'].in_(lang)}</summary>"
+    parts += [f"<details open>{summary}<pre>{escape(source)}</pre></details>" for source in answers]
+    if result.checks:
+        parts.append(_table(whole, result, lang))
+    for picture in pictures:
+        parts.append(f'<p><b>{WORDS["did"].in_(lang)}</b></p><div class="film">{picture}</div>')
+    for answer in result.manual:
+        parts.append(_html(_prompt(assignment, answer.id)))
+        parts.append(_manual(answer, lang, has_mathml=has_mathml))
     return f'<section id="{escape(result.id)}">{"".join(parts)}</section>\n'
 
 
@@ -410,7 +397,8 @@ def _row_of_hidden(
     )
     most = sum(check.max for check in hidden)
     points = _of_most(sum(check.points for check in hidden), most) if most else ""
-    sign = "" if faults and any(check.points for check in hidden) else _sign(lang, holds=not faults)
+    has_partial_credit = faults and any(check.points for check in hidden)
+    sign = "" if has_partial_credit else _sign(lang, holds=not faults)
     sign = _sign_of_unchecked(hidden, lang) or sign
     return _cells(label, f"{sign}{_said(text)}", points)
 
@@ -495,8 +483,10 @@ def _manual(manual: ManualResult, lang: str, *, has_mathml: bool) -> str:
 
 
 def _answer(manual: ManualResult, *, has_mathml: bool) -> str:
-    if manual.is_code or not manual.answer:
-        return manual.answer and f"<pre>{escape(manual.answer)}</pre>"
+    if not manual.answer:
+        return ""
+    if manual.is_code:
+        return f"<pre>{escape(manual.answer)}</pre>"
     from k8sedu.homework.reports.written_html import as_html  # mistune is slow to load
 
     return as_html(manual.answer, has_mathml=has_mathml)

@@ -75,21 +75,19 @@ def _write(book: Any, result: Result, student: Student, name: str) -> None:
     known = book.update_or_create_student(result.student)
     if not (known.first_name or known.last_name):
         first, _, last = student.name.rpartition(" ")
-        known.first_name, known.last_name = first or None, last or None
+        known.first_name = first or None
+        known.last_name = last or None
     known.email = known.email or student.email or None
     book.update_or_create_submission(name, result.student)
     extra = result.extra
     for question in result.questions:
-        extra += (
-            question.points - question._replace(hand=None).points
-        )  # nbgrader cannot store points for a whole question, so the first cell gets these points
+        # nbgrader cannot store points for a whole question, so its first cell gets the difference.
+        extra += question.points - question._replace(hand=None).points
         for cell, auto, manual in _cells(question):
             grade = book.find_grade(cell, result.assignment, name, result.student)
-            grade.auto_score, grade.manual_score, grade.needs_manual_grade = (
-                auto,
-                manual,
-                auto is None and manual is None,
-            )
+            grade.auto_score = auto
+            grade.manual_score = manual
+            grade.needs_manual_grade = auto is None and manual is None
             grade.extra_credit = extra
             extra = 0.0
         for answer in question.manual:

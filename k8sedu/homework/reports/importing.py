@@ -84,9 +84,10 @@ def _expanded(notebook: Notebook) -> Iterator[dict[str, Any]]:
                     _assertion(text, seen.get(f"{number} {at} {text}", []), where)
                     for text in _expressions(match)
                 ]
-                if match[2] and at + 1 not in hidden:  # a hash would hide the value at home
+                indent, is_hashed = match.group(1, 2)
+                if is_hashed and at + 1 not in hidden:  # a hash would hide the value at home
                     tests = [f"### {HIDDEN.begin}", *tests, f"### {HIDDEN.end}"]
-                lines[at] = "\n".join(match[1] + test for test in tests)
+                lines[at] = "\n".join(indent + test for test in tests)
         yield {**raw, "source": "\n".join(lines).splitlines(keepends=True)}
 
 

@@ -117,44 +117,55 @@ def to_table(
     an answer say, for example, why a plot was not drawn. `revision` is that of the record.
     """
     results = list(results)
-    rows = [
-        (answer.points is not None, answer.id, result.student, answer, result.notes)
-        for result in one_per_group(sorted(results, key=lambda result: -len(result.open)))
+    text = io.StringIO()
+    writer = csv.writer(text, lineterminator="\n")
+    writer.writerow(COLUMNS)
+    for result, answer in _sort_written_answers(results):
+        display_name = code_name(result.student) if anonymous else result.student
+        writer.writerow(_format_answer_row(result, answer, display_name, folder, revision))
+    writer.writerows(_list_override_rows(results, revision, anonymous=anonymous))
+    return text.getvalue()
+
+
+def _sort_written_answers(results: Iterable[Result]) -> list[tuple[Result, ManualResult]]:
+    """Return the answers that are not empty: ungraded ones first, then by question and student."""
+
+    def sort_key(pair: tuple[Result, ManualResult]) -> tuple[bool, str, str]:
+        result, answer = pair
+        return answer.points is not None, answer.id, result.student
+
+    # A group is represented by the member who has the most ungraded answers.
+    representatives = one_per_group(sorted(results, key=lambda result: -len(result.open)))
+    pairs = [
+        (result, answer)
+        for result in representatives
         for question in result.questions
         for answer in question.manual
         if answer.answer
     ]
-    text = io.StringIO()
-    writer = csv.writer(text, lineterminator="\n")
-    writer.writerow(COLUMNS)
-    for _, _, student, written, notes in sorted(rows, key=lambda row: row[:3]):
-        shown = code_name(student) if anonymous else student
-        rubric = "\n".join(f"{points:g}: {says}" for points, says in written.rubric)
-        remarks = (
-            written.before if written.points is None else "",
-            "\n".join(f"{folder}/{name}" for name, _ in _pictures(shown, written)),
-            "\n".join(note for note in notes if re.search(rf"\b{written.id}(?![\w-])", note)),
-        )
-        cells = (
-            _number(written.points),
-            _number(written.max),
-            as_text(written.comment),
-            as_text(written.answer),
-            as_text(rubric),
-        )
-        mark = _format_mark(
-            row_mark(student, written),
-            ImportedRow(
-                student=student,
-                target=written.id,
-                revision=str(revision),
-                points=written.points,
-                comment=written.comment,
-            ),
-        )
-        writer.writerow([as_id(shown), written.id, *cells, mark, *map(as_text, remarks)])
-    writer.writerows(_list_override_rows(results, revision, anonymous=anonymous))
-    return text.getvalue()
+    return sorted(pairs, key=sort_key)
+
+
+def _format_answer_row(
+    result: Result, answer: ManualResult, display_name: str, folder: str, revision: int
+) -> list[str]:
+    """Return the cells for a written answer, in the order of `COLUMNS`."""
+    rubric = "\n".join(f"{points:g}: {criterion}" for points, criterion in answer.rubric)
+    earlier_points = answer.before if answer.points is None else ""
+    paths = "\n".join(f"{folder}/{name}" for name, _ in _pictures(display_name, answer))
+    notes = "\n".join(note for note in result.notes if re.search(rf"\b{answer.id}(?![\w-])", note))
+    content = ImportedRow(
+        student=result.student,
+        target=answer.id,
+        revision=str(revision),
+        points=answer.points,
+        comment=answer.comment,
+    )
+    row = [as_id(display_name), answer.id, _number(answer.points), _number(answer.max)]
+    row += map(as_text, (answer.comment, answer.answer, rubric))
+    row.append(_format_mark(row_mark(result.student, answer), content))
+    row += map(as_text, (earlier_points, paths, notes))
+    return row
 
 
 def _list_override_rows(
@@ -171,13 +182,15 @@ def _list_override_rows(
                 points=override.points,
                 comment=override.why,
             )
+            student = code_name(result.student) if anonymous else as_id(result.student)
+            mark = _format_mark(override_mark(result, name), content)
             cells = {
-                "student": code_name(result.student) if anonymous else as_id(result.student),
+                "student": student,
                 "question": name,
                 "points": _number(override.points),
                 "max": maxima.get(name, ""),
                 "comment": as_text(override.why),
-                "mark": _format_mark(override_mark(result, name), content),
+                "mark": mark,
             }
             yield [cells.get(column, "") for column in COLUMNS]
 

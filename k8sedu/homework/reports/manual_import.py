@@ -48,9 +48,9 @@ class _Class(NamedTuple):
     """The results that a table may contain, with keys to find the result for a row."""
 
     results: Mapping[str, Result]
-    codes: Mapping[str, str]
-    marks: Mapping[str, str]
-    people: Directory
+    students_by_code_name: Mapping[str, str]
+    students_by_mark: Mapping[str, str]
+    directory: Directory
 
 
 class _Mark(NamedTuple):
@@ -127,9 +127,9 @@ def _index_class(store: Store) -> _Class:
     listed = store.facts.class_list
     return _Class(
         results=results,
-        codes={code_name(student): student for student in results},
-        marks=marks,
-        people=Directory(listed.get(student, Student(student)) for student in results),
+        students_by_code_name={code_name(student): student for student in results},
+        students_by_mark=marks,
+        directory=Directory(listed.get(student, Student(student)) for student in results),
     )
 
 
@@ -177,16 +177,15 @@ def _import_row(
         remark = f"replaces a decision for {result.student}: {describe_decision(current)}"
     else:
         remark = ""
+    # A row that shows one member's own points changes only these.
+    is_personal = current is not None and not current.is_for_group
     decisions.set_points(
         facts,
         result.student,
         target,
         points,
         signature._replace(why=entry.comment),
-        # A row that shows one member's own points changes only these.
-        is_for_group=is_written
-        and bool(mark.subject)
-        and (current is None or current.is_for_group),
+        is_for_group=is_written and bool(mark.subject) and not is_personal,
     )
     return remark
 
@@ -275,11 +274,10 @@ def _identify_student(row: Row, known: _Class, where: str) -> str:
     contradicts it.
     """
     cell = as_written(row["student"])
-    marked = known.marks.get(_read_mark(row).subject, "")
-    person = known.people.find(cell)
-    is_spoiled = (
-        person is None and as_text(cell) != cell
-    )  # a spreadsheet has converted the id to a date or a number
+    marked = known.students_by_mark.get(_read_mark(row).subject, "")
+    person = known.directory.find(cell)
+    # A spreadsheet may have converted the id to a date or a number.
+    is_spoiled = person is None and as_text(cell) != cell
     if marked and (
         cell in (marked, code_name(marked))
         or (person and person.id == marked)
@@ -287,8 +285,8 @@ def _identify_student(row: Row, known: _Class, where: str) -> str:
         or _is_shortened(cell, marked)
     ):
         return marked
-    if cell in known.codes:
-        return known.codes[cell]
+    if cell in known.students_by_code_name:
+        return known.students_by_code_name[cell]
     if person is None:
         raise ManualError(f"{where}: there is no result for the student {row['student']!r}")
     return person.id
@@ -313,12 +311,12 @@ def _extract_points(cell: str, most: float | None, where: str) -> str:
             f"{where}: the points are the formula {typed[:60]!r} without a result, expected a"
             " number"
         )
-    is_half = typed == "1/2" and most == 2  # a decimal point, or one of two separators?
-    return (
-        match[1]
-        if match and not is_half and (not match[2] or float(match[2].replace(",", ".")) == most)
-        else typed
-    )
+    is_ambiguous = typed == "1/2" and most == 2  # half a point, or one of two points?
+    if not match or is_ambiguous:
+        return typed
+    points, out_of = match.groups()
+    has_other_maximum = out_of and float(out_of.replace(",", ".")) != most
+    return typed if has_other_maximum else points
 
 
 def _read_comment(cell: str, where: str) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import ast
 import math
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.homework.answers.names import names_of
@@ -53,23 +53,21 @@ def same_for_all(assignment: Assignment) -> frozenset[str]:
     """Return the questions whose answers are values that do not depend on `given`, either directly
     or through other cells. The right answer to these questions is the same for all students.
     """
-    needs = {
-        name: names.needs
-        for cell in assignment.notebook.cells
-        if is_trusted(cell) or cell.is_answer
-        for statement in getattr(tree_of(cell.source), "body", ())
-        for names in [names_of(ast.unparse(statement))]
-        for name in names.gives
-    }
+    needs: dict[str, frozenset[str]] = {}
+    for cell in assignment.notebook.cells:
+        if is_trusted(cell) or cell.is_answer:
+            for statement in getattr(tree_of(cell.source), "body", ()):
+                names = names_of(ast.unparse(statement))
+                needs |= dict.fromkeys(names.gives, names.needs)
+
+    def is_fixed_value(answer: Cell) -> bool:
+        uses_given = "given" in _all_needs(names_of(answer.source).needs, needs)
+        return not uses_given and "def " not in answer.source
+
     return frozenset(
         question.id
         for question in assignment.questions
-        if question.tests
-        and not any(
-            "given" in _all_needs(names_of(cell.source).needs, needs) or "def " in cell.source
-            for cell in question.cells
-            if cell.is_answer
-        )
+        if question.tests and all(is_fixed_value(cell) for cell in question.cells if cell.is_answer)
     )
 
 
@@ -173,15 +171,17 @@ def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mi
     for question in assignment.questions:
         for cell in question.tests:
             claims = examined.asked[cell.grade_id].claims
-            values = {key: examined.found[key] for key in map(key_of, _calls(claims))}
+            keys = [key_of(claim.call) for claim in claims]
+            values = {key: examined.found[key] for key in keys}
             moved = {
                 key: found._replace(value=nudged(found.value)) for key, found in values.items()
             }
             if moved == values:
                 continue
             exact = {claim.label for claim in claims if getattr(claim.judge, "tolerance", 1) == 0}
-            for claim, label in _newly_wrong(cell, examined, values, moved):
-                right, wrong = (shown(side[claim].value) for side in (values, moved))
+            for key, label in _newly_wrong(cell, examined, values, moved):
+                right = shown(values[key].value)
+                wrong = shown(moved[key].value)
                 if label in exact:
                     continue
                 yield Mistake(
@@ -237,7 +237,3 @@ def _newly_wrong(
     for claim, passed, failed in zip(checks.claims, *results, strict=True):
         if failed.fault and not passed.fault:
             yield key_of(claim.call), claim.label
-
-
-def _calls(claims: Iterable[Any]) -> list[Any]:
-    return [claim.call for claim in claims]

@@ -61,11 +61,14 @@ def is_untouched(data: bytes) -> bool:
         notebook = nb.parse(data)
     except K8sEduError:
         return False
-    return "student" in notebook.homework and all(
-        (cell.is_picture or not raw.get("outputs"))
-        and (not cell.solution or nb.metadata_of(raw).get("checksum") == nb.checksum(cell))
-        for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True)
-    )
+    if "student" not in notebook.homework:
+        return False
+    for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
+        if not cell.is_picture and raw.get("outputs"):
+            return False
+        if cell.solution and nb.metadata_of(raw).get("checksum") != nb.checksum(cell):
+            return False
+    return True
 
 
 def _is_feedback(name: str, data: bytes) -> bool:
@@ -116,11 +119,9 @@ def exported(rows: Sequence[Sequence[str]], store: Store) -> Kind:
         old = _rows(data)
         new = [[str(harmless(cell)) for cell in row] for row in rows]
         marks = _marks(store)
-        return (
-            len(old) > 1
-            and old[0] == new[0]
-            and all(any(_is_older(row, other, marks) for other in new) for row in old[1:])
-        )
+        if len(old) < 2 or old[0] != new[0]:
+            return False
+        return all(any(_is_older(row, other, marks) for other in new) for row in old[1:])
 
     # Blackboard calls its table with tabs .xls.
     return Kind("an export", has_form, suffixes=(*TABLES, ".tsv", ".xls"))
@@ -145,7 +146,9 @@ def _marks(store: Store) -> set[float]:
 
 
 def _is_older(old: Sequence[str], new: Sequence[str], marks: Collection[float]) -> bool:
-    return len(old) == len(new) and all(
+    if len(old) != len(new):
+        return False
+    return all(
         before == after or SCORES.match(before) or _number(before) in marks
         for before, after in zip(old, new, strict=True)
     )

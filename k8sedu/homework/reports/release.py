@@ -66,7 +66,7 @@ def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, An
         "homework": {"name": assignment.name, "student": student, "edition": assignment.edition}
     }
     if assignment.with_older_asserts().has_older_asserts:
-        metadata["k8sedu"]["homework"]["assert"] = "python"  # see `with_comparison_of_class`
+        metadata["k8sedu"]["homework"]["assert"] = "python"  # see `apply_assert_semantics`
     _expect_no_leak(assignment, data)
     return data
 
@@ -110,16 +110,14 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
     shown = "\n".join((nb.CODE_STUB, nb.TEXT_STUB, *map(visible, assignment.notebook.cells)))
     text = json.dumps(data, ensure_ascii=False)
     for cell in assignment.notebook.cells:
-        for line in (
+        hidden_lines = (
             line.strip()
             for region in REGIONS
             for line in inside_region(cell.source, region).splitlines()
-        ):
-            if (
-                len(line) >= TELLING
-                and line not in shown
-                and json.dumps(line, ensure_ascii=False)[1:-1] in text
-            ):
+        )
+        for line in hidden_lines:
+            escaped_line = json.dumps(line, ensure_ascii=False)[1:-1]  # without the quotes
+            if len(line) >= TELLING and line not in shown and escaped_line in text:
                 raise AssignmentError(
                     f"{cell.grade_id}: the hidden line {line[:60]!r} would remain in the student"
                     " version"

@@ -85,6 +85,7 @@ class Row(NamedTuple):
     max: float
     mean: float
     full: int
+    """The number of students with full credit; `some` and `none` count the others."""
     some: int
     none: int
     missed: Missed | None = None
@@ -151,26 +152,31 @@ def _row(title: str, answers: Sequence[QuestionResult], missed: Missed | None) -
         for answer in answers
     )
     most = sum(check.max for check in first.checks) if unread else first.max
-    points = [answer.auto if unread else answer.points for answer in answers] if most else []
+    counted_answers = answers if most else ()
+    points = [answer.auto if unread else answer.points for answer in counted_answers]
     full = sum(point >= most for point in points)
     none = sum(point <= 0 for point in points)
     spent = [answer.spent_s / 60 for answer in answers if answer.spent_s]
+    mean_points = fmean(points) if points else 0
+    median_minutes = median(spent) if spent else None
+    written_points = None if unread else _words(answers)
     return Row(
         first.id,
         title,
         max=round(most, 2),
-        mean=fmean(points) if points else 0,
+        mean=mean_points,
         full=full,
         some=len(points) - full - none,
         none=none,
         missed=missed,
-        minutes=median(spent) if spent else None,
-        words=None if unread else _words(answers),
+        minutes=median_minutes,
+        words=written_points,
         unread=unread,
     )
 
 
 def _words(answers: Sequence[QuestionResult]) -> tuple[float, float] | None:
+    """Return the average and the maximum points of the written answers, if there are any."""
     read = [
         [text.points or 0 for text in answer.manual]
         for answer in answers
@@ -210,20 +216,27 @@ def page(
     text = Template(
         files("k8sedu.homework.reports").joinpath("report.html").read_text(encoding="utf-8")
     )
+    summary = WORDS["summary"].in_(language).format(count, *points)
+    legend = {
+        "all": WORDS["full"].in_(language),
+        "part": WORDS["some"].in_(language),
+        "nothing": WORDS["none"].in_(language),
+    }
+    colors = {
+        "light": variables("light"),
+        "dark": variables("dark"),
+        "full": PALETTE["green"],
+        "some": PALETTE["orange"],
+    }
+    sections = "\n".join(_section(row, language, reveal=reveal) for row in rows)
     return text.substitute(
+        legend | colors,
         language=language,
         title=escape(title),
-        summary=WORDS["summary"].in_(language).format(count, *points),
+        summary=summary,
         warning=warning,
-        all=WORDS["full"].in_(language),
-        part=WORDS["some"].in_(language),
-        nothing=WORDS["none"].in_(language),
         columns="two" if len(rows) > COLUMN else "one",
-        light=variables("light"),
-        dark=variables("dark"),
-        full=PALETTE["green"],
-        some=PALETTE["orange"],
-        questions="\n".join(_section(row, language, reveal=reveal) for row in rows),
+        questions=sections,
     )
 
 
@@ -257,18 +270,15 @@ def _describe_missed(row: Row, language: str, *, reveal: bool) -> str:
 
 def _describe_row(row: Row, language: str, *, reveal: bool) -> Iterator[str]:
     """Return the most failed check and the working time, in two columns."""
-    most = _describe_missed(row, language, reveal=reveal)
-    words = (
-        WORDS["words"].in_(language).format(f"{row.words[0]:.1f}", f"{row.words[1]:g}")
-        if row.words and row.words[1] != row.max
-        else ""
-    )
-    yield " · ".join(
-        filter(
-            None,
-            (most, words, WORDS["unread"].in_(language).format(row.unread) if row.unread else ""),
-        )
-    )
+    parts = [_describe_missed(row, language, reveal=reveal)]
+    if row.words:
+        written_mean, written_max = row.words
+        if written_max != row.max:
+            template = WORDS["words"].in_(language)
+            parts.append(template.format(f"{written_mean:.1f}", f"{written_max:g}"))
+    if row.unread:
+        parts.append(WORDS["unread"].in_(language).format(row.unread))
+    yield " · ".join(filter(None, parts))
     yield WORDS["minutes"].in_(language).format(round(row.minutes)) if row.minutes else ""
 
 

@@ -89,14 +89,8 @@ def addressed(
             f"expected submissions that `homework collect` took from {platform.title()}'s download"
         )
         raise SendingError(f"no submission comes from {platform.title()}, {advice}")
-    return Sent(
-        names,
-        tuple(
-            result.student
-            for result in results
-            if result.student not in names and result.status != "missing"
-        ),
-    )
+    submitters = (result.student for result in results if result.status != "missing")
+    return Sent(names, left_out=tuple(student for student in submitters if student not in names))
 
 
 def _is_by_group(results: Sequence[Result], people: Directory, *, has_groups: bool) -> bool:

@@ -73,6 +73,7 @@ class Sheet(NamedTuple):
     """A platform's original table."""
 
     form: str
+    """The platform: "canvas", "moodle" or "blackboard"."""
     header: list[str]
     rows: list[tuple[Student | None, list[str]]]
     """The student and the cells in each row. A row such as `Points Possible` has no student."""
@@ -253,14 +254,10 @@ def _possible(sheet: Sheet, place: int) -> float:
         match = _POSSIBLE.search(sheet.header[place])
         return _number(match[1]) if match else 0
     if sheet.form == "canvas":
-        return next(
-            (
-                _number(cells[place])
-                for student, cells in sheet.rows
-                if student is None and folded(cells[0]) == "pointspossible"
-            ),
-            0,
-        )
+        for student, cells in sheet.rows:
+            if student is None and folded(cells[0]) == "pointspossible":
+                return _number(cells[place])
+        return 0
     maximum = next((cells[place + 1] for _, cells in sheet.rows if len(cells) > place + 1), "")
     if maximum.strip() and not any(map(str.isdecimal, maximum)):
         met = (
@@ -317,7 +314,8 @@ def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
         old = cells[to.place]
         if student and _is_grade(old):
             new = _row(sheet, cells, marks.get(student.id), to)[to.place]
-            count += _number(new) != _number(old)
+            if _number(new) != _number(old):
+                count += 1
     return count
 
 
@@ -335,14 +333,13 @@ def cut(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
 
 
 def _stands(cells: list[str], mark: Result | None, to: Target) -> bool:
-    return (
-        mark is not None
-        and mark.status in ("missing", "refused")
-        and not mark.own_changes
-        and Kind.WITHDRAWN not in map(kind_of, mark.flags)
-        and _is_grade(cells[to.place])
-        and not re.fullmatch(r"0+(?:[.,]0+)?", cells[to.place].strip())
-    )
+    """Return True if the platform has a grade other than zero, and nothing was graded here."""
+    if mark is None or mark.status not in ("missing", "refused"):
+        return False
+    if mark.own_changes or Kind.WITHDRAWN in map(kind_of, mark.flags):
+        return False
+    cell = cells[to.place]
+    return _is_grade(cell) and not re.fullmatch(r"0+(?:[.,]0+)?", cell.strip())
 
 
 def by_student(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:

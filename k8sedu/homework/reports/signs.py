@@ -34,15 +34,21 @@ SAME = "the same long strings as the reference solutions produce"
 QUOTED = "sentences of the reference answer"
 TYPED = "long results without a calculation"
 
-LINES, LETTERS = 6, 80
-"""Minimum number of lines, and of characters, in a text that two people would not write alike.
-Lines that the student was given do not count.
+LINES = 6
+"""Minimum number of lines in a text that two people would not write alike. Lines that the student
+was given do not count.
 """
-SEVERAL, LONG = 2, 1_000
-"""Minimum number of such texts, or of characters in all of them together, that counts as a sign."""
+LETTERS = 80
+"""Minimum number of characters in such a text."""
+SEVERAL = 2
+"""Minimum number of such texts that counts as a sign."""
+LONG = 1_000
+"""With this many characters in total, fewer texts or lines count, too."""
 SENTENCE = 60
-DIGITS, NUMBERS = 8, 20
-"""Minimum number of digits in a result, or of numbers in an answer, that suggests a calculation."""
+DIGITS = 8
+"""Minimum number of digits in a result that suggests a calculation."""
+NUMBERS = 20
+"""Minimum count of numbers in an answer that suggests a calculation."""
 
 
 class Sign(NamedTuple):
@@ -67,15 +73,18 @@ def signs(
     typed = {result.student: set(_typed(own[result.student], result)) for result in chosen}
     count = Counter(name for names in typed.values() for name in names)
     usual = {name for name, number in count.items() if number > max(2, len(chosen) / 2)}
-    found, unsandboxed = [], not has_sandbox()  # only the instructor's own code runs
+    found = []
+    unsandboxed = not has_sandbox()  # only the instructor's own code runs
     for result in chosen:
+        edition = own[result.student]
         packed = [name for name, source in result.code if runs_a_text(source)]
-        for names, what in (
-            (packed, PACKED),
-            (_same_texts(own[result.student], result, unsandboxed=unsandboxed), SAME),
-            (_quotes(own[result.student], result), QUOTED),
-            (sorted(typed[result.student] - usual), TYPED),
-        ):
+        answers_by_sign = {
+            PACKED: packed,
+            SAME: _same_texts(edition, result, unsandboxed=unsandboxed),
+            QUOTED: _quotes(edition, result),
+            TYPED: sorted(typed[result.student] - usual),
+        }
+        for what, names in answers_by_sign.items():
             if names:
                 found.append(Sign(result.student, tuple(names), what))
     return found
@@ -125,14 +134,11 @@ def _text(value: Any) -> str:
     """Return all strings in a value, each on its own line."""
     if isinstance(value, str):
         return value
-    parts = (
-        [*value, *value.values()]
-        if isinstance(value, dict)
-        else value
-        if type(value) is list
-        else []
-    )
-    return "\n".join(map(_text, parts))
+    if isinstance(value, dict):
+        return _text([*value, *value.values()])
+    if type(value) is list:
+        return "\n".join(map(_text, value))
+    return ""
 
 
 def _lines(value: Any) -> list[str]:
@@ -149,15 +155,15 @@ def _quotes(assignment: Assignment, result: Result) -> list[str]:
     the question do not count.
     """
     asked = _plain("\n".join(question.prose for question in assignment.questions))
-    sentences = {
-        cell.grade_id: [
-            sentence
-            for sentence in re.split(r"[.\n。]", inside_region(cell.source, SOLUTION))
-            if len(plain := _plain(sentence)) >= SENTENCE and plain not in asked
-        ]
-        for cell in assignment.notebook.cells
-        if cell.is_manual
-    }
+    sentences = {}
+    for cell in assignment.notebook.cells:
+        if cell.is_manual:
+            solution = inside_region(cell.source, SOLUTION)
+            sentences[cell.grade_id] = [
+                sentence
+                for sentence in re.split(r"[.\n。]", solution)
+                if len(plain := _plain(sentence)) >= SENTENCE and plain not in asked
+            ]
     return [
         answer.id
         for question in result.questions
@@ -183,9 +189,10 @@ def _typed(assignment: Assignment, result: Result) -> Iterator[str]:
         return
     for name, source in own.items():
         if name in solutions and _calculates(solutions[name]) and not _calculates(source):
+            tree = tree_of(source) or ast.Module([], [])
             numbers = [
                 node.value
-                for node in ast.walk(tree_of(source) or ast.Module([], []))
+                for node in ast.walk(tree)
                 if isinstance(node, ast.Constant) and type(node.value) in (int, float)
             ]
             if len(numbers) >= NUMBERS or any(

@@ -47,6 +47,7 @@ from k8sedu.homework.submissions import sources
 GRAM = 12
 """Number of tokens in a window. Shorter sequences occur in every program."""
 WINDOW = 6
+"""Number of neighboring hashes of which winnowing keeps the smallest."""
 USUAL = 0.5
 """Code that more than this share of the class has is not a sign of copying."""
 
@@ -109,12 +110,16 @@ def fingerprints(code: str) -> dict[int, int]:
     begins.
     """
     words = tokens(code)
-    hashes = [
-        (_hash([word for word, _ in words[start : start + GRAM]]), words[start][1])
-        for start in range(len(words) - GRAM + 1)
-    ]
+    hashes = []
+    for start in range(len(words) - GRAM + 1):
+        gram = [word for word, _ in words[start : start + GRAM]]
+        _, first_line = words[start]
+        hashes.append((_hash(gram), first_line))
+    if not hashes:
+        return {}
     kept: dict[int, int] = {}
-    for start in range(max(len(hashes) - WINDOW + 1, min(len(hashes), 1))):
+    # Code with fewer hashes than a window still gets one fingerprint.
+    for start in range(max(len(hashes) - WINDOW + 1, 1)):
         value, line = min(hashes[start : start + WINDOW])
         kept.setdefault(value, line)
     return kept
@@ -153,7 +158,7 @@ def pairs(
     ]
     return sorted(
         (pair for pair in candidates if pair.share >= at_least),
-        key=lambda pair: (-pair.share, -pair.shared, pair[:2]),
+        key=lambda pair: (-pair.share, -pair.shared, pair.first, pair.second),
     )
 
 
@@ -219,9 +224,9 @@ def _fingerprint_cells(cells: Iterable[str]) -> dict[int, int]:
     return prints
 
 
-def _own(codes: Mapping[str, str], known: Iterable[str]) -> dict[str, dict[int, int]]:
+def _own(codes: Mapping[str, str], given_code: Iterable[str]) -> dict[str, dict[int, int]]:
     """Return each student's fingerprints, without those of code that all students were given."""
-    given = {value for code in known for value in fingerprints(code)}
+    given = {value for code in given_code for value in fingerprints(code)}
     return {
         student: {value: line for value, line in fingerprints(code).items() if value not in given}
         for student, code in codes.items()
@@ -317,16 +322,18 @@ def _codes(
     return {student: cells for student, cells in written.items() if cells}, known
 
 
+def _render_pair(pair: Pair) -> str:
+    students = f"<td>{escape(pair.first)}</td><td>{escape(pair.second)}</td>"
+    amounts = f"<td>{pair.share:.0%}</td><td>{pair.shared}</td>"
+    answers = escape(", ".join(pair.answers))
+    code = escape("\n".join(pair.lines[:12]))
+    return f"<tr>{students}{amounts}<td>{answers}</td><td><pre>{code}</pre></td></tr>"
+
+
 def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
     """Return the report as an HTML page."""
     others = "".join(f"<li>{escape(sign.student)}: {escape(str(sign))}</li>" for sign in signs)
-    rows = "".join(
-        f"<tr><td>{escape(pair.first)}</td>"
-        f"<td>{escape(pair.second)}</td><td>{pair.share:.0%}</td><td>{pair.shared}</td>"
-        f"<td>{escape(', '.join(pair.answers))}</td>"
-        f"<td><pre>{escape(chr(10).join(pair.lines[:12]))}</pre></td></tr>"
-        for pair in found
-    )
+    rows = "".join(map(_render_pair, found))
     style = (
         ":root{color-scheme:light dark}body{font:16px/1.5 system-ui;margin:24px auto;padding:0"
         " 24px;max-width:1100px}table{border-collapse:collapse;width:100%}td,th{padding:6px"

@@ -33,6 +33,7 @@ class Earned(NamedTuple):
     seed: int
     points: float
     most: float
+    """The maximum points of the question's checks."""
     lost: tuple[str, ...] = ()
     """The labels of the checks that cost points."""
 
@@ -60,10 +61,9 @@ class Difference(NamedTuple):
         who = f"the answer {self.answer!r}" if self.answer else "the reference solution"
         count = sum(map(len, self.seeds.values()))
         rest = " and ".join(f"{points:g} with {_named(seeds)}" for points, seeds in others)
-        return (
-            f"{who} earns {usual:g} of {self.most:g} {inflected(self.most, 'point')} with"
-            f" {len(seeds)} of {plural(count, 'seed')}, but {rest}"
-        )
+        score = f"{usual:g} of {self.most:g} {inflected(self.most, 'point')}"
+        frequency = f"{len(seeds)} of {plural(count, 'seed')}"
+        return f"{who} earns {score} with {frequency}, but {rest}"
 
     def __str__(self) -> str:
         return f"{self.question}: {self.says}"
@@ -101,6 +101,6 @@ def differences(found: Iterable[Earned]) -> list[Difference]:
 
 def _named(seeds: Sequence[int]) -> str:
     listed = ", ".join(map(str, seeds[:NAMED_MAX]))
-    if seeds[NAMED_MAX:]:
+    if len(seeds) > NAMED_MAX:
         return f"{plural(len(seeds), 'seed')} ({listed}, …)"
-    return f"seeds {listed}" if seeds[1:] else f"seed {listed}"
+    return f"seeds {listed}" if len(seeds) > 1 else f"seed {listed}"

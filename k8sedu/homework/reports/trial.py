@@ -71,6 +71,7 @@ answers of the next one.
 """
 USUAL: tuple[Any, ...] = (True, False, None, 0, 1, "", [], {})
 """Values that a function may return if its author has given up."""
+_NO_ANSWER = CallResult(fault="-")
 
 Belief: TypeAlias = tuple[Mapping[str, str], Mapping[str, float]]
 """grade_id → answer, and label of a check → the points that it costs."""
@@ -144,15 +145,15 @@ def students(beliefs: Mapping[str, Belief], seeds: Sequence[int] = SEEDS) -> lis
     """Return all simulated students. A student has a misconception for each question, so one run
     tests several. Alternatives have their own students, because an answer may use an earlier one.
     """
-    groups = [
-        *_groups({name: belief for name, belief in beliefs.items() if belief[1]}),
-        *_groups({name: belief for name, belief in beliefs.items() if not belief[1]}),
-    ]
-    first = [
-        student
-        for seed in seeds
-        for student in (Student(seed), Student(seed, copies=True))[: 2 - bool(seed % COPIERS)]
-    ]
+    # An alternative's second part, the checks that it fails, is empty.
+    wrong_beliefs = {name: belief for name, belief in beliefs.items() if belief[1]}
+    alternatives = {name: belief for name, belief in beliefs.items() if name not in wrong_beliefs}
+    groups = [*_groups(wrong_beliefs), *_groups(alternatives)]
+    first = []
+    for seed in seeds:
+        first.append(Student(seed))
+        if seed % COPIERS == 0:
+            first.append(Student(seed, copies=True))
     return [*first, *(Student(seed, group) for seed in seeds for group in groups)]
 
 
@@ -170,7 +171,8 @@ def _groups(beliefs: Mapping[str, Belief]) -> list[tuple[str, ...]]:
 
 
 def _questions(belief: Belief) -> set[str]:
-    return {nb.Cell("code", "", name).question for name in belief[0]}
+    answers = belief[0]
+    return {nb.Cell("code", "", grade_id).question for grade_id in answers}
 
 
 def faults(
@@ -213,6 +215,7 @@ def told_once(found: Iterable[Tried]) -> list[str]:
     all_faults += _of_copies(
         [trial_run.copied for trial_run in tried if trial_run.copied is not None]
     )
+    # In reverse order, the first fault of each kind overwrites the later ones.
     first = {(fault.question, fault.kind): str(fault) for fault in reversed(all_faults)}
     lucky = [str(one) for one in differences(tried) if one.changes_verdict]
     return [*list(first.values())[::-1], *lucky]
@@ -285,17 +288,16 @@ def _examined(content: bytes, name: str, seed: int, *, unsandboxed: bool) -> Exa
     because nothing judges it here.
     """
     assignment = assembled(content, name)
-    cells = tuple(
-        cell._replace(source="")
-        if seed != SEEDS[0]
-        and cell.is_manual
-        and cell.kind == "code"
-        and not bound_names(cell.source)
-        else cell
-        for cell in assignment.notebook.cells
-    )
+    cells = assignment.notebook.cells
+    if seed != SEEDS[0]:
+        cells = tuple(cell._replace(source="") if _is_only_plot(cell) else cell for cell in cells)
     notebook = assignment.notebook._replace(cells=cells)
     return examine(assignment, notebook, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed)
+
+
+def _is_only_plot(cell: Cell) -> bool:
+    """Return True for manually graded code that defines no names for later cells."""
+    return cell.is_manual and cell.kind == "code" and not bound_names(cell.source)
 
 
 def _of_solutions(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
@@ -326,9 +328,8 @@ def notes_on_solutions(assignment: Assignment, *, with_faults: bool) -> list[str
 def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iterator[Mistake]:
     """Check that the released notebook earns no points without answers."""
     empty = nb.parse(nb.to_text(released(assignment, student=REFERENCE[0], seed=seed)).encode())
-    for question in mark(
-        assignment, empty, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed
-    ).questions:
+    result = mark(assignment, empty, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed)
+    for question in result.questions:
         if question.auto:
             yield Mistake(
                 question.id,
@@ -366,10 +367,11 @@ def _of_beliefs(
 
 def _unexpected(name: str, belief: Belief, earned: Sequence[sweep.Earned]) -> Iterator[Mistake]:
     """Check that a misconception costs points, and that an alternative does not."""
-    expected = dict(belief[1])
+    answers, losses = belief
+    expected = dict(losses)
     wrong = [one for one in earned if one.lost]
     if not earned:
-        says = f"{name!r} answers {', '.join(belief[0])}, expected the grade_id of an answer cell"
+        says = f"{name!r} answers {', '.join(answers)}, expected the grade_id of an answer cell"
         yield Mistake(min(_questions(belief)), f"misconception {name}", says)
     elif expected and not wrong:
         met = f"the misconception {name!r} loses no points (seed {earned[0].seed})"
@@ -395,16 +397,12 @@ def _copied(
         if cell.question in excepted or not cell.points:
             continue
         asked = checks(assignment.splits[cell.grade_id], names)
-        results = {
-            key_of(claim.call): found.get(claim.call.name, CallResult(fault="-"))
-            if claim.call.arguments is None
-            else CallResult(fault="-")
-            for claim in asked.claims
-        }
-        share[cell.question] += (
-            sum(check.points for check in judged_cell(asked, cell.points, results))
-            / assignment.points
-        )
+        results = {}
+        for claim in asked.claims:
+            is_copied = claim.call.arguments is None and claim.call.name in found
+            results[key_of(claim.call)] = found[claim.call.name] if is_copied else _NO_ANSWER
+        points = sum(check.points for check in judged_cell(asked, cell.points, results))
+        share[cell.question] += points / assignment.points
     return share
 
 
@@ -453,8 +451,9 @@ def _of_constants(assignment: Assignment, examined: Examined, seed: int) -> Iter
         for name in _functions(cell, examined)
     ]
     allowed = SHARE_MAX * sum(cell.points for cell in tests)
+    total = sum(points for points, *_ in best)
     for earned, value, name, cell in best:
-        if earned and (earned >= cell.points or sum(constant[0] for constant in best) > allowed):
+        if earned and (earned >= cell.points or total > allowed):
             met = (
                 f"{name} earns {earned:g} of {cell.points:g} {inflected(cell.points, 'point')}"
                 f" although it always returns {value} (seed {seed})"
@@ -479,12 +478,7 @@ def _luckiest(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:
     right = [examined.found[key].value for key in own]
     best = (0.0, "")
     for value in {shown(value): value for value in (*right, *USUAL)}.values():
-        given = {
-            key: CallResult(value) if key in own else CallResult(fault="-")
-            for key in examined.found
-        }
-        best = max(
-            best,
-            (sum(check.points for check in judged_cell(asked, cell.points, given)), shown(value)),
-        )
+        given = {key: CallResult(value) if key in own else _NO_ANSWER for key in examined.found}
+        points = sum(check.points for check in judged_cell(asked, cell.points, given))
+        best = max(best, (points, shown(value)))
     return best

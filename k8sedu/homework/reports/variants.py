@@ -103,14 +103,14 @@ def parsed(text: str, chance: float) -> Change:
         words = match[1].split("|")
         return words[int(chance * len(words))]
 
-    question, *rule = HEAD.findall(text := CHOICE.sub(chosen, text))[0]
-    blocks = [
-        (sign, "\n".join(line[1:] for line in lines))
-        for sign, lines in groupby(text.splitlines()[1:], key=lambda line: line[:1])
-        if sign in ("-", "+")
-    ]
-    texts = tuple((old, new) for (_, old), (_, new) in zip(blocks[::2], blocks[1::2], strict=True))
-    return Change(question, (rule[0], rule[1]), texts)
+    text = CHOICE.sub(chosen, text)
+    question, english, chinese = HEAD.findall(text)[0]
+    blocks = []  # old and new texts alternate
+    for sign, lines in groupby(text.splitlines()[1:], key=lambda line: line[:1]):
+        if sign in ("-", "+"):
+            blocks.append("\n".join(line[1:] for line in lines))
+    texts = tuple(zip(blocks[::2], blocks[1::2], strict=True))
+    return Change(question, (english, chinese), texts)
 
 
 def varied(name: str, *, seed: str, language: str = "en") -> Variant:
@@ -129,8 +129,11 @@ def published_editions(assignment: Assignment) -> Editions:
     """
     notebooks = [nb.read(path) for path in releases(assignment.name)]
     original, _, seed = assignment.name.partition("-")
-    for path in releases(original) if seed else ():
-        for language in ("en", "zh") if _changes_file(path).is_file() else ():
+    original_paths = releases(original) if seed else ()
+    for path in original_paths:
+        if not _changes_file(path).is_file():
+            continue
+        for language in ("en", "zh"):
             text = nb.to_text(_vary_file(path, seed=seed, language=language).data)
             notebooks.append(nb.parse(text.encode(), name=f"{assignment.name}.ipynb"))
     is_published = any(notebook.edition == assignment.edition for notebook in notebooks)
@@ -141,10 +144,9 @@ def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
     name = path.stem
     choose = Random(f"{seed} {name}")
     table = _read_changes(path, choose)
-    original, other = (
-        nb.read(translation(path, spoken))
-        for spoken in (language, "en" if language == "zh" else "zh")
-    )
+    original = nb.read(translation(path, language))
+    # A change has the texts of both languages, so some occur only in the other notebook.
+    other = nb.read(translation(path, "en" if language == "zh" else "zh"))
     elsewhere = "\n".join(cell.source for cell in other.cells)
     data = copy.deepcopy(dict(original.data))
     rules = {}
@@ -153,7 +155,8 @@ def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
         for old, new in change.texts:
             if not _replace(data["cells"], old, new) and old not in elsewhere:
                 raise AssignmentError(f"{question}: {name} does not contain {old!r} any more")
-        rules[question] = change.rule[language == "zh"]
+        english, chinese = change.rule
+        rules[question] = chinese if language == "zh" else english
     homework = {"name": f"{name}-{seed}", VARIANT_OF: name}
     data["metadata"] = {**data["metadata"], "k8sedu": {"homework": homework}}
     return Variant(data, rules)

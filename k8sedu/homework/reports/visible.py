@@ -48,7 +48,8 @@ def check_file(path: Path) -> Result:
         submitted = nb.parse(beside.read(path), name=path.name)
         note = ""
     except beside.FilesError as error:
-        submitted, note = nb.read(path), str(error)
+        submitted = nb.read(path)
+        note = str(error)
     student, seed = owner(submitted)
     result = mark(
         _visible(submitted, student, seed),
@@ -78,9 +79,8 @@ def owner(submitted: Notebook) -> tuple[str, int]:
     if source is None:
         return str(submitted.homework.get("student") or REFERENCE[0]), REFERENCE[1]
     try:
-        student, seed, *_ = ast.literal_eval(
-            source.partition("=")[2].strip()
-        )  # optionally also the language
+        # A third value, if there is one, is the language.
+        student, seed, *_ = ast.literal_eval(source.partition("=")[2].strip())
         return str(student), int(seed)
     except (ValueError, SyntaxError, TypeError):
         met = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
@@ -101,13 +101,14 @@ def lines(question: QuestionResult) -> Iterator[str]:
         for check in checks:
             if not check.holds:
                 sign = "?" if kind_of(check.fault) is Kind.NOT_CHECKED else "✗"
-                yield f"  {sign} {check.label}: {said(f'{check.answer} {check.fault}', check.hint)}"
+                message = said(f"{check.answer} {check.fault}", check.hint)
+                yield f"  {sign} {check.label}: {message}"
                 yield from (indent(item.text(), "    ") for item in check.data)
     for answer in question.manual:
         text = " ".join(answer.answer.split())
         begins = text if len(text) <= BEGINS else f"{text[:BEGINS]}…"
-        english = f"a person will read “{begins}”" if text else "no written answer yet"
-        yield (
-            f"  {answer.id}:"
-            f" {Words(english, f'由人工批阅：“{begins}”' if text else '还没有文字回答').in_()}"
-        )
+        if text:
+            status = Words(f"a person will read “{begins}”", f"由人工批阅：“{begins}”")
+        else:
+            status = Words("no written answer yet", "还没有文字回答")
+        yield f"  {answer.id}: {status.in_()}"

@@ -43,6 +43,7 @@ class _Answer(mistune.HTMLRenderer):
         super().__init__(escape=True)
         self._has_mathml = has_mathml
         self._formulas: list[tuple[str, str]] = []
+        """The source and the HTML of each formula, by the number in its placeholder."""
 
     def html(self, markdown: str) -> str:
         """Return the HTML of one answer."""

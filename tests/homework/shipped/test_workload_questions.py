@@ -95,7 +95,7 @@ def test_feedback_opens_on_the_mistake(
     for module in (days, disks, clusters):
         monkeypatch.setattr(module, "page_part", opening_caption)
     for module in (repairs, strategies):  # no other test may get a remembered caption as its film
-        monkeypatch.setattr(module, "_film_of", vars(module)["_film_of"].__wrapped__)
+        monkeypatch.setattr(module, "_render_film", vars(module)["_render_film"].__wrapped__)
     assignment = request.getfixturevalue(f"{name}_class").assignment
     [(question, answer)] = wrong_answers(find(name))["MISCONCEPTIONS"][belief][0].items()
     [test] = next(one.tests for one in assignment.questions if one.id == question)

@@ -113,11 +113,8 @@ def lines_of(text: str) -> tuple[str, ...]:
     lines = [line.strip() for line in text.replace("\\\n", " ").splitlines()]
     commands = tuple(line for line in lines if line and not line.startswith("#"))
     first_words = commands[0].removeprefix("$").split() if commands else []
-    return (
-        commands
-        if first_words and first_words[0].lower() in {"kubectl", "k", *Kubectl.verbs}
-        else ()
-    )
+    is_command = first_words and first_words[0].lower() in {"kubectl", "k", *Kubectl.verbs}
+    return commands if is_command else ()
 
 
 def kept(live: LiveCluster, app: str) -> dict[str, Any]:
