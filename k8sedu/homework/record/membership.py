@@ -15,11 +15,11 @@ FormerIds = Mapping[str, tuple[str, ...]]
 
 def add_earlier_students(facts: Facts, policy: Policy) -> Policy:
     """Keep the students who have work or decisions in the record, with their deadlines."""
-    listed = {student.id for student in policy.class_list}
+    listed_ids = {student.id for student in policy.class_list}
     renamed = {name for names in policy.former_ids.values() for name in names}
     earlier_students = {
         student
-        for student in set(facts.policy.students) - renamed - listed
+        for student in set(facts.policy.students) - renamed - listed_ids
         if choose_attempt(facts, student) or facts.select(Decision, student)
     }
     earlier_deadlines = facts.policy.late_rule.listed_deadlines
@@ -28,7 +28,7 @@ def add_earlier_students(facts: Facts, policy: Policy) -> Policy:
     deadlines.update(policy.late_rule.listed_deadlines)
     return replace(
         policy,
-        students=tuple(sorted({*policy.students, *listed, *earlier_students})),
+        students=tuple(sorted({*policy.students, *listed_ids, *earlier_students})),
         late_rule=policy.late_rule._replace(listed_deadlines=deadlines),
     )
 
@@ -36,13 +36,13 @@ def add_earlier_students(facts: Facts, policy: Policy) -> Policy:
 def find_former_ids(facts: Facts, class_list: Sequence[Student]) -> FormerIds:
     """Return the ids under which the record knows the students of a new class list."""
     directory = Directory(class_list)
-    listed = {student.id for student in class_list}
+    listed_ids = {student.id for student in class_list}
     former_ids = {student: set(names) for student, names in facts.policy.former_ids.items()}
-    for old_id in sorted(set(facts.policy.students) - listed):
+    for old_id in sorted(set(facts.policy.students) - listed_ids):
         student = directory.find(old_id) or directory.same(facts.class_list.get(old_id))
         if student and not _is_namesake(facts, old_id, student):
             former_ids.setdefault(student.id, set()).update({old_id}, former_ids.pop(old_id, ()))
-    return {student: tuple(sorted(names - listed)) for student, names in former_ids.items()}
+    return {student: tuple(sorted(names - listed_ids)) for student, names in former_ids.items()}
 
 
 def _is_namesake(facts: Facts, old_id: str, student: Student) -> bool:
@@ -90,5 +90,5 @@ def merge_groups(earlier: Groups, teams: Iterable[tuple[str, ...]]) -> dict[str,
 
 def list_people(class_list: Sequence[Student], ids: Iterable[str]) -> list[Student]:
     """Return the class list, followed by the other students with these ids."""
-    listed = {student.id for student in class_list}
-    return [*class_list, *(Student(name) for name in dict.fromkeys(ids) if name not in listed)]
+    listed_ids = {student.id for student in class_list}
+    return [*class_list, *(Student(name) for name in dict.fromkeys(ids) if name not in listed_ids)]

@@ -228,9 +228,11 @@ def _record_groups(
     def shares_notebook(members: Sequence[str]) -> bool:
         return len({digests[member] for member in members if member in digests}) < 2
 
-    named = {name: tuple(members) for name, members in groups.items() if shares_notebook(members)}
+    named_groups = {
+        name: tuple(members) for name, members in groups.items() if shares_notebook(members)
+    }
     teams = [result.group for result in results if shares_notebook(result.group)]
-    older_results.record_groups(facts, named, teams)
+    older_results.record_groups(facts, named_groups, teams)
 
 
 def _settle_result(facts: Facts, result: Result) -> None:

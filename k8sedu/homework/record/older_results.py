@@ -53,9 +53,11 @@ def record_checks(facts: Facts, result: Result) -> None:
     """Add a result's submission as the one that counts, and the verdict on it."""
     student = result.student
     attempt = _describe_attempt(facts, result)
-    counted = choose_attempt(facts, student)
+    current_attempt = choose_attempt(facts, student)
     is_known = (
-        counted and attempt and (counted.digest, counted.fault) == (attempt.digest, attempt.fault)
+        current_attempt
+        and attempt
+        and (current_attempt.digest, current_attempt.fault) == (attempt.digest, attempt.fault)
     )
     if not is_known:
         _make_attempt_count(facts, student, attempt)
@@ -72,8 +74,8 @@ def _make_attempt_count(facts: Facts, student: str, attempt: Attempt | None) -> 
     if attempt:
         facts.add(attempt)
     while (rival := choose_attempt(facts, student)) and rival != attempt:
-        why = "a stored result has replaced it"
-        facts.add(Withdrawal(student=student, withdrawn=rival.id, why=why, is_automatic=True))
+        reason = "a stored result has replaced it"
+        facts.add(Withdrawal(student=student, withdrawn=rival.id, why=reason, is_automatic=True))
 
 
 def _describe_attempt(facts: Facts, result: Result) -> Attempt | None:
@@ -146,9 +148,9 @@ def _record_written_points(facts: Facts, result: Result, *, is_for_group: bool) 
 
 def _record_mark(facts: Facts, student: str, target: Target, mark: HandMark | None) -> None:
     """Let an override or the bonus have exactly these points, whatever the class has."""
-    own = decisions.list_decisions(facts, student, target.matter, target.id)
+    personal = decisions.list_decisions(facts, student, target.matter, target.id)
     for_class = decisions.list_decisions(facts, WHOLE_CLASS, target.matter, target.id)
-    if not (mark or own or for_class):
+    if not (mark or personal or for_class):
         return
     grade = derive_grade(facts, student)
     if is_same_mark(mark, grade.result.changes.get(target.name)):
@@ -156,7 +158,7 @@ def _record_mark(facts: Facts, student: str, target: Target, mark: HandMark | No
     if for_class and for_class[-1] in grade.applied:
         facts.add(replace(for_class[-1], excluded=(*for_class[-1].excluded, student)))
     if mark is None:
-        decisions.withdraw(facts, own, Signature())
+        decisions.withdraw(facts, personal, Signature())
     else:
         signature = Signature(mark.why or "no reason was recorded", mark.by, mark.at)
         decisions.set_points(facts, student, target, mark.points, signature)
@@ -197,8 +199,11 @@ def record_history(facts: Facts, latest: Result, history: Sequence[Result]) -> N
     answer_ids = {answer.id for question in latest.questions for answer in question.manual}
     earlier_points: dict[tuple[str, str], Decision] = {}
     for result in reversed(history):
-        known = {attempt.digest for attempt in list_attempts(facts, student)}
-        if result.status == "graded" and result.submission not in {*known, latest.submission}:
+        known_digests = {attempt.digest for attempt in list_attempts(facts, student)}
+        if result.status == "graded" and result.submission not in {
+            *known_digests,
+            latest.submission,
+        }:
             attempt = Attempt(student=student, digest=result.submission, platform_name=result.sent)
             facts.add(attempt, at=result.graded)
         for answer in (answer for question in result.questions for answer in question.manual):

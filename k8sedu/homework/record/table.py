@@ -58,9 +58,9 @@ def _format_row(result: Result, name: str, questions: list[str]) -> list[Any]:
         " ".join(result.open),
     ]
     # a student's error message must not look like a second note
-    others = (one_line(note).replace(";", ",") for note in (*result.flags, *result.notes))
+    other_notes = (one_line(note).replace(";", ",") for note in (*result.flags, *result.notes))
     doubts = (f"unsettled: {one_line(doubt).replace(';', ',')}" for doubt in result.unsettled)
-    notes = "; ".join((*doubts, *describe_overrides(result), *others))
+    notes = "; ".join((*doubts, *describe_overrides(result), *other_notes))
     not_asked = "" if result.status == "graded" else 0  # a question of another edition
     question_points = [points.get(question, not_asked) for question in questions]
     changed_at = result.change.at[: len("2026-12-01 18:00:00")] if result.change else ""

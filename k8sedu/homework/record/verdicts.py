@@ -116,8 +116,10 @@ def _find_unchecked_questions(
     outlines = facts.editions.get(edition, {})
     for name in dict.fromkeys([*outlines, *(question.id for question in result.questions)]):
         used_edition = checked_by.get(name, result.edition)
-        used = facts.editions.get(used_edition, {}).get(name)
-        is_same_test = used and name in outlines and used.test == outlines[name].test
+        used_outline = facts.editions.get(used_edition, {}).get(name)
+        is_same_test = (
+            used_outline and name in outlines and used_outline.test == outlines[name].test
+        )
         if used_edition != edition and not is_same_test:
             unchecked[name] = "the points are from an earlier version of the assignment"
     return unchecked

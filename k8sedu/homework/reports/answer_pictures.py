@@ -34,11 +34,11 @@ def draw_answers(assignment: Assignment, result: Result) -> dict[str, tuple[str,
         names = assignment.namespace(student=result.student, seed=result.seed, given=result.given)
     except AssignmentError:  # the checks also failed with the student's parameters during grading
         return {}
-    values = {question.id: iter(question.checks) for question in result.questions}
+    checks_by_question = {question.id: iter(question.checks) for question in result.questions}
     pictures: dict[str, tuple[str, ...]] = {}
     for question in assignment.questions:
         chosen: dict[str, tuple[Claim, CheckResult]] = {}
-        check_results = values.get(question.id, iter(()))
+        check_results = checks_by_question.get(question.id, iter(()))
         for claim, check in _pair_claims(question, assignment, names, check_results):
             # One mistake in an examined function often breaks several rules.
             key = claim.call.name + ("" if claim.judge.batch else shown(check.value))

@@ -102,9 +102,9 @@ def package(
     """Create the archive to upload, with both scripts at its root, as Gradescope requires.
     `published` has the editions that students may have received.
     """
-    people = Directory(students)
+    directory = Directory(students)
     marks = [
-        _build_marks_entry(result, people)
+        _build_marks_entry(result, directory)
         for result in shared(results)
         if result.status != "missing"
     ]
@@ -113,20 +113,20 @@ def package(
     files[f"{PRIVATE}/{assignment.name}.ipynb"] = assignment.notebook.content
     files[f"{PRIVATE}/course.secret"] = secret
     files[f"{PRIVATE}/marks.json"] = as_text(marks)
-    files.update(_own_files())
+    files.update(_read_package_files())
     if assignment.has_older_asserts:
         files[f"{PRIVATE}/older-asserts"] = ""
     for number, notebook in enumerate(published.notebooks.values() if published else ()):
         files[f"{PRIVATE}/{number:03}{EDITION}"] = notebook.content
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, text in (("setup.sh", SETUP), ("run_autograder", RUN)):
             script = zipfile.ZipInfo(name, (2020, 1, 1, 0, 0, 0))
             script.external_attr = EXECUTABLE
             archive.writestr(script, text)
         for name, content in files.items():
             archive.writestr(name, content)
-    return packed.getvalue()
+    return buffer.getvalue()
 
 
 def shared(results: Iterable[Result]) -> list[Result]:
@@ -134,7 +134,7 @@ def shared(results: Iterable[Result]) -> list[Result]:
     same marks. It is the result of a member whose marks were not changed by hand.
     """
     by_group: dict[tuple[str, ...], Result] = {}
-    for result in sorted(results, key=lambda one: len(one.own_changes)):
+    for result in sorted(results, key=lambda result: len(result.own_changes)):
         by_group.setdefault(result.group or (result.student,), result)
     return list(by_group.values())
 
@@ -142,13 +142,13 @@ def shared(results: Iterable[Result]) -> list[Result]:
 def _build_marks_entry(result: Result, directory: Directory) -> dict[str, Any]:
     """Return a submission's entry in marks.json."""
     members = result.group or (result.student,)
-    names = [name for student in members for name in _names(student, directory)]
+    names = [name for student in members for name in _list_student_names(student, directory)]
     return {"notebook": result.submission, "names": names, "result": gradescope(result)}
 
 
-def _names(called: str, people: Directory) -> list[str]:
+def _list_student_names(student_id: str, directory: Directory) -> list[str]:
     """Return the names that Gradescope may use for a student."""
-    student = people.find(called) or Student(called)
+    student = directory.find(student_id) or Student(student_id)
     return [
         folded(name)
         for name in (student.id, student.email, student.others.get("number", ""), student.name)
@@ -161,12 +161,12 @@ def needed() -> list[str]:
     return [name for name in importlib.metadata.requires("k8sedu") or () if "extra ==" not in name]
 
 
-def _own_files() -> Iterator[tuple[str, bytes]]:
-    home = Path(k8sedu.__file__).parent
-    for path in sorted(home.rglob("*")):
-        inside = path.relative_to(home)
-        if path.is_file() and not set(inside.parts) & set(LEFT_OUT):
-            yield f"k8sedu/{inside.as_posix()}", path.read_bytes()
+def _read_package_files() -> Iterator[tuple[str, bytes]]:
+    package_folder = Path(k8sedu.__file__).parent
+    for path in sorted(package_folder.rglob("*")):
+        relative_path = path.relative_to(package_folder)
+        if path.is_file() and not set(relative_path.parts) & set(LEFT_OUT):
+            yield f"k8sedu/{relative_path.as_posix()}", path.read_bytes()
 
 
 # -- on Gradescope's machine -----------------------------------------------------------------------
@@ -177,14 +177,14 @@ def run(root: str, *, unsandboxed: bool = False) -> None:
     sandbox, no code runs unless `unsandboxed` is set.
     """
     folder = Path(root)
-    with _out_of_reach(folder / "source" / PRIVATE) as private:
-        response = _marked(folder, private, unsandboxed=unsandboxed)
+    with _hide_private_files(folder / "source" / PRIVATE) as private:
+        response = _look_up_or_grade(folder, private, unsandboxed=unsandboxed)
     (folder / "results").mkdir(exist_ok=True)
     write_whole(folder / "results" / "results.json", as_text(response))
 
 
 @contextmanager
-def _out_of_reach(folder: Path) -> Iterator[Mapping[str, bytes]]:
+def _hide_private_files(folder: Path) -> Iterator[Mapping[str, bytes]]:
     """Keep the private files in memory, not on the disk, while a student's code runs."""
     files = {path.name: path.read_bytes() for path in folder.iterdir()}
     for name in files:
@@ -196,12 +196,12 @@ def _out_of_reach(folder: Path) -> Iterator[Mapping[str, bytes]]:
             write_whole(folder / name, content, private=True)
 
 
-def _marked(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) -> Any:
+def _look_up_or_grade(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) -> Any:
     name = next(name for name in private if name.endswith(".ipynb"))
     assignment = assembled(private[name], name)
     if "older-asserts" in private:
         assignment = assignment.with_older_asserts()
-    senders = _senders(folder / "submission_metadata.json")
+    senders = _read_senders(folder / "submission_metadata.json")
     submission = in_folder(
         folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")
     )
@@ -211,21 +211,23 @@ def _marked(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) ->
     )
     task = published.assign(task_of(assignment, submission, settings), assignment)
     stored = known(json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders)
-    return stored or _fresh(task, assignment.points)
+    return stored or _grade_now(task, assignment.points)
 
 
-def _fresh(task: Task, total: float) -> Any:
+def _grade_now(task: Task, total: float) -> Any:
     """Grade a notebook that has no stored result, and return the marks. If grading fails, there are
     no marks; Gradescope reports the error and can run the autograder again.
     """
-    with ExitStack() as opened:
+    with ExitStack() as stack:
         try:
-            name = "none" if task.settings.unsandboxed else opened.enter_context(sandbox.only(None))
+            sandbox_name = (
+                "none" if task.settings.unsandboxed else stack.enter_context(sandbox.only(None))
+            )
         except sandbox.SandboxError as error:
             sys.exit(NO_SANDBOX.format(str(error).removesuffix(sandbox.choice.WAY_OUT)))
         result = mark_task(task)
     # Gradescope shows the printed output to the staff only.
-    sys.stdout.write("".join(f"{line}\n" for line in (f"sandbox: {name}", *result.flags)))
+    sys.stdout.write("".join(f"{line}\n" for line in (f"sandbox: {sandbox_name}", *result.flags)))
     if result.status == "failed":
         sys.exit(
             f"this notebook could not be graded, so it gets no grade: {'; '.join(result.flags)}."
@@ -234,7 +236,7 @@ def _fresh(task: Task, total: float) -> Any:
     _expect_all_checked(result)
     _expect_nothing_lacking(result)
     marks = gradescope(scale_to(result, total))
-    marks["extra_data"]["sandbox"] = name
+    marks["extra_data"]["sandbox"] = sandbox_name
     if task.settings.unsandboxed:
         marks["output"] = f"{WORDS['unsandboxed'].in_(result.language)}\n{marks['output']}".strip()
     return marks
@@ -253,7 +255,9 @@ def _expect_all_checked(result: Result) -> None:
 def _expect_nothing_lacking(result: Result) -> None:
     """Give no marks if the student may have lost points only because of WebAssembly."""
     lacking = [flag for flag in result.flags if kind_of(flag) is Kind.SANDBOX_LACKS_FEATURE]
-    if lacking and not all(check.holds for one in result.questions for check in one.checks):
+    if lacking and not all(
+        check.holds for question in result.questions for check in question.checks
+    ):
         sys.exit(
             f"this notebook gets no grade ({lacking[0]}). Then upload the autograder again with"
             " the grades"
@@ -271,15 +275,17 @@ def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[s
     >>> known(marks, "a1", ["Bob"]), known(marks, "a1", ["Eve"]), known(marks[:1], "a1", ["Eve"])
     (36, None, 38)
     """
-    same = [mark for mark in marks if mark["notebook"] == notebook]
-    own = [[mark for mark in same if folded(name) in mark["names"]] for name in senders]
+    same_notebook = [mark for mark in marks if mark["notebook"] == notebook]
+    candidate_lists = [
+        [mark for mark in same_notebook if folded(name) in mark["names"]] for name in senders
+    ]
     # A submission without a notebook must not get the marks of another student.
     if notebook != nb.digest_of(b""):
-        own.append(same)
-    return next((matches[0]["result"] for matches in own if len(matches) == 1), None)
+        candidate_lists.append(same_notebook)
+    return next((matches[0]["result"] for matches in candidate_lists if len(matches) == 1), None)
 
 
-def _senders(metadata: Path) -> list[str]:
+def _read_senders(metadata: Path) -> list[str]:
     """Return Gradescope's names for the submitters, the most reliable first."""
     try:
         users = json.loads(metadata.read_text(encoding="utf-8"))["users"]

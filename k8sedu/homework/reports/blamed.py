@@ -35,12 +35,12 @@ def find_blamed_checks(answer: QuestionResult, claims: Sequence[Claim]) -> Itera
     """
     has_visible_mistake = any(is_mistake(check) for check in answer.checks if not check.hidden)
     earlier_mistakes: list[CheckResult] = []
-    for place, (check, claim) in enumerate(zip_longest(answer.checks, claims)):
+    for index, (check, claim) in enumerate(zip_longest(answer.checks, claims)):
         # Hidden checks repeat the visible ones, so they would count the same mistake again.
         if check is None or not is_mistake(check) or (check.hidden and has_visible_mistake):
             continue
         if kind_of(check.fault) in BLAMING and _has_own_cause(check, claim, earlier_mistakes):
-            yield Blamed(place, (claim or check).label, check.hidden)
+            yield Blamed(index, (claim or check).label, check.hidden)
         earlier_mistakes.append(check)
 
 

@@ -108,141 +108,163 @@ def collect(
     if output.is_dir() and any(output.iterdir()):
         raise RosterError(
             f"{output} already contains files; choose an empty folder, such as -o"
-            f" {_another(output)}"
+            f" {_find_unused_path(output)}"
         )
-    with TemporaryDirectory(prefix="k8sedu-") as place:
-        submitted = entries(_opened(download, Path(place)), zone=zone or UNPLACED)
-        senders = {folded(entry.sender.called) for entry in submitted}
+    with TemporaryDirectory(prefix="k8sedu-") as scratch_folder:
+        download_entries = entries(
+            _unpack_download(download, Path(scratch_folder)), zone=zone or UNPLACED
+        )
+        senders = {folded(entry.sender.called) for entry in download_entries}
         groups = groups or {
             name: members
             for name, members in (listed_groups or {}).items()
             if folded(name) in senders
         }
-        names = Counter(owner.assignment for owner in owners(submitted) if owner.assignment)
-        name = assignment or next((known for known, _ in names.most_common(1)), "homework")
-        listed = with_zeros(students, (owner.student for owner in owners(submitted)))
-        sent = sent_by(submitted, assignment=name, students=listed, groups=groups)
+        names = Counter(owner.assignment for owner in owners(download_entries) if owner.assignment)
+        name = assignment or next(
+            (most_common for most_common, _ in names.most_common(1)), "homework"
+        )
+        class_list = with_zeros(students, (owner.student for owner in owners(download_entries)))
+        files_by_student = sent_by(
+            download_entries, assignment=name, students=class_list, groups=groups
+        )
         submissions = with_times(
-            matched(submitted, assignment=name, students=listed, groups=groups),
-            listed,
+            matched(download_entries, assignment=name, students=class_list, groups=groups),
+            class_list,
             zone or UNPLACED,
         )
-        with _whole(output) as laid:
+        with _create_folder_atomically(output) as staging_folder:
             for submission in submissions:
-                _lay(
+                _store_submission(
                     submission,
-                    sent[submission.student],
-                    laid / place_name(submission.student) / name,
+                    files_by_student[submission.student],
+                    staging_folder / place_name(submission.student) / name,
                 )
-            notes.write(laid, _notes(submissions, zone))
+            notes.write(staging_folder, _build_notes(submissions, zone))
     return Collected(name, tuple(submissions))
 
 
-def _another(output: Path) -> Path:
+def _find_unused_path(output: Path) -> Path:
     """Return a path that does not exist yet."""
     candidates = (output.with_name(f"{output.name}-{number}") for number in count(2))
     return next(path for path in candidates if not path.exists())
 
 
 @contextmanager
-def _whole(output: Path) -> Iterator[Path]:
+def _create_folder_atomically(output: Path) -> Iterator[Path]:
     """Yield a temporary folder to fill, and rename it when it is complete."""
     output.parent.mkdir(parents=True, exist_ok=True)
-    with TemporaryDirectory(prefix=f".{output.name}.", dir=output.parent) as place:
-        laid = Path(place, output.name)
-        laid.mkdir()
-        yield laid
+    with TemporaryDirectory(prefix=f".{output.name}.", dir=output.parent) as scratch_folder:
+        staging_folder = Path(scratch_folder, output.name)
+        staging_folder.mkdir()
+        yield staging_folder
         if output.is_dir():  # an existing, empty folder
             output.rmdir()
-        laid.rename(output)
+        staging_folder.rename(output)
 
 
-def _notes(submissions: Sequence[Submission], zone: tzinfo | None) -> Notes:
-    together = dict.fromkeys(submission.group for submission in submissions if submission.group)
-    groups = {f"group {number}": members for number, members in enumerate(together, 1)}
+def _build_notes(submissions: Sequence[Submission], zone: tzinfo | None) -> Notes:
+    teams = dict.fromkeys(submission.group for submission in submissions if submission.group)
+    groups = {f"group {number}": members for number, members in enumerate(teams, 1)}
     return Notes(
-        {submission.student: _sent(submission) for submission in submissions if submission.sent},
+        {
+            submission.student: _restore_platform_name(submission)
+            for submission in submissions
+            if submission.sent
+        },
         groups,
         str(zone or ""),
     )
 
 
-def _sent(one: Submission) -> str:
+def _restore_platform_name(submission: Submission) -> str:
     """Return the platform's name for a submission. Canvas does not send folders, so a folder was
     originally an archive.
     """
     is_archive = (
-        one.source is not None and one.source.is_dir() and sender(one.sent).platform == "Canvas"
+        submission.source is not None
+        and submission.source.is_dir()
+        and sender(submission.sent).platform == "Canvas"
     )
-    return f"{one.sent}.zip" if is_archive and not one.sent.endswith(" (unpacked)") else one.sent
+    return (
+        f"{submission.sent}.zip"
+        if is_archive and not submission.sent.endswith(" (unpacked)")
+        else submission.sent
+    )
 
 
-def _opened(download: Path, place: Path) -> Path:
+def _unpack_download(download: Path, scratch_folder: Path) -> Path:
     """Return the folder that contains the submissions. Some archives wrap everything in an extra
     folder.
     """
-    folder = place
+    folder = scratch_folder
     if download.is_dir():
-        shutil.copytree(download, place, symlinks=True, dirs_exist_ok=True)
-        unpack_inner(place)
+        shutil.copytree(download, scratch_folder, symlinks=True, dirs_exist_ok=True)
+        unpack_inner(scratch_folder)
     else:
-        unpack(download, place)
-    while len(inner := _seen(folder)) == 1 and inner[0].is_dir() and _holds_a_class(inner[0]):
+        unpack(download, scratch_folder)
+    while (
+        len(inner := _list_visible_files(folder)) == 1
+        and inner[0].is_dir()
+        and _holds_a_class(inner[0])
+    ):
         folder = inner[0]
     return folder
 
 
-def _seen(folder: Path) -> list[Path]:
+def _list_visible_files(folder: Path) -> list[Path]:
     return [path for path in folder.iterdir() if not path.name.startswith((".", "_"))]
 
 
 def _holds_a_class(folder: Path) -> bool:
     """Return True if a folder contains files from several students, not just one."""
-    lying = _seen(folder)
+    paths = _list_visible_files(folder)
     if sender(folder.name).platform:  # the platform has named the folder after one student
         return False
-    if any(path.is_dir() or sender(path.stem).platform for path in lying):
+    if any(path.is_dir() or sender(path.stem).platform for path in paths):
         return True
-    return len(set(map(_made_for, lying))) > 1
+    return len(set(map(_read_owner_id, paths))) > 1
 
 
-def _made_for(path: Path) -> str:
+def _read_owner_id(path: Path) -> str:
     return read_owner(path).student
 
 
-def _lay(one: Submission, sent: Sequence[Submission], folder: Path) -> None:
+def _store_submission(
+    submission: Submission, sent_files: Sequence[Submission], folder: Path
+) -> None:
     """Store a student's notebook, and the files that it uses. If there is not exactly one notebook,
     store all files for a person to sort.
     """
-    if one.path is None:
-        for source in dict.fromkeys(file.source for file in sent if file.source):
+    if submission.path is None:
+        for source in dict.fromkeys(file.source for file in sent_files if file.source):
             folder.mkdir(parents=True, exist_ok=True)
-            _copy(source, folder / source.name)
+            _copy_file_or_folder(source, folder / source.name)
         return
     folder.mkdir(parents=True, exist_ok=True)
-    shutil.copyfile(one.path, folder / f"{folder.name}.ipynb", follow_symlinks=False)
+    shutil.copyfile(submission.path, folder / f"{folder.name}.ipynb", follow_symlinks=False)
     with suppress(NotebookError):  # `grade` reports the problem
-        files = beside.read(one.path, others=_others(one, sent))
+        files = beside.read(submission.path, others=_find_extra_files(submission, sent_files))
         beside.write(beside.files_of(nb.parse(files)), folder)
-    if Kind.LATE_WITHOUT_TIME in map(kind_of, one.remarks):
+    if Kind.LATE_WITHOUT_TIME in map(kind_of, submission.remarks):
         write_whole(folder / LATE_NOTE, f"{LATE}\n")
-    if one.submitted:
-        write_whole(folder / "timestamp.txt", f"{stamp(one.submitted)}\n")
+    if submission.submitted:
+        write_whole(folder / "timestamp.txt", f"{stamp(submission.submitted)}\n")
 
 
-def _others(one: Submission, sent: Sequence[Submission]) -> dict[str, Path]:
+def _find_extra_files(submission: Submission, sent_files: Sequence[Submission]) -> dict[str, Path]:
     """Return the other files that a student handed in, by the student's own names. Canvas adds a
     number to the name if it is not the first attempt.
     """
-    if one.path and one.source != one.path:
-        return beside.in_folder(one.path.parent)
-    paths = [file.source for file in sent if file.source and file.source.is_file()]
+    if submission.path and submission.source != submission.path:
+        return beside.in_folder(submission.path.parent)
+    paths = [file.source for file in sent_files if file.source and file.source.is_file()]
     paths.sort(key=lambda path: str(sender(path.stem).submitted or ""))  # the latest attempt counts
     files = {f"{sender(path.stem).file or path.stem}{path.suffix}": path for path in paths}
     return {re.sub(r"-\d+(?=\.\w+$)", "", name): path for name, path in files.items()} | files
 
 
-def _copy(source: Path, target: Path) -> None:
+def _copy_file_or_folder(source: Path, target: Path) -> None:
     if source.is_dir() and not source.is_symlink():
         shutil.copytree(source, target, symlinks=True, dirs_exist_ok=True)
     else:

@@ -13,7 +13,7 @@ from unicodedata import normalize
 _CHINESE = r"[\u3040-\u30ff\u3400-\u9fff]"
 """Chinese and Japanese characters, which need no space next to a word in another script."""
 _ALPHANUMERIC = rf"(?!{_CHINESE})[^\W_]"
-_SEQUEL = rf"[-_.]{_ALPHANUMERIC}|\s+\d|[\W_]*(?:q|questions?|part|第)\s*\d"
+_NAME_CONTINUATION = rf"[-_.]{_ALPHANUMERIC}|\s+\d|[\W_]*(?:q|questions?|part|第)\s*\d"
 """Text after a name that makes it another assignment's name: core-q1, Core (Q1), core 2."""
 
 
@@ -39,16 +39,18 @@ def is_named_in(assignment: str, column: str) -> bool:
     name = r"[\W_]*".join(map(re.escape, symbols))
     before = _script_of(symbols[0])
     after = _script_of(symbols[-1])
-    matches = re.findall(rf"(?<!{before}){name}(?!{after}|{_SEQUEL})", _normalize(column))
+    matches = re.findall(
+        rf"(?<!{before}){name}(?!{after}|{_NAME_CONTINUATION})", _normalize_name(column)
+    )
     return any(is_same_name(assignment, match) for match in matches)
 
 
 def _split_symbols(name: str) -> list[str]:
     """Return the single letters and the whole numbers of a name."""
-    return re.findall(r"\d+(?:\.\d+)*|[^\W_]", _normalize(name))
+    return re.findall(r"\d+(?:\.\d+)*|[^\W_]", _normalize_name(name))
 
 
-def _normalize(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return normalize("NFKC", name).casefold()
 
 

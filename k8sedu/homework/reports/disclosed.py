@@ -30,9 +30,13 @@ from k8sedu.homework.marking.results import (
 
 def until_the_deadline(results: Iterable[Result], now: datetime) -> list[Result]:
     """Add the last deadline of the class to the results if that deadline has not passed."""
-    known = list(results)
-    last = max((result.deadline or now for result in known), default=now)
-    return [result._replace(until=last.isoformat()) for result in known] if last > now else known
+    all_results = list(results)
+    last_deadline = max((result.deadline or now for result in all_results), default=now)
+    return (
+        [result._replace(until=last_deadline.isoformat()) for result in all_results]
+        if last_deadline > now
+        else all_results
+    )
 
 
 def hidden_mistakes(results: Iterable[Result]) -> list[str]:
@@ -61,7 +65,7 @@ def concealed(result: Result) -> Result:
     checks.
     """
     questions = tuple(
-        question._replace(manual=tuple(map(_without_rubric, question.manual)))
+        question._replace(manual=tuple(map(_remove_rubric, question.manual)))
         for question in result.questions
     )
     if result.until:
@@ -70,13 +74,14 @@ def concealed(result: Result) -> Result:
     return result._replace(questions=questions)
 
 
-def _without_rubric(answer: ManualResult) -> ManualResult:
+def _remove_rubric(answer: ManualResult) -> ManualResult:
     """Return a written answer without its rubric. The page does not repeat lines that the student
     copied from the rubric, because students show their pages to each other.
     """
-    items = [says for _, says in answer.rubric]
+    criteria = [criterion for _, criterion in answer.rubric]
     lines = (
-        "[…]" if any(says in line for says in items) else line for line in answer.answer.split("\n")
+        "[…]" if any(criterion in line for criterion in criteria) else line
+        for line in answer.answer.split("\n")
     )
     return answer._replace(rubric=(), answer="\n".join(lines))
 
@@ -85,24 +90,24 @@ def visible_part(question: QuestionResult) -> QuestionResult:
     """Return a question's result as if the question had only visible checks."""
     if question.hand:
         return question
-    known = [check for check in question.checks if not check.hidden]
-    ignores = unearned(
-        Given(_function(check), check.answer, as_text(check.value), check.is_right)
-        for check in known
+    visible_checks = [check for check in question.checks if not check.hidden]
+    constant_functions = unearned(
+        Given(_name_called_function(check), check.answer, as_text(check.value), check.is_right)
+        for check in visible_checks
     )
     checks = []
     for check in question.checks:
         if check.hidden:
             checks.append(check._replace(points=0.0, fault="", hint=""))
-        elif check.is_right and _function(check) not in ignores:
+        elif check.is_right and _name_called_function(check) not in constant_functions:
             checks.append(check._replace(points=check.max, fault="", hint=""))
         else:
             checks.append(check)
-    most = question.max - sum(check.max for check in question.checks if check.hidden)
-    return question._replace(checks=tuple(checks), max=round(most, 2))
+    max_points = question.max - sum(check.max for check in question.checks if check.hidden)
+    return question._replace(checks=tuple(checks), max=round(max_points, 2))
 
 
-def _function(check: CheckResult) -> str:
+def _name_called_function(check: CheckResult) -> str:
     """Return the name of the function that a check calls; empty if the check only reads a name."""
     name, bracket, _ = check.answer.partition("(")
     return name if bracket else ""

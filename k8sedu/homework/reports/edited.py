@@ -49,7 +49,7 @@ def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ())
     """Yield a sentence for each mark that differs in the table. A missing or unreadable table is
     ignored.
     """
-    marks = {result.student: _marks(result) for result in results}
+    marks = {result.student: _list_points_by_column(result) for result in results}
     questions = dict.fromkeys(name for mark in marks.values() for name in mark if name != "points")
     columns = (
         Column("student"),
@@ -60,13 +60,13 @@ def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ())
         table = Table(read_saved(grades, columns).lines, columns, where=grades.name, least=1)
     except (OSError, TableError, TextInputError):
         return
-    people = Directory(map(Student, marks))
+    directory = Directory(map(Student, marks))
     rows = [(line, row) for line, row in table if isinstance(row, dict)]
-    known_rows = [(line, row, people.find(as_written(row["student"]))) for line, row in rows]
+    known_rows = [(line, row, directory.find(as_written(row["student"]))) for line, row in rows]
     for line, row, student in known_rows:
         if not student:
             continue
-        changes = list(_changed(f"line {line}", row, student.id, marks[student.id]))
+        changes = list(_describe_differences(f"line {line}", row, student.id, marks[student.id]))
         if changes and not any(_matches_result(row, old) for old in older(student.id)):
             yield from changes
     missing = marks.keys() - {student.id for _, _, student in known_rows if student}
@@ -76,17 +76,19 @@ def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ())
 
 
 def _matches_result(row: Row, result: Result) -> bool:
-    return not any(_changed("", row, result.student, _marks(result)))
+    return not any(_describe_differences("", row, result.student, _list_points_by_column(result)))
 
 
-def _marks(result: Result) -> dict[str, float]:
+def _list_points_by_column(result: Result) -> dict[str, float]:
     return {
         "points": result.points,
         **{question.id: question.points for question in result.questions},
     }
 
 
-def _changed(where: str, row: Row, student: str, marks: Mapping[str, float]) -> Iterator[str]:
+def _describe_differences(
+    where: str, row: Row, student: str, marks: Mapping[str, float]
+) -> Iterator[str]:
     for name, points in marks.items():
         if row[name] and not _is_same(row[name], points):
             column = "points" if name == "points" else f"points for {name}"

@@ -50,23 +50,23 @@ def finished(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
     Raises:
         ExportError: an answer has no points yet, and `open_as_zero` is not set.
     """
-    complete = list(results)
-    expect_written_points(complete, open_as_zero=open_as_zero)
-    failed = [result.student for result in complete if result.status == "failed"]
+    all_results = list(results)
+    expect_written_points(all_results, open_as_zero=open_as_zero)
+    failed = [result.student for result in all_results if result.status == "failed"]
     if failed:
         raise ExportError(
             f"the grader failed for {', '.join(failed[:3])}; run grade again, or grade them by hand"
         )
-    return [result for result in complete if not result.unsettled]
+    return [result for result in all_results if not result.unsettled]
 
 
 def expect_written_points(results: Iterable[Result], *, open_as_zero: bool) -> None:
     """Raise an ExportError if a written answer has no points yet, unless it may count as zero."""
     waiting = [result.student for result in results if result.open]
     if waiting and not open_as_zero:
-        more = f" and {len(waiting) - 1} more" if len(waiting) > 1 else ""
+        suffix = f" and {len(waiting) - 1} more" if len(waiting) > 1 else ""
         raise ExportError(
-            f"answers of {waiting[0]}{more} are not graded yet; grade them first, or use"
+            f"answers of {waiting[0]}{suffix} are not graded yet; grade them first, or use"
             " --open-as-zero"
         )
 
@@ -80,17 +80,17 @@ def of_class(
     `before` is the class list used for grading. A later export of the list may have different
     columns, and therefore different ids.
     """
-    people = Directory(students)
-    own = []
-    strangers = []
+    directory = Directory(students)
+    listed_results = []
+    unlisted_ids = []
     earlier = {student.id: student for student in before}
     for result in results:
-        student = people.find(result.student) or people.same(earlier.get(result.student))
+        student = directory.find(result.student) or directory.same(earlier.get(result.student))
         if student or not students:
-            own.append(result._replace(student=student.id) if student else result)
+            listed_results.append(result._replace(student=student.id) if student else result)
         else:
-            strangers.append(result.student)
-    return own, strangers
+            unlisted_ids.append(result.student)
+    return listed_results, unlisted_ids
 
 
 def with_later_deadlines(
@@ -105,8 +105,8 @@ def with_later_deadlines(
         deadline = result.deadline
         if result.status == "missing" and result.due != NO_DEADLINE:
             with suppress(LateError):  # most students have no date of their own
-                own = read_date(dates.get(result.student, ""), zone)
-                deadline = max(own, deadline or own)
+                listed_deadline = read_date(dates.get(result.student, ""), zone)
+                deadline = max(listed_deadline, deadline or listed_deadline)
         updated.append(result._replace(due=deadline.isoformat()) if deadline else result)
     return updated
 
@@ -116,10 +116,12 @@ def expect_current_penalties(
 ) -> None:
     """Raise an ExportError if a newer class list changes the deadline of a late submission."""
     penalized = {result.student for result in results if result.late.factor < 1}
-    earlier = Directory(graded_with)
+    old_directory = Directory(graded_with)
     for student in students:
-        before = earlier.find(student.id) or earlier.same(student) or Student(student.id)
-        if student.id in penalized and student.due not in ("", before.due):
+        old_entry = (
+            old_directory.find(student.id) or old_directory.same(student) or Student(student.id)
+        )
+        if student.id in penalized and student.due not in ("", old_entry.due):
             raise ExportError(
                 f"{student.id!r} lost points for submitting late, but the class list now has"
                 f" the deadline {student.due!r}; first run `homework grade --students` with it"
@@ -144,8 +146,8 @@ def gradescope(result: Result) -> dict[str, Any]:
     They become visible only when the marks are published, and so do the deductions that they cause,
     because students can submit again until then.
     """
-    tests = [test for question in result.questions for test in _tests(question)]
-    notes = "\n".join(_explanations(result))
+    tests = [test for question in result.questions for test in _format_question_tests(question)]
+    notes = "\n".join(_list_explanations(result))
     extra_data = {
         "assignment": result.assignment,
         "edition": result.edition,
@@ -163,24 +165,28 @@ def gradescope(result: Result) -> dict[str, Any]:
     }
 
 
-def _tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
-    hidden = 0
-    lost = []
-    now = visible_part(question._replace(hand=None)).checks
-    for number, (check, shown) in enumerate(zip(question.checks, now, strict=True), 1):
+def _format_question_tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
+    hidden_count = 0
+    forfeited = []
+    disclosed_checks = visible_part(question._replace(hand=None)).checks
+    for number, (check, disclosed) in enumerate(
+        zip(question.checks, disclosed_checks, strict=True), 1
+    ):
         if check.hidden:
-            hidden += 1
-            yield _test(question, check, number, f"hidden check {hidden}")
+            hidden_count += 1
+            yield _format_check_test(question, check, number, f"hidden check {hidden_count}")
         else:
-            yield _test(question, shown, number, check.label)
-            if check.points < shown.points:
-                lost.append(check)
-    if lost:
-        faults = dict.fromkeys(f"{check.label}: {check.fault or ALL_OR_NONE}" for check in lost)
+            yield _format_check_test(question, disclosed, number, check.label)
+            if check.points < disclosed.points:
+                forfeited.append(check)
+    if forfeited:
+        faults = dict.fromkeys(
+            f"{check.label}: {check.fault or ALL_OR_NONE}" for check in forfeited
+        )
         # The fault is never shown; it only makes the test count as failed.
         deduction = CheckResult("", hidden=True, points=0, max=0, fault="x")
         number = 1 + len(question.checks) + len(question.manual)
-        test = _test(question, deduction, number, "points that do not count")
+        test = _format_check_test(question, deduction, number, "points that do not count")
         yield test | {"output": ". ".join(faults)}
     for number, manual in enumerate(question.manual, 1 + len(question.checks)):
         yield _format_manual_test(question, manual, number)
@@ -199,7 +205,9 @@ def _format_manual_test(
     return test
 
 
-def _test(question: QuestionResult, check: CheckResult, number: int, name: str) -> dict[str, Any]:
+def _format_check_test(
+    question: QuestionResult, check: CheckResult, number: int, name: str
+) -> dict[str, Any]:
     hint = f"Hint: {check.hint}" if check.hint else ""
     test = _start_test(question, number, name, check.points)
     test["max_score"] = round(check.max, 4)
@@ -228,18 +236,18 @@ def canvas(results: Iterable[Result], students: Sequence[Student] = (), *, colum
     ids that Canvas uses.
     """
     rows = list(results)
-    people = Directory(students)
+    directory = Directory(students)
     name = column or (rows[0].assignment if rows else "homework")
-    out = [
+    table = [
         ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", name],
-        ["    Points Possible", "", "", "", "", _number(_most(rows))],
+        ["    Points Possible", "", "", "", "", _format_number(_find_max_points(rows))],
     ]
     for result in rows:
-        student = people.find(result.student) or Student(result.student)
+        student = directory.find(result.student) or Student(result.student)
         ids = [student.others.get(key, "") for key in ("Canvas", "SIS User ID", "SIS Login ID")]
-        known = ids if any(ids) else ["", student.id, student.id]
-        out.append([student.name or student.id, *known, "", _number(result.points)])
-    return as_csv(out)
+        id_cells = ids if any(ids) else ["", student.id, student.id]
+        table.append([student.name or student.id, *id_cells, "", _format_number(result.points)])
+    return as_csv(table)
 
 
 def moodle(results: Iterable[Result], students: Sequence[Student] = ()) -> str:
@@ -247,26 +255,30 @@ def moodle(results: Iterable[Result], students: Sequence[Student] = ()) -> str:
     During the import, Moodle asks you to map the columns.
     """
     rows = list(results)
-    people = Directory(students)
-    head = f"{rows[0].assignment} (max {_number(_most(rows))})" if rows else "grade"
+    directory = Directory(students)
+    grade_header = (
+        f"{rows[0].assignment} (max {_format_number(_find_max_points(rows))})" if rows else "grade"
+    )
     has_numbers = any(student.others.get("number") for student in students)
-    out = [["username", "email", *(["idnumber"] if has_numbers else []), head, "feedback"]]
+    table = [
+        ["username", "email", *(["idnumber"] if has_numbers else []), grade_header, "feedback"]
+    ]
     for result in rows:
-        student = people.find(result.student) or Student(result.student)
+        student = directory.find(result.student) or Student(result.student)
         number = student.others.get("number", "")
         account = student.others.get("account") or (
             "" if student.id in (student.email, number) else student.id
         )
-        out.append(
+        table.append(
             [
                 account,
                 student.email,
                 *([number] if has_numbers else []),
-                _number(result.points),
+                _format_number(result.points),
                 comment(result),
             ]
         )
-    return as_csv(out)
+    return as_csv(table)
 
 
 def comment(result: Result) -> str:
@@ -282,10 +294,10 @@ def comment(result: Result) -> str:
         for answer in question.manual
         if answer.comment
     )
-    return "; ".join([parts, *comments, *_explanations(result)])
+    return "; ".join([parts, *comments, *_list_explanations(result)])
 
 
-def _explanations(result: Result) -> list[str]:
+def _list_explanations(result: Result) -> list[str]:
     """Return why the total is not the sum of the checks, and the notes for the student."""
     penalty = describe_penalty(result, result.language) if result.late.factor < 1 else ""
     return list(filter(None, (penalty, *reasons(result, result.language), *result.notes)))
@@ -300,12 +312,12 @@ def blackboard(
     Score] |12345".
     """
     rows = list(results)
-    people = Directory(students)
-    out = [["Username", column or (rows[0].assignment if rows else "homework")]]
+    directory = Directory(students)
+    table = [["Username", column or (rows[0].assignment if rows else "homework")]]
     for result in rows:
-        student = people.find(result.student) or Student(result.student)
-        out.append([student.others.get("account") or student.id, _number(result.points)])
-    return as_csv(out)
+        student = directory.find(result.student) or Student(result.student)
+        table.append([student.others.get("account") or student.id, _format_number(result.points)])
+    return as_csv(table)
 
 
 NBGRADER = (
@@ -343,14 +355,14 @@ def nbgrader(
     """Return the table that `nbgrader export` writes, so that scripts that read it keep working.
     `name` is the assignment's name in nbgrader; by default, that of the notebook.
     """
-    names = {student.id: student for student in students}
-    out: list[list[Any]] = [list(NBGRADER)]
+    students_by_id = {student.id: student for student in students}
+    table: list[list[Any]] = [list(NBGRADER)]
     for result in results:
-        student = names.get(result.student, Student(result.student))
+        student = students_by_id.get(result.student, Student(result.student))
         first, _, last = student.name.rpartition(" ")
         raw = round(result.raw + result.extra, 2)
         scores = [raw, round(raw - result.points, 2), result.points, result.max]
-        out.append(
+        table.append(
             [
                 name or result.assignment,
                 due,
@@ -362,7 +374,7 @@ def nbgrader(
                 *scores,
             ]
         )
-    return as_csv(out)
+    return as_csv(table)
 
 
 def as_text(data: Any) -> str:
@@ -370,11 +382,11 @@ def as_text(data: Any) -> str:
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
-def _most(results: Sequence[Result]) -> float:
+def _find_max_points(results: Sequence[Result]) -> float:
     return max((result.max for result in results), default=0)
 
 
-def _number(value: float) -> str:
+def _format_number(value: float) -> str:
     return f"{value:g}"
 
 

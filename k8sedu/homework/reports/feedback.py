@@ -132,19 +132,19 @@ def page(
     title = f"{title_of(assignment)} · {result.student}"
     questions = {question.id: question for question in assignment.questions}
     with speaking(lang):
-        pictures, player = _with_one_player(draw_answers(assignment, result))
+        pictures, player = _share_one_player(draw_answers(assignment, result))
     result = result if reveal else concealed(result)
-    known = [question for question in result.questions if question.id in questions]
+    question_results = [question for question in result.questions if question.id in questions]
     sections = "".join(
-        _section(assignment, result, question, pictures.get(question.id, ()), lang)
-        for question in known
+        _render_section(assignment, result, question, pictures.get(question.id, ()), lang)
+        for question in question_results
     )
     if result.status == "graded":
-        body = _overview(questions, known, lang) + sections
+        body = _render_overview(questions, question_results, lang) + sections
     else:
         body = f"<p>{escape(WORDS[result.status].in_(lang))}</p>"
     label = label_tag(assignment.notebook, result)
-    header = _head(title, assignment, result, lang)
+    header = _render_header(title, assignment, result, lang)
     return (
         f'<!doctype html>\n<html lang="{lang}"><head><meta charset="utf-8"><meta name="viewport"'
         f' content="width=device-width">{label}'
@@ -153,21 +153,23 @@ def page(
     )
 
 
-def _with_one_player(
+def _share_one_player(
     pictures: dict[str, tuple[str, ...]],
 ) -> tuple[dict[str, tuple[str, ...]], str]:
     """Return the pictures without their copies of the player, and one copy for the whole page."""
-    if not any('class="k8sedu-film"' in each for some in pictures.values() for each in some):
+    if not any(
+        'class="k8sedu-film"' in picture for group in pictures.values() for picture in group
+    ):
         return pictures, ""
     # These are slow to load, and only a page with animations needs them.
     from k8sedu.web.pages.outputs import PLAYER
     from k8sedu.web.pages.page import players
 
-    bare = {
-        question: tuple(each.replace(PLAYER, "") for each in some)
-        for question, some in pictures.items()
+    stripped = {
+        question: tuple(picture.replace(PLAYER, "") for picture in group)
+        for question, group in pictures.items()
     }
-    return bare, players()
+    return stripped, players()
 
 
 def notebook(
@@ -183,10 +185,15 @@ def notebook(
         if result.status == "graded"
         else {}
     )
-    parts = [_head(f"{title_of(assignment)} · {result.student}", assignment, result, lang)]
-    known = [answered[question.id] for question in assignment.questions if question.id in answered]
+    parts = [_render_header(f"{title_of(assignment)} · {result.student}", assignment, result, lang)]
+    question_results = [
+        answered[question.id] for question in assignment.questions if question.id in answered
+    ]
     # Jupyter may remove MathML's tags, which would turn a fraction into two digits.
-    parts += [_section(assignment, result, one, (), lang, has_mathml=False) for one in known]
+    parts += [
+        _render_section(assignment, result, question, (), lang, has_mathml=False)
+        for question in question_results
+    ]
     # Without this, Jupyter asks for a kernel.
     metadata = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
     return to_text(
@@ -217,34 +224,37 @@ def title_of(assignment: Assignment) -> str:
     return heading[1].strip() if heading else assignment.name
 
 
-def _head(title: str, assignment: Assignment, result: Result, lang: str) -> str:
-    points = _score(result.points, result.max, lang)
+def _render_header(title: str, assignment: Assignment, result: Result, lang: str) -> str:
+    points = _format_score(result.points, result.max, lang)
     head = f'<div class="head"><h1>{escape(title)}</h1><span class="points">{points}</span></div>'
-    is_told_below = (
+    section_ids = (
         {question.id for question in result.questions} if result.status == "graded" else set()
     )
     by_hand = [
-        reason(name, mark, lang)
-        for name, mark in result.changes.items()
-        if name not in is_told_below
+        reason(name, mark, lang) for name, mark in result.changes.items() if name not in section_ids
     ]
-    below = [question for question in assignment.questions if question.id in is_told_below]
-    general = [
+    section_questions = [
+        question for question in assignment.questions if question.id in section_ids
+    ]
+    general_notes = [
         note
         for note in result.notes
-        if result.status != "missing" and not any(_concerns(note, question) for question in below)
+        if result.status != "missing"
+        and not any(_is_about_question(note, question) for question in section_questions)
     ]
-    notes = [*_state(result, lang), *by_hand, *general]
+    notes = [*_describe_status(result, lang), *by_hand, *general_notes]
     return head + "".join(f'<p class="note">{escape(note)}</p>' for note in notes)
 
 
-def _score(points: float, most: float, lang: str) -> str:
+def _format_score(points: float, max_points: float, lang: str) -> str:
     return (
-        WORDS["points"].in_(lang).format(f"{points:g}", f"{most:g}", noun=inflected(most, "point"))
+        WORDS["points"]
+        .in_(lang)
+        .format(f"{points:g}", f"{max_points:g}", noun=inflected(max_points, "point"))
     )
 
 
-def _concerns(note: str, question: Question) -> bool:
+def _is_about_question(note: str, question: Question) -> bool:
     """Return True if a note is about a cell that belongs to this question."""
     return any(
         re.search(rf"(?<![\w-]){re.escape(cell.grade_id)}(?![\w-])", note)
@@ -252,21 +262,25 @@ def _concerns(note: str, question: Question) -> bool:
     )
 
 
-def _state(result: Result, lang: str) -> Iterator[str]:
+def _describe_status(result: Result, lang: str) -> Iterator[str]:
     if result.open:
         yield WORDS["open"].in_(lang).format(len(result.open))
     if not all(question.is_checked or question.hand for question in result.questions):
         yield WORDS["some unchecked"].in_(lang)
     if result.unsettled and not result.open:
         yield WORDS["unsettled"].in_(lang)
-    later = sum(
+    hidden_points = sum(
         check.max
         for question in result.questions
         for check in question.checks
         if check.hidden and result.until and not question.hand
     )
-    if later:
-        yield WORDS["not final"].in_(lang).format(f"{round(later, 2):g}", minute(result.until))
+    if hidden_points:
+        yield (
+            WORDS["not final"]
+            .in_(lang)
+            .format(f"{round(hidden_points, 2):g}", minute(result.until))
+        )
     if delay := describe_penalty(result, lang):
         times = map(minute, (result.submitted, result.due))
         yield delay + (WORDS["times"].in_(lang).format(*times) if result.deadline else "")
@@ -274,16 +288,16 @@ def _state(result: Result, lang: str) -> Iterator[str]:
         yield WORDS["unsandboxed"].in_(lang)
 
 
-def _overview(
+def _render_overview(
     questions: Mapping[str, Question], results: Iterable[QuestionResult], lang: str
 ) -> str:
     """Return an overview of the points for each question, with links to the questions."""
-    waits = f" <small>{WORDS['waits'].in_(lang)}</small>"
+    ungraded_note = f" <small>{WORDS['waits'].in_(lang)}</small>"
     rows = []
     for result in results:
         title = with_code(without_points(questions[result.id].title))
         link = f'<a href="#{escape(result.id)}">{title}</a>'
-        note = waits if _is_open(result) else ""
+        note = ungraded_note if _is_open(result) else ""
         percent = 100 * result.points / (result.max or 1)
         bar = f'<i style="background-size:{percent:.0f}% 100%"></i>'
         rows.append(f"<span>{link}{note}</span>{bar}<b>{result.points:g} / {result.max:g}</b>")
@@ -294,9 +308,9 @@ def _is_open(result: QuestionResult) -> bool:
     return result.hand is None and any(manual.points is None for manual in result.manual)
 
 
-def _section(
+def _render_section(
     assignment: Assignment,
-    whole: Result,
+    submission: Result,
     result: QuestionResult,
     pictures: Iterable[str],
     lang: str,
@@ -307,31 +321,31 @@ def _section(
     that it earned.
     """
     question = next(question for question in assignment.questions if question.id == result.id)
-    code = dict((*whole.code, *whole.as_typed))
+    code = dict((*submission.code, *submission.as_typed))
     notes = [reason(result.id, result.hand, lang)] if result.hand else []
-    notes += [note for note in whole.notes if _concerns(note, question)]
-    points = _score(result.points, result.max, lang)
+    notes += [note for note in submission.notes if _is_about_question(note, question)]
+    points = _format_score(result.points, result.max, lang)
     answers = [
         code[cell.grade_id] for cell in question.cells if cell.is_answer and cell.grade_id in code
     ]
     title = with_code(without_points(question.title))
     parts = [f'<div class="head"><h2>{title}</h2><span class="points">{points}</span></div>']
     parts += [f'<p class="note">{escape(note)}</p>' for note in notes]
-    prose = _html(question.prose)
+    prose = _render_prose(question.prose)
     parts.append(f"<details><summary>{WORDS['asked'].in_(lang)}</summary>{prose}</details>")
     summary = f"<summary>{WORDS['yours'].in_(lang)}</summary>"
     parts += [f"<details open>{summary}<pre>{escape(source)}</pre></details>" for source in answers]
     if result.checks:
-        parts.append(_table(whole, result, lang))
+        parts.append(_render_checks(submission, result, lang))
     for picture in pictures:
         parts.append(f'<p><b>{WORDS["did"].in_(lang)}</b></p><div class="film">{picture}</div>')
     for answer in result.manual:
-        parts.append(_html(_prompt(assignment, answer.id)))
-        parts.append(_manual(answer, lang, has_mathml=has_mathml))
+        parts.append(_render_prose(_find_prompt(assignment, answer.id)))
+        parts.append(_render_manual_answer(answer, lang, has_mathml=has_mathml))
     return f'<section id="{escape(result.id)}">{"".join(parts)}</section>\n'
 
 
-def _prompt(assignment: Assignment, grade_id: str) -> str:
+def _find_prompt(assignment: Assignment, grade_id: str) -> str:
     """Return the text directly above a written answer."""
     cells = assignment.notebook.cells
     above = next((before for before, cell in pairwise(cells) if cell.grade_id == grade_id), None)
@@ -339,7 +353,7 @@ def _prompt(assignment: Assignment, grade_id: str) -> str:
 
 
 @lru_cache(maxsize=256)  # the questions are the same on all pages
-def _html(text: str) -> str:
+def _render_prose(text: str) -> str:
     """Return prose without its heading, as HTML if the packages for slides are installed, otherwise
     as plain text.
     """
@@ -352,55 +366,63 @@ def _html(text: str) -> str:
         return f"<pre>{escape(text)}</pre>"
 
 
-def _table(whole: Result, result: QuestionResult, lang: str) -> str:
+def _render_checks(submission: Result, result: QuestionResult, lang: str) -> str:
     hidden = [check for check in result.checks if check.hidden]
-    rows = [_row(check, result, lang) for check in result.checks if not check.hidden]
+    rows = [_render_check_row(check, result, lang) for check in result.checks if not check.hidden]
     if hidden:
-        rows.append(_row_of_hidden(hidden, whole, result, lang))
+        rows.append(_render_hidden_row(hidden, submission, result, lang))
     head = f"<th>{WORDS['check'].in_(lang)}</th><th>{WORDS['result'].in_(lang)}</th><th></th>"
     return f'<table class="checks"><tr>{head}</tr>{"".join(rows)}</table>'
 
 
-def _row(check: CheckResult, result: QuestionResult, lang: str) -> str:
+def _render_check_row(check: CheckResult, result: QuestionResult, lang: str) -> str:
     """Return the table row for one check."""
     fault = f"{check.answer} {check.fault}" if check.fault else ""
     # If a check of the answer's form has found this fault, the hint is about something else.
     earlier = result.checks[: result.checks.index(check)]
-    is_repeated = any(one.fault == check.fault and not (one.max or one.hidden) for one in earlier)
+    is_repeated = any(
+        other.fault == check.fault and not (other.max or other.hidden) for other in earlier
+    )
     hint = f"{WORDS['hint'].in_(lang)}{check.hint}" if check.hint and not is_repeated else ""
-    above = [(one.answer, one.fault, one.data) for one in earlier if not one.hidden][-1:]
-    if len(fault) > REPEATED_MAX and above == [(check.answer, check.fault, check.data)]:
+    row_above = [(other.answer, other.fault, other.data) for other in earlier if not other.hidden][
+        -1:
+    ]
+    if len(fault) > REPEATED_MAX and row_above == [(check.answer, check.fault, check.data)]:
         fault = WORDS["same"].in_(lang)
     parts = (fault.removesuffix("."), hint) if hint else (fault,)
     text = Words(". ", "。").in_(lang).join(filter(None, parts))
-    text = text or _all_or_nothing([check], result, lang)
+    text = text or _explain_forfeit([check], result, lang)
     data = "".join(item.html() for item in check.data)
-    points = _of_most(check.points, check.max) if check.max else ""
-    sign = _sign_of_unchecked([check], lang) or _sign(lang, holds=check.holds)
-    return _cells(check.label, f"{sign}{_said(text, data)}", points)
+    points = _format_fraction(check.points, check.max) if check.max else ""
+    sign = _render_unchecked_sign([check], lang) or _render_sign(lang, holds=check.holds)
+    return _render_row(check.label, f"{sign}{_render_message(text, data)}", points)
 
 
-def _row_of_hidden(
-    hidden: Sequence[CheckResult], whole: Result, result: QuestionResult, lang: str
+def _render_hidden_row(
+    hidden: Sequence[CheckResult], submission: Result, result: QuestionResult, lang: str
 ) -> str:
     """Return one row for all hidden checks of a question. It shows neither a name nor a value,
     because they would reveal the test. A fault that does not depend on the test is shown.
     """
     label = WORDS["hidden"].in_(lang).format(len(hidden))
-    if whole.until:
-        return _cells(label, _said(WORDS["later"].in_(lang).format(minute(whole.until))), "")
+    if submission.until:
+        return _render_row(
+            label, _render_message(WORDS["later"].in_(lang).format(minute(submission.until))), ""
+        )
     faults = [check.fault for check in hidden if check.fault]
     text = (
         _explain_hidden_faults(faults, result, lang)
         if faults
-        else _all_or_nothing(hidden, result, lang)
+        else _explain_forfeit(hidden, result, lang)
     )
-    most = sum(check.max for check in hidden)
-    points = _of_most(sum(check.points for check in hidden), most) if most else ""
+    max_points = sum(check.max for check in hidden)
+    points = (
+        _format_fraction(sum(check.points for check in hidden), max_points) if max_points else ""
+    )
     has_partial_credit = faults and any(check.points for check in hidden)
-    sign = "" if has_partial_credit else _sign(lang, holds=not faults)
-    sign = _sign_of_unchecked(hidden, lang) or sign
-    return _cells(label, f"{sign}{_said(text)}", points)
+    sign = "" if has_partial_credit else _render_sign(lang, holds=not faults)
+    sign = _render_unchecked_sign(hidden, lang) or sign
+    return _render_row(label, f"{sign}{_render_message(text)}", points)
 
 
 def _explain_hidden_faults(faults: Sequence[str], result: QuestionResult, lang: str) -> str:
@@ -424,35 +446,39 @@ def _explain_hidden_faults(faults: Sequence[str], result: QuestionResult, lang: 
     return WORDS["other" if any(check.max for check in visible_checks) else "only"].in_(lang)
 
 
-def _all_or_nothing(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:
+def _explain_forfeit(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:
     """Return the explanation if one of these checks passes, but another has taken its points."""
     is_lost = any(check.max and not check.points for check in passed)
     if is_lost and not result.is_checked:
         return WORDS["some unchecked"].in_(lang)
-    return WORDS["all"].in_(lang) if is_lost and not all(one.holds for one in result.checks) else ""
+    return (
+        WORDS["all"].in_(lang)
+        if is_lost and not all(check.holds for check in result.checks)
+        else ""
+    )
 
 
-def _cells(label: str, state: str, points: str) -> str:
+def _render_row(label: str, state: str, points: str) -> str:
     return f'<tr><td>{escape(label)}</td><td>{state}</td><td class="n">{points}</td></tr>'
 
 
-def _of_most(points: float, most: float) -> str:
-    return f"{round(points, 2):g} / {round(most, 2):g}"
+def _format_fraction(points: float, max_points: float) -> str:
+    return f"{round(points, 2):g} / {round(max_points, 2):g}"
 
 
-def _sign_of_unchecked(row_checks: Sequence[CheckResult], lang: str) -> str:
+def _render_unchecked_sign(row_checks: Sequence[CheckResult], lang: str) -> str:
     """Return the sign for a row that neither passes nor fails, or "" for any other row."""
     if all(kind_of(check.fault) is not Kind.NOT_CHECKED for check in row_checks):
         return ""
     return f'<span class="sign">? {Words("not checked", "未检查").in_(lang)}</span>'
 
 
-def _sign(lang: str, *, holds: bool) -> str:
+def _render_sign(lang: str, *, holds: bool) -> str:
     sign, word, kind = ("✓", "holds", "good") if holds else ("✗", "fails", "bad")
     return f'<span class="sign {kind}">{sign} {WORDS[word].in_(lang)}</span>'
 
 
-def _said(text: str, data: str = "") -> str:
+def _render_message(text: str, data: str = "") -> str:
     return f'<div class="said">{escape(text)}{data}</div>'
 
 
@@ -461,28 +487,32 @@ def minute(date: str) -> str:
     return f"{date[:10]} {date[11:16]}"
 
 
-def _manual(manual: ManualResult, lang: str, *, has_mathml: bool) -> str:
+def _render_manual_answer(manual: ManualResult, lang: str, *, has_mathml: bool) -> str:
     points = (
         WORDS["waits"].in_(lang) if manual.points is None else f"{manual.points:g} / {manual.max:g}"
     )
-    text = _answer(manual, has_mathml=has_mathml) or f"<p>{WORDS['empty'].in_(lang)}</p>"
+    text = (
+        _render_answer_text(manual, has_mathml=has_mathml) or f"<p>{WORDS['empty'].in_(lang)}</p>"
+    )
     comment = f'<p class="note">{escape(manual.comment)}</p>' if manual.comment else ""
     head = (
         f'<div class="head"><b>{WORDS["yours"].in_(lang)}</b><span'
         f' class="points">{escape(points)}</span></div>'
     )
-    items = "".join(f"<li>{worth:g}: {escape(says)}</li>" for worth, says in manual.rubric)
-    is_read = manual.points is not None and bool(items)
-    opened = " open" if is_read and manual.points != manual.max else ""
+    items = "".join(
+        f"<li>{worth:g}: {escape(criterion)}</li>" for worth, criterion in manual.rubric
+    )
+    shows_rubric = manual.points is not None and bool(items)
+    open_attribute = " open" if shows_rubric and manual.points != manual.max else ""
     rubric = (
-        f"<details{opened}><summary>{WORDS['rubric'].in_(lang)}</summary><ul>{items}</ul></details>"
-        if is_read
+        f"<details{open_attribute}><summary>{WORDS['rubric'].in_(lang)}</summary><ul>{items}</ul></details>"
+        if shows_rubric
         else ""
     )
-    return f"{head}{text}{''.join(_drawings(manual))}{comment}{rubric}"
+    return f"{head}{text}{''.join(_render_drawings(manual))}{comment}{rubric}"
 
 
-def _answer(manual: ManualResult, *, has_mathml: bool) -> str:
+def _render_answer_text(manual: ManualResult, *, has_mathml: bool) -> str:
     if not manual.answer:
         return ""
     if manual.is_code:
@@ -492,7 +522,7 @@ def _answer(manual: ManualResult, *, has_mathml: bool) -> str:
     return as_html(manual.answer, has_mathml=has_mathml)
 
 
-def _drawings(manual: ManualResult) -> Iterator[str]:
+def _render_drawings(manual: ManualResult) -> Iterator[str]:
     """Return the pictures in an answer, without photos of several megabytes, which stay in the
     notebook.
     """
@@ -521,8 +551,10 @@ def write(
     """
     folder.mkdir(parents=True, exist_ok=True)
     all_results = list(results)
-    contents = [editions.get(one.edition, assignment).notebook.content for one in all_results]
-    task = partial(_written, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal)
+    contents = [editions.get(result.edition, assignment).notebook.content for result in all_results]
+    task = partial(
+        _write_page, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal
+    )
     if len(all_results) < A_CLASS:
         yield from map(task, contents, all_results)
         return
@@ -531,7 +563,7 @@ def write(
         yield from processes.map(task, contents, all_results)
 
 
-def _written(
+def _write_page(
     name: str, folder: Path, content: bytes, result: Result, *, language: str | None, reveal: bool
 ) -> Path:
     """Write one page. This can run in any process."""

@@ -35,7 +35,7 @@ def write(
         raise ExportError(
             f"nbgrader is not installed; install it with: {for_extra('nbgrader')}"
         ) from None
-    names = {student.id: student for student in students}
+    students_by_id = {student.id: student for student in students}
     count = 0
     try:
         book = Gradebook(f"sqlite:///{url}" if Path(url).is_file() else url)
@@ -46,16 +46,16 @@ def write(
         ) from error
     with book:
         for result in results:
-            student = names.get(result.student, Student(result.student))
+            student = students_by_id.get(result.student, Student(result.student))
             try:
-                _write(book, result, student, name or result.assignment)
+                _write_result(book, result, student, name or result.assignment)
             except MissingEntry as error:
-                met = (
+                problem = (
                     f"nbgrader's gradebook lacks a part of {name or result.assignment!r}"
                     f" ({str(error)[:80]})"
                 )
                 raise ExportError(
-                    f"{met}; run nbgrader generate_assignment on the same notebook"
+                    f"{problem}; run nbgrader generate_assignment on the same notebook"
                 ) from None
             count += 1
     return count
@@ -65,25 +65,27 @@ def with_questions_of(assignment: Assignment, result: Result) -> Result:
     """Turn the points for questions of another edition into extra credit, because nbgrader knows
     only the cells of the class's edition.
     """
-    asked = {question.id for question in assignment.questions}
-    known = result._replace(questions=tuple(one for one in result.questions if one.id in asked))
-    extra = result.extra + (result.raw - known.raw) * result.late.factor
-    return known._replace(bonus=HandMark(round(extra, 2), ""))
+    question_ids = {question.id for question in assignment.questions}
+    restricted = result._replace(
+        questions=tuple(question for question in result.questions if question.id in question_ids)
+    )
+    extra = result.extra + (result.raw - restricted.raw) * result.late.factor
+    return restricted._replace(bonus=HandMark(round(extra, 2), ""))
 
 
-def _write(book: Any, result: Result, student: Student, name: str) -> None:
-    known = book.update_or_create_student(result.student)
-    if not (known.first_name or known.last_name):
+def _write_result(book: Any, result: Result, student: Student, name: str) -> None:
+    entry = book.update_or_create_student(result.student)
+    if not (entry.first_name or entry.last_name):
         first, _, last = student.name.rpartition(" ")
-        known.first_name = first or None
-        known.last_name = last or None
-    known.email = known.email or student.email or None
+        entry.first_name = first or None
+        entry.last_name = last or None
+    entry.email = entry.email or student.email or None
     book.update_or_create_submission(name, result.student)
     extra = result.extra
     for question in result.questions:
         # nbgrader cannot store points for a whole question, so its first cell gets the difference.
         extra += question.points - question._replace(hand=None).points
-        for cell, auto, manual in _cells(question):
+        for cell, auto, manual in _list_cell_points(question):
             grade = book.find_grade(cell, result.assignment, name, result.student)
             grade.auto_score = auto
             grade.manual_score = manual
@@ -99,7 +101,7 @@ def _write(book: Any, result: Result, student: Student, name: str) -> None:
     book.db.commit()
 
 
-def _cells(question: QuestionResult) -> Iterable[tuple[str, float | None, float | None]]:
+def _list_cell_points(question: QuestionResult) -> Iterable[tuple[str, float | None, float | None]]:
     """Return (grade_id, points from tests, points set by hand) for each cell of a question."""
     for name, points in question.tests:
         yield name, points, None

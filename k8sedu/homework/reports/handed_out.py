@@ -37,10 +37,12 @@ class Place(NamedTuple):
 def places(assignment: Assignment, students: Iterable[str], folder: Path) -> list[Place]:
     """Return what a release would write for each student, and what is there now."""
     by_folder = {place_name(student): student for student in students}
-    return [_place(assignment, student, folder / name) for name, student in by_folder.items()]
+    return [
+        _plan_for_student(assignment, student, folder / name) for name, student in by_folder.items()
+    ]
 
 
-def _place(assignment: Assignment, student: str, folder: Path) -> Place:
+def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> Place:
     path = folder / f"{assignment.name}.ipynb"
     try:
         old = nb.read(path)
@@ -48,10 +50,12 @@ def _place(assignment: Assignment, student: str, folder: Path) -> Place:
         old = None
     edition = str(old.homework.get("edition", "")) if old else None
     # The files of another edition may differ; those of this one were changed by a person.
-    given = Kind("a file of this assignment", lambda _: edition not in (None, assignment.edition))
+    file_kind = Kind(
+        "a file of this assignment", lambda _: edition not in (None, assignment.edition)
+    )
     files: list[tuple[Path, Kind, bytes | None]] = [(path, NOTEBOOK, None)]
     for name, content in beside.files_of(assignment.notebook).items():
-        files.append((folder / name, given, content))
+        files.append((folder / name, file_kind, content))
     return Place(student, files, edition)
 
 
@@ -62,13 +66,13 @@ def replacing(assignment: Assignment, planned: Sequence[Place], *, force: bool) 
         OutputError: without `force`, it would do so while adding a student.
     """
     changed = [
-        place.student for place in planned if place.edition not in (None, assignment.edition)
+        release.student for release in planned if release.edition not in (None, assignment.edition)
     ]
-    late = [place.student for place in planned if place.edition is None]
-    if changed and late and not force:
+    new_students = [release.student for release in planned if release.edition is None]
+    if changed and new_students and not force:
         raise OutputError(
             f"{assignment.name} has changed, so this would replace the notebooks handed out to"
-            f" {format_students(changed)}; add only {format_students(late)} with --student instead of the class list,"
+            f" {format_students(changed)}; add only {format_students(new_students)} with --student instead of the class list,"
             " or replace all with --force"
         )
     if changed:

@@ -13,10 +13,11 @@ def hybrid_in_shares(
     free: Sequence[float], request: Sequence[float], capacity: Sequence[float]
 ) -> float:
     """Return the hybrid score, calculated step by step as in the lesson."""
-    before = [have / whole for have, whole in zip(free, capacity, strict=True)]
+    before = [available / total for available, total in zip(free, capacity, strict=True)]
     after = [
-        (have - need) / whole for have, need, whole in zip(free, request, capacity, strict=True)
+        (available - requested) / total
+        for available, requested, total in zip(free, request, capacity, strict=True)
     ]
-    left = sum(after) / 2
-    was = sum(before) / 2
-    return 1 - left - (left - min(after)) + (was - min(before))
+    mean_after = sum(after) / 2
+    mean_before = sum(before) / 2
+    return 1 - mean_after - (mean_after - min(after)) + (mean_before - min(before))

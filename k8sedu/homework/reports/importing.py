@@ -40,7 +40,7 @@ def imported(notebook: Notebook) -> dict[str, Any]:
         AssignmentError: it is neither, or it cannot be converted.
     """
     if any(cell.grade for cell in notebook.cells):
-        cells = list(_expanded(notebook))
+        cells = list(_expand_autotests(notebook))
     elif any(QUESTION.search(cell.source) for cell in notebook.cells):
         cells = from_otter.cells_of(notebook)
     else:
@@ -49,12 +49,18 @@ def imported(notebook: Notebook) -> dict[str, Any]:
             " Otter Assign"
         )
     has_ids = notebook.data.get("nbformat_minor", 0) >= 5
-    cells = [{"id": f"imported-{at}"} | cell if has_ids else cell for at, cell in enumerate(cells)]
-    kept = ("kernelspec", "language_info")
-    metadata = {key: one for key, one in notebook.data.get("metadata", {}).items() if key in kept}
+    cells = [
+        {"id": f"imported-{index}"} | cell if has_ids else cell for index, cell in enumerate(cells)
+    ]
+    kept_keys = ("kernelspec", "language_info")
+    metadata = {
+        key: value for key, value in notebook.data.get("metadata", {}).items() if key in kept_keys
+    }
     files = from_otter.listed_files(notebook)
-    own = {"homework": {"imported": notebook.name, **files}}
-    return add_seal({**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": own}})
+    our_metadata = {"homework": {"imported": notebook.name, **files}}
+    return add_seal(
+        {**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": our_metadata}}
+    )
 
 
 def list_losses(notebook: Notebook, folder: Path) -> Iterator[str]:
@@ -67,52 +73,62 @@ def list_losses(notebook: Notebook, folder: Path) -> Iterator[str]:
                 yield f"{name} is left out, because it is not in the folder of the new notebook"
 
 
-def _expressions(match: re.Match[str]) -> list[str]:
+def _split_expressions(match: re.Match[str]) -> list[str]:
     return [text.strip() for text in match[3].split(";") if text.strip()]
 
 
-def _expanded(notebook: Notebook) -> Iterator[dict[str, Any]]:
+def _expand_autotests(notebook: Notebook) -> Iterator[dict[str, Any]]:
     """Yield the cells with an assertion in place of each `AUTOTEST`."""
-    seen = _recorded(notebook) if any(AUTOTEST.search(c.source) for c in notebook.cells) else {}
+    recorded_values = (
+        _record_tested_values(notebook)
+        if any(AUTOTEST.search(cell.source) for cell in notebook.cells)
+        else {}
+    )
     for number, (cell, raw) in enumerate(zip(notebook.cells, notebook.data["cells"], strict=True)):
         lines = cell.source.split("\n")
-        hidden = {at for span in region_lines(cell.source, HIDDEN) for at in span}
-        for at, line in enumerate(lines if cell.is_test else ()):
+        hidden_lines = {index for span in region_lines(cell.source, HIDDEN) for index in span}
+        for index, line in enumerate(lines if cell.is_test else ()):
             if match := AUTOTEST.fullmatch(line):
-                where = f"{notebook.name}: {cell.grade_id}, line {at + 1}"
+                where = f"{notebook.name}: {cell.grade_id}, line {index + 1}"
                 tests = [
-                    _assertion(text, seen.get(f"{number} {at} {text}", []), where)
-                    for text in _expressions(match)
+                    _write_assertion(
+                        text, recorded_values.get(f"{number} {index} {text}", []), where
+                    )
+                    for text in _split_expressions(match)
                 ]
                 indent, is_hashed = match.group(1, 2)
-                if is_hashed and at + 1 not in hidden:  # a hash would hide the value at home
+                if (
+                    is_hashed and index + 1 not in hidden_lines
+                ):  # a hash would hide the value at home
                     tests = [f"### {HIDDEN.begin}", *tests, f"### {HIDDEN.end}"]
-                lines[at] = "\n".join(indent + test for test in tests)
+                lines[index] = "\n".join(indent + test for test in tests)
         yield {**raw, "source": "\n".join(lines).splitlines(keepends=True)}
 
 
-def _recorded(notebook: Notebook) -> dict[str, Any]:
+def _record_tested_values(notebook: Notebook) -> dict[str, Any]:
     """Run the instructor's notebook, and return the type and the text of each tested value."""
     cells = {"record": RECORD}
     for number, cell in enumerate(notebook.cells):
         lines = cell.source.split("\n")
-        for at, line in enumerate(lines):
+        for index, line in enumerate(lines):
             if cell.is_test and (match := AUTOTEST.fullmatch(line)):
-                places = ((f"{number} {at} {text}", text) for text in _expressions(match))
-                calls = (f"{SEEN}_of({place!r}, ({text}))" for place, text in places)
-                lines[at] = match[1] + "; ".join(calls)
+                expressions = (
+                    (f"{number} {index} {text}", text) for text in _split_expressions(match)
+                )
+                calls = (f"{SEEN}_of({key!r}, ({text}))" for key, text in expressions)
+                lines[index] = match[1] + "; ".join(calls)
         if cell.kind == "code":
             cells[f"#{number + 1}"] = runnable("\n".join(lines))
     files = all_files_of(notebook)
-    found: dict[str, Any] = values_of([SEEN], cells, files=files, unsandboxed=not has_sandbox())
-    return dict(found.get(SEEN, {}))
+    variables: dict[str, Any] = values_of([SEEN], cells, files=files, unsandboxed=not has_sandbox())
+    return dict(variables.get(SEEN, {}))
 
 
-def _assertion(expression: str, values: list[list[str]], where: str) -> str:
+def _write_assertion(expression: str, values: list[list[str]], where: str) -> str:
     """Return the test for an expression. Floats are compared to two places, as in nbgrader."""
     if not values or any(value != values[0] for value in values):
-        met = "has several values" if values else "has no value when your solution runs"
-        raise AssignmentError(f"{where}: {expression!r} {met}, expected one; write an assert")
+        problem = "has several values" if values else "has no value when your solution runs"
+        raise AssignmentError(f"{where}: {expression!r} {problem}, expected one; write an assert")
     (kind, text) = values[0]
     value = ast.parse(expression, mode="eval").body
     if kind in FLOATS:

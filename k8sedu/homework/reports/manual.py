@@ -152,7 +152,7 @@ def _format_answer_row(
     """Return the cells for a written answer, in the order of `COLUMNS`."""
     rubric = "\n".join(f"{points:g}: {criterion}" for points, criterion in answer.rubric)
     earlier_points = answer.before if answer.points is None else ""
-    paths = "\n".join(f"{folder}/{name}" for name, _ in _pictures(display_name, answer))
+    paths = "\n".join(f"{folder}/{name}" for name, _ in _decode_pictures(display_name, answer))
     notes = "\n".join(note for note in result.notes if re.search(rf"\b{answer.id}(?![\w-])", note))
     content = ImportedRow(
         student=result.student,
@@ -161,7 +161,12 @@ def _format_answer_row(
         points=answer.points,
         comment=answer.comment,
     )
-    row = [as_id(display_name), answer.id, _number(answer.points), _number(answer.max)]
+    row = [
+        as_id(display_name),
+        answer.id,
+        _format_points(answer.points),
+        _format_points(answer.max),
+    ]
     row += map(as_text, (answer.comment, answer.answer, rubric))
     row.append(_format_mark(row_mark(result.student, answer), content))
     row += map(as_text, (earlier_points, paths, notes))
@@ -173,7 +178,7 @@ def _list_override_rows(
 ) -> Iterator[list[str]]:
     """Yield rows for personal overrides and bonuses, so that they can be edited in the table."""
     for result in results:
-        maxima = {question.id: _number(question.max) for question in result.questions}
+        maxima = {question.id: _format_points(question.max) for question in result.questions}
         for name, override in result.own_changes.items():
             content = ImportedRow(
                 student=result.student,
@@ -187,7 +192,7 @@ def _list_override_rows(
             cells = {
                 "student": student,
                 "question": name,
-                "points": _number(override.points),
+                "points": _format_points(override.points),
                 "max": maxima.get(name, ""),
                 "comment": as_text(override.why),
                 "mark": mark,
@@ -198,20 +203,23 @@ def _list_override_rows(
 def pictures(results: Iterable[Result], *, anonymous: bool = False) -> Iterator[tuple[str, bytes]]:
     """Yield the drawings and the code in the answers: file name and content."""
     for result in results:
-        shown = code_name(result.student) if anonymous else result.student
+        display_name = code_name(result.student) if anonymous else result.student
         for answer in (answer for question in result.questions for answer in question.manual):
-            yield from _pictures(shown, answer)
+            yield from _decode_pictures(display_name, answer)
             if answer.is_code and answer.answer:
-                yield f"{shown} {answer.id}.py", answer.answer.encode("utf-8", "replace")
+                yield f"{display_name} {answer.id}.py", answer.answer.encode("utf-8", "replace")
 
 
-def _pictures(shown: str, one: ManualResult) -> Iterator[tuple[str, bytes]]:
-    for number, (name, content) in enumerate(one.pictures, 1):
+def _decode_pictures(display_name: str, answer: ManualResult) -> Iterator[tuple[str, bytes]]:
+    for number, (name, content) in enumerate(answer.pictures, 1):
         with suppress(ValueError):  # a damaged picture cannot be shown
-            yield f"{shown} {one.id} {number}{Path(name).suffix}", b64decode(content, validate=True)
+            yield (
+                f"{display_name} {answer.id} {number}{Path(name).suffix}",
+                b64decode(content, validate=True),
+            )
 
 
-def _number(points: float | None) -> str:
+def _format_points(points: float | None) -> str:
     """Return whole points as a number and others as a string, because a spreadsheet may read 2.5 as
     a day in May.
     """
@@ -247,7 +255,7 @@ def override_mark(result: Result, name: str) -> str:
 
 def hash_cells(row: ImportedRow) -> tuple[str, str]:
     """Return short hashes of a row's points and of its comment, as a spreadsheet preserves them."""
-    points = _hash_values(row.student, row.target, _number(row.points))
+    points = _hash_values(row.student, row.target, _format_points(row.points))
     return points[:6], _hash_values(row.comment.split())[:6]
 
 

@@ -35,16 +35,16 @@ from k8sedu.homework.tables.written_tables import as_text, as_written
 from k8sedu.text.control_characters import escaped
 from k8sedu.text.csv_tables import CellError, Row, Table, TableError, is_sum
 
-_GIVEN = re.compile(
+_TYPED_POINTS = re.compile(
     r"=?\s*([+-]?\d+(?:[.,]\d+)?)\s*(?:(?:/|of|out"
     r" of|von|sur|de)\s*(\d+(?:[.,]\d+)?))?\s*(?:points?|pts?|punkte?|pkte?|p|puntos?|分)?\.?",
     re.IGNORECASE,
 )
 """Points in the forms that people use: 2 / 6, 2 pts, 2 von 6."""
-_HALVES = str.maketrans({"½": ".5", "¼": ".25", "¾": ".75"})
+_FRACTIONS = str.maketrans({"½": ".5", "¼": ".25", "¾": ".75"})
 
 
-class _Class(NamedTuple):
+class _ClassIndex(NamedTuple):
     """The results that a table may contain, with keys to find the result for a row."""
 
     results: Mapping[str, Result]
@@ -88,19 +88,19 @@ def bring_in(
             changed since the export.
     """
     with store.transaction() as facts:
-        known = _index_class(store)
-        seen: set[tuple[str, Target]] = set()
+        index = _index_class(store)
+        imported_targets: set[tuple[str, Target]] = set()
         for where, row in _read_rows(text, name):
-            result = known.results[_identify_student(row, known, where)]
+            result = index.results[_identify_student(row, index, where)]
             if not (row["points"] or row["comment"]):
                 continue
             try:
                 target = _find_target(row, result)
-                if (result.student, target) in seen:
+                if (result.student, target) in imported_targets:
                     raise HandError(
                         f"{target.name} of {result.student} appears twice; use one row per answer"
                     )
-                seen.add((result.student, target))
+                imported_targets.add((result.student, target))
                 remark = _import_row(
                     facts,
                     result,
@@ -113,23 +113,23 @@ def bring_in(
                 raise ManualError(f"{where}: {error}") from None
             if remark:
                 note(f"{where} {remark}")
-    results = [derive_grade(facts, student).result for student in known.results]
-    return [result for result in results if result != known.results[result.student]]
+    results = [derive_grade(facts, student).result for student in index.results]
+    return [result for result in results if result != index.results[result.student]]
 
 
-def _index_class(store: Store) -> _Class:
+def _index_class(store: Store) -> _ClassIndex:
     results = {result.student: result for result in store.latest()}
     marks: dict[str, str] = {}
     for student, result in results.items():
         marks |= {override_mark(result, name): student for name in result.own_changes}
         for question in result.questions:
             marks |= {row_mark(student, answer): student for answer in question.manual}
-    listed = store.facts.class_list
-    return _Class(
+    class_list = store.facts.class_list
+    return _ClassIndex(
         results=results,
         students_by_code_name={code_name(student): student for student in results},
         students_by_mark=marks,
-        directory=Directory(listed.get(student, Student(student)) for student in results),
+        directory=Directory(class_list.get(student, Student(student)) for student in results),
     )
 
 
@@ -254,8 +254,8 @@ def _read_rows(text: str, name: str) -> Iterator[tuple[str, Row]]:
     try:
         text = text.removeprefix("\ufeff")
         # A row that a script adds may end with its mark, as in earlier releases.
-        least = COLUMNS.index("before") if text.startswith(",".join(COLUMNS)) else None
-        table = Table(io.StringIO(text), understood(READ, text), where=name, least=least)
+        min_cells = COLUMNS.index("before") if text.startswith(",".join(COLUMNS)) else None
+        table = Table(io.StringIO(text), understood(READ, text), where=name, least=min_cells)
     except TableError as error:
         raise ManualError(str(error)) from None
     is_empty = True
@@ -269,54 +269,53 @@ def _read_rows(text: str, name: str) -> Iterator[tuple[str, Row]]:
         raise ManualError(f"{name} has no rows; it needs one row per answer")
 
 
-def _identify_student(row: Row, known: _Class, where: str) -> str:
+def _identify_student(row: Row, index: _ClassIndex, where: str) -> str:
     """Return the student of a row. The mark identifies the student, unless the first cell
     contradicts it.
     """
     cell = as_written(row["student"])
-    marked = known.students_by_mark.get(_read_mark(row).subject, "")
-    person = known.directory.find(cell)
+    mark_owner = index.students_by_mark.get(_read_mark(row).subject, "")
+    named_student = index.directory.find(cell)
     # A spreadsheet may have converted the id to a date or a number.
-    is_spoiled = person is None and as_text(cell) != cell
-    if marked and (
-        cell in (marked, code_name(marked))
-        or (person and person.id == marked)
-        or is_spoiled
-        or _is_shortened(cell, marked)
+    is_mangled = named_student is None and as_text(cell) != cell
+    if mark_owner and (
+        cell in (mark_owner, code_name(mark_owner))
+        or (named_student and named_student.id == mark_owner)
+        or is_mangled
+        or _is_shortened(cell, mark_owner)
     ):
-        return marked
-    if cell in known.students_by_code_name:
-        return known.students_by_code_name[cell]
-    if person is None:
+        return mark_owner
+    if cell in index.students_by_code_name:
+        return index.students_by_code_name[cell]
+    if named_student is None:
         raise ManualError(f"{where}: there is no result for the student {row['student']!r}")
-    return person.id
+    return named_student.id
 
 
-def _extract_points(cell: str, most: float | None, where: str) -> str:
+def _extract_points(cell: str, max_points: float | None, where: str) -> str:
     """Return the points from a cell that may contain additional text, as in `2 / 6`. Other text is
     returned unchanged, and rejected later if a number is needed.
 
     Raises:
         ManualError: a spreadsheet has converted the points to something else.
     """
-    typed = as_written(cell)
-    if DATE.fullmatch(typed) or TIME.fullmatch(typed):
+    text = as_written(cell)
+    if DATE.fullmatch(text) or TIME.fullmatch(text):
         raise ManualError(
-            f"{where}: a spreadsheet has converted the points to the date {typed!r}; format that"
+            f"{where}: a spreadsheet has converted the points to the date {text!r}; format that"
             " column as text"
         )
-    match = _GIVEN.fullmatch(normalize("NFKC", typed.translate(_HALVES)))
-    if typed.startswith("=") and not match:
+    match = _TYPED_POINTS.fullmatch(normalize("NFKC", text.translate(_FRACTIONS)))
+    if text.startswith("=") and not match:
         raise ManualError(
-            f"{where}: the points are the formula {typed[:60]!r} without a result, expected a"
-            " number"
+            f"{where}: the points are the formula {text[:60]!r} without a result, expected a number"
         )
-    is_ambiguous = typed == "1/2" and most == 2  # half a point, or one of two points?
+    is_ambiguous = text == "1/2" and max_points == 2  # half a point, or one of two points?
     if not match or is_ambiguous:
-        return typed
+        return text
     points, out_of = match.groups()
-    has_other_maximum = out_of and float(out_of.replace(",", ".")) != most
-    return typed if has_other_maximum else points
+    has_other_maximum = out_of and float(out_of.replace(",", ".")) != max_points
+    return text if has_other_maximum else points
 
 
 def _read_comment(cell: str, where: str) -> str:
@@ -333,13 +332,13 @@ def _read_comment(cell: str, where: str) -> str:
     return as_written(cell)
 
 
-def _is_shortened(cell: str, whole: str) -> bool:
+def _is_shortened(cell: str, original: str) -> bool:
     """Return True if a spreadsheet would show a long number this way, such as 4.02088E+11.
 
     >>> _is_shortened("4.02088E+11", "402088374056"), _is_shortened("ada", "ada01")
     (True, False)
     """
     try:
-        return isclose(float(cell.replace(",", ".")), float(whole), rel_tol=1e-5)
+        return isclose(float(cell.replace(",", ".")), float(original), rel_tol=1e-5)
     except ValueError:
         return False

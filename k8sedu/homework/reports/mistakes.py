@@ -61,7 +61,7 @@ def same_for_all(assignment: Assignment) -> frozenset[str]:
                 needs |= dict.fromkeys(names.gives, names.needs)
 
     def is_fixed_value(answer: Cell) -> bool:
-        uses_given = "given" in _all_needs(names_of(answer.source).needs, needs)
+        uses_given = "given" in _find_dependencies(names_of(answer.source).needs, needs)
         return not uses_given and "def " not in answer.source
 
     return frozenset(
@@ -71,14 +71,18 @@ def same_for_all(assignment: Assignment) -> frozenset[str]:
     )
 
 
-def _all_needs(names: frozenset[str], needs: Mapping[str, frozenset[str]]) -> frozenset[str]:
+def _find_dependencies(
+    names: frozenset[str], needs: Mapping[str, frozenset[str]]
+) -> frozenset[str]:
     """Return these names, and all names on which their values depend."""
-    found = frozenset[str]()
-    new = names
-    while new:
-        found |= new
-        new = frozenset().union(*(needs.get(name, frozenset()) for name in new)) - found
-    return found
+    dependencies = frozenset[str]()
+    frontier = names
+    while frontier:
+        dependencies |= frontier
+        frontier = (
+            frozenset().union(*(needs.get(name, frozenset()) for name in frontier)) - dependencies
+        )
+    return dependencies
 
 
 # -- in a notebook that has run --------------------------------------------------------------------
@@ -91,55 +95,58 @@ def missing(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
     for cell in examined.evidence.cells:
         if cell.status not in ("ok", "not reached"):
             yield Mistake(
-                Cell("code", "", cell.id).question, *_cause(assignment, cell.id, cell.says)
+                Cell("code", "", cell.id).question,
+                *_explain_failed_cell(assignment, cell.id, cell.says),
             )
     for question in assignment.questions:
         for test in question.tests:
             for claim in examined.asked[test.grade_id].claims:
-                if cause := _missing(assignment, examined.found[key_of(claim.call)].fault):
+                if cause := _explain_missing_dependency(
+                    assignment, examined.found[key_of(claim.call)].fault
+                ):
                     yield Mistake(question.id, *cause)
 
 
-def _cause(assignment: Assignment, cell: str, says: str) -> tuple[str, str]:
+def _explain_failed_cell(assignment: Assignment, cell: str, message: str) -> tuple[str, str]:
     """Return the kind of mistake that stopped a cell, and a sentence that explains the mistake."""
-    usual = "cell", f"your solution in the cell {cell} does not finish: {says}"
-    return _missing(assignment, says) or usual
+    fallback = "cell", f"your solution in the cell {cell} does not finish: {message}"
+    return _explain_missing_dependency(assignment, message) or fallback
 
 
-def _missing(assignment: Assignment, says: str) -> tuple[str, str] | None:
+def _explain_missing_dependency(assignment: Assignment, message: str) -> tuple[str, str] | None:
     """Return the kind of mistake and an explanation if Python's message says that something is
     missing.
     """
-    if (name := NO_NAME.search(says)) and name[1] not in _lent(assignment):
+    if (name := NO_NAME.search(message)) and name[1] not in _list_provided_names(assignment):
         return (
             f"name {name[1]}",
-            f"your solution uses {name[1]!r}, {_place_of(assignment, name[1])}",
+            f"your solution uses {name[1]!r}, {_describe_definition(assignment, name[1])}",
         )
-    if file := NO_FILE.search(says):
+    if file := NO_FILE.search(message):
         return f"file {file[1]}", (
             f"your solution reads {file[1]!r}, which students do not have; put the file next to the"
             " notebook, and name it in the text or code that they see"
         )
-    if ONLINE.search(says):
+    if ONLINE.search(message):
         return "online", (
             "your solution needs the internet, which does not exist where answers run; download the"
             " file, and put it next to the notebook"
         )
-    if package := NO_PACKAGE.search(says):
+    if package := NO_PACKAGE.search(message):
         return f"package {package[1]}", (
             f"your solution imports {package[1]!r}, which does not exist where answers run; install"
             f" it with pip, or name your own {package[1]}.py in the code that students see"
         )
-    if limit := TOO_MUCH.search(says):
-        met = f"takes {limit[0]}" if limit[1] else "needs more memory than it may"
+    if limit := TOO_MUCH.search(message):
+        problem = f"takes {limit[0]}" if limit[1] else "needs more memory than it may"
         return "limit", (
-            f"your solution {met}; set a higher limit in the metadata of the cell 'setup', such as"
+            f"your solution {problem}; set a higher limit in the metadata of the cell 'setup', such as"
             ' "limits": {"cell_s": 60, "call_s": 30, "notebook_s": 120, "memory_mb": 4000}'
         )
     return None
 
 
-def _lent(assignment: Assignment) -> frozenset[str]:
+def _list_provided_names(assignment: Assignment) -> frozenset[str]:
     """Return the names that exist where answers run, if the cell that defines them does not
     fail.
     """
@@ -152,7 +159,7 @@ def _lent(assignment: Assignment) -> frozenset[str]:
     )
 
 
-def _place_of(assignment: Assignment, name: str) -> str:
+def _describe_definition(assignment: Assignment, name: str) -> str:
     """Return a sentence that says where a missing name is defined, and where the definition
     belongs.
     """
@@ -173,16 +180,19 @@ def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mi
             claims = examined.asked[cell.grade_id].claims
             keys = [key_of(claim.call) for claim in claims]
             values = {key: examined.found[key] for key in keys}
-            moved = {
-                key: found._replace(value=nudged(found.value)) for key, found in values.items()
+            nudged_values = {
+                key: call_result._replace(value=nudged(call_result.value))
+                for key, call_result in values.items()
             }
-            if moved == values:
+            if nudged_values == values:
                 continue
-            exact = {claim.label for claim in claims if getattr(claim.judge, "tolerance", 1) == 0}
-            for key, label in _newly_wrong(cell, examined, values, moved):
+            exact_labels = {
+                claim.label for claim in claims if getattr(claim.judge, "tolerance", 1) == 0
+            }
+            for key, label in _find_new_failures(cell, examined, values, nudged_values):
                 right = shown(values[key].value)
-                wrong = shown(moved[key].value)
-                if label in exact:
+                wrong = shown(nudged_values[key].value)
+                if label in exact_labels:
                     continue
                 yield Mistake(
                     question.id,
@@ -201,7 +211,9 @@ def unfinished(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
         for cell in question.manual:
             report = reports.get(cell.grade_id)
             if report and report.status != "ok" and "NotImplementedError" not in report.says:
-                yield Mistake(question.id, *_cause(assignment, report.id, report.says))
+                yield Mistake(
+                    question.id, *_explain_failed_cell(assignment, report.id, report.says)
+                )
 
 
 def out_of_order(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
@@ -225,7 +237,7 @@ def nudged(value: Any) -> Any:
     return {key: nudged(item) for key, item in value.items()} if isinstance(value, dict) else value
 
 
-def _newly_wrong(
+def _find_new_failures(
     cell: Cell,
     examined: Examined,
     before: Mapping[str, CallResult],
@@ -233,7 +245,9 @@ def _newly_wrong(
 ) -> Iterator[tuple[str, str]]:
     """Yield the call and the label of each check that passes before, but not after."""
     checks = examined.asked[cell.grade_id]
-    results = [judged_cell(checks, cell.points, dict(found)) for found in (before, after)]
-    for claim, passed, failed in zip(checks.claims, *results, strict=True):
-        if failed.fault and not passed.fault:
+    results = [
+        judged_cell(checks, cell.points, dict(call_results)) for call_results in (before, after)
+    ]
+    for claim, check_before, check_after in zip(checks.claims, *results, strict=True):
+        if check_after.fault and not check_before.fault:
             yield key_of(claim.call), claim.label

@@ -40,7 +40,7 @@ def _has_columns(data: bytes, *names: str) -> bool:
     return {name.encode() for name in names} <= set(re.findall(rb"\w+", header))
 
 
-def _archive_of(has_form: Callable[[str, bytes], bool]) -> Callable[[bytes], bool]:
+def _make_archive_test(has_form: Callable[[str, bytes], bool]) -> Callable[[bytes], bool]:
     def test(data: bytes) -> bool:
         names = members(data)
         return bool(names) and all(has_form(name, member(data, name)) for name in names)
@@ -99,8 +99,8 @@ AUTOGRADER = Kind(
     lambda data: {"run_autograder", "k8sedu/__init__.py"} <= set(members(data)),
     suffixes=(".zip",),
 )
-NOTEBOOKS_ARCHIVE = Kind("an archive of notebooks", _archive_of(_is_released))
-FEEDBACK_ARCHIVE = Kind("an archive of feedback", _archive_of(_is_feedback))
+NOTEBOOKS_ARCHIVE = Kind("an archive of notebooks", _make_archive_test(_is_released))
+FEEDBACK_ARCHIVE = Kind("an archive of feedback", _make_archive_test(_is_feedback))
 GRADES = Kind(
     "a table of grades",
     lambda data: _has_columns(data, "student", "points", "max", "status"),
@@ -116,18 +116,18 @@ def exported(rows: Sequence[Sequence[str]], store: Store) -> Kind:
     """
 
     def has_form(data: bytes) -> bool:
-        old = _rows(data)
+        old = _read_rows(data)
         new = [[str(harmless(cell)) for cell in row] for row in rows]
-        marks = _marks(store)
+        marks = _list_past_points(store)
         if len(old) < 2 or old[0] != new[0]:
             return False
-        return all(any(_is_older(row, other, marks) for other in new) for row in old[1:])
+        return all(any(_is_earlier_version(row, other, marks) for other in new) for row in old[1:])
 
     # Blackboard calls its table with tabs .xls.
     return Kind("an export", has_form, suffixes=(*TABLES, ".tsv", ".xls"))
 
 
-def _rows(data: bytes) -> list[list[str]]:
+def _read_rows(data: bytes) -> list[list[str]]:
     try:
         text = decode(data, "the table")
         separator = "\t" if "\t" in text.partition("\n")[0] else ","
@@ -136,7 +136,7 @@ def _rows(data: bytes) -> list[list[str]]:
         return []
 
 
-def _marks(store: Store) -> set[float]:
+def _list_past_points(store: Store) -> set[float]:
     facts = store.facts
     marks = {total.points for total in facts.select(Total, *facts.graded_students())}
     for latest in store.readable():
@@ -145,16 +145,16 @@ def _marks(store: Store) -> set[float]:
     return marks
 
 
-def _is_older(old: Sequence[str], new: Sequence[str], marks: Collection[float]) -> bool:
+def _is_earlier_version(old: Sequence[str], new: Sequence[str], marks: Collection[float]) -> bool:
     if len(old) != len(new):
         return False
     return all(
-        before == after or SCORES.match(before) or _number(before) in marks
+        before == after or SCORES.match(before) or _parse_number(before) in marks
         for before, after in zip(old, new, strict=True)
     )
 
 
-def _number(cell: str) -> float | None:
+def _parse_number(cell: str) -> float | None:
     try:
         return float(cell.replace(",", "."))
     except ValueError:

@@ -45,19 +45,19 @@ def packed_code(source: str) -> list[str]:
     ['def majority(size):\n    return size // 2 + 1']
     """
     tree = tree_of(source)
-    texts = deque((content, 0) for content in (_constants(tree) if tree else ()))
-    seen: dict[bytes, bool] = {}
-    while texts and len(seen) < TRIES_MOST:
-        content, layers = texts.popleft()
-        if len(content) < LEAST or content in seen:
+    queue = deque((content, 0) for content in (_extract_constants(tree) if tree else ()))
+    is_code_by_content: dict[bytes, bool] = {}
+    while queue and len(is_code_by_content) < TRIES_MOST:
+        content, layers = queue.popleft()
+        if len(content) < LEAST or content in is_code_by_content:
             continue
-        inner = _code_in(content)
-        seen[content] = inner is not None
-        if inner is not None:
-            texts.extend((each, layers + 1) for each in _constants(inner))
+        inner_tree = _parse_code(content)
+        is_code_by_content[content] = inner_tree is not None
+        if inner_tree is not None:
+            queue.extend((constant, layers + 1) for constant in _extract_constants(inner_tree))
         elif layers < LAYERS_MOST:
-            texts.extend((each, layers + 1) for each in _decoded(content))
-    return [content.decode() for content, is_code in seen.items() if is_code]
+            queue.extend((payload, layers + 1) for payload in _try_decodings(content))
+    return [content.decode() for content, is_code in is_code_by_content.items() if is_code]
 
 
 def runs_a_text(source: str) -> bool:
@@ -66,11 +66,13 @@ def runs_a_text(source: str) -> bool:
     if tree is None:
         return False
     names = {getattr(node, "id", getattr(node, "attr", "")) for node in ast.walk(tree)}
-    is_opaque = any(len(word) >= OPAQUE for text in _constants(tree) for word in text.split())
+    is_opaque = any(
+        len(word) >= OPAQUE for text in _extract_constants(tree) for word in text.split()
+    )
     return bool(names & RUNNERS) and (is_opaque or bool(packed_code(source)))
 
 
-def _constants(tree: ast.AST) -> Iterator[bytes]:
+def _extract_constants(tree: ast.AST) -> Iterator[bytes]:
     """Yield the strings, long numbers and lists of numbers in a piece of code. Then yield all
     strings joined together, because hidden code may be split into several.
     """
@@ -88,27 +90,35 @@ def _constants(tree: ast.AST) -> Iterator[bytes]:
             numbers = [getattr(item, "value", None) for item in node.elts]
             if all(type(number) is int and 0 <= number < 256 for number in numbers):
                 yield bytes(number for number in numbers if type(number) is int)
-    in_order = [pieces[place] for place in sorted(pieces)]
+    in_order = [pieces[position] for position in sorted(pieces)]
     yield from in_order
     if len(in_order) > 1:
         yield b"".join(in_order)
 
 
-def _code_in(content: bytes) -> ast.Module | None:
+def _parse_code(content: bytes) -> ast.Module | None:
     """Return the syntax tree if the content is Python code that does something, otherwise None."""
     try:
         tree = tree_of(content.decode())
     except UnicodeDecodeError:
         return None
-    does = (ast.FunctionDef, ast.ClassDef, ast.Assign, ast.Import, ast.ImportFrom, ast.For)
+    statement_types = (
+        ast.FunctionDef,
+        ast.ClassDef,
+        ast.Assign,
+        ast.Import,
+        ast.ImportFrom,
+        ast.For,
+    )
     is_code = tree and any(
-        isinstance(node, does) or (isinstance(node, ast.Expr) and isinstance(node.value, ast.Call))
+        isinstance(node, statement_types)
+        or (isinstance(node, ast.Expr) and isinstance(node.value, ast.Call))
         for node in tree.body
     )
     return tree if is_code else None
 
 
-def _decoded(content: bytes) -> Iterator[bytes]:
+def _try_decodings(content: bytes) -> Iterator[bytes]:
     """Yield the result of each decoding that accepts the content."""
     for decode in DECODINGS:
         try:
@@ -119,28 +129,28 @@ def _decoded(content: bytes) -> Iterator[bytes]:
             yield decoded
 
 
-def _urlsafe(content: bytes) -> bytes:
+def _decode_base64(content: bytes) -> bytes:
     return base64.b64decode(content.translate(bytes.maketrans(b"-_", b"+/")), validate=True)
 
 
-def _rotated(content: bytes) -> bytes:
+def _decode_rot13(content: bytes) -> bytes:
     return codecs.encode(content.decode("ascii"), "rot13").encode()
 
 
-def _inflated(bits: int) -> Callable[[bytes], bytes]:
+def _make_inflater(bits: int) -> Callable[[bytes], bytes]:
     return lambda content: zlib.decompressobj(bits).decompress(content, MOST)
 
 
 DECODINGS: tuple[Callable[[bytes], bytes], ...] = (
-    _urlsafe,
+    _decode_base64,
     lambda content: base64.b16decode(content, casefold=True),
     base64.b32decode,
-    _inflated(47),  # zlib and gzip
+    _make_inflater(47),  # zlib and gzip
     lambda content: bz2.BZ2Decompressor().decompress(content, MOST),
     lambda content: lzma.LZMADecompressor().decompress(content, MOST),
     lambda content: content[::-1],
-    _rotated,
+    _decode_rot13,
     base64.b85decode,
     base64.a85decode,
-    _inflated(-15),  # without a header
+    _make_inflater(-15),  # without a header
 )

@@ -56,7 +56,7 @@ def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, An
     data = copy.deepcopy(dict(assignment.notebook.data))
     line = assignment.seed_line(student=student, seed=seed)
     data["cells"] = [
-        _cleared(raw, cell, seed_line=line)
+        _clear_cell(raw, cell, seed_line=line)
         for raw, cell in zip(data["cells"], assignment.notebook.cells, strict=True)
     ]
     metadata = data.setdefault("metadata", {})
@@ -71,7 +71,7 @@ def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, An
     return data
 
 
-def _cleared(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, Any]:
+def _clear_cell(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, Any]:
     """Return one cell of the student's version."""
     source = cell.source
     if cell.purpose == "seed":
@@ -84,20 +84,24 @@ def _cleared(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, An
     if cell.kind == "code":
         cleared |= {"outputs": [], "execution_count": None}
     attachments = cleared.pop("attachments", None) or {}
-    if shown := {name: one for name, one in attachments.items() if _shows(source, name)}:
-        cleared["attachments"] = shown
+    if used_attachments := {
+        name: attachment
+        for name, attachment in attachments.items()
+        if _refers_to_attachment(source, name)
+    }:
+        cleared["attachments"] = used_attachments
     if cell.locked or cell.solution or cell.grade:
         nbgrader = {
             **raw["metadata"]["nbgrader"],
             "cell_type": cell.kind,
             "checksum": nb.checksum(cell._replace(source=source)),
         }
-        switches = {"deletable": False, **({"editable": False} if cell.locked else {})}
-        cleared["metadata"] = {**raw["metadata"], **switches, "nbgrader": nbgrader}
+        permissions = {"deletable": False, **({"editable": False} if cell.locked else {})}
+        cleared["metadata"] = {**raw["metadata"], **permissions, "nbgrader": nbgrader}
     return cleared
 
 
-def _shows(source: str, attachment: str) -> bool:
+def _refers_to_attachment(source: str, attachment: str) -> bool:
     """Return True if a cell's text refers to an attachment. The others may be a mark scheme's."""
     link = re.compile(rf"attachment:{re.escape(attachment)}(?![\w.-])")
     return any(map(link.search, (source, unquote(unescape(source)).replace("\\", ""))))
@@ -107,7 +111,7 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
     """Raise an error if the file, except for its visible text, contains a longer line from a
     solution or hidden test.
     """
-    shown = "\n".join((nb.CODE_STUB, nb.TEXT_STUB, *map(visible, assignment.notebook.cells)))
+    visible_text = "\n".join((nb.CODE_STUB, nb.TEXT_STUB, *map(visible, assignment.notebook.cells)))
     text = json.dumps(data, ensure_ascii=False)
     for cell in assignment.notebook.cells:
         hidden_lines = (
@@ -117,7 +121,7 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
         )
         for line in hidden_lines:
             escaped_line = json.dumps(line, ensure_ascii=False)[1:-1]  # without the quotes
-            if len(line) >= TELLING and line not in shown and escaped_line in text:
+            if len(line) >= TELLING and line not in visible_text and escaped_line in text:
                 raise AssignmentError(
                     f"{cell.grade_id}: the hidden line {line[:60]!r} would remain in the student"
                     " version"
@@ -153,8 +157,8 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
 def _draw_cell(source: str, names: dict[str, Any]) -> Still:
     """Run a picture cell, and return the picture of its last line."""
     try:
-        *above, last = ast.parse(source).body
-        code = compile(ast.Module(above, []), "<picture>", "exec")
+        *statements, last = ast.parse(source).body
+        code = compile(ast.Module(statements, []), "<picture>", "exec")
         exec(code, names)  # the instructor's own code
         return picture(eval(ast.unparse(last), names))
     except Exception as error:
@@ -174,11 +178,11 @@ def release(
     Raises:
         AssignmentError: the assignment has errors. In this case, no notebooks are written.
     """
-    wrong = rehearse(assignment)
-    if wrong:
-        more = f" (and {len(wrong) - 1} more)" if len(wrong) > 1 else ""
-        raise AssignmentError(f"{assignment.notebook.name}: {wrong[0]}{more}")
-    written = []
+    problems = rehearse(assignment)
+    if problems:
+        suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
+        raise AssignmentError(f"{assignment.notebook.name}: {problems[0]}{suffix}")
+    paths = []
     for student in students:
         own_seed = seed(secret, assignment.name, student)
         data = released(assignment, student=student, seed=own_seed)
@@ -187,5 +191,5 @@ def release(
         path.parent.mkdir(parents=True, exist_ok=True)
         beside.write(beside.files_of(assignment.notebook), path.parent)
         write_whole(path, nb.to_text(data))
-        written.append(path)
-    return written
+        paths.append(path)
+    return paths

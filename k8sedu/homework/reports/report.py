@@ -126,7 +126,7 @@ def report(
                     blame_counts.update(find_blamed_checks(answer, claims))
         if answers:
             missed = _choose_most_missed(blame_counts, answers)
-            rows.append(_row(without_points(question.title), answers, missed))
+            rows.append(_summarize_question(without_points(question.title), answers, missed))
     return rows
 
 
@@ -145,25 +145,28 @@ def _list_claims(assignment: Assignment, language: str) -> dict[str, list[Claim]
         }
 
 
-def _row(title: str, answers: Sequence[QuestionResult], missed: Missed | None) -> Row:
+def _summarize_question(
+    title: str, answers: Sequence[QuestionResult], missed: Missed | None
+) -> Row:
     first = answers[0]
     unread = sum(
-        answer.hand is None and any(text.points is None for text in answer.manual)
+        answer.hand is None
+        and any(written_answer.points is None for written_answer in answer.manual)
         for answer in answers
     )
-    most = sum(check.max for check in first.checks) if unread else first.max
-    counted_answers = answers if most else ()
+    max_points = sum(check.max for check in first.checks) if unread else first.max
+    counted_answers = answers if max_points else ()
     points = [answer.auto if unread else answer.points for answer in counted_answers]
-    full = sum(point >= most for point in points)
+    full = sum(point >= max_points for point in points)
     none = sum(point <= 0 for point in points)
-    spent = [answer.spent_s / 60 for answer in answers if answer.spent_s]
+    minutes = [answer.spent_s / 60 for answer in answers if answer.spent_s]
     mean_points = fmean(points) if points else 0
-    median_minutes = median(spent) if spent else None
-    written_points = None if unread else _words(answers)
+    median_minutes = median(minutes) if minutes else None
+    written_points = None if unread else _summarize_written_answers(answers)
     return Row(
         first.id,
         title,
-        max=round(most, 2),
+        max=round(max_points, 2),
         mean=mean_points,
         full=full,
         some=len(points) - full - none,
@@ -175,14 +178,18 @@ def _row(title: str, answers: Sequence[QuestionResult], missed: Missed | None) -
     )
 
 
-def _words(answers: Sequence[QuestionResult]) -> tuple[float, float] | None:
+def _summarize_written_answers(answers: Sequence[QuestionResult]) -> tuple[float, float] | None:
     """Return the average and the maximum points of the written answers, if there are any."""
-    read = [
-        [text.points or 0 for text in answer.manual]
+    points_by_student = [
+        [manual.points or 0 for manual in answer.manual]
         for answer in answers
         if answer.manual and answer.hand is None
     ]
-    return (fmean(map(sum, read)), sum(text.max for text in answers[0].manual)) if read else None
+    return (
+        (fmean(map(sum, points_by_student)), sum(manual.max for manual in answers[0].manual))
+        if points_by_student
+        else None
+    )
 
 
 def _choose_most_missed(
@@ -213,7 +220,7 @@ def page(
     warning = f"<strong>{WORDS['unfinished'].in_(language)}</strong>" if unfinished else ""
     count = max((row.full + row.some + row.none for row in rows), default=0)
     points = (f"{sum(row.mean for row in rows):.1f}", f"{sum(row.max for row in rows):g}")
-    text = Template(
+    template = Template(
         files("k8sedu.homework.reports").joinpath("report.html").read_text(encoding="utf-8")
     )
     summary = WORDS["summary"].in_(language).format(count, *points)
@@ -228,8 +235,8 @@ def page(
         "full": PALETTE["green"],
         "some": PALETTE["orange"],
     }
-    sections = "\n".join(_section(row, language, reveal=reveal) for row in rows)
-    return text.substitute(
+    sections = "\n".join(_render_section(row, language, reveal=reveal) for row in rows)
+    return template.substitute(
         legend | colors,
         language=language,
         title=escape(title),
@@ -240,19 +247,19 @@ def page(
     )
 
 
-def _section(row: Row, language: str, *, reveal: bool) -> str:
+def _render_section(row: Row, language: str, *, reveal: bool) -> str:
     parts = {"full": row.full, "some": row.some, "none": row.none}
     bar = "".join(
         f'<i class="{name}" style="flex:{count}">{count}</i>'
         for name, count in parts.items()
         if count
     )
-    spoken = ", ".join(f"{WORDS[name].in_(language)}: {count}" for name, count in parts.items())
+    aria_label = ", ".join(f"{WORDS[name].in_(language)}: {count}" for name, count in parts.items())
     heading = with_code(row.title)
     paragraphs = "".join(
         f"<p>{escape(line)}</p>" for line in _describe_row(row, language, reveal=reveal)
     )
-    chart = f'<div class="bar" role="img" aria-label="{spoken}">{bar}</div>'
+    chart = f'<div class="bar" role="img" aria-label="{aria_label}">{bar}</div>'
     points = f"<b>{row.mean:.1f} / {row.max:g}</b>" if row.max else "<b>–</b>"
     return f"<section><h2>{heading}</h2>{chart}{points}{paragraphs}</section>"
 

@@ -35,9 +35,9 @@ def requirements_of(notebook: Notebook) -> Requirements:
     scripts = {path: content for path, content in files.items() if path.suffix == ".py"}
     sources: list[str | bytes] = [*scripts.values()]
     sources += [runnable(cell.source) for cell in notebook.cells if cell.kind == "code"]
-    own = {part for path in scripts for part in path.with_suffix("").parts}
+    local_modules = {part for path in scripts for part in path.with_suffix("").parts}
     modules = {module for source in sources for module in _imported_modules(source)}
-    modules -= {*sys.stdlib_module_names, *PROVIDED, *own}
+    modules -= {*sys.stdlib_module_names, *PROVIDED, *local_modules}
     installed = importlib.metadata.packages_distributions() if modules else {}
     packages = {name: set(filter(_is_from_index, installed.get(name, ()))) for name in modules}
     return Requirements(

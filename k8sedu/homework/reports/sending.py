@@ -69,15 +69,15 @@ def addressed(
     Raises:
         SendingError: no submission came from that platform.
     """
-    people = Directory(students)
-    by_group = platform == "moodle" and _is_by_group(results, people, has_groups=has_groups)
+    directory = Directory(students)
+    by_group = platform == "moodle" and _is_by_group(results, directory, has_groups=has_groups)
     if platform == "canvas" or by_group:
         # The whole group gets one file, which must not show why one member's points were changed.
         results = one_per_group(sorted(results, key=lambda result: len(result.changes)))
     if platform == "canvas":
         files = (result.sent if _CANVAS.fullmatch(result.sent) else "" for result in results)
     else:
-        files = (_in_moodle(result, people, by_group=by_group) for result in results)
+        files = (_format_moodle_path(result, directory, by_group=by_group) for result in results)
     names = {result.student: file for result, file in zip(results, files, strict=True) if file}
     if by_group and not names:
         raise SendingError(
@@ -93,39 +93,42 @@ def addressed(
     return Sent(names, left_out=tuple(student for student in submitters if student not in names))
 
 
-def _is_by_group(results: Sequence[Result], people: Directory, *, has_groups: bool) -> bool:
+def _is_by_group(results: Sequence[Result], directory: Directory, *, has_groups: bool) -> bool:
     """Return True if Moodle expects group ids. A teacher can also form groups for an assignment
     that Moodle knows as an individual one, so the folders of the download decide.
     """
-    sent = [result for result in results if _MOODLE.fullmatch(result.sent)]
-    if not sent:
+    from_moodle = [result for result in results if _MOODLE.fullmatch(result.sent)]
+    if not from_moodle:
         return has_groups and any(result.status != "missing" for result in results)
-    return any((has_groups or one.group) and not _is_personal(one, people) for one in sent)
+    return any(
+        (has_groups or result.group) and not _is_personal(result, directory)
+        for result in from_moodle
+    )
 
 
-def _is_personal(result: Result, people: Directory) -> bool:
+def _is_personal(result: Result, directory: Directory) -> bool:
     """Return True if a submission's folder has the name and number of one of its students."""
     ((name, number),) = _MOODLE.findall(result.sent)
-    members = filter(None, map(people.find, result.group or (result.student,)))
+    members = filter(None, map(directory.find, result.group or (result.student,)))
     return any(
         member.others.get("Moodle", number) == number and is_moodle_folder_of(member, name)
         for member in members
     )
 
 
-def _in_moodle(result: Result, people: Directory, *, by_group: bool) -> str:
+def _format_moodle_path(result: Result, directory: Directory, *, by_group: bool) -> str:
     """Return the path of a page in the archive; empty if the number for its folder is not known."""
     match = _MOODLE.fullmatch(result.sent)
     if match and (by_group or not result.group):
         name, number = match.groups()
     else:
-        student = people.find(result.student) or Student(result.student)
+        student = directory.find(result.student) or Student(result.student)
         name = student.name or student.id
         number = "" if by_group else student.others.get("Moodle", "")
-    return f"{_folder(name, number)}/feedback.html" if number else ""
+    return f"{_format_moodle_folder(name, number)}/feedback.html" if number else ""
 
 
-def _folder(name: str, number: str) -> str:
+def _format_moodle_folder(name: str, number: str) -> str:
     """Return Moodle's name for a student's folder. Moodle splits the name at each of these
     characters and looks only for the number.
     """
@@ -144,39 +147,41 @@ def hand_out(
     Raises:
         SendingError: the class list is not from Moodle, or not from an assignment.
     """
-    known = {student.id: student for student in students}
-    released = [
-        (known[place.parent.name], place) for place in notebooks if place.parent.name in known
+    students_by_id = {student.id: student for student in students}
+    recipients = [
+        (students_by_id[notebook.parent.name], notebook)
+        for notebook in notebooks
+        if notebook.parent.name in students_by_id
     ]
-    strangers = [student.id for student, _ in released if "Moodle" not in student.others]
-    if strangers or not released:
-        met = (
-            f"the class list has no participant number for {strangers[0]!r}"
-            if strangers
+    unnumbered = [student.id for student, _ in recipients if "Moodle" not in student.others]
+    if unnumbered or not recipients:
+        problem = (
+            f"the class list has no participant number for {unnumbered[0]!r}"
+            if unnumbered
             else "there is no class list"
         )
         raise SendingError(
-            f"{met}; pass the assignment's grading worksheet from Moodle as --students"
+            f"{problem}; pass the assignment's grading worksheet from Moodle as --students"
         )
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
-        for student, place in released:
-            name = place.with_suffix(".zip").name if files else place.name
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
+        for student, notebook in recipients:
+            name = notebook.with_suffix(".zip").name if files else notebook.name
             archive.writestr(
-                f"{_folder(student.name or student.id, student.others['Moodle'])}/{name}",
-                _packed(place, files) if files else place.read_bytes(),
+                f"{_format_moodle_folder(student.name or student.id, student.others['Moodle'])}/{name}",
+                _zip_notebook(notebook, files) if files else notebook.read_bytes(),
             )
-    write_whole(path, packed.getvalue())
-    return len(released)
+    write_whole(path, buffer.getvalue())
+    return len(recipients)
 
 
-def _packed(notebook: Path, files: Mapping[str, bytes]) -> bytes:
+def _zip_notebook(notebook: Path, files: Mapping[str, bytes]) -> bytes:
     """Return an archive with a notebook and the files beside it."""
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in {notebook.name: notebook.read_bytes(), **files}.items():
             archive.writestr(name, content)
-    return packed.getvalue()
+    return buffer.getvalue()
 
 
 def write(
@@ -193,46 +198,46 @@ def write(
     """Write the archive, completely or not at all. Yield each student whose feedback has been
     written. `editions` has the other editions by which students were graded.
     """
-    chosen = [result for result in results if result.student in names]
-    with TemporaryDirectory(prefix="k8sedu-") as place:
-        packed = Path(place, path.name)
+    recipients = [result for result in results if result.student in names]
+    with TemporaryDirectory(prefix="k8sedu-") as folder:
+        archive_path = Path(folder, path.name)
         if platform == "canvas":
             pages = (
-                _for_canvas(
+                _build_canvas_feedback(
                     editions.get(result.edition, assignment),
                     result,
                     names[result.student],
                     language=language,
                     reveal=reveal,
                 )
-                for result in chosen
+                for result in recipients
             )
         else:
-            drawn = feedback.write(
+            page_paths = feedback.write(
                 assignment,
-                chosen,
-                Path(place, "pages"),
+                recipients,
+                Path(folder, "pages"),
                 language=language,
                 reveal=reveal,
                 editions=editions,
             )
-            pages = (page.read_bytes() for page in drawn)
-        with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
-            for result, page in zip(chosen, pages, strict=True):
+            pages = (page.read_bytes() for page in page_paths)
+        with zipfile.ZipFile(archive_path, "w", zipfile.ZIP_DEFLATED) as archive:
+            for result, page in zip(recipients, pages, strict=True):
                 archive.writestr(names[result.student], page)
                 yield result.student
-        write_whole(path, packed.read_bytes())
+        write_whole(path, archive_path.read_bytes())
 
 
-def _for_canvas(
+def _build_canvas_feedback(
     assignment: Assignment, result: Result, name: str, *, language: str | None, reveal: bool
 ) -> bytes:
     """Return content that opens under the name of the submitted file."""
     if not name.lower().endswith(".zip"):
         return feedback.notebook(assignment, result, language=language, reveal=reveal).encode()
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr(
             "feedback.html", feedback.page(assignment, result, language=language, reveal=reveal)
         )
-    return packed.getvalue()
+    return buffer.getvalue()

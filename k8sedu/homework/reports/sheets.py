@@ -39,16 +39,16 @@ from k8sedu.language import inflected, plural
 from k8sedu.text.numerals import AmbiguousNumberError, read
 from k8sedu.text.spelling import folded
 
-_NUMBERED = {"canvas": re.compile(r".* \(\d+\)"), "blackboard": re.compile(r".*\|\d+")}
+_ASSIGNMENT_HEADERS = {"canvas": re.compile(r".* \(\d+\)"), "blackboard": re.compile(r".*\|\d+")}
 """The platform's header for an assignment: its name, with the number that identifies it."""
-_BEHIND = re.compile(r"\(\d+\)\s*$|(?:\[[^\]]*\]\s*)?\|\d+\s*$")
+_HEADER_SUFFIX = re.compile(r"\(\d+\)\s*$|(?:\[[^\]]*\]\s*)?\|\d+\s*$")
 """The text that follows the assignment's own name in such a header."""
 _COLUMN_ID = re.compile(r"(?:^|[(|])(\d+)\)?\s*$")
 _NEGATIVE = re.compile(r"-\d[\d.,]*%?")
-_POSSIBLE = re.compile(r"\[[^\]]*?(\d+(?:[.,]\d+)?)[^\]]*\]\s*\|\d+")
+_BLACKBOARD_MAXIMUM = re.compile(r"\[[^\]]*?(\d+(?:[.,]\d+)?)[^\]]*\]\s*\|\d+")
 _GRADES = frozenset({"grade", "bewertung", "成绩", "成績", "note", "calificación", "nota", "評点"})
 _COMMENTS = ("feedback", "retroalimentación", "反馈", "回饋")
-_INFORMATION = (
+_CANVAS_ID_COLUMNS = (
     "lastname",
     "firstname",
     "student",
@@ -60,7 +60,9 @@ _INFORMATION = (
     "section",
 )
 """The columns by which Canvas identifies a student, in the required order."""
-_WITH_COMMAS = frozenset({"nachname", "apellidos", "nom", "cognome", "sobrenome", "achternaam"})
+_DECIMAL_COMMA_HEADERS = frozenset(
+    {"nachname", "apellidos", "nom", "cognome", "sobrenome", "achternaam"}
+)
 """The first headers of Blackboard's table in languages with decimal commas."""
 _TOTAL = re.compile(r"(?i:final)|(?:Current|Override) (?:Score|Points|Grade|Status)")
 EXCUSED = frozenset({"EX", "N/A"})
@@ -99,45 +101,57 @@ def read_sheet(path: Path) -> Sheet | None:
         RosterError: the file is not a class list.
     """
     saved, table = opened(path)
-    people = read_class(path).lines
+    students_by_line = read_class(path).lines
     rows = []
     line = table.header_line + 1
-    form = "canvas" if table.columns == CANVAS else _form(table.header, people.values())
-    if not form:
+    platform = (
+        "canvas"
+        if table.columns == CANVAS
+        else _detect_platform(table.header, students_by_line.values())
+    )
+    if not platform:
         return None
     reader = csv.reader(
         list(saved.lines)[table.header_line :], delimiter=table.separator, skipinitialspace=True
     )
     for cells in reader:
         if any(cells):
-            rows.append((people.get(line), cells + [""] * (len(table.header) - len(cells))))
+            rows.append(
+                (students_by_line.get(line), cells + [""] * (len(table.header) - len(cells)))
+            )
         line = table.header_line + reader.line_num + 1
     return Sheet(
-        form,
+        platform,
         table.header,
         rows,
         table.separator,
-        point=_point(form, table.header, [cell for _, cells in rows for cell in cells]),
+        point=_detect_decimal_separator(
+            platform, table.header, [cell for _, cells in rows for cell in cells]
+        ),
     )
 
 
-def _point(form: str, header: Sequence[str], cells: Iterable[str]) -> str:
+def _detect_decimal_separator(platform: str, header: Sequence[str], cells: Iterable[str]) -> str:
     """Return the platform's decimal separator. In languages with decimal commas, Blackboard reads
     18.5 as 185. The other platforms accept both.
     """
-    if form != "blackboard":
+    if platform != "blackboard":
         return "."
     has_comma = any(re.fullmatch(r"\d+,\d{1,2}", cell) for cell in cells)
-    return "," if has_comma or folded(next(filter(None, header))) in _WITH_COMMAS else "."
+    return "," if has_comma or folded(next(filter(None, header))) in _DECIMAL_COMMA_HEADERS else "."
 
 
-def _form(header: Sequence[str], people: Iterable[Student]) -> str:
+def _detect_platform(header: Sequence[str], students: Iterable[Student]) -> str:
     if (
-        any(student.others.get("Moodle") for student in people)
+        any(student.others.get("Moodle") for student in students)
         and {folded(name) for name in header} & _GRADES
     ):
         return "moodle"
-    return "blackboard" if any(_NUMBERED["blackboard"].fullmatch(name) for name in header) else ""
+    return (
+        "blackboard"
+        if any(_ASSIGNMENT_HEADERS["blackboard"].fullmatch(name) for name in header)
+        else ""
+    )
 
 
 # -- which column ----------------------------------------------------------------------------------
@@ -146,11 +160,11 @@ def _form(header: Sequence[str], people: Iterable[Student]) -> str:
 def assignments(sheet: Sheet) -> dict[int, str]:
     """Map the index of each column for marks to its header."""
     if sheet.form == "moodle":  # a worksheet belongs to one assignment
-        return {at: name for at, name in enumerate(sheet.header) if folded(name) in _GRADES}
+        return {index: name for index, name in enumerate(sheet.header) if folded(name) in _GRADES}
     return {
-        at: name
-        for at, name in enumerate(sheet.header)
-        if _NUMBERED[sheet.form].fullmatch(name.strip())
+        index: name
+        for index, name in enumerate(sheet.header)
+        if _ASSIGNMENT_HEADERS[sheet.form].fullmatch(name.strip())
     }
 
 
@@ -172,57 +186,63 @@ def target(
         ExportError: several columns match, a column with only a similar name already has grades,
             or the platform has a different maximum or grades in words.
     """
-    known = assignments(sheet)
+    headers = assignments(sheet)
     # Moodle accepts a worksheet only on its assignment's page, so the user chooses the column.
-    exact = list(known)[:1] if sheet.form == "moodle" else _find_exact(known, wanted)
-    places = exact or _find_similar(known, wanted)
-    if len(places) > 1:
-        names = ", ".join(repr(known[at]) for at in places)
+    exact = list(headers)[:1] if sheet.form == "moodle" else _find_exact(headers, wanted)
+    columns = exact or _find_similar(headers, wanted)
+    if len(columns) > 1:
+        names = ", ".join(repr(headers[index]) for index in columns)
         raise ExportError(
-            f"{sheet.form.title()} has {len(places)} assignments that match {wanted!r}; choose one"
+            f"{sheet.form.title()} has {len(columns)} assignments that match {wanted!r}; choose one"
             f" with --column: {names}"
         )
-    if not places:
+    if not columns:
         return None
     if not (exact or is_chosen):
-        _expect_no_grades(sheet, places[0], wanted)
-    possible = _possible(sheet, places[0])
-    if not possible or not most or possible == most:
-        return Target(places[0], possible)
+        _expect_no_grades(sheet, columns[0], wanted)
+    platform_max = _read_max_points(sheet, columns[0])
+    if not platform_max or not most or platform_max == most:
+        return Target(columns[0], platform_max)
     if not scale:
-        met = (
-            f"{sheet.form.title()} has a maximum of {possible:g} {inflected(possible, 'point')}"
-            f" for {known[places[0]]!r}, but these grades have a maximum of {most:g}"
+        problem = (
+            f"{sheet.form.title()} has a maximum of {platform_max:g} {inflected(platform_max, 'point')}"
+            f" for {headers[columns[0]]!r}, but these grades have a maximum of {most:g}"
         )
-        raise ExportError(f"{met}; change it there, or convert the grades with --scale")
-    return Target(places[0], possible, possible / most)
+        raise ExportError(f"{problem}; change it there, or convert the grades with --scale")
+    return Target(columns[0], platform_max, platform_max / most)
 
 
-def _find_exact(headers: Mapping[int, str], wanted: str) -> list[int]:
+def _find_exact(headers: Mapping[int, str], assignment_name: str) -> list[int]:
     """Return the columns that have this header, or else this name."""
-    places = [at for at, header in headers.items() if header.strip() == wanted.strip()]
-    return places or [
-        at for at, header in headers.items() if is_same_name(wanted, _BEHIND.sub("", header))
+    columns = [
+        index for index, header in headers.items() if header.strip() == assignment_name.strip()
+    ]
+    return columns or [
+        index
+        for index, header in headers.items()
+        if is_same_name(assignment_name, _HEADER_SUFFIX.sub("", header))
     ]
 
 
-def _find_similar(headers: Mapping[int, str], wanted: str) -> list[int]:
+def _find_similar(headers: Mapping[int, str], assignment_name: str) -> list[int]:
     """Return the columns that have this number, or else these words in their name."""
     # A platform goes by the number, so a "new" column with a known number would replace that one.
-    number = _COLUMN_ID.findall(wanted)
-    places = [at for at, header in headers.items() if _COLUMN_ID.findall(header) == number]
-    return places or [
-        at for at, header in headers.items() if is_named_in(wanted, _BEHIND.sub("", header))
+    number = _COLUMN_ID.findall(assignment_name)
+    columns = [index for index, header in headers.items() if _COLUMN_ID.findall(header) == number]
+    return columns or [
+        index
+        for index, header in headers.items()
+        if is_named_in(assignment_name, _HEADER_SUFFIX.sub("", header))
     ]
 
 
-def _expect_no_grades(sheet: Sheet, place: int, wanted: str) -> None:
-    count = sum(_is_grade(cells[place]) for student, cells in sheet.rows if student)
+def _expect_no_grades(sheet: Sheet, column: int, assignment_name: str) -> None:
+    count = sum(_is_grade(cells[column]) for student, cells in sheet.rows if student)
     if count:
         raise ExportError(
-            f"{sheet.form.title()} has no assignment named exactly {wanted!r}, and"
-            f" {sheet.header[place]!r} already has {plural(count, 'grade')}; to overwrite that"
-            f' column, add --column "{sheet.header[place]}", or pass a new name to create one'
+            f"{sheet.form.title()} has no assignment named exactly {assignment_name!r}, and"
+            f" {sheet.header[column]!r} already has {plural(count, 'grade')}; to overwrite that"
+            f' column, add --column "{sheet.header[column]}", or pass a new name to create one'
         )
 
 
@@ -249,29 +269,29 @@ def ignored_by_canvas(column: str) -> str:
     )
 
 
-def _possible(sheet: Sheet, place: int) -> float:
+def _read_max_points(sheet: Sheet, column: int) -> float:
     if sheet.form == "blackboard":
-        match = _POSSIBLE.search(sheet.header[place])
-        return _number(match[1]) if match else 0
+        match = _BLACKBOARD_MAXIMUM.search(sheet.header[column])
+        return _parse_number(match[1]) if match else 0
     if sheet.form == "canvas":
         for student, cells in sheet.rows:
             if student is None and folded(cells[0]) == "pointspossible":
-                return _number(cells[place])
+                return _parse_number(cells[column])
         return 0
-    maximum = next((cells[place + 1] for _, cells in sheet.rows if len(cells) > place + 1), "")
+    maximum = next((cells[column + 1] for _, cells in sheet.rows if len(cells) > column + 1), "")
     if maximum.strip() and not any(map(str.isdecimal, maximum)):
-        met = (
+        problem = (
             f"Moodle grades this assignment with the scale {' / '.join(maximum.split())[:60]!r}, and"
             " ignores points"
         )
         raise ExportError(
-            f"{met}; set its grade type to `Point` in the assignment's settings, then download the"
+            f"{problem}; set its grade type to `Point` in the assignment's settings, then download the"
             " worksheet again"
         )
-    return _number(maximum)
+    return _parse_number(maximum)
 
 
-def _number(cell: str) -> float:
+def _parse_number(cell: str) -> float:
     try:
         return float(read(cell) or 0)
     except AmbiguousNumberError as error:
@@ -287,11 +307,11 @@ def filled(sheet: Sheet, results: Iterable[Result], to: Target) -> list[list[str
     """
     marks = by_student(sheet, results)
     rows = [
-        _row(sheet, cells, marks.get(student.id) if student else None, to)
+        _fill_row(sheet, cells, marks.get(student.id) if student else None, to)
         for student, cells in sheet.rows
     ]
-    kept = _kept(sheet, to.place)
-    return [[cells[at] for at in kept] for cells in [sheet.header, *rows]]
+    columns = _select_columns(sheet, to.place)
+    return [[cells[index] for index in columns] for cells in [sheet.header, *rows]]
 
 
 def standing(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
@@ -302,7 +322,7 @@ def standing(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
     return [
         student.id
         for student, cells in sheet.rows
-        if student and _stands(cells, marks.get(student.id), to)
+        if student and _keeps_platform_grade(cells, marks.get(student.id), to)
     ]
 
 
@@ -313,8 +333,8 @@ def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
     for student, cells in sheet.rows:
         old = cells[to.place]
         if student and _is_grade(old):
-            new = _row(sheet, cells, marks.get(student.id), to)[to.place]
-            if _number(new) != _number(old):
+            new = _fill_row(sheet, cells, marks.get(student.id), to)[to.place]
+            if _parse_number(new) != _parse_number(old):
                 count += 1
     return count
 
@@ -332,50 +352,56 @@ def cut(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
     ]
 
 
-def _stands(cells: list[str], mark: Result | None, to: Target) -> bool:
+def _keeps_platform_grade(cells: list[str], result: Result | None, grade_column: Target) -> bool:
     """Return True if the platform has a grade other than zero, and nothing was graded here."""
-    if mark is None or mark.status not in ("missing", "refused"):
+    if result is None or result.status not in ("missing", "refused"):
         return False
-    if mark.own_changes or Kind.WITHDRAWN in map(kind_of, mark.flags):
+    if result.own_changes or Kind.WITHDRAWN in map(kind_of, result.flags):
         return False
-    cell = cells[to.place]
+    cell = cells[grade_column.place]
     return _is_grade(cell) and not re.fullmatch(r"0+(?:[.,]0+)?", cell.strip())
 
 
 def by_student(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:
     """Return the results of the students in the table, by their ids in the table."""
-    people = Directory(student for student, _ in sheet.rows if student)
-    return {student.id: result for result in results if (student := people.find(result.student))}
+    directory = Directory(student for student, _ in sheet.rows if student)
+    return {student.id: result for result in results if (student := directory.find(result.student))}
 
 
-def _kept(sheet: Sheet, place: int) -> list[int]:
+def _select_columns(sheet: Sheet, column: int) -> list[int]:
     """Return the columns to import: those that identify the student, and the mark."""
     if sheet.form == "canvas":
         names = [folded(name) for name in sheet.header]
-        return [*(names.index(name) for name in _INFORMATION if name in names), place]
+        return [*(names.index(name) for name in _CANVAS_ID_COLUMNS if name in names), column]
     others = {} if sheet.form == "moodle" else assignments(sheet)
-    return [at for at in range(len(sheet.header)) if at == place or at not in others]
+    return [index for index in range(len(sheet.header)) if index == column or index not in others]
 
 
-def _row(sheet: Sheet, cells: list[str], mark: Result | None, to: Target) -> list[str]:
-    if mark is None or cells[to.place].strip() in EXCUSED or _stands(cells, mark, to):
+def _fill_row(
+    sheet: Sheet, cells: list[str], result: Result | None, grade_column: Target
+) -> list[str]:
+    if (
+        result is None
+        or cells[grade_column.place].strip() in EXCUSED
+        or _keeps_platform_grade(cells, result, grade_column)
+    ):
         return cells
-    points = mark.points * to.factor
-    new = list(cells)
+    points = result.points * grade_column.factor
+    new_cells = list(cells)
     if sheet.form == "moodle":  # Moodle ignores a row with more than the maximum
-        points = min(points, to.possible or points)
-        for at in _comments(sheet, to.place):
-            new[at] = comment(mark)
-    new[to.place] = f"{round(points, 2):g}".replace(".", sheet.point)
-    return new
+        points = min(points, grade_column.possible or points)
+        for index in _find_comment_column(sheet, grade_column.place):
+            new_cells[index] = comment(result)
+    new_cells[grade_column.place] = f"{round(points, 2):g}".replace(".", sheet.point)
+    return new_cells
 
 
-def _comments(sheet: Sheet, place: int) -> list[int]:
+def _find_comment_column(sheet: Sheet, column: int) -> list[int]:
     """Return the column in which Moodle expects a comment: the last such column after the mark."""
     return [
-        at
-        for at, name in enumerate(sheet.header)
-        if at > place and any(word in name.casefold() for word in _COMMENTS)
+        index
+        for index, name in enumerate(sheet.header)
+        if index > column and any(word in name.casefold() for word in _COMMENTS)
     ][-1:]
 
 

@@ -68,32 +68,41 @@ def signs(
     """Return signs of copying in a class's answers. A group counts as one student. `editions` has
     the other editions by which students were graded.
     """
-    chosen = [result for result in one_per_group(results) if result.status == "graded"]
-    own = {result.student: editions.get(result.edition, assignment) for result in chosen}
-    typed = {result.student: set(_typed(own[result.student], result)) for result in chosen}
-    count = Counter(name for names in typed.values() for name in names)
-    usual = {name for name, number in count.items() if number > max(2, len(chosen) / 2)}
-    found = []
+    graded_results = [result for result in one_per_group(results) if result.status == "graded"]
+    edition_by_student = {
+        result.student: editions.get(result.edition, assignment) for result in graded_results
+    }
+    literal_answers = {
+        result.student: set(_find_literal_answers(edition_by_student[result.student], result))
+        for result in graded_results
+    }
+    count = Counter(name for names in literal_answers.values() for name in names)
+    common_literals = {
+        name for name, number in count.items() if number > max(2, len(graded_results) / 2)
+    }
+    all_signs = []
     unsandboxed = not has_sandbox()  # only the instructor's own code runs
-    for result in chosen:
-        edition = own[result.student]
-        packed = [name for name, source in result.code if runs_a_text(source)]
+    for result in graded_results:
+        edition = edition_by_student[result.student]
+        packed_answers = [name for name, source in result.code if runs_a_text(source)]
         answers_by_sign = {
-            PACKED: packed,
-            SAME: _same_texts(edition, result, unsandboxed=unsandboxed),
-            QUOTED: _quotes(edition, result),
-            TYPED: sorted(typed[result.student] - usual),
+            PACKED: packed_answers,
+            SAME: _find_reference_texts(edition, result, unsandboxed=unsandboxed),
+            QUOTED: _find_quoting_answers(edition, result),
+            TYPED: sorted(literal_answers[result.student] - common_literals),
         }
-        for what, names in answers_by_sign.items():
+        for description, names in answers_by_sign.items():
             if names:
-                found.append(Sign(result.student, tuple(names), what))
-    return found
+                all_signs.append(Sign(result.student, tuple(names), description))
+    return all_signs
 
 
 # -- texts that the reference solutions produce ----------------------------------------------------
 
 
-def _same_texts(assignment: Assignment, result: Result, *, unsandboxed: bool) -> list[str]:
+def _find_reference_texts(
+    assignment: Assignment, result: Result, *, unsandboxed: bool
+) -> list[str]:
     """Return the names whose long texts are the same as those of the reference solutions with this
     student's parameters.
     """
@@ -101,7 +110,9 @@ def _same_texts(assignment: Assignment, result: Result, *, unsandboxed: bool) ->
         check.answer: check.value
         for question in result.questions
         for check in question.checks
-        if check.answer.isidentifier() and check.holds and len(_text(check.value)) >= LETTERS
+        if check.answer.isidentifier()
+        and check.holds
+        and len(_join_strings(check.value)) >= LETTERS
     }
     if not values:
         return []
@@ -116,45 +127,55 @@ def _same_texts(assignment: Assignment, result: Result, *, unsandboxed: bool) ->
         for cell in assignment.notebook.cells
         if cell.is_answer
     }
-    solved = values_of(
+    reference_values = values_of(
         list(values), {"prelude": PRELUDE, **cells}, given=given, unsandboxed=unsandboxed
     )
-    known = set(_lines(given))
-    same = {}
+    given_lines = set(_normalize_lines(given))
+    match_lengths = {}
     for name, value in values.items():
-        lines = [line for line in _lines(value) if line not in known]
-        expected = [line for line in _lines(solved.get(name)) if line not in known]
-        letters = sum(map(len, lines))
-        if lines == expected and letters >= LETTERS and (len(lines) >= LINES or letters >= LONG):
-            same[name] = letters
-    return list(same) if len(same) >= SEVERAL or sum(same.values()) >= LONG else []
+        lines = [line for line in _normalize_lines(value) if line not in given_lines]
+        expected = [
+            line for line in _normalize_lines(reference_values.get(name)) if line not in given_lines
+        ]
+        length = sum(map(len, lines))
+        if lines == expected and length >= LETTERS and (len(lines) >= LINES or length >= LONG):
+            match_lengths[name] = length
+    return (
+        list(match_lengths)
+        if len(match_lengths) >= SEVERAL or sum(match_lengths.values()) >= LONG
+        else []
+    )
 
 
-def _text(value: Any) -> str:
+def _join_strings(value: Any) -> str:
     """Return all strings in a value, each on its own line."""
     if isinstance(value, str):
         return value
     if isinstance(value, dict):
-        return _text([*value, *value.values()])
+        return _join_strings([*value, *value.values()])
     if type(value) is list:
-        return "\n".join(map(_text, value))
+        return "\n".join(map(_join_strings, value))
     return ""
 
 
-def _lines(value: Any) -> list[str]:
+def _normalize_lines(value: Any) -> list[str]:
     """Return the lines of all strings in a value, without comments and additional spaces."""
-    lines = (" ".join(line.partition(" #")[0].split()) for line in _text(value).splitlines())
+    lines = (
+        " ".join(line.partition(" #")[0].split()) for line in _join_strings(value).splitlines()
+    )
     return [line for line in lines if line and not line.startswith("#")]
 
 
 # -- written answers -------------------------------------------------------------------------------
 
 
-def _quotes(assignment: Assignment, result: Result) -> list[str]:
+def _find_quoting_answers(assignment: Assignment, result: Result) -> list[str]:
     """Return the written answers that contain a long sentence of the reference answer. Sentences of
     the question do not count.
     """
-    asked = _plain("\n".join(question.prose for question in assignment.questions))
+    question_text = _keep_alphanumerics(
+        "\n".join(question.prose for question in assignment.questions)
+    )
     sentences = {}
     for cell in assignment.notebook.cells:
         if cell.is_manual:
@@ -162,33 +183,39 @@ def _quotes(assignment: Assignment, result: Result) -> list[str]:
             sentences[cell.grade_id] = [
                 sentence
                 for sentence in re.split(r"[.\n。]", solution)
-                if len(plain := _plain(sentence)) >= SENTENCE and plain not in asked
+                if len(plain := _keep_alphanumerics(sentence)) >= SENTENCE
+                and plain not in question_text
             ]
     return [
         answer.id
         for question in result.questions
         for answer in question.manual
-        if any(_plain(text) in _plain(answer.answer) for text in sentences.get(answer.id, ()))
+        if any(
+            _keep_alphanumerics(text) in _keep_alphanumerics(answer.answer)
+            for text in sentences.get(answer.id, ())
+        )
     ]
 
 
-def _plain(text: str) -> str:
+def _keep_alphanumerics(text: str) -> str:
     return "".join(filter(str.isalnum, text.casefold()))
 
 
 # -- results without a calculation -----------------------------------------------------------------
 
 
-def _typed(assignment: Assignment, result: Result) -> Iterator[str]:
+def _find_literal_answers(assignment: Assignment, result: Result) -> Iterator[str]:
     """Yield the answers that consist of long numbers, if the reference calculates them and the
     student's notebook contains no calculation.
     """
     solutions = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.is_answer}
-    own: Mapping[str, str] = dict(result.code)
-    if any(_calculates(source) for name, source in own.items() if name not in solutions):
+    student_code: Mapping[str, str] = dict(result.code)
+    if any(
+        _has_calculation(source) for name, source in student_code.items() if name not in solutions
+    ):
         return
-    for name, source in own.items():
-        if name in solutions and _calculates(solutions[name]) and not _calculates(source):
+    for name, source in student_code.items():
+        if name in solutions and _has_calculation(solutions[name]) and not _has_calculation(source):
             tree = tree_of(source) or ast.Module([], [])
             numbers = [
                 node.value
@@ -202,8 +229,15 @@ def _typed(assignment: Assignment, result: Result) -> Iterator[str]:
                 yield name
 
 
-def _calculates(source: str) -> bool:
+def _has_calculation(source: str) -> bool:
     """Return True if the code does more than bind names to plain values."""
-    does = (ast.Call, ast.BinOp, ast.For, ast.comprehension, ast.FunctionDef, ast.Subscript)
+    calculation_types = (
+        ast.Call,
+        ast.BinOp,
+        ast.For,
+        ast.comprehension,
+        ast.FunctionDef,
+        ast.Subscript,
+    )
     tree = tree_of(source)
-    return tree is None or any(isinstance(node, does) for node in ast.walk(tree))
+    return tree is None or any(isinstance(node, calculation_types) for node in ast.walk(tree))

@@ -86,18 +86,18 @@ def tokens(code: str) -> list[tuple[str, int]]:
     >>> tokens("total = votes + 1  # all")
     [('v', 1), ('=', 1), ('v', 1), ('+', 1), ('n', 1)]
     """
-    words = []
+    token_list = []
     try:
         for token in tokenize.generate_tokens(io.StringIO(code).readline):
-            word = _alike(token)
+            word = _normalize_token(token)
             if word:
-                words.append((word, token.start[0]))
+                token_list.append((word, token.start[0]))
     except (tokenize.TokenError, SyntaxError, ValueError):
         pass  # the tokens before the error are compared
-    return words
+    return token_list
 
 
-def _alike(token: tokenize.TokenInfo) -> str:
+def _normalize_token(token: tokenize.TokenInfo) -> str:
     if token.type == tokenize.NAME:
         return token.string if keyword.iskeyword(token.string) else "v"
     if token.type in (tokenize.NUMBER, tokenize.STRING):
@@ -109,25 +109,25 @@ def fingerprints(code: str) -> dict[int, int]:
     """Return the winnowed hashes of a piece of code, each with the line in which its window
     begins.
     """
-    words = tokens(code)
+    token_list = tokens(code)
     hashes = []
-    for start in range(len(words) - GRAM + 1):
-        gram = [word for word, _ in words[start : start + GRAM]]
-        _, first_line = words[start]
-        hashes.append((_hash(gram), first_line))
+    for start in range(len(token_list) - GRAM + 1):
+        gram = [word for word, _ in token_list[start : start + GRAM]]
+        _, first_line = token_list[start]
+        hashes.append((_hash_tokens(gram), first_line))
     if not hashes:
         return {}
-    kept: dict[int, int] = {}
+    winnowed: dict[int, int] = {}
     # Code with fewer hashes than a window still gets one fingerprint.
     for start in range(max(len(hashes) - WINDOW + 1, 1)):
         value, line = min(hashes[start : start + WINDOW])
-        kept.setdefault(value, line)
-    return kept
+        winnowed.setdefault(value, line)
+    return winnowed
 
 
-def _hash(words: list[str]) -> int:
+def _hash_tokens(gram: list[str]) -> int:
     return int.from_bytes(
-        hashlib.blake2b("\0".join(words).encode("utf-8", "surrogatepass"), digest_size=8).digest(),
+        hashlib.blake2b("\0".join(gram).encode("utf-8", "surrogatepass"), digest_size=8).digest(),
         "big",
     )
 
@@ -143,16 +143,16 @@ def pairs(
         known: code that all students were given.
         at_least: minimum share of a reported pair.
     """
-    prints = _own(codes, known)
+    prints = _fingerprint_students(codes, known)
     count = Counter(value for fingerprints in prints.values() for value in fingerprints)
-    usual = {value for value, times in count.items() if times > max(2, USUAL * len(prints))}
+    common = {value for value, times in count.items() if times > max(2, USUAL * len(prints))}
     rare = {
-        student: {value: line for value, line in fingerprints.items() if value not in usual}
+        student: {value: line for value, line in fingerprints.items() if value not in common}
         for student, fingerprints in prints.items()
     }
     names = sorted(name for name in rare if rare[name])
     candidates = [
-        _pair(name, other, rare, codes)
+        _compare_students(name, other, rare, codes)
         for number, name in enumerate(names)
         for other in names[number + 1 :]
     ]
@@ -178,26 +178,26 @@ def like_reference(
         at_least: minimum share of the submission, or of one solution.
     """
     by_answer = {"": solutions} if isinstance(solutions, str) else solutions
-    given = {value for code in known for value in fingerprints(code)}
-    answers = {name: fingerprints(code).keys() - given for name, code in by_answer.items()}
+    given_hashes = {value for code in known for value in fingerprints(code)}
+    answers = {name: fingerprints(code).keys() - given_hashes for name, code in by_answer.items()}
     reference = frozenset().union(*answers.values())
     matches = []
     for student, code in codes.items():
         cells = [code] if isinstance(code, str) else code
         prints = _fingerprint_cells(cells)
-        own = prints.keys() - given
-        common = own & reference
+        student_hashes = prints.keys() - given_hashes
+        common = student_hashes & reference
         if len(common) <= BY_CHANCE:
             continue
-        share = round(len(common) / len(own), 3)
-        alike = [
+        share = round(len(common) / len(student_hashes), 3)
+        similar_answers = [
             name
             for name, solution in answers.items()
-            if len(solution & own) >= max(BY_CHANCE + 1, at_least * len(solution))
+            if len(solution & student_hashes) >= max(BY_CHANCE + 1, at_least * len(solution))
         ]
-        if alike or share >= at_least:
-            lines = _begins("\n".join(cells), (prints[value] for value in common))
-            names = tuple(dict.fromkeys(name.partition(" ")[0] for name in alike if name))
+        if similar_answers or share >= at_least:
+            lines = _quote_lines("\n".join(cells), (prints[value] for value in common))
+            names = tuple(dict.fromkeys(name.partition(" ")[0] for name in similar_answers if name))
             matches.append(
                 Pair(
                     first=student,
@@ -224,31 +224,35 @@ def _fingerprint_cells(cells: Iterable[str]) -> dict[int, int]:
     return prints
 
 
-def _own(codes: Mapping[str, str], given_code: Iterable[str]) -> dict[str, dict[int, int]]:
+def _fingerprint_students(
+    codes: Mapping[str, str], given_code: Iterable[str]
+) -> dict[str, dict[int, int]]:
     """Return each student's fingerprints, without those of code that all students were given."""
-    given = {value for code in given_code for value in fingerprints(code)}
+    given_hashes = {value for code in given_code for value in fingerprints(code)}
     return {
-        student: {value: line for value, line in fingerprints(code).items() if value not in given}
+        student: {
+            value: line for value, line in fingerprints(code).items() if value not in given_hashes
+        }
         for student, code in codes.items()
     }
 
 
-def _pair(
-    one: str, other: str, prints: Mapping[str, Fingerprints], codes: Mapping[str, str]
+def _compare_students(
+    first: str, second: str, prints: Mapping[str, Fingerprints], codes: Mapping[str, str]
 ) -> Pair:
-    shared = prints[one].keys() & prints[other].keys()
-    smaller = min(len(prints[one]), len(prints[other]))
-    begins = _begins(codes[one], (prints[one][value] for value in shared))
+    shared = prints[first].keys() & prints[second].keys()
+    smaller = min(len(prints[first]), len(prints[second]))
+    lines = _quote_lines(codes[first], (prints[first][value] for value in shared))
     return Pair(
-        first=one,
-        second=other,
+        first=first,
+        second=second,
         share=round(len(shared) / smaller, 3),
         shared=len(shared),
-        lines=begins,
+        lines=lines,
     )
 
 
-def _begins(code: str, lines: Iterable[int]) -> tuple[str, ...]:
+def _quote_lines(code: str, lines: Iterable[int]) -> tuple[str, ...]:
     """Return the text of the lines in which the shared passages begin."""
     text = code.splitlines()
     return tuple(text[line - 1].strip() for line in sorted(set(lines)) if line <= len(text))
@@ -264,10 +268,10 @@ def of_class(
     """Return the pairs in a class, from the code in its results. A group counts as one student, and
     short answers, which everybody writes alike, do not count.
     """
-    codes, known = _codes([assignment, *editions.values()], results)
+    codes, given_code = _collect_code([assignment, *editions.values()], results)
     texts = {student: "\n".join(cells) for student, cells in codes.items()}
-    found = pairs(texts, known=known, at_least=at_least)
-    return [pair for pair in found if pair.shared > BY_CHANCE]
+    similar = pairs(texts, known=given_code, at_least=at_least)
+    return [pair for pair in similar if pair.shared > BY_CHANCE]
 
 
 def of_solutions(
@@ -280,14 +284,14 @@ def of_solutions(
     """Return the students of a class whose code matches the reference solutions, the most similar
     first.
     """
-    codes, known = _codes([assignment, *editions.values()], results)
+    codes, given_code = _collect_code([assignment, *editions.values()], results)
     solutions = {
         f"{cell.grade_id} {number}": cell.source
         for number, notebook in enumerate(releases(assignment))
         for cell in notebook.cells
         if cell.is_answer
     }
-    similar = like_reference(codes, solutions, known=known, at_least=at_least)
+    similar = like_reference(codes, solutions, known=given_code, at_least=at_least)
     return sorted(similar, key=lambda pair: (-pair.share, -pair.shared, pair.first))
 
 
@@ -298,19 +302,19 @@ def releases(assignment: Assignment) -> list[Notebook]:
     others = map(nb.read, sources.releases((original_of(assignment) or assignment).name))
     return [
         assignment.notebook,
-        *(one for one in others if one.digest != assignment.notebook.digest),
+        *(notebook for notebook in others if notebook.digest != assignment.notebook.digest),
     ]
 
 
-def _codes(
+def _collect_code(
     editions: Iterable[Assignment], results: Iterable[Result]
 ) -> tuple[dict[str, list[str]], list[str]]:
     """Return the code that each student wrote, and the code that all students were given."""
-    empty = (released(edition, student="everyone", seed=0) for edition in editions)
-    cells = [cell for notebook in empty for cell in notebook["cells"]]
-    known = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
-    untouched = {source.strip() for source in known}
-    written = {
+    templates = (released(edition, student="everyone", seed=0) for edition in editions)
+    cells = [cell for notebook in templates for cell in notebook["cells"]]
+    given_code = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+    untouched = {source.strip() for source in given_code}
+    code_by_student = {
         result.student: [
             text
             for _, source in result.code
@@ -319,7 +323,7 @@ def _codes(
         ]
         for result in one_per_group(results)
     }
-    return {student: cells for student, cells in written.items() if cells}, known
+    return {student: cells for student, cells in code_by_student.items() if cells}, given_code
 
 
 def _render_pair(pair: Pair) -> str:
@@ -332,7 +336,7 @@ def _render_pair(pair: Pair) -> str:
 
 def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
     """Return the report as an HTML page."""
-    others = "".join(f"<li>{escape(sign.student)}: {escape(str(sign))}</li>" for sign in signs)
+    sign_items = "".join(f"<li>{escape(sign.student)}: {escape(str(sign))}</li>" for sign in signs)
     rows = "".join(map(_render_pair, found))
     style = (
         ":root{color-scheme:light dark}body{font:16px/1.5 system-ui;margin:24px auto;padding:0"
@@ -341,7 +345,7 @@ def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
         " #9999}pre{margin:0;min-width:36ch;font:14px/1.45"
         " ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere}"
     )
-    words = (
+    introduction = (
         f"These are reasons to look, not verdicts: {CAUTION}. A share refers to the whole"
         " submission, without the code that all students were given. For two students, it refers to"
         " the shorter submission, and also leaves out code that most of the class has."
@@ -359,4 +363,4 @@ def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
     )
     start = '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"><title>Similarity</title>'
     table = f'<div style="overflow-x:auto"><table><tr>{head}</tr>{rows}</table></div>'
-    return f"{start}<style>{style}</style></head><body><h1>Similarity</h1><p>{words}</p>{table}<ul>{others}</ul></body></html>\n"
+    return f"{start}<style>{style}</style></head><body><h1>Similarity</h1><p>{introduction}</p>{table}<ul>{sign_items}</ul></body></html>\n"

@@ -57,13 +57,15 @@ class Difference(NamedTuple):
     @property
     def says(self) -> str:
         """Return a sentence that names the seeds that differ."""
-        (usual, seeds), *others = self.seeds.items()
-        who = f"the answer {self.answer!r}" if self.answer else "the reference solution"
+        (usual_points, seeds), *others = self.seeds.items()
+        subject = f"the answer {self.answer!r}" if self.answer else "the reference solution"
         count = sum(map(len, self.seeds.values()))
-        rest = " and ".join(f"{points:g} with {_named(seeds)}" for points, seeds in others)
-        score = f"{usual:g} of {self.most:g} {inflected(self.most, 'point')}"
+        exceptions = " and ".join(
+            f"{points:g} with {_format_seeds(seeds)}" for points, seeds in others
+        )
+        score = f"{usual_points:g} of {self.most:g} {inflected(self.most, 'point')}"
         frequency = f"{len(seeds)} of {plural(count, 'seed')}"
-        return f"{who} earns {score} with {frequency}, but {rest}"
+        return f"{subject} earns {score} with {frequency}, but {exceptions}"
 
     def __str__(self) -> str:
         return f"{self.question}: {self.says}"
@@ -73,25 +75,32 @@ def earned(
     assignment: Assignment, examined: Examined, questions: Collection[str], answer: str, seed: int
 ) -> Iterator[Earned]:
     """Judge these questions of a run, and yield the points of each."""
-    for question in (one for one in assignment.questions if one.id in questions):
+    for question in (candidate for candidate in assignment.questions if candidate.id in questions):
         checks = [
             check
             for cell in question.tests
             for check in judged_cell(examined.asked[cell.grade_id], cell.points, examined.found)
         ]
         points = round(sum(check.points for check in checks), 2)
-        most = round(sum(check.max for check in checks), 2)
-        lost = tuple(check.label for check in checks if check.fault and check.max)
+        max_points = round(sum(check.max for check in checks), 2)
+        failed_labels = tuple(check.label for check in checks if check.fault and check.max)
         yield Earned(
-            question=question.id, answer=answer, seed=seed, points=points, most=most, lost=lost
+            question=question.id,
+            answer=answer,
+            seed=seed,
+            points=points,
+            most=max_points,
+            lost=failed_labels,
         )
 
 
 def differences(found: Iterable[Earned]) -> list[Difference]:
     """Return the answers that do not earn the same points with all seeds."""
     table: dict[tuple[str, str, float], dict[float, list[int]]] = defaultdict(dict)
-    for one in sorted(found):
-        table[one.question, one.answer, one.most].setdefault(one.points, []).append(one.seed)
+    for score in sorted(found):
+        table[score.question, score.answer, score.most].setdefault(score.points, []).append(
+            score.seed
+        )
     return [
         Difference(*key, dict(sorted(seeds.items(), key=lambda item: -len(item[1]))))
         for key, seeds in table.items()
@@ -99,8 +108,8 @@ def differences(found: Iterable[Earned]) -> list[Difference]:
     ]
 
 
-def _named(seeds: Sequence[int]) -> str:
-    listed = ", ".join(map(str, seeds[:NAMED_MAX]))
+def _format_seeds(seeds: Sequence[int]) -> str:
+    numbers = ", ".join(map(str, seeds[:NAMED_MAX]))
     if len(seeds) > NAMED_MAX:
-        return f"{plural(len(seeds), 'seed')} ({listed}, …)"
-    return f"seeds {listed}" if len(seeds) > 1 else f"seed {listed}"
+        return f"{plural(len(seeds), 'seed')} ({numbers}, …)"
+    return f"seeds {numbers}" if len(seeds) > 1 else f"seed {numbers}"

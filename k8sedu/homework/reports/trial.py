@@ -104,8 +104,8 @@ def wrong_answers(path: Path) -> dict[str, Any]:
     """Return all names in the file of misconceptions next to an instructor's notebook; none if the
     file does not exist.
     """
-    beside = path.parent.parent if path.parent.name == "zh" else path.parent
-    file = beside / f"{path.stem}_misconceptions.py"
+    folder = path.parent.parent if path.parent.name == "zh" else path.parent
+    file = folder / f"{path.stem}_misconceptions.py"
     return runpy.run_path(str(file)) if file.is_file() else {}
 
 
@@ -116,23 +116,25 @@ def misconceptions(answers: Mapping[str, Any], name: str) -> dict[str, Belief]:
     Raises:
         AssignmentError: one of them is not a table, or both use the same name.
     """
-    wrong = _table(answers, name, "MISCONCEPTIONS", "misconception → (answers, failed checks)")
-    right = _table(answers, name, "ALTERNATIVES", "name → {grade_id: answer}")
-    for key, own in right.items():
-        if key in wrong:
+    wrong_table = _read_table(
+        answers, name, "MISCONCEPTIONS", "misconception → (answers, failed checks)"
+    )
+    alternatives = _read_table(answers, name, "ALTERNATIVES", "name → {grade_id: answer}")
+    for key, alternative in alternatives.items():
+        if key in wrong_table:
             raise AssignmentError(f"{key!r} is in both MISCONCEPTIONS and ALTERNATIVES of {name}")
-        if not isinstance(own, dict):
+        if not isinstance(alternative, dict):
             raise AssignmentError(
-                f"the alternative {key!r} of {name} is {shown(own)}, expected {{grade_id: answer}}"
+                f"the alternative {key!r} of {name} is {shown(alternative)}, expected {{grade_id: answer}}"
             )
-    return wrong | {key: (own, {}) for key, own in right.items()}
+    return wrong_table | {key: (alternative, {}) for key, alternative in alternatives.items()}
 
 
-def _table(answers: Mapping[str, Any], name: str, table: str, form: str) -> dict[str, Any]:
-    found = answers.get(table, {})
-    if not isinstance(found, dict):
-        raise AssignmentError(f"the {table} of {name} are {shown(found)}, expected {form}")
-    return found
+def _read_table(answers: Mapping[str, Any], name: str, table: str, form: str) -> dict[str, Any]:
+    entries = answers.get(table, {})
+    if not isinstance(entries, dict):
+        raise AssignmentError(f"the {table} of {name} are {shown(entries)}, expected {form}")
+    return entries
 
 
 def reads_the_seed(assignment: Assignment) -> bool:
@@ -148,29 +150,31 @@ def students(beliefs: Mapping[str, Belief], seeds: Sequence[int] = SEEDS) -> lis
     # An alternative's second part, the checks that it fails, is empty.
     wrong_beliefs = {name: belief for name, belief in beliefs.items() if belief[1]}
     alternatives = {name: belief for name, belief in beliefs.items() if name not in wrong_beliefs}
-    groups = [*_groups(wrong_beliefs), *_groups(alternatives)]
-    first = []
+    groups = [*_combine_misconceptions(wrong_beliefs), *_combine_misconceptions(alternatives)]
+    basic_students = []
     for seed in seeds:
-        first.append(Student(seed))
+        basic_students.append(Student(seed))
         if seed % COPIERS == 0:
-            first.append(Student(seed, copies=True))
-    return [*first, *(Student(seed, group) for seed in seeds for group in groups)]
+            basic_students.append(Student(seed, copies=True))
+    return [*basic_students, *(Student(seed, group) for seed in seeds for group in groups)]
 
 
-def _groups(beliefs: Mapping[str, Belief]) -> list[tuple[str, ...]]:
+def _combine_misconceptions(beliefs: Mapping[str, Belief]) -> list[tuple[str, ...]]:
     """Combine beliefs that are about different questions."""
     groups: list[dict[str, str]] = []
     for name, belief in beliefs.items():
-        own = dict.fromkeys(_questions(belief), name)
-        free = next((group for group in groups if not own.keys() & group.keys()), None)
-        if free is None:
-            groups.append(own)
+        name_by_question = dict.fromkeys(_list_affected_questions(belief), name)
+        free_group = next(
+            (group for group in groups if not name_by_question.keys() & group.keys()), None
+        )
+        if free_group is None:
+            groups.append(name_by_question)
         else:
-            free.update(own)
+            free_group.update(name_by_question)
     return [tuple(dict.fromkeys(group.values())) for group in groups if group]
 
 
-def _questions(belief: Belief) -> set[str]:
+def _list_affected_questions(belief: Belief) -> set[str]:
     answers = belief[0]
     return {nb.Cell("code", "", grade_id).question for grade_id in answers}
 
@@ -188,7 +192,7 @@ def faults(
     all processors.
     """
     task = partial(
-        _faults,
+        _test_with_student,
         assignment.notebook.content,
         f"{assignment.name}.ipynb",
         beliefs,
@@ -210,23 +214,25 @@ def told_once(found: Iterable[Tried]) -> list[str]:
     """Return each kind of problem only once for each question, because other seeds usually find the
     same one.
     """
-    tried = list(found)
-    all_faults = [fault for trial_run in tried for fault in trial_run.faults]
-    all_faults += _of_copies(
-        [trial_run.copied for trial_run in tried if trial_run.copied is not None]
+    trial_runs = list(found)
+    all_faults = [fault for trial_run in trial_runs for fault in trial_run.faults]
+    all_faults += _check_copied_answers(
+        [trial_run.copied for trial_run in trial_runs if trial_run.copied is not None]
     )
     # In reverse order, the first fault of each kind overwrites the later ones.
     first = {(fault.question, fault.kind): str(fault) for fault in reversed(all_faults)}
-    lucky = [str(one) for one in differences(tried) if one.changes_verdict]
-    return [*list(first.values())[::-1], *lucky]
+    seed_dependent = [
+        str(difference) for difference in differences(trial_runs) if difference.changes_verdict
+    ]
+    return [*list(first.values())[::-1], *seed_dependent]
 
 
 def differences(found: Iterable[Tried]) -> list[sweep.Difference]:
     """Return the answers whose points depend on the seed."""
-    return sweep.differences(one for trial_run in found for one in trial_run.earned)
+    return sweep.differences(score for trial_run in found for score in trial_run.earned)
 
 
-def _of_copies(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
+def _check_copied_answers(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
     """Check that answers that are right for one student are wrong for most others. Two students may
     have the same answer by chance, so the mean must be above the limit by its standard error.
     """
@@ -237,17 +243,19 @@ def _of_copies(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
     # A single lucky copy has no spread, so add one that earns nothing.
     sample = [*earned, 0.0]
     if mean(sample) - pstdev(sample) / len(sample) ** 0.5 > SHARE_MAX:
-        (question, most), *_ = total.most_common(1)
-        met = (
+        (question, top_share), *_ = total.most_common(1)
+        problem = (
             f"a student who copies from another earns {mean(earned):.0%} of all"
-            f" points, {most / len(shares):.0%} here"
+            f" points, {top_share / len(shares):.0%} here"
         )
         yield Mistake(
-            question, "copy", f"{met}, expected questions with different answers for each student"
+            question,
+            "copy",
+            f"{problem}, expected questions with different answers for each student",
         )
 
 
-def _faults(
+def _test_with_student(
     content: bytes,
     name: str,
     beliefs: Mapping[str, Belief],
@@ -259,31 +267,33 @@ def _faults(
     """Return the mistakes found with one simulated student. This can run in any process."""
     assignment = assembled(content, name)
     if student.beliefs:
-        held = {name: beliefs[name] for name in student.beliefs}
-        return _of_beliefs(assignment, held, student.seed, unsandboxed=unsandboxed)
-    examined = partial(_examined, content, name, unsandboxed=unsandboxed)
+        student_beliefs = {name: beliefs[name] for name in student.beliefs}
+        return _check_misconceptions(
+            assignment, student_beliefs, student.seed, unsandboxed=unsandboxed
+        )
+    run_solutions = partial(_run_solutions, content, name, unsandboxed=unsandboxed)
     if student.copies:
-        values = _by_name(examined(student.seed + 1))
+        values = _read_variable_values(run_solutions(student.seed + 1))
         if copied:
-            values |= _renamed(assignment, copied, student.seed, unsandboxed=unsandboxed)
-        return Tried(copied=_copied(assignment, values, student.seed))
-    found = examined(student.seed)
-    problems = list(_of_solutions(assignment, found, student.seed))
+            values |= _run_adapted_copy(assignment, copied, student.seed, unsandboxed=unsandboxed)
+        return Tried(copied=_score_copied_values(assignment, values, student.seed))
+    examined = run_solutions(student.seed)
+    problems = list(_check_solutions(assignment, examined, student.seed))
     if not problems:  # without right answers, constant answers cannot be judged
-        problems += _of_constants(assignment, found, student.seed)
-    problems += mistakes.to_the_last_digit(assignment, found)
+        problems += _check_constant_answers(assignment, examined, student.seed)
+    problems += mistakes.to_the_last_digit(assignment, examined)
     if student.seed % BELIEVERS == 0 and not problems:
-        problems += _of_nothing(assignment, student.seed, unsandboxed=unsandboxed)
+        problems += _check_empty_notebook(assignment, student.seed, unsandboxed=unsandboxed)
     if student.seed == SEEDS[0]:
-        problems += mistakes.unfinished(assignment, found)
-        problems += mistakes.out_of_order(assignment, found)
-    everything = [question.id for question in assignment.questions]
-    earned = sweep.earned(assignment, found, everything, "", student.seed)
+        problems += mistakes.unfinished(assignment, examined)
+        problems += mistakes.out_of_order(assignment, examined)
+    question_ids = [question.id for question in assignment.questions]
+    earned = sweep.earned(assignment, examined, question_ids, "", student.seed)
     return Tried(tuple(problems), earned=tuple(earned))
 
 
 @lru_cache(maxsize=CHUNK)
-def _examined(content: bytes, name: str, seed: int, *, unsandboxed: bool) -> Examined:
+def _run_solutions(content: bytes, name: str, seed: int, *, unsandboxed: bool) -> Examined:
     """Run the reference solutions with the parameters of one seed. A plot is drawn only once,
     because nothing judges it here.
     """
@@ -300,18 +310,18 @@ def _is_only_plot(cell: Cell) -> bool:
     return cell.is_manual and cell.kind == "code" and not bound_names(cell.source)
 
 
-def _of_solutions(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
+def _check_solutions(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
     """Check that the reference solutions lose no points. If they do because a name, file or package
     is missing, report only the missing part.
     """
-    wrong = [
-        Mistake(question, "solution", says)
-        for question, says in reference.find_failing_questions(assignment, examined, seed)
+    failures = [
+        Mistake(question, "solution", message)
+        for question, message in reference.find_failing_questions(assignment, examined, seed)
     ]
-    causes = list(mistakes.missing(assignment, examined)) if wrong else []
+    causes = list(mistakes.missing(assignment, examined)) if failures else []
     explained = {cause.question for cause in causes}
     yield from causes
-    yield from (fault for fault in wrong if fault.question not in explained)
+    yield from (fault for fault in failures if fault.question not in explained)
 
 
 def notes_on_solutions(assignment: Assignment, *, with_faults: bool) -> list[str]:
@@ -319,13 +329,19 @@ def notes_on_solutions(assignment: Assignment, *, with_faults: bool) -> list[str
     `with_faults`, which tests they fail.
     """
     name = f"{assignment.name}.ipynb"
-    examined = _examined(assignment.notebook.content, name, SEEDS[0], unsandboxed=not has_sandbox())
-    wrong = reference.find_failing_questions(assignment, examined, SEEDS[0]) if with_faults else ()
+    examined = _run_solutions(
+        assignment.notebook.content, name, SEEDS[0], unsandboxed=not has_sandbox()
+    )
+    failures = (
+        reference.find_failing_questions(assignment, examined, SEEDS[0]) if with_faults else ()
+    )
     doubts = describe_doubts(assignment, examined.doubts, assignment.splits)
-    return [*(f"{question}: {says}" for question, says in wrong), *doubts]
+    return [*(f"{question}: {message}" for question, message in failures), *doubts]
 
 
-def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iterator[Mistake]:
+def _check_empty_notebook(
+    assignment: Assignment, seed: int, *, unsandboxed: bool
+) -> Iterator[Mistake]:
     """Check that the released notebook earns no points without answers."""
     empty = nb.parse(nb.to_text(released(assignment, student=REFERENCE[0], seed=seed)).encode())
     result = mark(assignment, empty, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed)
@@ -339,7 +355,7 @@ def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iter
             )
 
 
-def _of_beliefs(
+def _check_misconceptions(
     assignment: Assignment, beliefs: Mapping[str, Belief], seed: int, *, unsandboxed: bool
 ) -> Tried:
     """Grade the questions that these misconceptions or alternatives answer."""
@@ -355,58 +371,74 @@ def _of_beliefs(
             student=REFERENCE[0],
             seed=seed,
             unsandboxed=unsandboxed,
-            questions=_questions((answers, {})),
+            questions=_list_affected_questions((answers, {})),
         )
         earned = {
-            name: list(sweep.earned(assignment, examined, _questions(belief), name, seed))
+            name: list(
+                sweep.earned(assignment, examined, _list_affected_questions(belief), name, seed)
+            )
             for name, belief in beliefs.items()
         }
-    found = (fault for name in beliefs for fault in _unexpected(name, beliefs[name], earned[name]))
-    return Tried(tuple(found), earned=tuple(one for own in earned.values() for one in own))
+    problems = (
+        fault
+        for name in beliefs
+        for fault in _find_unexpected_points(name, beliefs[name], earned[name])
+    )
+    return Tried(
+        tuple(problems), earned=tuple(score for scores in earned.values() for score in scores)
+    )
 
 
-def _unexpected(name: str, belief: Belief, earned: Sequence[sweep.Earned]) -> Iterator[Mistake]:
+def _find_unexpected_points(
+    name: str, belief: Belief, earned: Sequence[sweep.Earned]
+) -> Iterator[Mistake]:
     """Check that a misconception costs points, and that an alternative does not."""
     answers, losses = belief
     expected = dict(losses)
-    wrong = [one for one in earned if one.lost]
+    failures = [score for score in earned if score.lost]
     if not earned:
-        says = f"{name!r} answers {', '.join(answers)}, expected the grade_id of an answer cell"
-        yield Mistake(min(_questions(belief)), f"misconception {name}", says)
-    elif expected and not wrong:
-        met = f"the misconception {name!r} loses no points (seed {earned[0].seed})"
-        yield Mistake(earned[0].question, f"misconception {name}", f"{met}, expected {expected}")
-    elif wrong and not expected:
-        met = f"the alternative {name!r} fails {wrong[0].lost[0]!r} (seed {wrong[0].seed})"
-        yield Mistake(wrong[0].question, f"alternative {name}", f"{met}, expected all points")
+        message = f"{name!r} answers {', '.join(answers)}, expected the grade_id of an answer cell"
+        yield Mistake(min(_list_affected_questions(belief)), f"misconception {name}", message)
+    elif expected and not failures:
+        problem = f"the misconception {name!r} loses no points (seed {earned[0].seed})"
+        yield Mistake(
+            earned[0].question, f"misconception {name}", f"{problem}, expected {expected}"
+        )
+    elif failures and not expected:
+        problem = (
+            f"the alternative {name!r} fails {failures[0].lost[0]!r} (seed {failures[0].seed})"
+        )
+        yield Mistake(
+            failures[0].question, f"alternative {name}", f"{problem}, expected all points"
+        )
 
 
 # -- copies ----------------------------------------------------------------------------------------
 
 
-def _copied(
-    assignment: Assignment, found: Mapping[str, CallResult], seed: int
+def _score_copied_values(
+    assignment: Assignment, values: Mapping[str, CallResult], seed: int
 ) -> Mapping[str, float]:
     """Return the points that another student's values earn. A function that uses its arguments is
     right for every student, and does not count. Neither does a question that does not use `given`.
     """
     names = assignment.namespace(student=REFERENCE[0], seed=seed)
-    excepted = mistakes.same_for_all(assignment)
+    exempt = mistakes.same_for_all(assignment)
     share: dict[str, float] = defaultdict(float)
     for cell in (cell for question in assignment.questions for cell in question.tests):
-        if cell.question in excepted or not cell.points:
+        if cell.question in exempt or not cell.points:
             continue
-        asked = checks(assignment.splits[cell.grade_id], names)
+        cell_checks = checks(assignment.splits[cell.grade_id], names)
         results = {}
-        for claim in asked.claims:
-            is_copied = claim.call.arguments is None and claim.call.name in found
-            results[key_of(claim.call)] = found[claim.call.name] if is_copied else _NO_ANSWER
-        points = sum(check.points for check in judged_cell(asked, cell.points, results))
+        for claim in cell_checks.claims:
+            is_copied = claim.call.arguments is None and claim.call.name in values
+            results[key_of(claim.call)] = values[claim.call.name] if is_copied else _NO_ANSWER
+        points = sum(check.points for check in judged_cell(cell_checks, cell.points, results))
         share[cell.question] += points / assignment.points
     return share
 
 
-def _renamed(
+def _run_adapted_copy(
     assignment: Assignment, copied: Mapping[str, str], seed: int, *, unsandboxed: bool
 ) -> dict[str, CallResult]:
     """Return the values of a student who has changed the names in the next student's answers, but
@@ -424,15 +456,15 @@ def _renamed(
         assignment, notebook, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed
     )
     names = frozenset().union(*map(bound_names, copied.values()))
-    return {name: value for name, value in _by_name(examined).items() if name in names}
+    return {name: value for name, value in _read_variable_values(examined).items() if name in names}
 
 
-def _by_name(examined: Examined) -> dict[str, CallResult]:
+def _read_variable_values(examined: Examined) -> dict[str, CallResult]:
     """Return the values of the names that the checks read without a call."""
     return {
         claim.call.name: examined.found[key_of(claim.call)]
-        for asked in examined.asked.values()
-        for claim in asked.claims
+        for cell_checks in examined.asked.values()
+        for claim in cell_checks.claims
         if claim.call.arguments is None
     }
 
@@ -440,45 +472,49 @@ def _by_name(examined: Examined) -> dict[str, CallResult]:
 # -- constants -------------------------------------------------------------------------------------
 
 
-def _of_constants(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
+def _check_constant_answers(
+    assignment: Assignment, examined: Examined, seed: int
+) -> Iterator[Mistake]:
     """Check that functions that ignore their arguments earn almost no points, regardless of what
     they return.
     """
     tests = [cell for question in assignment.questions for cell in question.tests]
     best = [
-        (*_luckiest(cell, name, examined), name, cell)
+        (*_find_best_constant(cell, name, examined), name, cell)
         for cell in tests
-        for name in _functions(cell, examined)
+        for name in _list_tested_functions(cell, examined)
     ]
     allowed = SHARE_MAX * sum(cell.points for cell in tests)
     total = sum(points for points, *_ in best)
     for earned, value, name, cell in best:
         if earned and (earned >= cell.points or total > allowed):
-            met = (
+            problem = (
                 f"{name} earns {earned:g} of {cell.points:g} {inflected(cell.points, 'point')}"
                 f" although it always returns {value} (seed {seed})"
             )
             yield Mistake(
-                cell.question, "constant", f"{met}, expected checks with different answers"
+                cell.question, "constant", f"{problem}, expected checks with different answers"
             )
 
 
-def _functions(cell: Cell, examined: Examined) -> list[str]:
+def _list_tested_functions(cell: Cell, examined: Examined) -> list[str]:
     """Return the functions that a test cell calls with arguments."""
     calls = [claim.call for claim in examined.asked[cell.grade_id].claims]
     return list(dict.fromkeys(call.name for call in calls if call.arguments))
 
 
-def _luckiest(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:
+def _find_best_constant(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:
     """Return the most points that this function can earn with a single return value, and that
     value. The candidates are the reference's answers and the usual values.
     """
-    asked = examined.asked[cell.grade_id]
-    own = {key_of(claim.call) for claim in asked.claims if claim.call.name == name}
-    right = [examined.found[key].value for key in own]
+    cell_checks = examined.asked[cell.grade_id]
+    call_keys = {key_of(claim.call) for claim in cell_checks.claims if claim.call.name == name}
+    reference_values = [examined.found[key].value for key in call_keys]
     best = (0.0, "")
-    for value in {shown(value): value for value in (*right, *USUAL)}.values():
-        given = {key: CallResult(value) if key in own else _NO_ANSWER for key in examined.found}
-        points = sum(check.points for check in judged_cell(asked, cell.points, given))
+    for value in {shown(value): value for value in (*reference_values, *USUAL)}.values():
+        results = {
+            key: CallResult(value) if key in call_keys else _NO_ANSWER for key in examined.found
+        }
+        points = sum(check.points for check in judged_cell(cell_checks, cell.points, results))
         best = max(best, (points, shown(value)))
     return best

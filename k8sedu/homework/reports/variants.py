@@ -82,12 +82,12 @@ def _changes_file(path: Path) -> Path:
     return path.with_name(f"{path.stem}_variants.diff")
 
 
-def _read_changes(path: Path, choose: Random) -> dict[str, list[Change]]:
+def _read_changes(path: Path, random: Random) -> dict[str, list[Change]]:
     table: dict[str, list[Change]] = {}
     text = _changes_file(path).read_text(encoding="utf-8")
     _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
     for part in parts:
-        change = parsed(part, choose.random())
+        change = parsed(part, random.random())
         table.setdefault(change.question, []).append(change)
     return table
 
@@ -99,11 +99,11 @@ def parsed(text: str, chance: float) -> Change:
     Change(question='q1', rule=('three', '三'), texts=(('one\nline', 'three'),))
     """
 
-    def chosen(match: re.Match[str]) -> str:
-        words = match[1].split("|")
-        return words[int(chance * len(words))]
+    def choose_word(match: re.Match[str]) -> str:
+        options = match[1].split("|")
+        return options[int(chance * len(options))]
 
-    text = CHOICE.sub(chosen, text)
+    text = CHOICE.sub(choose_word, text)
     question, english, chinese = HEAD.findall(text)[0]
     blocks = []  # old and new texts alternate
     for sign, lines in groupby(text.splitlines()[1:], key=lambda line: line[:1]):
@@ -142,18 +142,18 @@ def published_editions(assignment: Assignment) -> Editions:
 
 def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
     name = path.stem
-    choose = Random(f"{seed} {name}")
-    table = _read_changes(path, choose)
+    random = Random(f"{seed} {name}")
+    table = _read_changes(path, random)
     original = nb.read(translation(path, language))
     # A change has the texts of both languages, so some occur only in the other notebook.
     other = nb.read(translation(path, "en" if language == "zh" else "zh"))
-    elsewhere = "\n".join(cell.source for cell in other.cells)
+    other_text = "\n".join(cell.source for cell in other.cells)
     data = copy.deepcopy(dict(original.data))
     rules = {}
-    for question, possible in table.items():
-        change = choose.choice(possible)
+    for question, options in table.items():
+        change = random.choice(options)
         for old, new in change.texts:
-            if not _replace(data["cells"], old, new) and old not in elsewhere:
+            if not _replace_in_cells(data["cells"], old, new) and old not in other_text:
                 raise AssignmentError(f"{question}: {name} does not contain {old!r} any more")
         english, chinese = change.rule
         rules[question] = chinese if language == "zh" else english
@@ -162,7 +162,7 @@ def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
     return Variant(data, rules)
 
 
-def _replace(cells: list[dict[str, Any]], old: str, new: str) -> bool:
+def _replace_in_cells(cells: list[dict[str, Any]], old: str, new: str) -> bool:
     """Replace a text in all cells. Return True if a cell contains it."""
     sources = ["".join(cell["source"]) for cell in cells]
     for cell, source in zip(cells, sources, strict=True):
@@ -177,10 +177,10 @@ def original_of(assignment: Assignment) -> Assignment | None:
         return None
     # The variant may have been made by an earlier release.
     texts = {cell.source for cell in assignment.notebook.cells}
-    shared = {
+    shared_cell_counts = {
         path: sum(cell.source in texts for cell in nb.read(path).cells) for path in releases(name)
     }
-    return load(max(shared, key=shared.__getitem__))
+    return load(max(shared_cell_counts, key=shared_cell_counts.__getitem__))
 
 
 def public_points(
@@ -190,7 +190,7 @@ def public_points(
     has changed, with the points that these solutions earn and the points for a right answer.
     """
     answers = {cell.grade_id: cell.source for cell in original.notebook.cells if cell.is_answer}
-    changed = _changed(assignment, original)
+    changed_ids = _find_changed_questions(assignment, original)
     cells = tuple(
         cell._replace(source=answers.get(cell.grade_id, cell.source)) if cell.is_answer else cell
         for cell in assignment.notebook.cells
@@ -206,17 +206,17 @@ def public_points(
         for seed in SEEDS
     ]
     for question in assignment.questions:
-        if question.id in changed and question.tests:
+        if question.id in changed_ids and question.tests:
             earned = [
-                found.auto
+                answer.auto
                 for result in results
-                for found in result.questions
-                if found.id == question.id
+                for answer in result.questions
+                if answer.id == question.id
             ]
             yield question.id, max(earned), sum(cell.points for cell in question.tests)
 
 
-def _changed(assignment: Assignment, original: Assignment) -> frozenset[str]:
+def _find_changed_questions(assignment: Assignment, original: Assignment) -> frozenset[str]:
     before = {question.id: question for question in original.questions}
     return frozenset(
         question.id for question in assignment.questions if question != before.get(question.id)

@@ -52,7 +52,7 @@ def check_file(path: Path) -> Result:
         note = str(error)
     student, seed = owner(submitted)
     result = mark(
-        _visible(submitted, student, seed),
+        _load_visible_tests(submitted, student, seed),
         submitted,
         student=student,
         seed=seed,
@@ -61,7 +61,7 @@ def check_file(path: Path) -> Result:
     return result._replace(notes=(*filter(None, [note]), *result.notes))
 
 
-def _visible(submitted: Notebook, student: str, seed: int) -> Assignment:
+def _load_visible_tests(submitted: Notebook, student: str, seed: int) -> Assignment:
     homework = submitted.homework
     if source := find_edition(str(homework.get("name")), str(homework.get("edition"))):
         text = nb.to_text(released(load(source), student=student, seed=seed)).encode()
@@ -83,8 +83,8 @@ def owner(submitted: Notebook) -> tuple[str, int]:
         student, seed, *_ = ast.literal_eval(source.partition("=")[2].strip())
         return str(student), int(seed)
     except (ValueError, SyntaxError, TypeError):
-        met = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
-        raise AssignmentError(f"{met}; restore the original line") from None
+        problem = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
+        raise AssignmentError(f"{problem}; restore the original line") from None
 
 
 def lines(question: QuestionResult) -> Iterator[str]:
@@ -106,9 +106,9 @@ def lines(question: QuestionResult) -> Iterator[str]:
                 yield from (indent(item.text(), "    ") for item in check.data)
     for answer in question.manual:
         text = " ".join(answer.answer.split())
-        begins = text if len(text) <= BEGINS else f"{text[:BEGINS]}…"
+        preview = text if len(text) <= BEGINS else f"{text[:BEGINS]}…"
         if text:
-            status = Words(f"a person will read “{begins}”", f"由人工批阅：“{begins}”")
+            status = Words(f"a person will read “{preview}”", f"由人工批阅：“{preview}”")
         else:
             status = Words("no written answer yet", "还没有文字回答")
         yield f"  {answer.id}: {status.in_()}"

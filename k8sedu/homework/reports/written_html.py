@@ -31,12 +31,12 @@ def as_html(text: str, *, has_mathml: bool = True) -> str:
     """
     try:
         with at_most(READING_S):
-            return f'<div class="written">{_Answer(has_mathml=has_mathml).html(text)}</div>'
+            return f'<div class="written">{_AnswerRenderer(has_mathml=has_mathml).html(text)}</div>'
     except Exception:  # no text may cost a student the feedback page
         return f"<pre>{escape(text)}</pre>"
 
 
-class _Answer(mistune.HTMLRenderer):
+class _AnswerRenderer(mistune.HTMLRenderer):
     """Markdown as HTML. Formulas are taken out first, because they are not Markdown."""
 
     def __init__(self, *, has_mathml: bool) -> None:
@@ -47,30 +47,34 @@ class _Answer(mistune.HTMLRenderer):
 
     def html(self, markdown: str) -> str:
         """Return the HTML of one answer."""
-        text = formulas.replaced(re.sub("[\ue000\ue001]", "\ufffd", markdown), self._taken_out)
+        text = formulas.replaced(
+            re.sub("[\ue000\ue001]", "\ufffd", markdown), self._extract_formula
+        )
         render = mistune.create_markdown(
             renderer=self, hard_wrap=True, plugins=["table", "strikethrough"]
         )
         html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
-        html = re.sub(PLACE, lambda place: self._formulas[int(place[1])][1], html)
+        html = re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][1], html)
         return _BREAK_AFTER_BLOCK.sub(r"\1", html)
 
-    def _taken_out(self, written: str, tex: str, *, is_displayed: bool) -> str:
+    def _extract_formula(self, source: str, tex: str, *, is_displayed: bool) -> str:
         html = mathml(tex, is_displayed=is_displayed) if self._has_mathml else None
-        self._formulas.append((written, html or f"<code>{escape(written)}</code>"))
+        self._formulas.append((source, html or f"<code>{escape(source)}</code>"))
         return f"\ue000{len(self._formulas) - 1}\ue001"
 
-    def _as_written(self, text: str) -> str:
-        return escape(re.sub(PLACE, lambda place: self._formulas[int(place[1])][0], text))
+    def _restore_formula_sources(self, text: str) -> str:
+        return escape(
+            re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][0], text)
+        )
 
     def block_code(self, code: str, info: str | None = None) -> str:
         """Return a code block, or a formula if its language is `math`."""
         formula = mathml(code, is_displayed=True) if info == "math" and self._has_mathml else None
-        return formula or f"<pre>{self._as_written(code.rstrip())}</pre>"
+        return formula or f"<pre>{self._restore_formula_sources(code.rstrip())}</pre>"
 
     def inline_html(self, html: str) -> str:
         """Return a tag as text, except for a line break, which tables need."""
-        return "<br>" if re.fullmatch(r"<br ?/?>", html) else self._as_written(html)
+        return "<br>" if re.fullmatch(r"<br ?/?>", html) else self._restore_formula_sources(html)
 
     def heading(self, text: str, level: int, **attrs: object) -> str:  # noqa: ARG002 (one size for all)
         """Return a heading as a bold paragraph."""
