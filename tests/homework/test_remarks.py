@@ -94,4 +94,4 @@ def test_gradescope_gets_no_grade_for_an_unchecked_question(
     result = Result("ada", "mini", "", "graded", (question,))
     monkeypatch.setattr(autograder, "mark_task", lambda _: result)
     with pytest.raises(SystemExit, match="q1 could not be checked"):
-        autograder._fresh(Task("mini", b"", "ada", b"", settings=Settings(unsandboxed=True)), 1)
+        autograder._grade_now(Task("mini", b"", "ada", b"", settings=Settings(unsandboxed=True)), 1)

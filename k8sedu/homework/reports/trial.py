@@ -390,19 +390,19 @@ def _check_misconceptions(
 
 
 def _find_unexpected_points(
-    name: str, belief: Belief, earned: Sequence[sweep.Earned]
+    name: str, belief: Belief, scores: Sequence[sweep.Earned]
 ) -> Iterator[Mistake]:
     """Check that a misconception costs points, and that an alternative does not."""
     answers, losses = belief
     expected = dict(losses)
-    failures = [score for score in earned if score.lost]
-    if not earned:
+    failures = [score for score in scores if score.lost]
+    if not scores:
         message = f"{name!r} answers {', '.join(answers)}, expected the grade_id of an answer cell"
         yield Mistake(min(_list_affected_questions(belief)), f"misconception {name}", message)
     elif expected and not failures:
-        problem = f"the misconception {name!r} loses no points (seed {earned[0].seed})"
+        problem = f"the misconception {name!r} loses no points (seed {scores[0].seed})"
         yield Mistake(
-            earned[0].question, f"misconception {name}", f"{problem}, expected {expected}"
+            scores[0].question, f"misconception {name}", f"{problem}, expected {expected}"
         )
     elif failures and not expected:
         problem = (
