@@ -82,11 +82,11 @@ def _judge_claims(cell_checks: Checks, call_results: dict[str, CallResult]) -> l
         if kind_of(verdict.fault) is not Kind.NOT_CHECKED
     )
     # A check that has passed only thanks to the blame on another rule was not memorized.
-    blocked = corrected_faults(results, may_pass=False)
+    blocked_faults = corrected_faults(results, may_pass=False)
     for index, claim in enumerate(cell_checks.claims):
         if not verdicts[index].fault and claim.call.name in unearned_reasons:
             reason = Remark(unearned_reasons[claim.call.name].in_(), Kind.UNEARNED)
-            verdicts[index] = Verdict(blocked.get(index, reason))
+            verdicts[index] = Verdict(blocked_faults.get(index, reason))
     return verdicts
 
 

@@ -64,9 +64,11 @@ def apply_corrections(
 def _cut_to_submitted(whole: Assignment, path: Path, owners: Sequence[Owner]) -> Choice:
     """Return only the part that the class has submitted, if the instructor names its whole."""
     name = str(whole.notebook.homework.get("name") or path.stem)
-    submitted = {owner.assignment for owner in owners}
+    submitted_names = {owner.assignment for owner in owners}
     # A table that was graded before has given its own name to the assignment.
-    names = submitted & {whole.name} or {other for other in submitted if other.startswith(name)}
+    names = submitted_names & {whole.name} or {
+        other for other in submitted_names if other.startswith(name)
+    }
     if len(names) != 1 or name in names:
         return Choice(whole)
     part_name = names.pop()
@@ -103,12 +105,14 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
     is_untouched = seal == origin.seal or last_correction is not None
     if not origin.whole:
         # Up to 0.6.0, a part had no origin. Its students' notebooks show what was released.
-        released = mode(
+        released_edition = mode(
             [owner.edition for owner in owners if owner.assignment == part.name] or [""]
         )
-        if current.edition == released or _is_same_draft(whole.notebook, notebook):
+        if current.edition == released_edition or _is_same_draft(whole.notebook, notebook):
             return Choice(part)
-        is_untouched |= released in (part.edition, notebook.edition) and not _is_built_in(part)
+        is_untouched |= released_edition in (part.edition, notebook.edition) and not _is_built_in(
+            part
+        )
     if not is_untouched:
         conflict = "have both changed since the release" if origin.whole else "differ"
         note = (

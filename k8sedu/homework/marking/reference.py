@@ -28,14 +28,14 @@ def faults(
         AssignmentError, SplitError: the assignment does not work with one of these seeds.
     """
     is_unsafe = not has_sandbox() if unsandboxed is None else unsandboxed
-    reported = set()
+    reported_ids = set()
     for seed in seeds:
         examined = examine(
             assignment, assignment.notebook, student=REFERENCE[0], seed=seed, unsandboxed=is_unsafe
         )
         for question, message in find_failing_questions(assignment, examined, seed):
-            if question not in reported:
-                reported.add(question)
+            if question not in reported_ids:
+                reported_ids.add(question)
                 yield f"{question}: {message}"
 
 

@@ -63,9 +63,9 @@ def describe_question(result: Result, question: QuestionResult, outline: Outline
     cells = outline.answer_cells if outline else (question.id,)
     answers = [source for name, source in result.code if name in cells]
     other_code = [_read_piece(name, source) for name, source in result.code if name not in cells]
-    needed = [name for source in answers for name in names_of(source).needs]
+    needed_names = [name for source in answers for name in names_of(source).needs]
     written_answers = [answer.answer for answer in question.manual]
-    text = "\n\n".join([*_find_used_code(needed, other_code), *answers, *written_answers])
+    text = "\n\n".join([*_find_used_code(needed_names, other_code), *answers, *written_answers])
     pictures = (image for answer in question.manual for image in answer.handed_in)
     return Basis(
         notebook=result.submission,
@@ -93,8 +93,8 @@ def outline_edition(assignment: Assignment) -> Edition:
     outlines = {}
     for question in assignment.questions:
         tests = [piece for cell in question.tests for piece in _split_cell(cell.source)]
-        needed = [name for _, names in tests for name in names.needs]
-        code = [*_find_used_code(needed, locked_code), *(source for source, _ in tests)]
+        needed_names = [name for _, names in tests for name in names.needs]
+        code = [*_find_used_code(needed_names, locked_code), *(source for source, _ in tests)]
         file_digests = _hash_used_files(files, [*code, *(cell.source for cell in question.cells)])
         points = [float(cell.points) for cell in question.cells if cell.grade]
         rubrics = map(assignment.rubric, question.manual)
@@ -120,15 +120,17 @@ def _split_cell(source: str) -> list[Piece]:
 
 def _find_used_code(names: Iterable[str], pieces: Sequence[Piece]) -> list[str]:
     """Return the pieces that bind these names, and those that they need in turn."""
-    needed = set(names)
+    needed_names = set(names)
     while True:
         used_pieces = [
-            (source, piece_names) for source, piece_names in pieces if piece_names.gives & needed
+            (source, piece_names)
+            for source, piece_names in pieces
+            if piece_names.gives & needed_names
         ]
         also_needed = {name for _, piece_names in used_pieces for name in piece_names.needs}
-        if also_needed <= needed:
+        if also_needed <= needed_names:
             return [source for source, _ in used_pieces]
-        needed |= also_needed
+        needed_names |= also_needed
 
 
 def _hash_used_files(files: Mapping[str, bytes], sources: Sequence[str]) -> list[str]:

@@ -67,16 +67,16 @@ def _list_summands(facts: Facts, grade: Grade) -> Iterator[tuple[str, str, str]]
 def _list_sources(grade: Grade, question: QuestionResult) -> Iterator[str]:
     numbers = {(decision.matter, decision.target): decision.number for decision in grade.applied}
     if question.hand:
-        replaced = question._replace(hand=None).points
-        yield f"set by #{numbers[Matter.OVERRIDE, question.id]} in place of {replaced:g}"
+        original_points = question._replace(hand=None).points
+        yield f"set by #{numbers[Matter.OVERRIDE, question.id]} in place of {original_points:g}"
         return
     if question.id in grade.checked.unchecked:
         yield "unsettled" if question.id in grade.unchecked else "accepted as it is"
     if grade.result.status in ("missing", "refused"):
         yield next(iter(grade.result.notes), "nothing was submitted")
     elif question.checks:
-        passed = sum(check.holds for check in question.checks)
-        yield f"{question.auto:g} from the checks ({passed} of {len(question.checks)} passed)"
+        pass_count = sum(check.holds for check in question.checks)
+        yield f"{question.auto:g} from the checks ({pass_count} of {len(question.checks)} passed)"
     for answer in question.manual:
         if answer.points is None:
             yield f"{answer.id} is not graded yet"

@@ -150,7 +150,7 @@ class ResultsFolder:
         """Write each copy that differs from the record. A file that is damaged or was edited gets
         another name first; return these names.
         """
-        renamed = []
+        new_names = []
         for name, digest in self.list_copies().items():
             path = self.folder / name
             if path.is_file() and digest_of(path.read_bytes()) == digest:
@@ -158,9 +158,9 @@ class ResultsFolder:
             with self._open_for_writing() as database:
                 is_foreign = path.is_file() and not database.read_file(digest_of(path.read_bytes()))
                 if is_foreign and (new_name := set_aside(path, "")):
-                    renamed.append(new_name)
+                    new_names.append(new_name)
                 write_whole(path, database.read_file(self.list_copies()[name]) or b"")
-        return renamed
+        return new_names
 
     def remember_table(self, path: Path) -> None:
         """Note that a command wrote this table, so that no other grader takes it for edited."""

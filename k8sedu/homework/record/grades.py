@@ -181,16 +181,16 @@ def _choose_decisions(
     facts: Facts, result: Result, reviews: Sequence[Review]
 ) -> tuple[Decision, ...]:
     """Return the decisions that count. Those for the class apply once a student has submitted."""
-    chosen: dict[tuple[Matter, str], Decision] = {}
+    by_subject: dict[tuple[Matter, str], Decision] = {}
     if result.status != "missing":
         for matter in (Matter.OVERRIDE, Matter.BONUS):
             for decision in facts.decisions(matter, WHOLE_CLASS):
-                chosen[matter, decision.target] = decision
+                by_subject[matter, decision.target] = decision
     for review in reviews:
         if review.counts:
-            chosen[review.decision.matter, review.decision.target] = review.decision
+            by_subject[review.decision.matter, review.decision.target] = review.decision
     own_bonus = facts.decisions(Matter.BONUS, result.student)[-1:]
-    decisions = [*chosen.values(), *own_bonus]
+    decisions = [*by_subject.values(), *own_bonus]
     return tuple(decision for decision in decisions if result.student not in decision.excluded)
 
 
@@ -314,14 +314,14 @@ def _add_submission_details(facts: Facts, result: Result, attempt: Attempt | Non
     if student in facts.policy.stored_penalties:
         return result
     policy = attempts.late_policy_for(facts, student)
-    submitted = attempts.find_submission_time(facts, student, attempt)
-    late = policy.of(submitted, student=student)
+    submitted_at = attempts.find_submission_time(facts, student, attempt)
+    late = policy.of(submitted_at, student=student)
     deadline = NO_DEADLINE if policy.due else ""
     if due := policy.due_for(student):
         deadline = due.isoformat()
-        submitted = submitted and submitted.astimezone(due.tzinfo)
+        submitted_at = submitted_at and submitted_at.astimezone(due.tzinfo)
     return result._replace(
-        submitted=submitted.isoformat() if submitted else "", due=deadline, late=late
+        submitted=submitted_at.isoformat() if submitted_at else "", due=deadline, late=late
     )
 
 

@@ -16,10 +16,10 @@ FormerIds = Mapping[str, tuple[str, ...]]
 def add_earlier_students(facts: Facts, policy: Policy) -> Policy:
     """Keep the students who have work or decisions in the record, with their deadlines."""
     listed_ids = {student.id for student in policy.class_list}
-    renamed = {name for names in policy.former_ids.values() for name in names}
+    old_ids = {name for names in policy.former_ids.values() for name in names}
     earlier_students = {
         student
-        for student in set(facts.policy.students) - renamed - listed_ids
+        for student in set(facts.policy.students) - old_ids - listed_ids
         if choose_attempt(facts, student) or facts.select(Decision, student)
     }
     earlier_deadlines = facts.policy.late_rule.listed_deadlines

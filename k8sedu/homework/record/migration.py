@@ -70,7 +70,7 @@ def write_class_file(folder: Path, *, is_complete: bool) -> None:
         write_whole(folder / CLASS_FILE, json.dumps(content) + "\n")
 
 
-def _read_json(path: Path, supported: int | str) -> dict[str, Any]:
+def _read_json(path: Path, supported_format: int | str) -> dict[str, Any]:
     try:
         data = json.loads(path.read_text(encoding="utf-8-sig"))
     except (FileNotFoundError, NotADirectoryError):
@@ -79,7 +79,7 @@ def _read_json(path: Path, supported: int | str) -> dict[str, Any]:
         raise report_damage(path, "it is not valid JSON") from None
     if not data or not isinstance(data, dict):
         raise report_damage(path, "it has no fields")
-    check_format(path, data.get("format"), supported)
+    check_format(path, data.get("format"), supported_format)
     return data
 
 
@@ -192,14 +192,14 @@ def _record_class(
 
 def describe_class_mark(name: str, mark: HandMark, results: Sequence[Result]) -> Decision:
     """Return the decision behind a mark for everyone, without the students who do not have it."""
-    submitted = [result for result in results if result.status != "missing"]
+    submissions = [result for result in results if result.status != "missing"]
     maxima = [
         question.max for result in results for question in result.questions if question.id == name
     ]
     max_points = maxima[0] if maxima else decisions.BONUS_TARGET.max
     excluded = tuple(
         result.student
-        for result in submitted
+        for result in submissions
         if not older_results.is_same_mark(mark, result.changes.get(name))
     )
     return Decision(

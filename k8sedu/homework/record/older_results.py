@@ -88,14 +88,14 @@ def _describe_attempt(facts: Facts, result: Result) -> Attempt | None:
         student in facts.policy.late_rule.listed_submission_times
         or facts.decisions(Matter.SUBMISSION_TIME, student, *result.group)
     )
-    submitted = Moment(result.submitted) if result.submitted and is_own_time else None
+    submitted_at = Moment(result.submitted) if result.submitted and is_own_time else None
     listed_time = facts.policy.late_rule.listed_submission_times.get(student)
     return Attempt(
         student=student,
         digest=result.submission,
         fault=Remark("" if has_file else problem),
         damage=problem if has_file else "",
-        submitted=submitted,
+        submitted=submitted_at,
         listed_time=listed_time,
         platform_name=result.sent,
         remarks=_select_flags(result, Kind.LATE_WITHOUT_TIME),
@@ -130,10 +130,10 @@ def _strip_decisions(result: Result) -> Result:
 
 def _record_written_points(facts: Facts, result: Result, *, is_for_group: bool) -> None:
     grade = derive_grade(facts, result.student)
-    outdated = {review.decision.target for review in grade.outdated}
+    outdated_ids = {review.decision.target for review in grade.outdated}
     for question, derived_question in zip(result.questions, grade.result.questions, strict=True):
-        for answer, derived in zip(question.manual, derived_question.manual, strict=True):
-            if answer.id in outdated or answer != derived._replace(before=answer.before):
+        for answer, derived_answer in zip(question.manual, derived_question.manual, strict=True):
+            if answer.id in outdated_ids or answer != derived_answer._replace(before=answer.before):
                 target = Target(Matter.WRITTEN_ANSWER, answer.id, answer.max)
                 signature = Signature(why=answer.comment, at=result.graded)
                 decisions.set_points(

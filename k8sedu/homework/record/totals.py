@@ -33,8 +33,8 @@ def log_totals(facts: Facts, new_facts: Sequence[Fact], now: str) -> Iterator[To
             continue
         last = facts.latest(Total, student)
         if last and last.has_submitted:
-            unchanged = (result.points, _count_points_without(result, last.open_answers))
-            if last.points not in unchanged:
+            equivalent_points = (result.points, _count_points_without(result, last.open_answers))
+            if last.points not in equivalent_points:
                 result = result._replace(change=Change(last.points, result.points, now))
         verdict = facts.latest(Verdict, student)
         is_regraded = verdict and last and verdict.number > last.number

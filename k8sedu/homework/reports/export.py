@@ -52,10 +52,10 @@ def finished(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
     """
     all_results = list(results)
     expect_written_points(all_results, open_as_zero=open_as_zero)
-    failed = [result.student for result in all_results if result.status == "failed"]
-    if failed:
+    failed_ids = [result.student for result in all_results if result.status == "failed"]
+    if failed_ids:
         raise ExportError(
-            f"the grader failed for {', '.join(failed[:3])}; run grade again, or grade them by hand"
+            f"the grader failed for {', '.join(failed_ids[:3])}; run grade again, or grade them by hand"
         )
     return [result for result in all_results if not result.unsettled]
 
@@ -115,13 +115,13 @@ def expect_current_penalties(
     results: Iterable[Result], students: Iterable[Student], graded_with: Iterable[Student]
 ) -> None:
     """Raise an ExportError if a newer class list changes the deadline of a late submission."""
-    penalized = {result.student for result in results if result.late.factor < 1}
+    penalized_ids = {result.student for result in results if result.late.factor < 1}
     old_directory = Directory(graded_with)
     for student in students:
         old_entry = (
             old_directory.find(student.id) or old_directory.same(student) or Student(student.id)
         )
-        if student.id in penalized and student.due not in ("", old_entry.due):
+        if student.id in penalized_ids and student.due not in ("", old_entry.due):
             raise ExportError(
                 f"{student.id!r} lost points for submitting late, but the class list now has"
                 f" the deadline {student.due!r}; first run `homework grade --students` with it"

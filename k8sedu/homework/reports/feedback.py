@@ -180,14 +180,16 @@ def notebook(
     """
     result = revealed(result) if reveal else concealed(result)
     lang = language or assignment.language
-    answered = (
+    results_by_id = (
         {question.id: question for question in result.questions}
         if result.status == "graded"
         else {}
     )
     parts = [_render_header(f"{title_of(assignment)} · {result.student}", assignment, result, lang)]
     question_results = [
-        answered[question.id] for question in assignment.questions if question.id in answered
+        results_by_id[question.id]
+        for question in assignment.questions
+        if question.id in results_by_id
     ]
     # Jupyter may remove MathML's tags, which would turn a fraction into two digits.
     parts += [
@@ -446,9 +448,11 @@ def _explain_hidden_faults(faults: Sequence[str], result: QuestionResult, lang: 
     return WORDS["other" if any(check.max for check in visible_checks) else "only"].in_(lang)
 
 
-def _explain_forfeit(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:
+def _explain_forfeit(
+    passed_checks: Sequence[CheckResult], result: QuestionResult, lang: str
+) -> str:
     """Return the explanation if one of these checks passes, but another has taken its points."""
-    is_lost = any(check.max and not check.points for check in passed)
+    is_lost = any(check.max and not check.points for check in passed_checks)
     if is_lost and not result.is_checked:
         return WORDS["some unchecked"].in_(lang)
     return (

@@ -65,19 +65,19 @@ def replacing(assignment: Assignment, planned: Sequence[Place], *, force: bool) 
     Raises:
         OutputError: without `force`, it would do so while adding a student.
     """
-    changed = [
+    affected_students = [
         release.student for release in planned if release.edition not in (None, assignment.edition)
     ]
     new_students = [release.student for release in planned if release.edition is None]
-    if changed and new_students and not force:
+    if affected_students and new_students and not force:
         raise OutputError(
             f"{assignment.name} has changed, so this would replace the notebooks handed out to"
-            f" {format_students(changed)}; add only {format_students(new_students)} with --student instead of the class list,"
+            f" {format_students(affected_students)}; add only {format_students(new_students)} with --student instead of the class list,"
             " or replace all with --force"
         )
-    if changed:
+    if affected_students:
         return (
-            f"replacing the notebooks of {format_students(changed)} with different ones; if they were"
+            f"replacing the notebooks of {format_students(affected_students)} with different ones; if they were"
             " already handed out, hand them out again"
         )
     return ""

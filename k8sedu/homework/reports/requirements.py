@@ -38,8 +38,10 @@ def requirements_of(notebook: Notebook) -> Requirements:
     local_modules = {part for path in scripts for part in path.with_suffix("").parts}
     modules = {module for source in sources for module in _imported_modules(source)}
     modules -= {*sys.stdlib_module_names, *PROVIDED, *local_modules}
-    installed = importlib.metadata.packages_distributions() if modules else {}
-    packages = {name: set(filter(_is_from_index, installed.get(name, ()))) for name in modules}
+    packages_by_module = importlib.metadata.packages_distributions() if modules else {}
+    packages = {
+        name: set(filter(_is_from_index, packages_by_module.get(name, ()))) for name in modules
+    }
     return Requirements(
         sorted(set().union(*packages.values())),
         sorted(name for name in modules if not packages[name]),
@@ -57,7 +59,7 @@ def _imported_modules(source: str | bytes) -> Iterator[str]:
 
 def _is_from_index(package: str) -> bool:
     """Return False for a package that was installed from a folder, a file or a repository."""
-    installed = importlib.metadata.distribution(package)
+    distribution = importlib.metadata.distribution(package)
     # conda builds its packages from folders, and may leave that record in them.
-    is_conda = (installed.read_text("INSTALLER") or "").strip() == "conda"
-    return is_conda or installed.read_text("direct_url.json") is None
+    is_conda = (distribution.read_text("INSTALLER") or "").strip() == "conda"
+    return is_conda or distribution.read_text("direct_url.json") is None

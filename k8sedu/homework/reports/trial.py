@@ -239,13 +239,13 @@ def _check_copied_answers(shares: Sequence[Mapping[str, float]]) -> Iterator[Mis
     total: Counter[str] = Counter()
     for share in shares:
         total.update(share)
-    earned = [sum(share.values()) for share in shares]
+    share_per_copier = [sum(share.values()) for share in shares]
     # A single lucky copy has no spread, so add one that earns nothing.
-    sample = [*earned, 0.0]
+    sample = [*share_per_copier, 0.0]
     if mean(sample) - pstdev(sample) / len(sample) ** 0.5 > SHARE_MAX:
         (question, top_share), *_ = total.most_common(1)
         problem = (
-            f"a student who copies from another earns {mean(earned):.0%} of all"
+            f"a student who copies from another earns {mean(share_per_copier):.0%} of all"
             f" points, {top_share / len(shares):.0%} here"
         )
         yield Mistake(
@@ -288,8 +288,8 @@ def _test_with_student(
         problems += mistakes.unfinished(assignment, examined)
         problems += mistakes.out_of_order(assignment, examined)
     question_ids = [question.id for question in assignment.questions]
-    earned = sweep.earned(assignment, examined, question_ids, "", student.seed)
-    return Tried(tuple(problems), earned=tuple(earned))
+    scores = sweep.earned(assignment, examined, question_ids, "", student.seed)
+    return Tried(tuple(problems), earned=tuple(scores))
 
 
 @lru_cache(maxsize=CHUNK)
@@ -373,7 +373,7 @@ def _check_misconceptions(
             unsandboxed=unsandboxed,
             questions=_list_affected_questions((answers, {})),
         )
-        earned = {
+        scores_by_name = {
             name: list(
                 sweep.earned(assignment, examined, _list_affected_questions(belief), name, seed)
             )
@@ -382,10 +382,11 @@ def _check_misconceptions(
     problems = (
         fault
         for name in beliefs
-        for fault in _find_unexpected_points(name, beliefs[name], earned[name])
+        for fault in _find_unexpected_points(name, beliefs[name], scores_by_name[name])
     )
     return Tried(
-        tuple(problems), earned=tuple(score for scores in earned.values() for score in scores)
+        tuple(problems),
+        earned=tuple(score for scores in scores_by_name.values() for score in scores),
     )
 
 
@@ -484,12 +485,12 @@ def _check_constant_answers(
         for cell in tests
         for name in _list_tested_functions(cell, examined)
     ]
-    allowed = SHARE_MAX * sum(cell.points for cell in tests)
+    max_total = SHARE_MAX * sum(cell.points for cell in tests)
     total = sum(points for points, *_ in best)
-    for earned, value, name, cell in best:
-        if earned and (earned >= cell.points or total > allowed):
+    for earned_points, value, name, cell in best:
+        if earned_points and (earned_points >= cell.points or total > max_total):
             problem = (
-                f"{name} earns {earned:g} of {cell.points:g} {inflected(cell.points, 'point')}"
+                f"{name} earns {earned_points:g} of {cell.points:g} {inflected(cell.points, 'point')}"
                 f" although it always returns {value} (seed {seed})"
             )
             yield Mistake(

@@ -87,12 +87,12 @@ def draw_wrong_turn(
     """Return the packet's path as HTML, up to the step at which the answer leaves it."""
     path = walks.walk(text, next(iter(walks.network(text).machines)), packet, draws)
     pairs = enumerate(zip_longest(answer, path, fillvalue=Words("the path ends", "路径结束")))
-    step, (yours, expected) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
+    step, (answer_step, expected) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
     title = say("Your path differs at step {step}", "你的路径在第 {step} 步出现分歧", step=step + 1)
     caption = say(
         "**Your answer:** {yours}. **The kernel:** {right}.",
         "**你的回答：** {yours}。**内核：** {right}。",
-        yours=yours,
+        yours=answer_step,
         right=expected,
     )
     return Picture(_draw_step(text, packet, draws, step), title, caption).html()
@@ -177,16 +177,16 @@ def draw_service(cluster: ProxyCluster, counts: Mapping[Count, int] | None) -> S
     from k8sedu.kube.proxy.views.graph import service_facts
 
     (service,) = cluster.services.values()
-    reached = {address_of(key.endpoint): key for key in counts or () if key.endpoint}
+    count_by_ip = {address_of(key.endpoint): key for key in counts or () if key.endpoint}
     boxes = []
     for pod in cluster.pods.values():
-        key = reached.get(pod.status.pod_ip, Count("client", pod.status.pod_ip, ""))
+        key = count_by_ip.get(pod.status.pod_ip, Count("client", pod.status.pod_ip, ""))
         problem = Words("wrong port", "端口不对") if key.outcome == "lost" else ""
         name = pod.name.replace(f"{service.name}-", "…")  # the version must stay readable
         boxes.append(PodFacts(name, key.endpoint, pod.spec.node_name, "ready", problem=problem))
     selector = selectors.of_labels(service.spec.selector)
     selected_count = sum(selector.matches(pod.labels) for pod in cluster.pods.values())
-    endpoints = [key.endpoint for key in reached.values()]
+    endpoints = [key.endpoint for key in count_by_ip.values()]
     return _draw_routing(
         service_facts(service),
         boxes,

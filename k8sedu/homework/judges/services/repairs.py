@@ -156,9 +156,9 @@ def _is_served(cluster: ProxyCluster, walk: Walk) -> bool:
     ip, _, port = walk.endpoint.rpartition(":")
     pod = cluster.pod_at(ip)
     return pod is not None and any(
-        str(declared.container_port) == port
+        str(container_port.container_port) == port
         for container in pod.spec.containers
-        for declared in container.ports
+        for container_port in container.ports
     )
 
 

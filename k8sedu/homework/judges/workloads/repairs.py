@@ -162,8 +162,8 @@ def repaired(text: str, case: Case) -> Repair | str:
     result = _measure_repair(answer, normalized_case)
     if isinstance(result, str):
         return result
-    refused, changed = (own(text, names) for text in (result.refused, result.changed))
-    return result._replace(refused=refused, changed=changed)
+    refusal, side_effect = (own(text, names) for text in (result.refused, result.changed))
+    return result._replace(refused=refusal, changed=side_effect)
 
 
 def _normalize_names(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
@@ -232,9 +232,9 @@ def _measure_repair(text: str, case: Case) -> Repair | str:
     run = _simulate_repair(text, case, is_drawn=EVENTS.search(text) is not None)
     if isinstance(run, str):
         return run
-    trace, changed, lost_before = run
+    trace, side_effect, lost_before = run
     answers = [step.detail for step in trace.where("answer") if step.time_us >= ASKED_S * 1_000_000]
-    refused = next(
+    refusal = next(
         (answer.problem for answer in answers if answer.problem and not answer.lines), ""
     )
     frame = trace[-1].expect_frame()
@@ -248,8 +248,8 @@ def _measure_repair(text: str, case: Case) -> Repair | str:
     desired_count = None if deployment is None else deployment.replicas
     updated_count = 0 if deployment is None else deployment.updated
     return Repair(
-        refused,
-        changed,
+        refusal,
+        side_effect,
         lost=_count_lost_requests(frame, case.app) - lost_before,
         wanted=desired_count,
         new=new_count,
