@@ -78,8 +78,11 @@ def accounts() -> Iterator[dict[str, int]]:
     """Open lists of users and groups that contain only the student, and Python's `sitecustomize`.
     Yield their paths in the sandbox with their descriptors.
     """
-    own = USERS[os.getpid() % len(USERS)]
-    user, group = (os.getuid(), os.getgid()) if os.getuid() else (own, own)
+    if os.getuid() == 0:
+        user = group = USERS[os.getpid() % len(USERS)]
+    else:
+        user = os.getuid()
+        group = os.getgid()
     lines = {
         "/etc/passwd": f"student:x:{user}:{group}::{SCRATCH}:/bin/sh\n",
         "/etc/group": f"student:x:{group}:\n",
@@ -115,8 +118,8 @@ def command(
 
 @lru_cache(maxsize=4)  # every process forked for grading needs it
 def _view(_path: tuple[str, ...]) -> tuple[list[str], list[str], list[str]]:
-    """Return what a program with this `sys.path` sees in the sandbox: the entries before and after
-    its own path, and the files.
+    """Return the entries to put before and after the zygote's `sys.path`, and the options for the
+    file system. The argument, the grader's `sys.path`, only serves as the key of the cache.
     """
     return [LESSON, *_packages().values()], [*map(_seen, contents.targets())], _files()
 
@@ -173,21 +176,16 @@ def _files() -> list[str]:
     for name in ("/lib", "/lib64", "/bin"):
         if os.path.islink(name):  # noqa: PTH114  # a Path would be a longer way to say it
             words += ["--symlink", os.readlink(name), name]  # noqa: PTH115  # as above
-    words += [
-        word
-        for path, inside in _packages().items()
-        if inside.startswith(f"{PACKAGES}/")
-        for word in ("--ro-bind", path, inside)
-    ]
+    for path, inside in _packages().items():
+        if inside.startswith(f"{PACKAGES}/"):  # the others are mounted as part of the system
+            words += ["--ro-bind", path, inside]
     for folder, names in contents.targets().items():
         words += _folders([_seen(folder)])
-        words += [
-            word
-            for name in names
-            for word in ("--ro-bind", f"{folder}/{name}", f"{_seen(folder)}/{name}")
-        ]
+        for name in names:
+            words += ["--ro-bind", f"{folder}/{name}", f"{_seen(folder)}/{name}"]
     words += _library()
     for place in (*_other_ways_to(package), *_other_environments()):
+        # An empty file system on top hides the folder.
         words += ["--tmpfs", place, "--remount-ro", place]
     return [
         *words,
@@ -229,7 +227,7 @@ def _other_ways_to(package: Path) -> list[str]:
 
 
 def _other_environments() -> list[str]:
-    """Return the paths inside of conda's other environments."""
+    """Return the paths that conda's other environments have in the sandbox."""
     inside = _system()[contents.prefix()]
     return [f"{inside}/{folder.name}" for folder in contents.other_environments()]
 
@@ -259,7 +257,7 @@ def _system() -> dict[str, str]:
 
 
 def _within_system(path: str) -> str | None:
-    """Return the path inside for a file in the folders of `_system`, and None for other files."""
+    """Return a file's path in the sandbox, or None if it is in none of the system's folders."""
     for folder, inside in _system().items():
         if Path(path).is_relative_to(folder):
             return str(inside / Path(path).relative_to(folder))
@@ -267,7 +265,7 @@ def _within_system(path: str) -> str | None:
 
 
 def _python() -> str:
-    """Return the path inside of the interpreter itself, not of its link or its copy in a virtual
+    """Return the sandbox's path of the interpreter itself, not of its link or its copy in a virtual
     environment.
     """
     return _within_system(contents.python()) or contents.python()

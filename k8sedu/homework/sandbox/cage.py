@@ -80,11 +80,12 @@ class Cage:
         included = {*SMALL}.union(*(INCLUDED.get(name, ()) for name in needs.imports))
         large = (name for name in needs.imports if name not in included)
         imports = (*SMALL, *large) if needs.imports else ()
-        for _ in range(2):
+        for _ in range(2):  # an idle zygote may have died since its last job
             zygote = self._zygotes.pop(imports, None) or _Zygote(self, (*self.preload, *imports))
             self._zygotes[imports] = zygote
             if len(self._zygotes) > ZYGOTES_MOST:
-                self._zygotes.pop(next(iter(self._zygotes))).close()
+                least_recently_used = next(iter(self._zygotes))
+                self._drop(least_recently_used)
             try:
                 return _Child(zygote, text, limits, needs, lambda: self._drop(imports))
             except OSError:
@@ -110,14 +111,14 @@ class _Zygote:
     """A zygote that is ready for jobs."""
 
     def __init__(self, cage: Cage, preload: tuple[str, ...]) -> None:
-        self._opened = ExitStack()
+        self._cleanup = ExitStack()
         self.control, there = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self._opened.enter_context(self.control)
+        self._cleanup.enter_context(self.control)
         try:
             with there:
-                self.process = cage.launch(there.fileno(), preload, self._opened)
+                self.process = cage.launch(there.fileno(), preload, self._cleanup)
         except OSError as error:
-            self._opened.close()
+            self._cleanup.close()
             said = f"{error.filename}: {error.strerror}"
             raise SandboxError(cage.refusal(said, starts=False)) from None
         self.control.settimeout(START_S)
@@ -135,7 +136,7 @@ class _Zygote:
 
     def close(self) -> bytes:
         """Let the zygote stop its job and exit, and return its error messages."""
-        with self._opened:
+        with self._cleanup:
             with suppress(OSError):
                 self.control.shutdown(socket.SHUT_RDWR)  # a forked grader may have a copy
             try:
@@ -160,24 +161,27 @@ class _Child:
         self._control = zygote.control
         self._is_overdue: Callable[[], bool] = lambda: False
         self._drop = drop
-        self._end_s = time.monotonic() + STRETCH_RATIO * limits.wall_s + GRACE_S
-        (self._results, results), (self._output, output), (more, self._more) = (
-            os.pipe() for _ in range(3)
-        )
+        self._deadline_s = time.monotonic() + STRETCH_RATIO * limits.wall_s + GRACE_S
+        self._results, results = os.pipe()
+        self._output, output = os.pipe()
+        more, self._requests = os.pipe()
         theirs = [anonymous_file(text), results, output, more]
-        self._room = {self._results: limits.result_bytes, self._output: limits.output_bytes}
+        self._bytes_left = {self._results: limits.result_bytes, self._output: limits.output_bytes}
         """The pipes that are still open → the number of bytes that may follow."""
         self._printed: list[bytes] = []
         self._unsent = bytearray()
         self._status: dict[str, Any] | None = None
-        self._is_cut = self._has_exited = self._has_hung_up = self._was_asked = False
+        self._is_cut = False
+        self._has_exited = False
+        self._has_hung_up = False
+        self._is_kill_requested = False
         try:
             os.fchmod(output, 0o666)  # so that another user can open /dev/stdout
-            os.set_blocking(self._more, False)
+            os.set_blocking(self._requests, False)
             message = limits._asdict() | {"starts_programs": needs.starts_programs}
             socket.send_fds(self._control, [marshal.dumps(message)], theirs)
         except OSError:
-            theirs += [*self._room, self._more]
+            theirs += [*self._bytes_left, self._requests]
             raise
         finally:
             for descriptor in theirs:
@@ -185,18 +189,20 @@ class _Child:
 
     def send(self, data: bytes) -> None:
         """Send as much as fits into the pipe; `receive` sends the rest."""
-        if self._more < 0:
+        if self._requests < 0:  # already closed
             return
         self._unsent += data
         try:
-            del self._unsent[: os.write(self._more, self._unsent) if self._unsent else 0]
+            if self._unsent:
+                sent_bytes = os.write(self._requests, self._unsent)
+                del self._unsent[:sent_bytes]
         except BlockingIOError:
             pass
         except OSError:  # the child has exited
             self._unsent.clear()
         if self._has_hung_up and not self._unsent:
-            os.close(self._more)
-            self._more = -1
+            os.close(self._requests)
+            self._requests = -1
 
     def hang_up(self) -> None:
         """Close the pipe, so that a waiting child stops waiting."""
@@ -205,11 +211,15 @@ class _Child:
 
     def receive(self, seconds: float | None = None) -> bytes:
         """Return the next bytes of the results, or none if the child has exited."""
-        due_s = self._end_s if seconds is None else min(self._end_s, time.monotonic() + seconds)
+        due_s = (
+            self._deadline_s
+            if seconds is None
+            else min(self._deadline_s, time.monotonic() + seconds)
+        )
         while True:
             look_s = min(due_s, time.monotonic() + clock.PERIOD_S)
-            ready = self._ready(self._end_s if self._was_asked else look_s)
-            if not ready and (self._has_exited or self._was_asked):
+            ready = self._ready(self._deadline_s if self._is_kill_requested else look_s)
+            if not ready and (self._has_exited or self._is_kill_requested):
                 self._has_exited = True
                 return b""
             data = b"".join(map(self._take, ready))
@@ -233,45 +243,47 @@ class _Child:
             self.receive()
         self._unsent.clear()
         self.hang_up()
-        for pipe in self._room:
+        for pipe in self._bytes_left:
             os.close(pipe)
         if self._status is None:
             self._drop()
         return Exit(self._status, b"".join(self._printed), self._is_cut)
 
     def _kill(self) -> None:
-        if not self._was_asked and not self._has_exited:
-            self._was_asked = True
-            self._end_s = time.monotonic() + START_S / 4
+        if not self._is_kill_requested and not self._has_exited:
+            self._is_kill_requested = True
+            self._deadline_s = time.monotonic() + START_S / 4
             with suppress(OSError):
                 self._control.send(b"kill")
 
     def _ready(self, end_s: float) -> list[int]:
         """Wait for the pipes and for the zygote's message. After that message, do not wait."""
         poll = select.poll()
-        for pipe in (*self._room, *([] if self._has_exited else [self._control.fileno()])):
+        for pipe in self._bytes_left:
             poll.register(pipe, select.POLLIN)
+        if not self._has_exited:
+            poll.register(self._control.fileno(), select.POLLIN)
         if self._unsent:
-            poll.register(self._more, select.POLLOUT)
+            poll.register(self._requests, select.POLLOUT)
         left_s = 0 if self._has_exited else max(end_s - time.monotonic(), 0)
         return [descriptor for descriptor, _ in poll.poll(1000 * left_s)]
 
     def _take(self, descriptor: int) -> bytes:
-        """Serve a descriptor that is ready. Return what it had, if it has the results."""
-        if descriptor == self._more:
+        """Read from or write to a descriptor that is ready. Return any new bytes of the results."""
+        if descriptor == self._requests:
             self.send(b"")
-        elif descriptor in self._room:
+        elif descriptor in self._bytes_left:
             data = os.read(descriptor, CHUNK)
-            kept = data[: self._room[descriptor]]
-            self._room[descriptor] -= len(kept)
+            kept = data[: self._bytes_left[descriptor]]
+            self._bytes_left[descriptor] -= len(kept)
             self._is_cut = self._is_cut or len(kept) < len(data)
             if not data or (self._has_exited and not kept):
-                del self._room[descriptor]
+                del self._bytes_left[descriptor]
                 os.close(descriptor)
             if descriptor == self._results:
                 return kept
             self._printed.append(kept)
-        else:
+        else:  # the zygote reports how the child has ended
             self._has_exited = True
             with suppress(OSError, ValueError):  # the zygote itself has exited
                 code, cpu_ms, queued_ms, killed = self._control.recv(CHUNK).decode().split(",")

@@ -27,7 +27,7 @@ WAY_OUT = ". Or use --unsandboxed, which marks every result"
 TRIAL = Job((Cell("trial", "def double(n): return 2 * n"),), (Call("double", (21,)),))
 
 _chosen: dict[tuple[str, str], str] = {}
-"""The user's wish and the PATH → the kind that has passed its trial."""
+"""The kind that the user requested, and the PATH → the kind that has passed its trial."""
 
 
 def make(kind: str) -> Sandbox:
@@ -104,6 +104,7 @@ def only(kind: str | None) -> Iterator[str]:
 
 
 def _situation() -> tuple[str, str]:
+    """Return what the choice depends on: the kind that the user requested, and the PATH."""
     return os.environ.get(VARIABLE, "").lower(), os.environ.get("PATH", "")
 
 

@@ -30,7 +30,8 @@ PLOTS = re.compile(r"\.(?:plot|hist|boxplot)\b")
 """Matches a method that plots a DataFrame. It makes pandas import matplotlib, although the code
 does not name it.
 """
-IMPORTS, WORDS = re.compile(r"^[^\S\n]*(?:import|from)\s(.*)", re.MULTILINE), re.compile(r"\w+")
+IMPORTS = re.compile(r"^[^\S\n]*(?:import|from)\s(.*)", re.MULTILINE)
+WORDS = re.compile(r"\w+")
 MAY_USE_COLAB = re.compile(r"^[^\S\n]+(?:import|from)\s+google\.colab\b", re.MULTILINE)
 """Matches an indented import, in a `try` or an `if`, with which a notebook finds out whether it
 runs in Colab.
@@ -42,6 +43,9 @@ KILLED = (
 EXCEEDED: dict[str, Ended] = {"memory": "memory", "processes": "processes", "files": "files"}
 """Why the zygote has killed a child → how its run ended."""
 _ENCODER = json.JSONEncoder(allow_nan=False)
+# The exit codes of a process that a signal has killed. On Windows, `signal` lacks both names.
+_SIGKILL_EXIT = -9
+_SIGXCPU_EXIT = -24
 
 
 class Raw(NamedTuple):
@@ -64,9 +68,8 @@ def within(limits: Limits, most: Mapping[str, int]) -> Limits:
     >>> within(Limits(), {"open_files": 50, "cpu_s": 3600}) == Limits(open_files=50)
     True
     """
-    cpu_s = min(
-        limits.cpu_s, most.get("cpu_s", math.inf) - 1
-    )  # the hard limit applies one second later
+    # The hard limit applies one second later.
+    cpu_s = min(limits.cpu_s, most.get("cpu_s", math.inf) - 1)
     lower = {name: min(getattr(limits, name), value) for name, value in most.items()}
     return limits._replace(**lower | {"cpu_s": cpu_s})
 
@@ -106,12 +109,13 @@ def heavy(job: Job) -> list[str]:
     ]
     words.update(name for value in packed for name in value["needs"])
     names = [name for name in contents.HEAVY if words.issuperset(name.split(".")[:2])]
-    return [
-        *names,
-        *(["numpy.random"] if USE_NUMPY & {*names} else []),
-        *(["pickle"] if packed else []),
-        *([ipython.MODULE] if job.needs_ipython else []),
-    ]
+    if USE_NUMPY.intersection(names):
+        names.append("numpy.random")
+    if packed:
+        names.append("pickle")
+    if job.needs_ipython:
+        names.append(ipython.MODULE)
+    return names
 
 
 def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None) -> bytes:
@@ -122,13 +126,15 @@ def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None
     """
     cells = [cell._asdict() for cell in job.cells]
     asked = {call.after for call in (*job.calls, *job.later) if call.after >= 0}
+    on_demand_cells = [cell._asdict() for cell in job.led]
+    files = {name: b64encode(content).decode() for name, content in job.files.items()}
     whole = {
         "cells": cells,
-        "led": [cell._asdict() for cell in job.led],
+        "led": on_demand_cells,
         "calls": _plain(job.calls),
         "kept": sorted(asked),
         "given": dict(job.given),
-        "files": {name: b64encode(content).decode() for name, content in job.files.items()},
+        "files": files,
         "imports": heavy(job) if imports is None else imports,
         "restores_given": job.restores_given,
         "needs_ipython": job.needs_ipython,
@@ -175,34 +181,23 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
         cells=tuple(reply.cells.values()),
     )
     why = {"finished": "", "exited": "it exited Python"}.get(ended, f"it was stopped ({ended})")
-    answers = tuple(
-        reply.answers.get(index) or missing("not reached", why) for index in range(len(job.calls))
-    )
+    answers = _list_answers(reply, len(job.calls), why)
     reports = tuple(
         reply.cells.get(index) or CellReport(cell.id, "not reached")
         for index, cell in enumerate(job.cells)
     )
-    later = (
-        ()
-        if after is None
-        else tuple(
-            after.answers.get(index) or missing("not reached", why)
-            for index in range(len(job.later))
-        )
-    )
-    odd = {
-        "output cut": raw.is_cut,
-        causes.HIDDEN_TIME: ended == "time" and after is not None,
-        KILLED: ended == "killed" and raw.status is not None and raw.status["exit"] == -9,
-    }
-    notes = dict.fromkeys(
-        (
-            *reply.notes,
-            *(after.notes if after else ()),
-            *(note for note, is_so in odd.items() if is_so),
-            *(_causes(raw, (*reports, *answers, *later)) if sandboxed else ()),
-        )
-    )
+    later = () if after is None else _list_answers(after, len(job.later), why)
+    notes = list(reply.notes)
+    if after:
+        notes += after.notes
+    if raw.is_cut:
+        notes.append("output cut")
+    if ended == "time" and after is not None:
+        notes.append(causes.HIDDEN_TIME)
+    if ended == "killed" and raw.status is not None and raw.status["exit"] == _SIGKILL_EXIT:
+        notes.append(KILLED)
+    if sandboxed:
+        notes += _causes(raw, (*reports, *answers, *later))
     cpu_ms = raw.status["cpu_ms"] if raw.status else 0
     text = raw.output.decode("utf-8", "replace")
     return Outcome(
@@ -213,10 +208,18 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
         sandboxed=sandboxed,
         wall_ms=raw.wall_ms,
         cpu_ms=cpu_ms,
-        notes=tuple(notes),
+        notes=tuple(dict.fromkeys(notes)),
         later=later,
         stopped_at=("", 0) if reply.is_whole else reply.started,
         has_told=raw.later is not None,
+    )
+
+
+def _list_answers(reply: Reply, call_count: int, why_missing: str) -> tuple[Value | Refusal, ...]:
+    """Return one result for each call, with a refusal for each call that was not reached."""
+    return tuple(
+        reply.answers.get(index) or missing("not reached", why_missing)
+        for index in range(call_count)
     )
 
 
@@ -238,10 +241,9 @@ def _ended(raw: Raw, *, is_whole: bool, cells: tuple[CellReport, ...]) -> Ended:
     if raw.status["killed"]:
         return EXCEEDED.get(raw.status["killed"], "time")
     code = raw.status["exit"]
-    if (
-        code in (-24, -9) and not is_whole
-    ):  # SIGXCPU, SIGKILL: the limit on CPU time, or the machine was out of memory
-        return "time" if code == -24 or raw.status["cpu_ms"] >= 900 else "killed"
+    if code in (_SIGXCPU_EXIT, _SIGKILL_EXIT) and not is_whole:
+        # SIGKILL means either the hard limit on CPU time, or that the machine was out of memory.
+        return "time" if code == _SIGXCPU_EXIT or raw.status["cpu_ms"] >= 900 else "killed"
     if code < 0:
         return "killed"
     if is_whole:

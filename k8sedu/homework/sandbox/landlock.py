@@ -119,6 +119,7 @@ def view(base: Path) -> dict[str, Any]:
     readable = [path for root in whole for path in without(Path(root), hidden)]
     own = [str(base / name) for name in ("lesson", "programs", "packages")]
     roots = [*whole, *contents.targets(), str(package)]
+    becomes_nobody = os.getuid() == 0 and all(map(_is_public, [*roots, str(base.parent)]))
     return {
         "version": version(),
         "base": str(base),
@@ -127,7 +128,7 @@ def view(base: Path) -> dict[str, Any]:
         "listed": whole,
         "readable": [*readable, *parts],
         "devices": list(contents.DEVICES),
-        "becomes_nobody": os.getuid() == 0 and all(map(_is_public, [*roots, str(base.parent)])),
+        "becomes_nobody": becomes_nobody,
     }
 
 

@@ -26,7 +26,7 @@ from k8sedu.host.operating_system import wait_for
 
 CHUNK = 65_536
 GLANCE_S = 0.1
-"""Time between two looks at the process, because a program that it started may keep a pipe open."""
+"""Time between two polls of the process, because a program that it started may keep a pipe open."""
 DRAIN_S = 5.0
 
 
@@ -45,22 +45,23 @@ class Piped:
         self._wall_s = limits.wall_s
         self._queued_before = self._queued()
         self._queued_s = 0.0
-        self._looked_s = self._start_s
-        self._before_ms = spent_ms()
+        self._sampled_s = self._start_s
+        self._start_cpu_ms = spent_ms()
         self._requests = SimpleQueue[bytes]()
         self._results = SimpleQueue[bytes]()
         self._output: list[bytes] = []
         self._is_overdue: Callable[[], bool] = lambda: False
-        self._killed = ""
+        self._kill_reason = ""
         self._is_cut = False
         self._has_ended = False
         self._is_stopped = False
-        tasks: list[tuple[Callable[..., None], tuple[object, ...]]] = [
-            (self._write, (process.stdin,)),
-            (self._read, (process.stdout, limits.result_bytes, self._results.put)),
-            (self._read, (process.stderr, limits.output_bytes, self._output.append)),
+        result_arguments = (process.stdout, limits.result_bytes, self._results.put)
+        output_arguments = (process.stderr, limits.output_bytes, self._output.append)
+        self._threads = [
+            threading.Thread(target=self._write, args=(process.stdin,), daemon=True),
+            threading.Thread(target=self._read, args=result_arguments, daemon=True),
+            threading.Thread(target=self._read, args=output_arguments, daemon=True),
         ]
-        self._threads = [threading.Thread(target=do, args=on, daemon=True) for do, on in tasks]
         for thread in self._threads:
             thread.start()
 
@@ -108,18 +109,18 @@ class Piped:
         self.hang_up()
         for thread in self._threads:
             thread.join(DRAIN_S)
-        cpu_ms = spent_ms() - self._before_ms
-        status = {"exit": self._process.returncode, "killed": self._killed, "cpu_ms": cpu_ms}
+        cpu_ms = spent_ms() - self._start_cpu_ms
+        status = {"exit": self._process.returncode, "killed": self._kill_reason, "cpu_ms": cpu_ms}
         status["queued_ms"] = round(1000 * self._queued_s)
         return Exit(status, b"".join(self._output), self._is_cut)
 
     def _end_s(self) -> float:
         """Return when the job's time is up, unless it has to wait for a processor again."""
-        if time.monotonic() >= self._looked_s + GLANCE_S and not self._is_stopped:
+        if time.monotonic() >= self._sampled_s + GLANCE_S and not self._is_stopped:
             before = self._queued_before
             waits = (wait_s - before.get(name, 0) for name, wait_s in self._queued().items())
             self._queued_s = max([self._queued_s, *waits])
-            self._looked_s = time.monotonic()
+            self._sampled_s = time.monotonic()
         return self._start_s + stretched_s(self._wall_s, self._queued_s)
 
     def _queued(self) -> dict[Path, float]:
@@ -131,7 +132,7 @@ class Piped:
 
     def _stop(self, reason: str = "") -> None:
         if not self._is_stopped:
-            self._killed = reason
+            self._kill_reason = reason
             self._is_stopped = True
             self._kill()
             self._process.wait()

@@ -109,8 +109,8 @@ def _adopt() -> set[int]:
 
 
 def _kill(process: subprocess.Popen[bytes], own: set[int]) -> None:
-    """Kill the process, and all processes that it started, if the system has process groups. `own`
-    contains this process's other children, which keep running.
+    """Kill the process, and all processes that it started, if the system has process groups.
+    `other_children` keep running.
     """
     kill_group(process)
     while orphans := _children() - own:
@@ -128,7 +128,9 @@ def _children() -> set[int]:
     children = set()
     for stat in PROCESSES.glob("[0-9]*/stat"):
         with suppress(OSError):  # it may have exited
-            _, parent, _, session = stat.read_bytes().rpartition(b")")[2].split()[:4]
+            # The fields follow the command's name, which may itself contain spaces and ")".
+            _, _, fields = stat.read_bytes().rpartition(b")")
+            _state, parent, _group, session = fields.split()[:4]
             if int(parent) == os.getpid() and int(session) != os.getsid(0):
                 children.add(int(stat.parent.name))
     return children

@@ -61,7 +61,7 @@ def read(text: bytes, job: Job, word: str) -> Reply:
         if kind == "end":
             is_whole = True
         elif kind == "start":
-            started = entry, index
+            started = (entry, index)
         elif kind == "cell" and index not in cells:
             cells[index] = entry
         elif kind == "call" and index not in answers:
@@ -75,13 +75,13 @@ def read(text: bytes, job: Job, word: str) -> Reply:
     )
 
 
-def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
+def _line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
     """Read one line: its type, its cell or call, and its content."""
     try:
         data = _DECODER.decode(line.decode("utf-8"))
     except (ValueError, RecursionError):
         raise StrangeLineError from None
-    if type(data) is not dict or data.get("word") != word:
+    if type(data) is not dict or data.get("word") != token:
         raise StrangeLineError
     if data.get("kind") == "end":
         return "end", 0, None
@@ -94,11 +94,9 @@ def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
         raise StrangeLineError
     if kind == "start":
         return "start", index, what
-    return (
-        ("cell", index, cell_report(data, job.cells[index].id))
-        if kind == "cell"
-        else ("call", index, answer_in(data))
-    )
+    if kind == "cell":
+        return "cell", index, cell_report(data, job.cells[index].id)
+    return "call", index, answer_in(data)
 
 
 def cell_report(found: dict[str, Any], name: str) -> CellReport:
@@ -138,6 +136,7 @@ def _inside(value: Any) -> Iterator[Any]:
 
 
 def _refuse(text: str) -> Any:
+    """Reject `NaN` and `Infinity`, which Python's decoder accepts although they are not JSON."""
     raise ValueError(text)
 
 

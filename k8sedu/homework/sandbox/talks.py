@@ -70,24 +70,26 @@ class Talk:
         """True while the worker takes requests."""
         needs = Needs(host.heavy(job), job.starts_programs)
         text = host.encode(self._job, own, self.word, needs.imports)
-        self._running: Running = sandbox.start(text, own, needs) if own.wall_s > 0 else _NoTime()
-        self.clock = Clock(self._running.list_threads)
+        self._worker: Running = sandbox.start(text, own, needs) if own.wall_s > 0 else _NoTime()
+        self.clock = Clock(self._worker.list_threads)
         self._start_s = time.monotonic()
         self._queued_s = queued_s()
-        self._end = f'"{self.word}", "kind": "end"'.encode()
+        self._end_marker = f'"{self.word}", "kind": "end"'.encode()
         self._unread = bytearray()
         self._results = b""
-        self._later: bytes | None = None
+        self._later_results: bytes | None = None
         self._reply: Reply | None = None
         self._causes: dict[str, None] = {}
-        self._has_asked = self._was_left = False
+        self._has_asked = False
+        self._has_ended_mid_request = False
 
     def wait(self) -> None:
         """Wait until the cells have run and the calls have been made."""
-        self._results = self._line_with(self._end)
+        self._results = self._line_with(self._end_marker)
         reply = read(self._results, self._job, self.word)
-        counts = len(self._job.cells), len(self._job.calls)
-        if reply.is_whole and not reply.notes and (len(reply.cells), len(reply.answers)) == counts:
+        has_all_cells = len(reply.cells) == len(self._job.cells)
+        has_all_answers = len(reply.answers) == len(self._job.calls)
+        if reply.is_whole and not reply.notes and has_all_cells and has_all_answers:
             self._reply = reply
             self.is_open = True
 
@@ -107,11 +109,11 @@ class Talk:
             return None
         self._has_asked = True
         self.clock.has_exchanged = True
-        self._running.send(line + b"\n")
+        self._worker.send(line + b"\n")
         answer = self._line_with(b"", seconds)
         if not answer.endswith(b"\n"):
             self.is_open = False
-            self._was_left = True
+            self._has_ended_mid_request = True
             return None
         if self._sandboxed and b"Error" in answer[:SAYS_MAX]:
             self._causes[cause_of(answer[:SAYS_MAX].decode(errors="replace"))] = None
@@ -119,29 +121,29 @@ class Talk:
 
     def stop_when(self, is_overdue: Callable[[], bool]) -> None:
         """Stop the worker if this function returns True while a reply is awaited."""
-        self._running.stop_when(is_overdue)
+        self._worker.stop_when(is_overdue)
 
     def make_later(self) -> None:
         """Make the later calls of the job."""
         if self.is_open and self._job.later:
             self._has_asked = True
-            self._running.send(host.encode_later(self._job) + b"\n")
-            self._later = self._line_with(self._end)
+            self._worker.send(host.encode_later(self._job) + b"\n")
+            self._later_results = self._line_with(self._end_marker)
 
     def hang_up(self) -> None:
         """Tell the worker that no request follows."""
         self.is_open = False
-        self._running.hang_up()
+        self._worker.hang_up()
 
     def end(self) -> Outcome:
         """Let the worker exit, and return the final outcome."""
         if hasattr(self, "outcome"):
             return self.outcome
         self.hang_up()
-        while data := self._running.receive():
+        while data := self._worker.receive():
             self._unread += data
-        if self._later is not None:
-            self._later += self._unread
+        if self._later_results is not None:
+            self._later_results += self._unread
         elif self._unread and not self._has_asked:
             self._results = self._results + self._unread
             self._reply = None
@@ -153,17 +155,17 @@ class Talk:
             status=status,
             is_cut=is_cut,
             wall_ms=wall_ms,
-            later=self._later,
+            later=self._later_results,
             reply=self._reply,
         )
         found = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
-        if self._was_left and found.ended == "killed" and self._has_used_cpu(found):
+        if self._has_ended_mid_request and found.ended == "killed" and self._has_used_cpu(found):
             notes = tuple(note for note in found.notes if note != host.KILLED)
             found = found._replace(ended="time", notes=notes)  # the kernel's limit, in a request
-        self.outcome = found._replace(
-            notes=tuple(filter(None, dict.fromkeys((*found.notes, *self._causes)))),
-            ended="exited" if self._was_left and found.ended == "finished" else found.ended,
-        )
+        elif self._has_ended_mid_request and found.ended == "finished":
+            found = found._replace(ended="exited")
+        unique_notes = dict.fromkeys((*found.notes, *self._causes))
+        self.outcome = found._replace(notes=tuple(filter(None, unique_notes)))
         theirs_s = (status or {}).get("queued_ms", 0) / 1000
         self._account.charge(self._job, self.outcome, theirs_s + queued_s() - self._queued_s)
         if found.ended == "time" and self._account.is_used_up(self._limits):
@@ -175,32 +177,39 @@ class Talk:
 
     def stop(self) -> Exit:
         """Stop the worker at once."""
-        running = self._running
-        self._running = _NoTime()
+        running = self._worker
+        self._worker = _NoTime()
         return running.finish()
 
     @property
     def was_killed(self) -> bool:
         """Return True if the sandbox has ended early. Something outside may have killed it, so the
-        job deserves another attempt. If the notebook killed it, that one ends in the same way.
+        job deserves another attempt. If the notebook killed it, that attempt ends in the same way.
         """
         found = self.end()
         return found.ended == "crashed" and found.wall_ms < self._wall_s * 1000
 
     def _line_with(self, mark: bytes, seconds: float | None = None) -> bytes:
         """Read up to the end of the first line with this mark, or all that the worker writes."""
-        start = 0
-        at = -1
+        searched_bytes = 0
+        mark_index = -1
         while True:
-            if at < 0:
-                at = self._unread.find(mark, max(start - len(mark), 0))
-            end = self._unread.find(b"\n", max(at, start)) + 1 if at >= 0 else 0
-            start = len(self._unread)
-            if end or not (data := self._running.receive(seconds)):
-                break
+            if mark_index < 0:
+                # The mark may be split between two chunks.
+                mark_index = self._unread.find(mark, max(searched_bytes - len(mark), 0))
+            if mark_index >= 0:
+                newline_index = self._unread.find(b"\n", max(mark_index, searched_bytes))
+                if newline_index >= 0:
+                    return self._take_unread(newline_index + 1)
+            searched_bytes = len(self._unread)
+            data = self._worker.receive(seconds)
+            if not data:
+                return self._take_unread(searched_bytes)
             self._unread += data
-        text = bytes(self._unread[: end or start])
-        del self._unread[: len(text)]
+
+    def _take_unread(self, size_bytes: int) -> bytes:
+        text = bytes(self._unread[:size_bytes])
+        del self._unread[:size_bytes]
         return text
 
 
@@ -223,7 +232,7 @@ def talk_in(
 
 def run_in(sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool = True) -> Outcome:
     """Run one job. It returns an outcome, whatever the student's code does."""
-    for _ in range(2):
+    for _ in range(2):  # see `Talk.was_killed`
         talk = Talk(sandbox, job, limits, sandboxed=sandboxed)
         try:
             if job.later:

@@ -33,7 +33,7 @@ class Account:
 
     def __init__(self) -> None:
         self._spent_s = 0.0
-        self._slow: set[str] = set()
+        self._slow_cells: set[str] = set()
         self.slow_tests: set[str] = set()
         """The cells, questions and functions that have timed out (`proxies.timing`)."""
         self.lost_s: dict[str, float] = {}
@@ -48,7 +48,8 @@ class Account:
         left_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
         again_s = limits.cell_s * AGAIN_RATIO
         cells = tuple(
-            cell._replace(seconds=again_s) if cell.id in self._slow else cell for cell in job.cells
+            cell._replace(seconds=again_s) if cell.id in self._slow_cells else cell
+            for cell in job.cells
         )
         return job._replace(cells=cells), limits._replace(wall_s=min(limits.wall_s, left_s))
 
@@ -64,7 +65,7 @@ class Account:
     def remember(self, cells: Iterable[Cell], reports: Iterable[CellReport]) -> None:
         """Remember the cells that have timed out with their full limit."""
         pairs = zip(cells, reports, strict=True)
-        self._slow |= {
+        self._slow_cells |= {
             cell.id for cell, told in pairs if told.status == "time" and not cell.seconds
         }
 

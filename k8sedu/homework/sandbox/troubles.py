@@ -114,9 +114,9 @@ def _kind(said: str, kernel: Path, container: tuple[Path, ...]) -> str:
         return "container"
     if _is(kernel / "kernel" / "apparmor_restrict_unprivileged_userns", "1"):
         return "apparmor"
-    if _is(kernel / "kernel" / "unprivileged_userns_clone", "0") or _is(
-        kernel / "user" / "max_user_namespaces", "0"
-    ):
+    if _is(kernel / "kernel" / "unprivileged_userns_clone", "0"):
+        return "switched off"
+    if _is(kernel / "user" / "max_user_namespaces", "0"):
         return "switched off"
     return "other"
 

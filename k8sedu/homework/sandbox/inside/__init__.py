@@ -6,7 +6,7 @@ no others.
 2. `jupyter`: what Jupyter adds to plain Python; `ipython` has the real magics and shell commands
 3. `confine`: gives up all privileges before the worker runs: namespaces, capabilities, limits
 4. `seccomp`: the list of system calls that the kernel rejects
-5. `landlock`: the walls without namespaces; `supervisor` covers what Landlock ignores, and
+5. `landlock`: isolation without namespaces; `supervisor` covers what Landlock ignores, and
    `scratch` measures the folder
 6. `zygote`: imports everything, and forks a child for each submission; `usage` adds up what the
    programs of a submission use

@@ -36,9 +36,8 @@ PR_CAP_AMBIENT_CLEAR_ALL = 4
 CAPABILITY_VERSION_3 = 0x20080522
 CAPABILITIES = 64
 THREADS_MOST = 1_100
-"""Maximum number of threads of a job. Without a filter,
- the limit is 1, which forbids both, because the kernel counts threads and processes
-together.
+"""Maximum number of threads of a job. Without a filter, the limit is 1 instead: the kernel counts
+threads and processes together, so only that limit forbids new processes.
 """
 FILES_MOST = 4_096
 _CAPSET = {"x86_64": 126, "aarch64": 91}.get(platform.machine())
@@ -150,7 +149,7 @@ def expect_done(answer: int, what: str) -> None:
 
 
 class Walls:
-    """The walls around each child of a zygote in bubblewrap."""
+    """Isolates each child of a zygote in bubblewrap. `landlock.Walls` has the same methods."""
 
     folder = SCRATCH
     listener = None
@@ -180,7 +179,7 @@ class Walls:
         drop_rights(limits, starts_programs=limits["starts_programs"], user=self._user)
 
     def answer(self) -> None:
-        """Do nothing, because this filter asks no questions."""
+        """Do nothing, because this filter never leaves a system call for the zygote to decide."""
 
     def exceeded(self, limits: dict[str, Any]) -> str:
         """Return the limit that the job has exceeded, or "" for none."""

@@ -29,16 +29,15 @@ WATCHED_MAX = 16
 def find_loose_views(
     new: Mapping[int, Any], known: Mapping[int, Any], *, counts_lazy_copies: bool
 ) -> list[tuple[int, int]]:
-    """Return the numbers of each two arrays or tables that share memory but travel separately."""
+    """Return the numbers of each pair of arrays or tables that share memory but are sent apart."""
     loose = {
         number: value
         for number, value in new.items()
         if type(value) not in NESTING and not view_of(value)
     }
     # Since pandas 3, a table that shares memory is copied before it changes.
-    has_lazy_copies = not getattr(sys.modules.get("pandas"), "__version__", "").startswith(
-        ("1.", "2.")
-    )
+    pandas_version = getattr(sys.modules.get("pandas"), "__version__", "")
+    has_lazy_copies = not pandas_version.startswith(("1.", "2."))
     if has_lazy_copies and not counts_lazy_copies:
         loose = {number: value for number, value in loose.items() if not hasattr(value, "axes")}
     if not loose:
@@ -48,9 +47,12 @@ def find_loose_views(
     for number, value in {**known, **loose}.items():
         for array in _list_arrays(value):
             relatives = by_owner.setdefault(id(_find_owner(array)), [])
-            for other, relative in relatives if number in loose else ():
-                if other != number and sys.modules["numpy"].may_share_memory(array, relative):
-                    pairs.append((number, other))
+            if number in loose:
+                pairs += [
+                    (number, other)
+                    for other, relative in relatives
+                    if other != number and sys.modules["numpy"].may_share_memory(array, relative)
+                ]
             if len(pairs) >= WATCHED_MAX:
                 break
             relatives.append((number, array))
@@ -65,6 +67,7 @@ def _find_owner(array: Any) -> Any:
 
 
 def _list_arrays(value: Any) -> list[Any]:
+    """Return the NumPy arrays in a value. A pandas object has `axes`, and an array a `dtype`."""
     if not hasattr(value, "axes"):
         return [value] if hasattr(value, "dtype") else []
     columns = [value] if value.ndim == 1 else [column for _, column in value.items()]
@@ -109,7 +112,7 @@ class LibraryObjects:
     def watch(self, arguments: Iterable[Any]) -> None:
         """Record the state of each such object in these arguments."""
         values = list(arguments)
-        for value in islice(values, SEARCHED_MAX):
+        for value in islice(values, SEARCHED_MAX):  # the list grows: a breadth-first search
             if type(value) in NESTING:
                 values += items_of(value)[:SEARCHED_MAX]
             elif type(value) in ATOMS or self._is_known(value) or callable(value):

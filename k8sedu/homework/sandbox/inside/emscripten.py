@@ -99,6 +99,7 @@ def compile_modules(system: Any, results: int, more: int, output: int) -> None:
 
 
 def _begin(system: Any, output: int) -> None:
+    """Connect the standard streams, the clocks and the alarm to the JavaScript side."""
     global _system, _output
     _system = system
     _output = output
@@ -120,11 +121,11 @@ def _begin(system: Any, output: int) -> None:
     worker._setitimer = lambda _, first, again=0: set_alarm(first, again)
 
 
-def _request(more: int) -> Any:
+def _request(descriptor: int) -> Any:
     """Read a size, and then that many bytes of JSON, but none of the lines that follow."""
-    left = int.from_bytes(b"".join(os.read(more, 1) for _ in range(4)))
+    left = int.from_bytes(b"".join(os.read(descriptor, 1) for _ in range(4)))
     parts = []
-    while left and (part := os.read(more, min(left, 65_536))):
+    while left and (part := os.read(descriptor, min(left, 65_536))):
         parts.append(part)
         left -= len(part)
     return json.loads(b"".join(parts))
@@ -176,6 +177,7 @@ class _Loop(asyncio.BaseEventLoop):
 
 
 def _refuse_what_is_missing() -> None:
+    """Make every attempt to use a thread, a process or a socket raise an error."""
     no_thread = _refusal("threads", RuntimeError)
     no_program = _refusal("programs", OSError)
     vars(_thread).update(start_new_thread=no_thread)
@@ -185,10 +187,11 @@ def _refuse_what_is_missing() -> None:
     vars(locks).update(SemLock=lock, sem_unlink=no_program, flags={})
     sys.modules["_posixshmem"] = types.ModuleType("_posixshmem")
     vars(sys.modules["_posixshmem"]).update(shm_open=no_program, shm_unlink=no_program)
+    base_process = import_module("multiprocessing.process").BaseProcess
     for owner, name, refusal in (
         (threading.Thread, "start", no_thread),
         (subprocess.Popen, "__init__", no_program),
-        (import_module("multiprocessing.process").BaseProcess, "start", no_program),
+        (base_process, "start", no_program),
         (socket, "socketpair", no_program),  # `multiprocessing.Pipe` calls it
         (socket.socket, "__init__", _no_socket),
         (socket, "getaddrinfo", _no_socket),

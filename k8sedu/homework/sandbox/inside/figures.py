@@ -29,14 +29,14 @@ def drawn(is_wanted: bool) -> list[str]:  # noqa: FBT001  # a call from outside 
     pyplot = sys.modules.get("matplotlib.pyplot")
     if pyplot is None:
         return []
-    numbers = pyplot.get_fignums() if is_wanted else []
-    figures = [*(_shown if is_wanted else []), *map(pyplot.figure, numbers)]
+    figures = [*_shown, *map(pyplot.figure, pyplot.get_fignums())] if is_wanted else []
     _shown.clear()
     notebook = vars(sys.modules["__main__"])
     shown = _figure_in(notebook.get("_")) if is_wanted else None
     if shown is not None:
         del notebook["_"]
-        figures += [shown] if shown not in figures else []
+        if shown not in figures:
+            figures.append(shown)
     figures = [figure for figure in figures if figure.axes or figure.texts][:FIGURES_MOST]
     pictures = [_png(figure, BYTES_MAX // len(figures)) for figure in figures]
     pyplot.close("all")
@@ -72,6 +72,7 @@ def _png(figure: Any, bytes_max: int) -> bytes:
         size = len(file.getvalue())
         if size <= bytes_max:
             return file.getvalue()
+        # The size grows with the square of the resolution. Aim a little below the limit.
         dpi *= 0.9 * (bytes_max / size) ** 0.5
     return b""
 

@@ -50,6 +50,7 @@ class Shell:
         if count:
             self._shell.history_manager.store_inputs(count, source, typed)
             self._shell.execution_count = count
+            # Correct any offset between that count and the number that the display hook uses.
             self._shell.execution_count += count - self._shell.displayhook.prompt_count
             if tree.body and isinstance(last := tree.body[-1], ast.Expr):
                 hook = ast.parse("get_ipython().displayhook", mode="eval").body
@@ -70,6 +71,7 @@ class Shell:
 
 
 def _command(line: str) -> None:
+    """Skip a shell command, unless it is `mkdir`."""
     words = line.split()
     if words[:1] == ["mkdir"]:
         os.makedirs(words[-1], exist_ok=True)  # noqa: PTH103  # as in `jupyter`

@@ -21,7 +21,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from importlib import import_module
 from typing import Any
 
-CO_COROUTINE, CO_FUTURE_ANNOTATIONS = 0x80, 0x1000000
+CO_COROUTINE = 0x80
+CO_FUTURE_ANNOTATIONS = 0x1000000
 """Flags of compiled code, as in `inspect` and `__future__`."""
 
 SEED = 0
@@ -163,7 +164,8 @@ def _find_by_name(files: Iterable[str]) -> None:
     """
     folder = os.getcwd()  # noqa: PTH109  # as above
     known = {name.rpartition("/")[2].casefold(): f"{folder}/{name}" for name in files}
-    exists, with_path = os.path.exists, io.open  # as above
+    exists = os.path.exists
+    with_path = io.open
 
     def local(path: Any) -> Any:
         if not isinstance(path, str | os.PathLike) or exists(path):

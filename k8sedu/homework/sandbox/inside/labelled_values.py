@@ -81,7 +81,9 @@ def has_labels(value: Any) -> bool:
     """Return True if a value is a labeled one or contains one."""
     if type(value) is list:
         return any(map(has_labels, value))
-    return type(value) is dict and (bool(kind_of(value)) or any(map(has_labels, value.values())))
+    if type(value) is not dict:
+        return False
+    return bool(kind_of(value)) or any(map(has_labels, value.values()))
 
 
 def labelled(value: Any) -> Any:
@@ -223,9 +225,12 @@ def _columns(value: Any) -> Any:
                 "values": columns,
             }
         }
+    # NumPy converts dates ("M") and durations ("m") in nanoseconds to integers, so use microseconds.
     unit = {"M": "M8[us]", "m": "m8[us]"}.get(getattr(value.dtype, "kind", ""))
     is_numpy = type(value).__module__.startswith("numpy")
-    return labelled((value.astype(unit) if unit and is_numpy else value).tolist())
+    if unit and is_numpy:
+        value = value.astype(unit)
+    return labelled(value.tolist())
 
 
 def _cells(column: Any) -> list[Any]:

@@ -64,15 +64,15 @@ _prctl = _libc.prctl
 
 
 class Walls:
-    """The walls around each child of one zygote. `view` is the result of
-    `k8sedu.homework.sandbox.landlock.view`.
+    """Isolates each child of one zygote. `view` lists the paths that it may access, and comes from
+    `k8sedu.homework.sandbox.landlock`.
     """
 
     def __init__(self, view: dict[str, Any]) -> None:
         self.folder = view["scratch"]
         self._version = view["version"]
         self._rights = RIGHTS[min(self._version, max(RIGHTS))]
-        self._kept = view["roots"]
+        self._readable_roots = view["roots"]
         if view["becomes_nobody"]:
             _become_nobody(view["base"])
         confine.no_capabilities()
@@ -94,12 +94,18 @@ class Walls:
             *_opened(view["roots"], READ),
             *_opened(view["devices"], READ_FILE | WRITE_FILE),
         ]
-        self._handover = min(resource.getrlimit(resource.RLIMIT_NOFILE)[0], DESCRIPTORS_MOST) - 1
+        soft_limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+        self._handover = min(soft_limit, DESCRIPTORS_MOST) - 1
         """The only descriptor through which a child can send descriptors. Its job can open only
         lower ones.
         """
-        self._filters = [self._filter(starts_programs=is_so) for is_so in (False, True)]
-        self._there = self._pinned = self._child = -1
+        self._filters = {
+            starts_programs: self._filter(starts_programs=starts_programs)
+            for starts_programs in (False, True)
+        }
+        self._child_socket = -1
+        self._child_proc_folder = -1
+        self._child = -1
         self._supervisor: Supervisor | None = None
 
     def _filter(self, *, starts_programs: bool) -> Any:
@@ -111,16 +117,17 @@ class Walls:
         if self._child < 0:  # a package may have written its cache when it was imported
             scratch.empty(self.folder)
         here, there = socket.socketpair()
-        self._there = there.detach()
+        self._child_socket = there.detach()
         self._child = os.fork()
         if self._child == 0:
             here.detach()  # the child closes all descriptors at once
             return 0
-        os.close(self._there)
+        os.close(self._child_socket)
         # The child's rule for /proc/self holds only while the kernel keeps this folder in memory.
-        self._pinned = os.open(f"/proc/{self._child}", os.O_PATH)
+        self._child_proc_folder = os.open(f"/proc/{self._child}", os.O_PATH)
         with here:
-            for listener in socket.recv_fds(here, 1, 1)[1]:
+            _, descriptors, _, _ = socket.recv_fds(here, 1, 1)
+            for listener in descriptors:  # none if the child could not install its filter
                 self._supervisor = Supervisor(
                     listener, self.folder, limits, self._members, self._child
                 )
@@ -132,14 +139,15 @@ class Walls:
         _prctl(PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
         tasks = usage.tasks_of_machine() + 2 * confine.THREADS_MOST
         own = [(os.open("/proc/self", os.O_PATH), READ), (os.open(".", os.O_PATH), self._rights)]
-        _restrict(self._rights, [*self._rules, *own], SCOPES * (self._version >= SCOPES_SINCE))
-        handover = socket.socket(fileno=os.dup2(self._there, self._handover))
+        scopes = SCOPES if self._version >= SCOPES_SINCE else 0
+        _restrict(self._rights, [*self._rules, *own], scopes)
+        handover = socket.socket(fileno=os.dup2(self._child_socket, self._handover))
         confine.limit(limits | {"open_files": min(limits["open_files"], self._handover)}, tasks)
         listener = seccomp.install_with_listener(self._filters[limits["starts_programs"]])
         with handover:
             socket.send_fds(handover, [b"!"], [listener])
         arrange()
-        stand_ins.redirect(text, self.folder, self._kept)
+        stand_ins.redirect(text, self.folder, self._readable_roots)
 
     @property
     def listener(self) -> int | None:
@@ -167,7 +175,7 @@ class Walls:
         if self._supervisor is not None:
             os.close(self._supervisor.listener)  # from now on, no process can leave its group
             self._supervisor = None
-        os.close(self._pinned)
+        os.close(self._child_proc_folder)
         with suppress(ChildProcessError):  # none is left; the zygote adopts all orphans
             while True:
                 os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
@@ -214,8 +222,10 @@ def _opened(paths: Iterable[str], rights: int) -> Iterable[tuple[int, int]]:
         except (FileNotFoundError, PermissionError):
             continue
         is_folder = stat.S_ISDIR(os.fstat(descriptor).st_mode)
-        if is_folder or rights & OF_FILES:
-            yield descriptor, rights if is_folder else rights & OF_FILES
+        if is_folder:
+            yield descriptor, rights
+        elif rights & OF_FILES:
+            yield descriptor, rights & OF_FILES
         else:
             os.close(descriptor)
 

@@ -20,9 +20,10 @@ def keep(limits: dict[str, Any]) -> None:
         return
     cpu_s = max(1, round(limits["cpu_s"]))
     largest = max(limits["files_bytes"], limits["result_bytes"], limits["output_bytes"])
+    memory_bytes = limits["memory_bytes"]
     for resource_type, soft, hard in (
         (resource.RLIMIT_CPU, cpu_s, cpu_s + 1),
-        (resource.RLIMIT_AS, limits["memory_bytes"], limits["memory_bytes"]),
+        (resource.RLIMIT_AS, memory_bytes, memory_bytes),
         (resource.RLIMIT_FSIZE, largest, largest),
         (resource.RLIMIT_CORE, 0, 0),
     ):

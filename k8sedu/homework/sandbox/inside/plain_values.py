@@ -40,6 +40,7 @@ def usual(value: Any) -> Any:
     >>> usual(Counter("aab")), usual(b"no")
     ({'a': 2, 'b': 1}, b'no')
     """
+    # Calling the base type's method returns that exact type, whatever a subclass overrides.
     if isinstance(value, dict):
         return dict(dict.items(value))
     if isinstance(value, str):
@@ -58,11 +59,9 @@ def usual(value: Any) -> Any:
         return {name: getattr(value, name) for name in value.__dataclass_fields__}
     if isinstance(value, set | frozenset):
         return _in_order(value)
-    return (
-        list(islice(value, ITEMS_MAX))
-        if isinstance(value, Iterable) and not isinstance(value, bytes | bytearray | type)
-        else value
-    )
+    if isinstance(value, Iterable) and not isinstance(value, bytes | bytearray | type):
+        return list(islice(value, ITEMS_MAX))
+    return value
 
 
 def _columns(table: Any) -> Any:

@@ -21,23 +21,25 @@ class _Printed(io.RawIOBase):
     is not a reason to stop a notebook.
     """
 
-    room = 0
-    least = 0.0
+    bytes_left = 0
+    """Negative once output is being dropped."""
+    error_threshold = 0.0
 
-    def begin(self, room: int) -> None:
-        self.room = room
-        self.least = -DROPPED_MOST * room
+    def begin(self, max_bytes: int) -> None:
+        self.bytes_left = max_bytes
+        self.error_threshold = -DROPPED_MOST * max_bytes
 
     def writable(self) -> bool:
         return True
 
     def write(self, data: Any) -> int:
-        kept = bytes(data[: max(self.room, 0)])
-        self.room -= _len(data)
-        while kept:
-            kept = kept[_write(1, kept) :]
-        if self.room < self.least:
-            self.least = -math.inf
+        unwritten = bytes(data[: max(self.bytes_left, 0)])
+        self.bytes_left -= _len(data)
+        while unwritten:
+            written_bytes = _write(1, unwritten)
+            unwritten = unwritten[written_bytes:]
+        if self.bytes_left < self.error_threshold:
+            self.error_threshold = -math.inf  # raise only once
             raise OSError("printed more than allowed")
         return _len(data)
 

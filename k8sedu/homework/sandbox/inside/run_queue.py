@@ -11,6 +11,7 @@ import os
 
 STRETCH_RATIO = 10
 """However busy the machine is, a run ends after this many times its limit."""
+# Bound now, because a student's code may replace them.
 _open = os.open
 _read = os.read
 _close = os.close
@@ -25,7 +26,8 @@ def queued_s(folder: str = "/proc/thread-self", proc: int | None = None) -> floa
     try:
         descriptor = _open(f"{folder}/schedstat", _READING, dir_fd=proc)
         try:
-            return _int(_read(descriptor, 100).split()[1]) / 1e9
+            queued_ns = _int(_read(descriptor, 100).split()[1])
+            return queued_ns / 1e9
         finally:
             _close(descriptor)
     except (OSError, IndexError, ValueError):

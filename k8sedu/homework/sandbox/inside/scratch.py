@@ -63,7 +63,8 @@ def is_far_too_full(folder: str, processes: Iterable[int], most_bytes: int) -> b
 
 
 def _in_pages(found: os.stat_result) -> int:
-    return -(-found.st_size // PAGE_BYTES) * PAGE_BYTES
+    pages = (found.st_size + PAGE_BYTES - 1) // PAGE_BYTES
+    return pages * PAGE_BYTES
 
 
 def empty(folder: str) -> None:
@@ -74,19 +75,24 @@ def empty(folder: str) -> None:
     left = [_without_files(here)]
     """For each level down to the open folder, the subfolders that still exist."""
     while left[-1] or len(left) > 1:
-        goes_down = bool(left[-1])
-        name = left[-1][-1] if goes_down else ".."
-        if goes_down:
-            os.chmod(name, 0o700, dir_fd=here)
-        before = here
-        here = os.open(name, _FOLDER, dir_fd=before)
-        os.close(before)
-        if goes_down:
+        subfolders = left[-1]
+        if subfolders:
+            os.chmod(subfolders[-1], 0o700, dir_fd=here)
+            here = _move_to_folder(here, subfolders[-1])
             left.append(_without_files(here))
         else:
+            here = _move_to_folder(here, "..")
             left.pop()
-            os.rmdir(left[-1].pop(), dir_fd=here)
+            emptied = left[-1].pop()
+            os.rmdir(emptied, dir_fd=here)
     os.close(here)
+
+
+def _move_to_folder(descriptor: int, name: str) -> int:
+    """Open a folder relative to an open one, and close the old descriptor."""
+    new_descriptor = os.open(name, _FOLDER, dir_fd=descriptor)
+    os.close(descriptor)
+    return new_descriptor
 
 
 def _without_files(folder: int) -> list[str]:

@@ -72,6 +72,7 @@ opens no new way out.
 ARCHITECTURES = {"x86_64": (0, 0xC000003E), "aarch64": (1, 0xC00000B7)}
 """Machine → (column of `REFUSED`, the kernel's constant for it)."""
 
+# BPF's instructions
 LOAD_WORD = 0x20
 JUMP_EQUAL = 0x15
 JUMP_AT_LEAST = 0x35
@@ -79,12 +80,16 @@ JUMP_IF_BITS = 0x45
 RETURN = 0x06
 MASK = 0x54
 WHOLE = 0xFFFFFFFF
+"""The mask that keeps all bits."""
+# The filter's answers. `ASK` suspends the call until the listener has decided.
 ASK = 0x7FC00000
 ALLOW = 0x7FFF0000
 KILL = 0x80000000
 NOT_PERMITTED = 0x00050001
 NOT_KNOWN = 0x00050026
-NUMBER_AT, ARCHITECTURE_AT, FLAGS_AT = 0, 4, 16
+NUMBER_AT = 0
+ARCHITECTURE_AT = 4
+FLAGS_AT = 16
 """Where the kernel puts the number of the system call, the architecture, and the lower half of the
 first argument.
 """
@@ -121,13 +126,14 @@ def unless(answer: int, *cases: tuple[int, int, int, int]) -> bytes:
     """Return a rule that gives an answer, unless a case applies. A case consists of the position of
     an argument, a mask for its lower half, the masked value, and the answer for it.
     """
-    steps = [
-        _step(LOAD_WORD, FLAGS_AT + 8 * argument)
-        + _step(MASK, mask)
-        + _step(JUMP_EQUAL, value, no=1)
-        + _step(RETURN, other)
-        for argument, mask, value, other in cases
-    ]
+    steps: list[bytes] = []
+    for argument, mask, value, other in cases:
+        steps += [
+            _step(LOAD_WORD, FLAGS_AT + 8 * argument),
+            _step(MASK, mask),
+            _step(JUMP_EQUAL, value, no=1),
+            _step(RETURN, other),
+        ]
     return b"".join([*steps, _step(RETURN, answer)])
 
 
@@ -152,18 +158,14 @@ def program(
     column, architecture = ARCHITECTURES[machine]
     allowed = FOR_PROGRAMS if starts_programs else ()
     rules = {REFUSED[name]: unless(NOT_PERMITTED) for name in REFUSED if name not in allowed}
-    rules |= {
-        REFUSED["clone"]: for_clone(ALLOW, starts_programs=starts_programs),
-        REFUSED["clone3"]: unless(NOT_KNOWN),  # glibc then uses `clone`
-        REFUSED["socket"]: unless(fails(errno.EACCES)),  # its own error, so that it can be named
-        REFUSED["socketpair"]: _step(LOAD_WORD, FLAGS_AT)
-        + _step(JUMP_EQUAL, AF_UNIX, yes=1)
-        + unless(NOT_PERMITTED)
-        + unless(NOT_PERMITTED, (1, SOCKET_TYPE, SOCK_STREAM, ALLOW)),
-        **more,
-    }
+    rules[REFUSED["clone"]] = for_clone(ALLOW, starts_programs=starts_programs)
+    rules[REFUSED["clone3"]] = unless(NOT_KNOWN)  # glibc then uses `clone`
+    rules[REFUSED["socket"]] = unless(fails(errno.EACCES))  # its own error, so that it can be named
+    rules[REFUSED["socketpair"]] = _build_socketpair_rule()
+    rules.update(more)
     by_number = {numbers[column]: rule for numbers, rule in rules.items()}
     each = [*(by_number.get(at, unless(ALLOW)) for at in range(UNKNOWN_FROM)), unless(NOT_KNOWN)]
+    # Consecutive numbers with the same rule form one range.
     ranges = [(at, rule) for at, rule in enumerate(each) if at == 0 or rule != each[at - 1]]
     head = [
         _step(LOAD_WORD, ARCHITECTURE_AT),
@@ -176,13 +178,21 @@ def program(
     return b"".join([*head, _search(ranges)])
 
 
+def _build_socketpair_rule() -> bytes:
+    """Return the rule that allows only a pair of Unix stream sockets."""
+    skip_if_unix = _step(LOAD_WORD, FLAGS_AT) + _step(JUMP_EQUAL, AF_UNIX, yes=1)
+    allow_if_stream = unless(NOT_PERMITTED, (1, SOCKET_TYPE, SOCK_STREAM, ALLOW))
+    return skip_if_unix + unless(NOT_PERMITTED) + allow_if_stream
+
+
 def _search(ranges: list[tuple[int, bytes]]) -> bytes:
     """Return code that runs the right rule. Each range has its first number and its rule."""
-    if len(ranges) == 1:
-        return ranges[0][1]
     middle = len(ranges) // 2
+    first_number, rule = ranges[middle]
+    if len(ranges) == 1:
+        return rule
     lower = _search(ranges[:middle])
-    jump = _step(JUMP_AT_LEAST, ranges[middle][0], yes=len(lower) // 8)
+    jump = _step(JUMP_AT_LEAST, first_number, yes=len(lower) // 8)
     return jump + lower + _search(ranges[middle:])
 
 
@@ -226,4 +236,5 @@ def install_with_listener(found: Any) -> int:
 
 
 def _step(code: int, operand: int, *, yes: int = 0, no: int = 0) -> bytes:
+    """Return one instruction. A jump skips `yes` instructions if its test holds, or else `no`."""
     return struct.pack("<HBBI", code, yes, no, operand)

@@ -59,7 +59,7 @@ class _Printed(io.StringIO):
     def write(self, text: str) -> int:
         return super().write(text) if self.tell() < PRINTED_MAX else len(text)
 
-    def taken(self) -> str:
+    def take_text(self) -> str:
         text = self.getvalue()
         self.seek(0)
         self.truncate()
@@ -90,9 +90,9 @@ class Server:
         self._counter = count(1)
         self._copies = copies.LibraryObjects(self._is_known)
         self._is_memory_inspected = False
-        self._shares = False
+        self._is_sharing = False
         """False if the test wants plain copies, because it is still reading another reply."""
-        self._remarks: dict[str, Any] = {}
+        self._reply_extras: dict[str, Any] = {}
         """Further entries for the next reply."""
 
     def answer(self, line: bytes) -> None:
@@ -100,7 +100,8 @@ class Server:
         verb, _, data = line.partition(b" ")
         if verb == b"lead":
             report = self._notebook.lead(*self._loaded(data))
-            self._send({"report": report} | (self._returned(None) if self._shared.numbers else {}))
+            changes = self._returned(None) if self._shared.numbers else {}
+            self._send({"report": report} | changes)
         elif self._depth:  # the time limit of the outer request applies
             self._send(self._tried(verb.decode(), data))
         else:
@@ -122,6 +123,7 @@ class Server:
         return value
 
     def _resumed(self, question: Any) -> Any:
+        """Send a question to the test, and serve its requests until the answer arrives."""
         self._notebook.hold(is_held=True)
         try:
             self._send(question | {"asks": True})
@@ -137,28 +139,28 @@ class Server:
 
     def _send(self, reply: dict[str, Any]) -> None:
         self._notebook.hold(is_held=True)
-        reply |= {"classes": self._classes, "printed": self._printed.taken()}
+        reply |= {"classes": self._classes, "printed": self._printed.take_text()}
         if "asks" not in reply:
-            reply |= self._remarks
-            self._remarks = {}
+            reply |= self._reply_extras
+            self._reply_extras = {}
         self._classes = []
         self._write(_dumps(reply).encode() + b"\n")
         self._notebook.hold(is_held=self._depth > 0)
 
     def _tried(self, verb: str, data: bytes) -> dict[str, Any]:
         try:
-            return self._returned(getattr(self, f"_do_{verb}")(*self._loaded(data)))
+            handler = getattr(self, f"_do_{verb}")
+            # No variable may hold the arguments, or `drop_unused` would count its references.
+            return self._returned(handler(*self._loaded(data)))
         except (KeyboardInterrupt, MemoryError):
             raise  # the worker reports the limit
         except BaseException as error:  # a student's code may raise anything
-            return self._returned((error, error.__cause__)) | {
-                "raised": True,
-                "where": lines_of(error),
-            }
+            reply = self._returned((error, error.__cause__))
+            return reply | {"raised": True, "where": lines_of(error)}
 
     def _returned(self, value: Any) -> dict[str, Any]:
         """Describe a result, and what has happened to the shared containers."""
-        if not self._shares:
+        if not self._is_sharing:
             return {"value": Writer(self._kept).tagged(value)}
         changed = self._shared.find_changed()
         known = self._shared.numbers
@@ -184,13 +186,15 @@ class Server:
             arguments, update = _Reader(a2b_base64(data), self._found).load()
             if type(arguments) is bytes:
                 arguments = _Reader(arguments, self._found).load()
-            self._shares = update is not None
+            self._is_sharing = update is not None
             new, contents, dropped = update or ({}, {}, ())
             for number, content in contents.items():
                 fill(self._shared[number], content)
         except BaseException:
-            self._remarks["dropped"] = None  # the two tables may differ now, so both are emptied
-            self._shares = False
+            self._reply_extras["dropped"] = (
+                None  # the two tables may differ now, so both are emptied
+            )
+            self._is_sharing = False
             self._shared.drop()
             raise
         self._shared.record({number: self._shared[number] for number in contents})
@@ -199,6 +203,7 @@ class Server:
         return arguments
 
     def _found(self, kind: str, key: Any) -> Any:
+        """Return the object that a request refers to instead of containing it."""
         if kind == "module":
             return import_module(key)
         if kind == "nan":
@@ -287,9 +292,9 @@ class Server:
                     value = jupyter.wait(value)
         finally:
             if self._copies.were_used(value):
-                self._remarks["has_used_copy"] = True
+                self._reply_extras["has_used_copy"] = True
         warned = caught[:WARNINGS_MAX]
-        self._remarks["warnings"] = [
+        self._reply_extras["warnings"] = [
             [self._class(one.category), str(one.message)] for one in warned
         ]
         return value
@@ -366,9 +371,9 @@ class Server:
 class _Reader(pickle.Unpickler):
     """Reads a request, in which some objects are only numbers."""
 
-    def __init__(self, data: bytes, found: Callable[[str, Any], Any]) -> None:
+    def __init__(self, data: bytes, resolve_reference: Callable[[str, Any], Any]) -> None:
         super().__init__(io.BytesIO(data))
-        self._found = found
+        self._found = resolve_reference
 
     def persistent_load(self, pid: Any) -> Any:
         return self._found(*pid)

@@ -51,7 +51,8 @@ def fill(container: Any, content: Any) -> None:
             container.name = content.name
     elif not hasattr(container, "dtype"):
         container.clear()
-        (container.extend if hasattr(container, "extend") else container.update)(content)
+        add_all = container.extend if hasattr(container, "extend") else container.update
+        add_all(content)
     elif container.flags.writeable:  # a read-only view changes with its base
         if container.shape != content.shape and container.size == content.size:
             container.resize(content.shape)
@@ -89,9 +90,9 @@ class _Entry:
         if type(now) in NESTING:
             items = items_of(now)
             return len(items) != len(last) or not all(map(is_, items, last))
-        if hasattr(now, "axes"):
+        if hasattr(now, "axes"):  # pandas
             return not now.equals(last) or _names_of(now) != _names_of(last)
-        if hasattr(now, "dtype"):
+        if hasattr(now, "dtype"):  # NumPy
             return (now.shape, now.tobytes()) != (last.shape, last.tobytes())
         return bool(now != last)
 
@@ -104,6 +105,7 @@ def _names_of(table: Any) -> list[Any]:
 
 
 _UNUSED = _Entry([]).count_references()
+"""The reference count of a container to which only its entry refers."""
 
 
 class SharedContainers:

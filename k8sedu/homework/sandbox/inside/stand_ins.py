@@ -93,7 +93,9 @@ def _small_stacks(threading: Any) -> None:
     @wraps(start)
     def start_small(thread: Any) -> None:
         if threading.active_count() == FEW_THREADS:
-            threading.stack_size(threading.stack_size(SMALL_STACK_BYTES) or SMALL_STACK_BYTES)
+            previous_bytes = threading.stack_size(SMALL_STACK_BYTES)
+            # A size that the notebook has chosen is restored; the default is 0.
+            threading.stack_size(previous_bytes or SMALL_STACK_BYTES)
         start(thread)
 
     threading.Thread.start = start_small
@@ -114,8 +116,9 @@ def _unnamed_locks(synchronize: Any) -> None:
         memory = import_module("mmap").mmap(-1, 64)
         address = ctypes.addressof(ctypes.c_char.from_buffer(memory))
         ctypes.CDLL(None).sem_init(ctypes.c_void_p(address), 1, value)
-        _semaphores.append((real._rebuild(address, kind, most, None), memory))
-        return _semaphores[-1][0]
+        semaphore = real._rebuild(address, kind, most, None)
+        _semaphores.append((semaphore, memory))
+        return semaphore
 
     synchronize._multiprocessing = type(sys)("_multiprocessing")
     synchronize._multiprocessing.SemLock = lock

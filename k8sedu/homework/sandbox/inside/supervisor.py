@@ -90,14 +90,12 @@ _NAMES = {numbers[_COLUMN]: name for name, numbers in NUMBERS.items()}
 def rules(version: int, handover: int, *, starts_programs: bool) -> dict[seccomp.Numbers, bytes]:
     """Return the filter's further rules for this version of Landlock."""
     found = {name: unless(answer) for answer, names in ANSWERS.items() for name in names.split()}
-    found |= {
-        "clone": seccomp.for_clone(ASK, starts_programs=starts_programs),
-        "sendmsg": unless(NOT_PERMITTED, (0, seccomp.WHOLE, handover, ALLOW)),
-        "prlimit64": unless(NOT_PERMITTED, (0, seccomp.WHOLE, 0, ALLOW)),
-        "ioctl": unless(fails(errno.ENOTTY), (1, 0xFFFFFF00, TERMINAL_REQUESTS, ALLOW)),
-        "fcntl": _refusing(1, SETS_OWNER_OR_LEASE),
-        "prctl": _refusing(0, PARENT_DEATH_OR_DUMPABLE),
-    }
+    found["clone"] = seccomp.for_clone(ASK, starts_programs=starts_programs)
+    found["sendmsg"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, handover, ALLOW))
+    found["prlimit64"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, 0, ALLOW))  # 0: its own limits
+    found["ioctl"] = unless(fails(errno.ENOTTY), (1, 0xFFFFFF00, TERMINAL_REQUESTS, ALLOW))
+    found["fcntl"] = _refusing(1, SETS_OWNER_OR_LEASE)
+    found["prctl"] = _refusing(0, PARENT_DEATH_OR_DUMPABLE)
     for name, at in (("open", 1), ("openat", 2)):
         # Before Linux 6.2, the right to read a file was enough to truncate it in this way.
         cases = [(at, O_TRUNC | O_ACCMODE, O_TRUNC | mode, fails(errno.EACCES)) for mode in (0, 3)]
@@ -112,6 +110,7 @@ def rules(version: int, handover: int, *, starts_programs: bool) -> dict[seccomp
 
 
 def _refusing(argument: int, values: tuple[int, ...]) -> bytes:
+    """Return a rule that refuses a call if the argument at this position has one of the values."""
     return unless(ALLOW, *((argument, seccomp.WHOLE, value, NOT_PERMITTED) for value in values))
 
 
@@ -128,8 +127,8 @@ class Supervisor:
     ) -> None:
         self.listener = listener
         self._folder = folder
-        self._most_bytes = limits["files_bytes"]
-        self._members = members
+        self._max_bytes = limits["files_bytes"]
+        self._list_job_processes = members
         self._session = session
         self._spare_threads = confine.THREADS_MOST - 1
         self._spare_files = 0
@@ -169,7 +168,7 @@ class Supervisor:
 
     def _count_thread(self) -> None:
         if self._spare_threads <= 0:
-            self._spare_threads = confine.THREADS_MOST - usage.threads(self._members())
+            self._spare_threads = confine.THREADS_MOST - usage.threads(self._list_job_processes())
         if self._spare_threads <= 0:
             raise _error(errno.EAGAIN)
         self._spare_threads -= 1
@@ -177,13 +176,14 @@ class Supervisor:
     def _count_file(self) -> None:
         if self._spare_files <= 0:
             size_bytes, count = scratch.used(self._folder)
-            if size_bytes > self._most_bytes or count >= confine.FILES_MOST:
+            if size_bytes > self._max_bytes or count >= confine.FILES_MOST:
                 raise _error(errno.ENOSPC)
             self._spare_files = count // MEASURED_EVERY
         self._spare_files -= 1
 
     def _change(self, name: str, caller: int, arguments: list[int]) -> None:
         """Change the permissions or the times of a file, if it is in the scratch folder."""
+        # Bring the arguments into the order of `fchmodat` and `utimensat`.
         if name == "chmod":
             arguments = [AT_FDCWD, *arguments]
         elif name == "fchmod":
@@ -199,8 +199,10 @@ class Supervisor:
             if not f"{os.readlink(link)}/".startswith(f"{self._folder}/"):  # noqa: PTH115  # pathlib would slow down each fork
                 raise _error(errno.EPERM)
             if name != "utimensat":
-                # The zygote must be able to measure each folder.
-                os.chmod(link, value & 0o777 | 0o700 * stat.S_ISDIR(mode))  # noqa: PTH101  # as above
+                permissions = value & 0o777
+                if stat.S_ISDIR(mode):
+                    permissions |= 0o700  # the zygote must be able to measure each folder
+                os.chmod(link, permissions)  # noqa: PTH101  # as above
             elif not stat.S_ISLNK(mode):
                 times = _read(caller, value, TIMES_BYTES).ljust(TIMES_BYTES) if value else None
                 confine.expect_done(_libc.utimensat(AT_FDCWD, link.encode(), times, 0), name)
