@@ -88,7 +88,7 @@ def run(job: Job, *, limits: Limits = Limits(), unsandboxed: bool = False) -> Ou
         SandboxError: this machine has no sandbox, or JSON cannot represent the job. The student's
             code never causes this error.
     """
-    with _borrowed(unsandboxed=unsandboxed) as sandbox:
+    with _borrow_sandbox(unsandboxed=unsandboxed) as sandbox:
         return run_in(sandbox, job, limits, sandboxed=not unsandboxed)
 
 
@@ -100,18 +100,18 @@ def talk(job: Job, *, limits: Limits = Limits(), unsandboxed: bool = False) -> I
         SandboxError: this machine has no sandbox, or JSON cannot represent the job.
     """
     with (
-        _borrowed(unsandboxed=unsandboxed) as sandbox,
-        talk_in(sandbox, job, limits, sandboxed=not unsandboxed) as started,
+        _borrow_sandbox(unsandboxed=unsandboxed) as sandbox,
+        talk_in(sandbox, job, limits, sandboxed=not unsandboxed) as session,
     ):
-        yield started
+        yield session
 
 
 @contextmanager
-def _borrowed(*, unsandboxed: bool) -> Iterator[Sandbox]:
+def _borrow_sandbox(*, unsandboxed: bool) -> Iterator[Sandbox]:
     """Yield a sandbox that no other thread or talk uses."""
     if unsandboxed:
-        with closing(plain.Plain()) as without:
-            yield without
+        with closing(plain.Plain()) as no_sandbox:
+            yield no_sandbox
         return
     kind = chosen()
     idle = _idle.setdefault((os.getpid(), kind), [])
@@ -128,6 +128,6 @@ def _borrowed(*, unsandboxed: bool) -> Iterator[Sandbox]:
 @atexit.register
 def close() -> None:
     """Stop this process's sandboxes; the next `run` starts a new one."""
-    for (process, _), idle in list(_idle.items()):
-        while idle and process == os.getpid():
+    for (pid, _), idle in list(_idle.items()):
+        while idle and pid == os.getpid():
             idle.pop().close()

@@ -83,16 +83,16 @@ def accounts() -> Iterator[dict[str, int]]:
     else:
         user = os.getuid()
         group = os.getgid()
-    lines = {
+    text_by_path = {
         "/etc/passwd": f"student:x:{user}:{group}::{SCRATCH}:/bin/sh\n",
         "/etc/group": f"student:x:{group}:\n",
         f"{LESSON}/sitecustomize.py": contents.site(),
     }
-    with ExitStack() as opened:
+    with ExitStack() as stack:
         descriptors = {}
-        for path, line in lines.items():
-            descriptors[path] = anonymous_file(line.encode())
-            opened.callback(os.close, descriptors[path])
+        for path, text in text_by_path.items():
+            descriptors[path] = anonymous_file(text.encode())
+            stack.callback(os.close, descriptors[path])
         yield descriptors
 
 
@@ -102,33 +102,46 @@ def command(
     """Return the command line that starts a zygote, which listens on this descriptor. `files` has
     further files for the sandbox, each with a descriptor of its content.
     """
-    first, last, view = _view(tuple(sys.path))
-    added = [
-        word
+    path_before, path_after, mount_options = _plan_file_system(tuple(sys.path))
+    file_options = [
+        argument
         for path, content in files.items()
-        for word in ("--perms", "0444", "--file", str(content), path)
+        for argument in ("--perms", "0444", "--file", str(content), path)
     ]
-    start = (
-        f"import sys; sys.path[:1] = {first!r}; from k8sedu.homework.sandbox.inside.zygote import"
-        f" main; sys.path += {last!r}; main({descriptor}, {list(preload)!r})"
+    bootstrap_code = (
+        f"import sys; sys.path[:1] = {path_before!r}; from k8sedu.homework.sandbox.inside.zygote import"
+        f" main; sys.path += {path_after!r}; main({descriptor}, {list(preload)!r})"
     )
-    python = [_python(), "-s", "-S", "-B", "-c", start]
-    return [program(), *_namespaces(), *view, *added, "--remount-ro", "/", "--", *python]
+    python = [_locate_python(), "-s", "-S", "-B", "-c", bootstrap_code]
+    return [
+        program(),
+        *_build_isolation_options(),
+        *mount_options,
+        *file_options,
+        "--remount-ro",
+        "/",
+        "--",
+        *python,
+    ]
 
 
 @lru_cache(maxsize=4)  # every process forked for grading needs it
-def _view(_path: tuple[str, ...]) -> tuple[list[str], list[str], list[str]]:
+def _plan_file_system(_path: tuple[str, ...]) -> tuple[list[str], list[str], list[str]]:
     """Return the entries to put before and after the zygote's `sys.path`, and the options for the
     file system. The argument, the grader's `sys.path`, only serves as the key of the cache.
     """
-    return [LESSON, *_packages().values()], [*map(_seen, contents.targets())], _files()
+    return (
+        [LESSON, *_map_package_folders().values()],
+        [*map(_choose_mount_point, contents.targets())],
+        _build_mount_options(),
+    )
 
 
-def _namespaces() -> list[str]:
+def _build_isolation_options() -> list[str]:
     """Return the options for separate processes, network, IPC and host name. Root does not need a
     user namespace, because the child permanently becomes an unprivileged user.
     """
-    shared = [
+    namespace_options = [
         "--unshare-ipc",
         "--unshare-pid",
         "--unshare-net",
@@ -137,150 +150,173 @@ def _namespaces() -> list[str]:
         "--hostname",
         "sandbox",
     ]
-    user = [] if os.getuid() == 0 else ["--unshare-user"]
-    rights = [word for right in RIGHTS for word in ("--cap-add", right)]
-    kept = contents.environment()
-    if _system()[contents.prefix()] == PYTHON and sysconfig.get_config_var("Py_ENABLE_SHARED"):
+    user_options = [] if os.getuid() == 0 else ["--unshare-user"]
+    capability_options = [
+        argument for capability in RIGHTS for argument in ("--cap-add", capability)
+    ]
+    variables = contents.environment()
+    if _map_system_folders()[contents.prefix()] == PYTHON and sysconfig.get_config_var(
+        "Py_ENABLE_SHARED"
+    ):
         # The interpreter would look for libpython at its path outside.
-        folders = (f"{PYTHON}/lib", kept.get("LD_LIBRARY_PATH"))
-        kept["LD_LIBRARY_PATH"] = ":".join(filter(None, folders))
-    settings = [word for name, value in kept.items() for word in ("--setenv", name, value)]
+        folders = (f"{PYTHON}/lib", variables.get("LD_LIBRARY_PATH"))
+        variables["LD_LIBRARY_PATH"] = ":".join(filter(None, folders))
+    environment_options = [
+        argument for name, value in variables.items() for argument in ("--setenv", name, value)
+    ]
     return [
-        *user,
-        *shared,
+        *user_options,
+        *namespace_options,
         "--die-with-parent",
         "--new-session",
         "--clearenv",
-        *settings,
+        *environment_options,
         "--cap-drop",
         "ALL",
-        *rights,
+        *capability_options,
     ]
 
 
-def _files() -> list[str]:
+def _build_mount_options() -> list[str]:
     """Return the options for the file system: the interpreter, its libraries and the models, all
     read-only.
     """
     package = contents.PACKAGE
-    parents = map(os.path.dirname, _system().values())
-    words = [
+    parents = map(os.path.dirname, _map_system_folders().values())
+    options = [
         "--proc",
         "/proc",
-        *_folders(["/dev", "/etc", PYTHONS, LESSON, PACKAGES, *parents]),
+        *_build_folder_options(["/dev", "/etc", PYTHONS, LESSON, PACKAGES, *parents]),
     ]
-    words += [word for name in DEVICES for word in ("--dev-bind", name, name)]
-    words += [word for path, seen in _system().items() for word in ("--ro-bind", path, seen)]
+    options += [argument for name in DEVICES for argument in ("--dev-bind", name, name)]
+    options += [
+        argument
+        for path, mount_point in _map_system_folders().items()
+        for argument in ("--ro-bind", path, mount_point)
+    ]
     for name in ("python", "python3"):
-        words += ["--symlink", _python(), f"{PYTHONS}/{name}"]
+        options += ["--symlink", _locate_python(), f"{PYTHONS}/{name}"]
     for name in ("/lib", "/lib64", "/bin"):
         if os.path.islink(name):  # noqa: PTH114  # a Path would be a longer way to say it
-            words += ["--symlink", os.readlink(name), name]  # noqa: PTH115  # as above
-    for path, inside in _packages().items():
-        if inside.startswith(f"{PACKAGES}/"):  # the others are mounted as part of the system
-            words += ["--ro-bind", path, inside]
+            options += ["--symlink", os.readlink(name), name]  # noqa: PTH115  # as above
+    for path, sandbox_path in _map_package_folders().items():
+        if sandbox_path.startswith(f"{PACKAGES}/"):  # the others are mounted as part of the system
+            options += ["--ro-bind", path, sandbox_path]
     for folder, names in contents.targets().items():
-        words += _folders([_seen(folder)])
+        options += _build_folder_options([_choose_mount_point(folder)])
         for name in names:
-            words += ["--ro-bind", f"{folder}/{name}", f"{_seen(folder)}/{name}"]
-    words += _library()
-    for place in (*_other_ways_to(package), *_other_environments()):
+            options += ["--ro-bind", f"{folder}/{name}", f"{_choose_mount_point(folder)}/{name}"]
+    options += _build_library_options()
+    for hidden_folder in (*_find_other_paths_to(package), *_list_other_environments()):
         # An empty file system on top hides the folder.
-        words += ["--tmpfs", place, "--remount-ro", place]
+        options += ["--tmpfs", hidden_folder, "--remount-ro", hidden_folder]
     return [
-        *words,
+        *options,
         "--tmpfs",
         SCRATCH,
-        *(word for link, target in LINKS.items() for word in ("--symlink", target, link)),
+        *(argument for link, target in LINKS.items() for argument in ("--symlink", target, link)),
         "--chdir",
         SCRATCH,
     ]
 
 
-def _library() -> list[str]:
+def _build_library_options() -> list[str]:
     """Return the options that build k8sedu inside from its readable parts."""
-    top = f"{LESSON}/k8sedu"
-    words = ["--tmpfs", top, *_folders([f"{top}/{contents.INSIDE}"])]
+    package_root = f"{LESSON}/k8sedu"
+    options = [
+        "--tmpfs",
+        package_root,
+        *_build_folder_options([f"{package_root}/{contents.INSIDE}"]),
+    ]
     for part in contents.readable_parts():
-        words += ["--ro-bind", str(contents.PACKAGE / part), f"{top}/{part}"]
-    return [*words, "--remount-ro", top]
+        options += ["--ro-bind", str(contents.PACKAGE / part), f"{package_root}/{part}"]
+    return [*options, "--remount-ro", package_root]
 
 
-def _other_ways_to(package: Path) -> list[str]:
+def _find_other_paths_to(package: Path) -> list[str]:
     """Return other paths at which the package, or a part of it, could be visible: among the other
     packages if pip installed it, or next to an editable installation.
     """
-    seen = {**_packages(), **_system()}
-    own = [folder for folder in (package, package.parent / "notebooks") if folder.is_dir()]
-    whole = [
-        f"{inside}/{folder.relative_to(path)}"
-        for path, inside in seen.items()
-        for folder in own
+    mounts = {**_map_package_folders(), **_map_system_folders()}
+    course_folders = [
+        folder for folder in (package, package.parent / "notebooks") if folder.is_dir()
+    ]
+    exposed_folders = [
+        f"{sandbox_path}/{folder.relative_to(path)}"
+        for path, sandbox_path in mounts.items()
+        for folder in course_folders
         if folder.is_relative_to(path)
     ]
-    parts = [
-        f"{inside}/{package.name}"
-        for path, inside in _packages().items()
+    installed_copies = [
+        f"{sandbox_path}/{package.name}"
+        for path, sandbox_path in _map_package_folders().items()
         if Path(path, package.name).is_dir()
     ]
-    return list(dict.fromkeys([*whole, *parts]))
+    return list(dict.fromkeys([*exposed_folders, *installed_copies]))
 
 
-def _other_environments() -> list[str]:
+def _list_other_environments() -> list[str]:
     """Return the paths that conda's other environments have in the sandbox."""
-    inside = _system()[contents.prefix()]
-    return [f"{inside}/{folder.name}" for folder in contents.other_environments()]
+    sandbox_prefix = _map_system_folders()[contents.prefix()]
+    return [f"{sandbox_prefix}/{folder.name}" for folder in contents.other_environments()]
 
 
-def _folders(names: list[str]) -> list[str]:
+def _build_folder_options(names: list[str]) -> list[str]:
     """Return the options that create folders and their parents, readable by all users. By default,
     bubblewrap makes folders accessible only to its own user.
     """
-    above = [
+    with_parents = [
         str(folder)
         for name in names
         for folder in [*reversed(Path(name).parents), Path(name)]
         if str(folder) != "/"
     ]
-    return [word for name in dict.fromkeys(above) for word in ("--perms", "0755", "--dir", name)]
+    return [
+        argument
+        for name in dict.fromkeys(with_parents)
+        for argument in ("--perms", "0755", "--dir", name)
+    ]
 
 
-def _system() -> dict[str, str]:
+def _map_system_folders() -> dict[str, str]:
     """Return the folder of the interpreter and those of `SYSTEM`, each with its path inside."""
     prefix = Path(contents.prefix())
-    is_in_the_way = any(prefix.is_relative_to(folder) for folder in RESERVED)
-    others = (path for path in map(Path, SYSTEM) if not path.is_relative_to(prefix))
+    is_reserved = any(prefix.is_relative_to(folder) for folder in RESERVED)
+    system_paths = (path for path in map(Path, SYSTEM) if not path.is_relative_to(prefix))
     return {
-        str(prefix): PYTHON if is_in_the_way else str(prefix),
-        **{str(path): str(path) for path in others if path.exists() and not path.is_symlink()},
+        str(prefix): PYTHON if is_reserved else str(prefix),
+        **{
+            str(path): str(path) for path in system_paths if path.exists() and not path.is_symlink()
+        },
     }
 
 
-def _within_system(path: str) -> str | None:
+def _translate_system_path(path: str) -> str | None:
     """Return a file's path in the sandbox, or None if it is in none of the system's folders."""
-    for folder, inside in _system().items():
+    for folder, sandbox_path in _map_system_folders().items():
         if Path(path).is_relative_to(folder):
-            return str(inside / Path(path).relative_to(folder))
+            return str(sandbox_path / Path(path).relative_to(folder))
     return None
 
 
-def _python() -> str:
+def _locate_python() -> str:
     """Return the sandbox's path of the interpreter itself, not of its link or its copy in a virtual
     environment.
     """
-    return _within_system(contents.python()) or contents.python()
+    return _translate_system_path(contents.python()) or contents.python()
 
 
-def _packages() -> dict[str, str]:
+def _map_package_folders() -> dict[str, str]:
     """Return the folders of installed packages, each with its path inside: those of this
     environment, of the user, and of the system.
     """
-    real = contents.package_folders()
+    host_folders = contents.package_folders()
     return {
-        path: _within_system(path) or f"{PACKAGES}/{number}" for number, path in enumerate(real)
+        path: _translate_system_path(path) or f"{PACKAGES}/{number}"
+        for number, path in enumerate(host_folders)
     }
 
 
-def _seen(folder: str) -> str:
+def _choose_mount_point(folder: str) -> str:
     """Return the path in the sandbox for a folder that is only partly visible."""
     return f"{PACKAGES}/{folder.strip('/').replace('/', '-')}"

@@ -64,8 +64,8 @@ class Cage:
     ) -> subprocess.Popen[bytes]:
         """Start a zygote that listens on a descriptor. The stack is closed when it has exited."""
         with bubblewrap.accounts() as accounts:
-            words = bubblewrap.command(descriptor, preload=preload, files=accounts)
-            return started(words, pass_fds=[descriptor, *accounts.values()])
+            command = bubblewrap.command(descriptor, preload=preload, files=accounts)
+            return started(command, pass_fds=[descriptor, *accounts.values()])
 
     def refusal(self, said: str, *, starts: bool) -> str:
         """Return the cause and the remedy for the last message of a zygote that does not work."""
@@ -85,26 +85,26 @@ class Cage:
             self._zygotes[imports] = zygote
             if len(self._zygotes) > ZYGOTES_MOST:
                 least_recently_used = next(iter(self._zygotes))
-                self._drop(least_recently_used)
+                self._drop_zygote(least_recently_used)
             try:
-                return _Child(zygote, text, limits, needs, lambda: self._drop(imports))
+                return _Child(zygote, text, limits, needs, lambda: self._drop_zygote(imports))
             except OSError:
-                self._drop(imports)
+                self._drop_zygote(imports)
         raise SandboxError("the sandbox exited twice before it received a job")
 
-    def _drop(self, imports: tuple[str, ...]) -> None:
+    def _drop_zygote(self, imports: tuple[str, ...]) -> None:
         self._zygotes.pop(imports).close()
 
     def close(self) -> None:
         """Stop the zygotes, and with them everything in the cage."""
         for imports in list(self._zygotes):
-            self._drop(imports)
+            self._drop_zygote(imports)
 
 
 def started(words: list[str], **options: Any) -> subprocess.Popen[bytes]:
     """Start a zygote, whose error messages can be read if it fails."""
-    nothing = subprocess.DEVNULL
-    return subprocess.Popen(words, stdin=nothing, stdout=nothing, stderr=subprocess.PIPE, **options)
+    devnull = subprocess.DEVNULL
+    return subprocess.Popen(words, stdin=devnull, stdout=devnull, stderr=subprocess.PIPE, **options)
 
 
 class _Zygote:
@@ -112,25 +112,25 @@ class _Zygote:
 
     def __init__(self, cage: Cage, preload: tuple[str, ...]) -> None:
         self._cleanup = ExitStack()
-        self.control, there = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        self.control, zygote_end = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self._cleanup.enter_context(self.control)
         try:
-            with there:
-                self.process = cage.launch(there.fileno(), preload, self._cleanup)
+            with zygote_end:
+                self.process = cage.launch(zygote_end.fileno(), preload, self._cleanup)
         except OSError as error:
             self._cleanup.close()
-            said = f"{error.filename}: {error.strerror}"
-            raise SandboxError(cage.refusal(said, starts=False)) from None
+            message = f"{error.filename}: {error.strerror}"
+            raise SandboxError(cage.refusal(message, starts=False)) from None
         self.control.settimeout(START_S)
         try:
-            ready = self.control.recv(16)
+            greeting = self.control.recv(16)
         except OSError:
-            ready = b""
-        if ready != b"ready":
+            greeting = b""
+        if greeting != b"ready":
             lines = self.close().decode(errors="replace").strip().splitlines()
-            silent = f"it exited with {self.process.returncode} and gave no reason"
-            said = lines[-1][:300] if lines else silent
-            raise SandboxError(cage.refusal(said, starts="[Errno" in said))
+            default_message = f"it exited with {self.process.returncode} and gave no reason"
+            message = lines[-1][:300] if lines else default_message
+            raise SandboxError(cage.refusal(message, starts="[Errno" in message))
         self.threads = clock.list_threads(self.process.pid)
         """The threads of the sandbox itself, which belong to no job."""
 
@@ -160,12 +160,12 @@ class _Child:
         self._zygote = zygote
         self._control = zygote.control
         self._is_overdue: Callable[[], bool] = lambda: False
-        self._drop = drop
+        self._drop_zygote = drop
         self._deadline_s = time.monotonic() + STRETCH_RATIO * limits.wall_s + GRACE_S
         self._results, results = os.pipe()
         self._output, output = os.pipe()
-        more, self._requests = os.pipe()
-        theirs = [anonymous_file(text), results, output, more]
+        requests, self._requests = os.pipe()
+        to_close = [anonymous_file(text), results, output, requests]
         self._bytes_left = {self._results: limits.result_bytes, self._output: limits.output_bytes}
         """The pipes that are still open → the number of bytes that may follow."""
         self._printed: list[bytes] = []
@@ -179,12 +179,12 @@ class _Child:
             os.fchmod(output, 0o666)  # so that another user can open /dev/stdout
             os.set_blocking(self._requests, False)
             message = limits._asdict() | {"starts_programs": needs.starts_programs}
-            socket.send_fds(self._control, [marshal.dumps(message)], theirs)
+            socket.send_fds(self._control, [marshal.dumps(message)], to_close)
         except OSError:
-            theirs += [*self._bytes_left, self._requests]
+            to_close += [*self._bytes_left, self._requests]
             raise
         finally:
-            for descriptor in theirs:
+            for descriptor in to_close:
                 os.close(descriptor)
 
     def send(self, data: bytes) -> None:
@@ -217,14 +217,16 @@ class _Child:
             else min(self._deadline_s, time.monotonic() + seconds)
         )
         while True:
-            look_s = min(due_s, time.monotonic() + clock.PERIOD_S)
-            ready = self._ready(self._deadline_s if self._is_kill_requested else look_s)
+            next_check_s = min(due_s, time.monotonic() + clock.PERIOD_S)
+            ready = self._poll_descriptors(
+                self._deadline_s if self._is_kill_requested else next_check_s
+            )
             if not ready and (self._has_exited or self._is_kill_requested):
                 self._has_exited = True
                 return b""
-            data = b"".join(map(self._take, ready))
+            data = b"".join(map(self._serve_descriptor, ready))
             if self._is_cut or time.monotonic() >= due_s or self._is_overdue():
-                self._kill()
+                self._request_kill()
             if data:
                 return data
 
@@ -238,7 +240,7 @@ class _Child:
 
     def finish(self) -> Exit:
         """Kill the child if it still runs, and close its pipes."""
-        self._kill()
+        self._request_kill()
         while not self._has_exited:
             self.receive()
         self._unsent.clear()
@@ -246,17 +248,17 @@ class _Child:
         for pipe in self._bytes_left:
             os.close(pipe)
         if self._status is None:
-            self._drop()
+            self._drop_zygote()
         return Exit(self._status, b"".join(self._printed), self._is_cut)
 
-    def _kill(self) -> None:
+    def _request_kill(self) -> None:
         if not self._is_kill_requested and not self._has_exited:
             self._is_kill_requested = True
             self._deadline_s = time.monotonic() + START_S / 4
             with suppress(OSError):
                 self._control.send(b"kill")
 
-    def _ready(self, end_s: float) -> list[int]:
+    def _poll_descriptors(self, deadline_s: float) -> list[int]:
         """Wait for the pipes and for the zygote's message. After that message, do not wait."""
         poll = select.poll()
         for pipe in self._bytes_left:
@@ -265,24 +267,24 @@ class _Child:
             poll.register(self._control.fileno(), select.POLLIN)
         if self._unsent:
             poll.register(self._requests, select.POLLOUT)
-        left_s = 0 if self._has_exited else max(end_s - time.monotonic(), 0)
-        return [descriptor for descriptor, _ in poll.poll(1000 * left_s)]
+        timeout_s = 0 if self._has_exited else max(deadline_s - time.monotonic(), 0)
+        return [descriptor for descriptor, _ in poll.poll(1000 * timeout_s)]
 
-    def _take(self, descriptor: int) -> bytes:
+    def _serve_descriptor(self, descriptor: int) -> bytes:
         """Read from or write to a descriptor that is ready. Return any new bytes of the results."""
         if descriptor == self._requests:
             self.send(b"")
         elif descriptor in self._bytes_left:
             data = os.read(descriptor, CHUNK)
-            kept = data[: self._bytes_left[descriptor]]
-            self._bytes_left[descriptor] -= len(kept)
-            self._is_cut = self._is_cut or len(kept) < len(data)
-            if not data or (self._has_exited and not kept):
+            accepted = data[: self._bytes_left[descriptor]]
+            self._bytes_left[descriptor] -= len(accepted)
+            self._is_cut = self._is_cut or len(accepted) < len(data)
+            if not data or (self._has_exited and not accepted):
                 del self._bytes_left[descriptor]
                 os.close(descriptor)
             if descriptor == self._results:
-                return kept
-            self._printed.append(kept)
+                return accepted
+            self._printed.append(accepted)
         else:  # the zygote reports how the child has ended
             self._has_exited = True
             with suppress(OSError, ValueError):  # the zygote itself has exited

@@ -61,5 +61,5 @@ def cause_of(says: str, more: Mapping[str, str] | None = None) -> str:
     """Return the sentence for an error that the sandbox has caused, and "" for any other error.
     `more` has the patterns that apply only to the sandbox in use.
     """
-    known = (*CAUSES.items(), *(more or {}).items())
-    return next((cause for pattern, cause in known if re.search(pattern, says)), "")
+    patterns = (*CAUSES.items(), *(more or {}).items())
+    return next((cause for pattern, cause in patterns if re.search(pattern, says)), "")

@@ -26,7 +26,7 @@ MEMORY_LEAST = 400 * 1024**2
 WAY_OUT = ". Or use --unsandboxed, which marks every result"
 TRIAL = Job((Cell("trial", "def double(n): return 2 * n"),), (Call("double", (21,)),))
 
-_chosen: dict[tuple[str, str], str] = {}
+_working_kinds: dict[tuple[str, str], str] = {}
 """The kind that the user requested, and the PATH → the kind that has passed its trial."""
 
 
@@ -47,9 +47,9 @@ def chosen() -> str:
     Raises:
         SandboxError: this machine has no sandbox; the message names the cause and the solution.
     """
-    if _situation() not in _chosen:
+    if _read_settings() not in _working_kinds:
         expect()
-    return _chosen[_situation()]
+    return _working_kinds[_read_settings()]
 
 
 def expect() -> None:
@@ -59,27 +59,31 @@ def expect() -> None:
     Raises:
         SandboxError: this machine has no sandbox; the message names the cause and the solution.
     """
-    wish, _ = _situation()
-    if wish and wish not in KINDS:
-        raise SandboxError(f"there is no sandbox {wish!r}, expected one of {', '.join(KINDS)}")
+    requested_kind, _ = _read_settings()
+    if requested_kind and requested_kind not in KINDS:
+        raise SandboxError(
+            f"there is no sandbox {requested_kind!r}, expected one of {', '.join(KINDS)}"
+        )
     if (memory := allowed().get("memory_bytes", MEMORY_LEAST)) < MEMORY_LEAST:
-        met = (
+        problem = (
             f"this user's processes may use {memory >> 20} MB of memory, expected"
             f" {MEMORY_LEAST >> 20} or more for a notebook"
         )
-        raise SandboxError(f"{met}; remove the limit: ulimit -v unlimited")
+        raise SandboxError(f"{problem}; remove the limit: ulimit -v unlimited")
     refusals = []
-    for kind in [wish] if wish else KINDS:
+    for kind in [requested_kind] if requested_kind else KINDS:
         try:
-            _try(kind)
+            _run_trial(kind)
         except SandboxError as error:
             refusals.append(str(error))
         else:
-            _chosen[_situation()] = kind
+            _working_kinds[_read_settings()] = kind
             return
-    _chosen.pop(_situation(), None)
-    said = ". ".join(refusals)
-    raise SandboxError(said if wish else f"no sandbox works on this machine: {said}{WAY_OUT}")
+    _working_kinds.pop(_read_settings(), None)
+    reasons = ". ".join(refusals)
+    raise SandboxError(
+        reasons if requested_kind else f"no sandbox works on this machine: {reasons}{WAY_OUT}"
+    )
 
 
 @contextmanager
@@ -90,31 +94,31 @@ def only(kind: str | None) -> Iterator[str]:
     Raises:
         SandboxError: it does not work on this machine.
     """
-    before = os.environ.get(VARIABLE)
-    os.environ[VARIABLE] = (kind or before or "").lower()
+    previous_kind = os.environ.get(VARIABLE)
+    os.environ[VARIABLE] = (kind or previous_kind or "").lower()
     try:
         expect()
         os.environ[VARIABLE] = name = chosen()
-        _chosen[_situation()] = name
+        _working_kinds[_read_settings()] = name
         yield name
     finally:
         del os.environ[VARIABLE]
-        if before is not None:
-            os.environ[VARIABLE] = before
+        if previous_kind is not None:
+            os.environ[VARIABLE] = previous_kind
 
 
-def _situation() -> tuple[str, str]:
+def _read_settings() -> tuple[str, str]:
     """Return what the choice depends on: the kind that the user requested, and the PATH."""
     return os.environ.get(VARIABLE, "").lower(), os.environ.get("PATH", "")
 
 
-def _try(kind: str) -> None:
+def _run_trial(kind: str) -> None:
     with closing(make(kind)) as sandbox, time_for_all():
         outcome = run_in(sandbox, TRIAL, Limits())
     if outcome.answers != (Value(42),):
         # The child prints the reason if it cannot isolate itself.
         lines = outcome.output.strip().splitlines()
-        said = lines[-1][:300] if lines else "it returned no value"
+        message = lines[-1][:300] if lines else "it returned no value"
         if isinstance(sandbox, Cage):
-            raise SandboxError(sandbox.refusal(said, starts=True))
-        raise SandboxError(f"the sandbox {kind} does not work on this machine ({said})")
+            raise SandboxError(sandbox.refusal(message, starts=True))
+        raise SandboxError(f"the sandbox {kind} does not work on this machine ({message})")

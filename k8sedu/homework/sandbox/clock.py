@@ -70,7 +70,7 @@ class Clock:
         """Return the current times, which are accurate to `PERIOD_S`."""
         now_s = monotonic()
         if now_s >= self._sampled_s + PERIOD_S:
-            self._sample(now_s - self._sampled_s)
+            self._take_sample(now_s - self._sampled_s)
             self._sampled_s = now_s
         return Times(now_s, self._cpu_s, self._queued_s)
 
@@ -81,15 +81,15 @@ class Clock:
             now.wall_s - start.wall_s, now.cpu_s - start.cpu_s, now.queued_s - start.queued_s
         )
 
-    def _sample(self, interval_s: float) -> None:
+    def _take_sample(self, interval_s: float) -> None:
         threads = _read_threads(self._find_threads())
         waits_s = []
         for thread, now in threads.items():
             # Deno's threads are older than the job, so a first reading counts for one interval.
-            first = Times(0, max(now.cpu_s - interval_s, 0), max(now.queued_s - interval_s, 0))
-            before = self._threads.get(thread, first)
-            self._cpu_s += now.cpu_s - before.cpu_s
-            waits_s.append(now.queued_s - before.queued_s)
+            initial = Times(0, max(now.cpu_s - interval_s, 0), max(now.queued_s - interval_s, 0))
+            previous = self._threads.get(thread, initial)
+            self._cpu_s += now.cpu_s - previous.cpu_s
+            waits_s.append(now.queued_s - previous.queued_s)
         if threads:
             self._threads = threads
             self._queued_s += max(waits_s)

@@ -127,8 +127,11 @@ def package_folders() -> list[str]:
     """Return the folders of installed packages: those of this environment, of the user, and of the
     system.
     """
-    own = sysconfig.get_path("purelib")
-    folders = [own, *(path for path in sys.path if Path(path).name in PACKAGE_FOLDERS)]
+    environment_folder = sysconfig.get_path("purelib")
+    folders = [
+        environment_folder,
+        *(path for path in sys.path if Path(path).name in PACKAGE_FOLDERS),
+    ]
     return list(dict.fromkeys(str(Path(path).resolve()) for path in folders if Path(path).is_dir()))
 
 
@@ -137,13 +140,17 @@ def targets() -> dict[str, list[str]]:
     packages. Only these packages are included, because the same folder may also contain marks and
     answers.
     """
-    known = {Path(path) for path in package_folders()}
+    standard_folders = {Path(path) for path in package_folders()}
     folders = [Path(path).resolve() for path in dict.fromkeys(sys.path) if Path(path).is_dir()]
-    packages = {str(folder): _installed(folder) for folder in folders if folder not in known}
+    packages = {
+        str(folder): _list_installed_packages(folder)
+        for folder in folders
+        if folder not in standard_folders
+    }
     return {folder: names for folder, names in packages.items() if names}
 
 
-def _installed(folder: Path) -> list[str]:
+def _list_installed_packages(folder: Path) -> list[str]:
     """Return the packages in a folder according to their records, except for k8sedu, which has its
     own path inside.
     """

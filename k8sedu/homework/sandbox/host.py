@@ -70,8 +70,8 @@ def within(limits: Limits, most: Mapping[str, int]) -> Limits:
     """
     # The hard limit applies one second later.
     cpu_s = min(limits.cpu_s, most.get("cpu_s", math.inf) - 1)
-    lower = {name: min(getattr(limits, name), value) for name, value in most.items()}
-    return limits._replace(**lower | {"cpu_s": cpu_s})
+    clamped = {name: min(getattr(limits, name), value) for name, value in most.items()}
+    return limits._replace(**clamped | {"cpu_s": cpu_s})
 
 
 def heavy(job: Job) -> list[str]:
@@ -91,27 +91,27 @@ def heavy(job: Job) -> list[str]:
         *(cell.source for cell in (*job.cells, *job.led)),
         *(content.decode(errors="replace") for content in modules),
     )
-    words = {
+    imported_names = {
         word
         for source in sources
         for line in IMPORTS.findall(source)
         for word in WORDS.findall(line)
     }
-    if "pandas" in words and any(map(PLOTS.search, sources)):
-        words |= {"matplotlib", "pyplot"}
+    if "pandas" in imported_names and any(map(PLOTS.search, sources)):
+        imported_names |= {"matplotlib", "pyplot"}
     if any(map(MAY_USE_COLAB.search, sources)):
-        words.discard("colab")
-    sent = (value for call in (*job.calls, *job.later) for value in call.arguments or ())
-    packed = [
+        imported_names.discard("colab")
+    arguments = (value for call in (*job.calls, *job.later) for value in call.arguments or ())
+    pickled = [
         value
-        for value in (*sent, *job.given.values())
+        for value in (*arguments, *job.given.values())
         if isinstance(value, dict) and "$pickle" in value
     ]
-    words.update(name for value in packed for name in value["needs"])
-    names = [name for name in contents.HEAVY if words.issuperset(name.split(".")[:2])]
+    imported_names.update(name for value in pickled for name in value["needs"])
+    names = [name for name in contents.HEAVY if imported_names.issuperset(name.split(".")[:2])]
     if USE_NUMPY.intersection(names):
         names.append("numpy.random")
-    if packed:
+    if pickled:
         names.append("pickle")
     if job.needs_ipython:
         names.append(ipython.MODULE)
@@ -125,14 +125,14 @@ def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None
         SandboxError: JSON cannot represent a value in the job.
     """
     cells = [cell._asdict() for cell in job.cells]
-    asked = {call.after for call in (*job.calls, *job.later) if call.after >= 0}
+    checkpoint_cells = {call.after for call in (*job.calls, *job.later) if call.after >= 0}
     on_demand_cells = [cell._asdict() for cell in job.led]
     files = {name: b64encode(content).decode() for name, content in job.files.items()}
-    whole = {
+    message = {
         "cells": cells,
         "led": on_demand_cells,
-        "calls": _plain(job.calls),
-        "kept": sorted(asked),
+        "calls": _calls_to_dicts(job.calls),
+        "kept": sorted(checkpoint_cells),
         "given": dict(job.given),
         "files": files,
         "imports": heavy(job) if imports is None else imports,
@@ -142,15 +142,15 @@ def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None
         "limits": limits._asdict(),
         "word": word,
     }
-    return _json(whole)
+    return _encode_json(message)
 
 
 def encode_later(job: Job) -> bytes:
     """Return the later calls of a job in the worker's format."""
-    return _json(_plain(job.later))
+    return _encode_json(_calls_to_dicts(job.later))
 
 
-def _plain(calls: tuple[Call, ...]) -> list[dict[str, Any]]:
+def _calls_to_dicts(calls: tuple[Call, ...]) -> list[dict[str, Any]]:
     return [
         {
             "name": call.name,
@@ -162,7 +162,7 @@ def _plain(calls: tuple[Call, ...]) -> list[dict[str, Any]]:
     ]
 
 
-def _json(value: Any) -> bytes:
+def _encode_json(value: Any) -> bytes:
     try:
         return _ENCODER.encode(value).encode()
     except (TypeError, ValueError, RecursionError) as error:
@@ -174,10 +174,10 @@ def _json(value: Any) -> bytes:
 def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
     """Build the outcome from the output that can be trusted."""
     reply = raw.reply or read(raw.results, job, word)
-    after = None if raw.later is None else read(raw.later, Job((), job.later), word)
-    ended = _ended(
+    later_reply = None if raw.later is None else read(raw.later, Job((), job.later), word)
+    ended = _classify_ending(
         raw,
-        is_whole=reply.is_whole and (after is None or after.is_whole),
+        is_whole=reply.is_whole and (later_reply is None or later_reply.is_whole),
         cells=tuple(reply.cells.values()),
     )
     why = {"finished": "", "exited": "it exited Python"}.get(ended, f"it was stopped ({ended})")
@@ -186,18 +186,18 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
         reply.cells.get(index) or CellReport(cell.id, "not reached")
         for index, cell in enumerate(job.cells)
     )
-    later = () if after is None else _list_answers(after, len(job.later), why)
+    later_answers = () if later_reply is None else _list_answers(later_reply, len(job.later), why)
     notes = list(reply.notes)
-    if after:
-        notes += after.notes
+    if later_reply:
+        notes += later_reply.notes
     if raw.is_cut:
         notes.append("output cut")
-    if ended == "time" and after is not None:
+    if ended == "time" and later_reply is not None:
         notes.append(causes.HIDDEN_TIME)
     if ended == "killed" and raw.status is not None and raw.status["exit"] == _SIGKILL_EXIT:
         notes.append(KILLED)
     if sandboxed:
-        notes += _causes(raw, (*reports, *answers, *later))
+        notes += _explain_failures(raw, (*reports, *answers, *later_answers))
     cpu_ms = raw.status["cpu_ms"] if raw.status else 0
     text = raw.output.decode("utf-8", "replace")
     return Outcome(
@@ -209,7 +209,7 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
         wall_ms=raw.wall_ms,
         cpu_ms=cpu_ms,
         notes=tuple(dict.fromkeys(notes)),
-        later=later,
+        later=later_answers,
         stopped_at=("", 0) if reply.is_whole else reply.started,
         has_told=raw.later is not None,
     )
@@ -223,16 +223,16 @@ def _list_answers(reply: Reply, call_count: int, why_missing: str) -> tuple[Valu
     )
 
 
-def _causes(raw: Raw, results: Iterable[CellReport | Value | Refusal]) -> list[str]:
+def _explain_failures(raw: Raw, results: Iterable[CellReport | Value | Refusal]) -> list[str]:
     """Return the reasons for all failures that the sandbox has caused."""
     errors = {result.says: None for result in results if not isinstance(result, Value)}
     status = raw.status or {}
-    own = (causes.LIMITS.get(status.get("killed", ""), ""), *status.get("causes", ()))
-    of_errors = (causes.cause_of(error, status.get("errors")) for error in errors if error)
-    return [cause for cause in (*of_errors, *own) if cause]
+    reported_causes = (causes.LIMITS.get(status.get("killed", ""), ""), *status.get("causes", ()))
+    error_causes = (causes.cause_of(error, status.get("errors")) for error in errors if error)
+    return [cause for cause in (*error_causes, *reported_causes) if cause]
 
 
-def _ended(raw: Raw, *, is_whole: bool, cells: tuple[CellReport, ...]) -> Ended:
+def _classify_ending(raw: Raw, *, is_whole: bool, cells: tuple[CellReport, ...]) -> Ended:
     """Return how the run ended, as one of the values of `Ended`."""
     if raw.status is None:
         return "crashed"

@@ -66,26 +66,28 @@ class Landlock(Cage):
         """Start a zygote in a new folder, which is deleted when the stack is closed."""
         base = Path(tempfile.mkdtemp(prefix="k8sedu-")).resolve()
         opened.callback(shutil.rmtree, base, ignore_errors=True)
-        first, last = _furnish(base)
-        start = (
-            f"import sys; sys.path[:1] = {first!r}; from k8sedu.homework.sandbox.inside.zygote import"
-            f" main; import marshal; sys.path += {last!r};"
+        path_before, path_after = _create_links(base)
+        bootstrap_code = (
+            f"import sys; sys.path[:1] = {path_before!r}; from k8sedu.homework.sandbox.inside.zygote import"
+            f" main; import marshal; sys.path += {path_after!r};"
             f" main({descriptor}, {list(preload)!r}, marshal.loads(open('view', 'rb').read()))"
         )
         write_whole(base / "view", marshal.dumps(view(base)))
-        places = dict.fromkeys(("HOME", "MPLCONFIGDIR", "TMPDIR"), str(base / "scratch"))
+        folder_variables = dict.fromkeys(("HOME", "MPLCONFIGDIR", "TMPDIR"), str(base / "scratch"))
         return started(
-            [contents.python(), "-s", "-S", "-B", "-c", start],
+            [contents.python(), "-s", "-S", "-B", "-c", bootstrap_code],
             pass_fds=[descriptor],
             cwd=base,
-            env=contents.environment() | places | {"PATH": f"{base}/programs:/usr/bin:/bin"},
+            env=contents.environment()
+            | folder_variables
+            | {"PATH": f"{base}/programs:/usr/bin:/bin"},
             start_new_session=True,  # without the terminal
         )
 
     def refusal(self, said: str, *, starts: bool) -> str:
         """Return the last message of a zygote that does not work."""
-        fails = "isolate students' code" if starts else "start a sandbox"
-        return f"Landlock cannot {fails} on this machine ({said})"
+        action = "isolate students' code" if starts else "start a sandbox"
+        return f"Landlock cannot {action} on this machine ({said})"
 
 
 def version() -> int:
@@ -96,13 +98,13 @@ def version() -> int:
     """
     if not can_fork() or platform.machine() not in MACHINES:
         raise SandboxError("Landlock needs Linux on x86-64 or arm64")
-    found: int = ctypes.CDLL(None, use_errno=True).syscall(CREATE_RULESET, None, 0, VERSION)
-    if found < 1:
-        number = ctypes.get_errno()
+    abi_version: int = ctypes.CDLL(None, use_errno=True).syscall(CREATE_RULESET, None, 0, VERSION)
+    if abi_version < 1:
+        error_number = ctypes.get_errno()
         raise SandboxError(
-            f"Landlock is not available: {REMEDIES.get(number, os.strerror(number))}"
+            f"Landlock is not available: {REMEDIES.get(error_number, os.strerror(error_number))}"
         )
-    return found
+    return abi_version
 
 
 def view(base: Path) -> dict[str, Any]:
@@ -110,23 +112,25 @@ def view(base: Path) -> dict[str, Any]:
     `readable` paths.
     """
     package = contents.PACKAGE.resolve()
-    whole = [contents.prefix(), *contents.SYSTEM, *contents.package_folders()]
-    whole = [*dict.fromkeys(os.path.realpath(path) for path in whole), *ABOUT_THE_MACHINE]
+    full_paths = [contents.prefix(), *contents.SYSTEM, *contents.package_folders()]
+    full_paths = [*dict.fromkeys(os.path.realpath(path) for path in full_paths), *ABOUT_THE_MACHINE]
     copies = (Path(folder, package.name) for folder in contents.package_folders())
     hidden = [package, package.parent / "notebooks", *copies, *contents.other_environments()]
-    parts = [f"{folder}/{name}" for folder, names in contents.targets().items() for name in names]
-    parts += map(str, _of_package(package))
-    readable = [path for root in whole for path in without(Path(root), hidden)]
-    own = [str(base / name) for name in ("lesson", "programs", "packages")]
-    roots = [*whole, *contents.targets(), str(package)]
+    package_parts = [
+        f"{folder}/{name}" for folder, names in contents.targets().items() for name in names
+    ]
+    package_parts += map(str, _list_readable_parts(package))
+    readable = [path for root in full_paths for path in without(Path(root), hidden)]
+    zygote_folders = [str(base / name) for name in ("lesson", "programs", "packages")]
+    roots = [*full_paths, *contents.targets(), str(package)]
     becomes_nobody = os.getuid() == 0 and all(map(_is_public, [*roots, str(base.parent)]))
     return {
         "version": version(),
         "base": str(base),
         "scratch": str(base / "scratch"),
-        "roots": [*roots, *own],
-        "listed": whole,
-        "readable": [*readable, *parts],
+        "roots": [*roots, *zygote_folders],
+        "listed": full_paths,
+        "readable": [*readable, *package_parts],
         "devices": list(contents.DEVICES),
         "becomes_nobody": becomes_nobody,
     }
@@ -134,32 +138,34 @@ def view(base: Path) -> dict[str, Any]:
 
 def without(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
     """Yield paths that cover everything below a folder, except for the hidden paths."""
-    inside = [path for path in hidden if path.is_relative_to(root) and path.exists()]
-    if not inside:
+    hidden_below = [path for path in hidden if path.is_relative_to(root) and path.exists()]
+    if not hidden_below:
         yield str(root)
-    elif root not in inside:
+    elif root not in hidden_below:
         for entry in root.iterdir():
             if not entry.is_symlink():  # a rule would apply to its target
-                yield from without(entry, inside)
+                yield from without(entry, hidden_below)
 
 
-def _of_package(package: Path) -> list[Path]:
+def _list_readable_parts(package: Path) -> list[Path]:
     """Return the parts of k8sedu that a student's code may read."""
     return [package / part for part in contents.readable_parts()]
 
 
-def _furnish(base: Path) -> tuple[list[str], list[str]]:
+def _create_links(base: Path) -> tuple[list[str], list[str]]:
     """Create links to Python and to the packages whose own folders must not be listed. Return the
     entries before and after Python's own path.
     """
     package = contents.PACKAGE.resolve()
     lesson = base / "lesson"
-    links = {lesson / part.relative_to(package.parent): part for part in _of_package(package)}
+    links = {
+        lesson / part.relative_to(package.parent): part for part in _list_readable_parts(package)
+    }
     links |= {base / "programs" / name: Path(contents.python()) for name in ("python", "python3")}
-    last = []
+    path_after = []
     for number, (folder, names) in enumerate(contents.targets().items()):
-        last.append(f"{base}/packages/{number}")
-        links |= {Path(last[-1], name): Path(folder, name) for name in names}
+        path_after.append(f"{base}/packages/{number}")
+        links |= {Path(path_after[-1], name): Path(folder, name) for name in names}
     for link, target in links.items():
         link.parent.mkdir(parents=True, exist_ok=True)
         link.symlink_to(target)
@@ -167,12 +173,14 @@ def _furnish(base: Path) -> tuple[list[str], list[str]]:
     for path in base.rglob("*"):
         if not path.is_symlink():
             path.chmod(0o755)  # the zygote may become another user
-    return [str(lesson), *contents.package_folders()], last
+    return [str(lesson), *contents.package_folders()], path_after
 
 
 def _is_public(path: str) -> bool:
     """Return True if every user may read a path, or if it does not exist."""
     if not Path(path).exists():
         return True
-    above = all(folder.stat().st_mode & stat.S_IXOTH for folder in Path(path).parents)
-    return above and bool(Path(path).stat().st_mode & stat.S_IROTH)
+    are_parents_searchable = all(
+        folder.stat().st_mode & stat.S_IXOTH for folder in Path(path).parents
+    )
+    return are_parents_searchable and bool(Path(path).stat().st_mode & stat.S_IROTH)

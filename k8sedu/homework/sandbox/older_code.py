@@ -19,9 +19,9 @@ def request_s(
     cell_s = limits["cell_s"]
     if timeouts is None:
         return cell_s
-    own_s = cell_s * PATIENCE_RATIO * 0.5 ** (timeouts - 1) if timeouts else cell_s
-    left_s = (limits["cpu_s"] - spent_s()) // 0.5 * 0.5
-    return max(min(own_s, left_s / 2), cell_s * LEAST_RATIO)
+    limit_s = cell_s * PATIENCE_RATIO * 0.5 ** (timeouts - 1) if timeouts else cell_s
+    remaining_s = (limits["cpu_s"] - spent_s()) // 0.5 * 0.5
+    return max(min(limit_s, remaining_s / 2), cell_s * LEAST_RATIO)
 
 
 MAX_RERUNS = 4

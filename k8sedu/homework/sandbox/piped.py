@@ -43,7 +43,7 @@ class Piped:
         self._kill = kill or process.kill
         self._start_s = time.monotonic()
         self._wall_s = limits.wall_s
-        self._queued_before = self._queued()
+        self._queued_before = self._read_queue_times()
         self._queued_s = 0.0
         self._sampled_s = self._start_s
         self._start_cpu_ms = spent_ms()
@@ -58,9 +58,9 @@ class Piped:
         result_arguments = (process.stdout, limits.result_bytes, self._results.put)
         output_arguments = (process.stderr, limits.output_bytes, self._output.append)
         self._threads = [
-            threading.Thread(target=self._write, args=(process.stdin,), daemon=True),
-            threading.Thread(target=self._read, args=result_arguments, daemon=True),
-            threading.Thread(target=self._read, args=output_arguments, daemon=True),
+            threading.Thread(target=self._write_requests, args=(process.stdin,), daemon=True),
+            threading.Thread(target=self._read_pipe, args=result_arguments, daemon=True),
+            threading.Thread(target=self._read_pipe, args=output_arguments, daemon=True),
         ]
         for thread in self._threads:
             thread.start()
@@ -75,13 +75,13 @@ class Piped:
 
     def receive(self, seconds: float | None = None) -> bytes:
         """Return the next bytes of the results, or none if the worker has ended."""
-        silent_s = math.inf if seconds is None else time.monotonic() + seconds
+        silence_deadline_s = math.inf if seconds is None else time.monotonic() + seconds
         while not self._has_ended:
-            end_s = min(self._end_s(), silent_s)
+            deadline_s = min(self._compute_deadline_s(), silence_deadline_s)
             if not self._is_stopped and self._process.poll() is not None:
-                self._stop()
-            elif not self._is_stopped and (time.monotonic() >= end_s or self._is_overdue()):
-                self._stop("time")
+                self._stop_process()
+            elif not self._is_stopped and (time.monotonic() >= deadline_s or self._is_overdue()):
+                self._stop_process("time")
             try:
                 data = self._results.get(timeout=DRAIN_S if self._is_stopped else GLANCE_S)
             except Empty:
@@ -91,8 +91,8 @@ class Piped:
                 return data
             self._has_ended = True
             while wait_for(self._process, GLANCE_S) is None:
-                if time.monotonic() >= end_s or self._is_overdue():
-                    self._stop("time")
+                if time.monotonic() >= deadline_s or self._is_overdue():
+                    self._stop_process("time")
         return b""
 
     def stop_when(self, is_overdue: Callable[[], bool]) -> None:
@@ -105,7 +105,7 @@ class Piped:
 
     def finish(self) -> Exit:
         """Stop the worker if it still runs, and clean up."""
-        self._stop()
+        self._stop_process()
         self.hang_up()
         for thread in self._threads:
             thread.join(DRAIN_S)
@@ -114,43 +114,45 @@ class Piped:
         status["queued_ms"] = round(1000 * self._queued_s)
         return Exit(status, b"".join(self._output), self._is_cut)
 
-    def _end_s(self) -> float:
+    def _compute_deadline_s(self) -> float:
         """Return when the job's time is up, unless it has to wait for a processor again."""
         if time.monotonic() >= self._sampled_s + GLANCE_S and not self._is_stopped:
             before = self._queued_before
-            waits = (wait_s - before.get(name, 0) for name, wait_s in self._queued().items())
+            waits = (
+                wait_s - before.get(name, 0) for name, wait_s in self._read_queue_times().items()
+            )
             self._queued_s = max([self._queued_s, *waits])
             self._sampled_s = time.monotonic()
         return self._start_s + stretched_s(self._wall_s, self._queued_s)
 
-    def _queued(self) -> dict[Path, float]:
+    def _read_queue_times(self) -> dict[Path, float]:
         """Return each thread's time in the run queue. In Deno, Python is not the first thread."""
         with suppress(OSError):  # the process has exited, or this is not Linux
             threads = Path(f"/proc/{self._process.pid}/task").iterdir()
             return {thread: queued_s(str(thread)) for thread in threads}
         return {}
 
-    def _stop(self, reason: str = "") -> None:
+    def _stop_process(self, reason: str = "") -> None:
         if not self._is_stopped:
             self._kill_reason = reason
             self._is_stopped = True
             self._kill()
             self._process.wait()
 
-    def _write(self, pipe: IO[bytes]) -> None:
+    def _write_requests(self, pipe: IO[bytes]) -> None:
         with suppress(OSError), pipe:  # the worker may have exited
             while data := self._requests.get():
                 pipe.write(data)
                 pipe.flush()
 
-    def _read(self, pipe: IO[bytes], room: int, keep: Callable[[bytes], None]) -> None:
+    def _read_pipe(self, pipe: IO[bytes], bytes_left: int, store: Callable[[bytes], None]) -> None:
         """Read a pipe up to its limit. An empty part marks the end."""
         with pipe:
             while data := os.read(pipe.fileno(), CHUNK):
-                keep(data[:room])
-                if len(data) > room:
+                store(data[:bytes_left])
+                if len(data) > bytes_left:
                     self._is_cut = True
                     self._process.kill()
                     break
-                room -= len(data)
-        keep(b"")
+                bytes_left -= len(data)
+        store(b"")

@@ -71,49 +71,58 @@ class Plain:
         # On Windows, a program that the notebook has started may still have a file open.
         temporary = tempfile.TemporaryDirectory(prefix="k8sedu-", ignore_cleanup_errors=True)
         folder = self._folders.enter_context(temporary)
-        job = Path(folder, "job.json")
-        work = Path(folder, "work")
-        job.write_bytes(text)
-        work.mkdir()
+        job_file = Path(folder, "job.json")
+        work_folder = Path(folder, "work")
+        job_file.write_bytes(text)
+        work_folder.mkdir()
         package = Path(k8sedu.__file__).parent.parent
         sandbox = Path(__file__).parent
-        start = START.format(
-            package=str(package), grader=str(sandbox.parent), sandbox=str(sandbox), job=str(job)
+        bootstrap_code = START.format(
+            package=str(package),
+            grader=str(sandbox.parent),
+            sandbox=str(sandbox),
+            job=str(job_file),
         )
-        kept = {name: os.environ[name] for name in KEPT if name in os.environ}
-        places = dict.fromkeys(("HOME", "USERPROFILE", "MPLCONFIGDIR"), str(work))
-        own = _adopt()
+        inherited = {name: os.environ[name] for name in KEPT if name in os.environ}
+        folder_variables = dict.fromkeys(("HOME", "USERPROFILE", "MPLCONFIGDIR"), str(work_folder))
+        other_children = _adopt_orphans()
         process = subprocess.Popen(
-            [sys.executable, "-B", "-c", start],
-            cwd=work,
+            [sys.executable, "-B", "-c", bootstrap_code],
+            cwd=work_folder,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             start_new_session=has_process_groups(),
-            env={"PATH": os.defpath, "PYTHONUTF8": "1", **SETTINGS, **places, **kept},
+            env={
+                "PATH": os.defpath,
+                "PYTHONUTF8": "1",
+                **SETTINGS,
+                **folder_variables,
+                **inherited,
+            },
         )
-        return Piped(process, limits, lambda: _kill(process, own))
+        return Piped(process, limits, lambda: _kill_process_tree(process, other_children))
 
     def close(self) -> None:
         """Delete the workers' folders."""
         self._folders.close()
 
 
-def _adopt() -> set[int]:
-    """Become the parent of processes whose own parent exits, so that `_children` finds these
+def _adopt_orphans() -> set[int]:
+    """Become the parent of processes whose own parent exits, so that `_list_detached_children` finds these
     processes. Return the children that already exist.
     """
     if PROCESSES.is_dir():
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    return _children()
+    return _list_detached_children()
 
 
-def _kill(process: subprocess.Popen[bytes], own: set[int]) -> None:
+def _kill_process_tree(process: subprocess.Popen[bytes], other_children: set[int]) -> None:
     """Kill the process, and all processes that it started, if the system has process groups.
     `other_children` keep running.
     """
     kill_group(process)
-    while orphans := _children() - own:
+    while orphans := _list_detached_children() - other_children:
         for orphan in sorted(orphans):
             with suppress(ProcessLookupError):
                 os.kill(orphan, 9)
@@ -121,7 +130,7 @@ def _kill(process: subprocess.Popen[bytes], own: set[int]) -> None:
                 os.waitpid(orphan, 0)
 
 
-def _children() -> set[int]:
+def _list_detached_children() -> set[int]:
     """Return the children of this process that are in other sessions. The processes that the grader
     itself starts are usually in the grader's session, so they are not included.
     """

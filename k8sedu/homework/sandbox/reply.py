@@ -47,19 +47,19 @@ def read(text: bytes, job: Job, word: str) -> Reply:
     """Read the whole channel. No content can make this function raise an error."""
     answers: dict[int, Value | Refusal] = {}
     cells: dict[int, CellReport] = {}
-    is_whole = False
-    forged = 0
+    is_complete = False
+    forged_count = 0
     started = ("", 0)
     for line in text.split(b"\n"):
         if not line:
             continue
         try:
-            kind, index, entry = _line(line, job, word)
+            kind, index, entry = _parse_line(line, job, word)
         except StrangeLineError:
-            forged += 1
+            forged_count += 1
             continue
         if kind == "end":
-            is_whole = True
+            is_complete = True
         elif kind == "start":
             started = (entry, index)
         elif kind == "cell" and index not in cells:
@@ -67,15 +67,19 @@ def read(text: bytes, job: Job, word: str) -> Reply:
         elif kind == "call" and index not in answers:
             answers[index] = entry
         else:
-            forged += 1
+            forged_count += 1
             if kind == "call":
                 answers[index] = missing("forged")
     return Reply(
-        answers, cells, is_whole, notes=("forged result",) if forged else (), started=started
+        answers,
+        cells,
+        is_complete,
+        notes=("forged result",) if forged_count else (),
+        started=started,
     )
 
 
-def _line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
+def _parse_line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
     """Read one line: its type, its cell or call, and its content."""
     try:
         data = _DECODER.decode(line.decode("utf-8"))
@@ -87,13 +91,13 @@ def _line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
         return "end", 0, None
     kind = data.get("kind")
     index = data.get("index")
-    what = data.get("what")
-    sizes = {"cell": len(job.cells), "call": len(job.calls)}
-    size = sizes.get(str(what if kind == "start" else kind), 0)
-    if type(index) is not int or not 0 <= index < size:
+    started_kind = data.get("what")
+    counts = {"cell": len(job.cells), "call": len(job.calls)}
+    count = counts.get(str(started_kind if kind == "start" else kind), 0)
+    if type(index) is not int or not 0 <= index < count:
         raise StrangeLineError
     if kind == "start":
-        return "start", index, what
+        return "start", index, started_kind
     if kind == "cell":
         return "cell", index, cell_report(data, job.cells[index].id)
     return "call", index, answer_in(data)
@@ -102,10 +106,10 @@ def _line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
 def cell_report(found: dict[str, Any], name: str) -> CellReport:
     """Return the report on a cell, or raise `StrangeLineError`."""
     status = found.get("status")
-    says = found.get("says", "")
-    if status not in STATUSES or type(says) is not str:
+    message = found.get("says", "")
+    if status not in STATUSES or type(message) is not str:
         raise StrangeLineError
-    return CellReport(name, status, says[:SAYS_MAX])
+    return CellReport(name, status, message[:SAYS_MAX])
 
 
 def answer_in(found: dict[str, Any]) -> Value | Refusal:
@@ -114,33 +118,33 @@ def answer_in(found: dict[str, Any]) -> Value | Refusal:
         check_depth(found["value"])
         return Value(found["value"])
     reason = found.get("reason")
-    says = found.get("says", "")
-    if type(reason) is not str or reason not in REASONS or type(says) is not str:
+    message = found.get("says", "")
+    if type(reason) is not str or reason not in REASONS or type(message) is not str:
         raise StrangeLineError
-    return missing(reason, says[:SAYS_MAX])
+    return missing(reason, message[:SAYS_MAX])
 
 
 def check_depth(value: Any, room: int = DEPTH_MAX) -> None:
     """Raise an error if a value is nested too deeply."""
     if room == 0:
         raise StrangeLineError
-    for inner in _inside(value):
-        check_depth(inner, room - 1)
+    for item in _iterate_items(value):
+        check_depth(item, room - 1)
 
 
-def _inside(value: Any) -> Iterator[Any]:
+def _iterate_items(value: Any) -> Iterator[Any]:
     if type(value) is list:
         yield from value
     elif type(value) is dict:
         yield from value.values()
 
 
-def _refuse(text: str) -> Any:
+def _reject_constant(text: str) -> Any:
     """Reject `NaN` and `Infinity`, which Python's decoder accepts although they are not JSON."""
     raise ValueError(text)
 
 
-def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Build a dict from the keys and values of a JSON object, which must not have duplicate
     keys.
     """
@@ -150,4 +154,6 @@ def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return mapping
 
 
-_DECODER = json.JSONDecoder(parse_constant=_refuse, object_pairs_hook=_once)
+_DECODER = json.JSONDecoder(
+    parse_constant=_reject_constant, object_pairs_hook=_reject_duplicate_keys
+)

@@ -30,7 +30,7 @@ USED_RATIO = 0.75
 """A run that was stopped with this fraction of its processor time has used it up."""
 
 
-class _NoTime:
+class _TimedOutWorker:
     """Replaces the worker if the notebook has no time left."""
 
     def send(self, data: bytes) -> None:
@@ -61,16 +61,18 @@ class Talk:
     def __init__(self, sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool) -> None:
         self._account = time_left.account()
         self._sandboxed = sandboxed
-        self._job, own = self._account.allowed(job, host.within(limits, allowed()))
+        self._job, run_limits = self._account.allowed(job, host.within(limits, allowed()))
         self._limits = limits
-        self._wall_s = own.wall_s
-        self._cpu_s = own.cpu_s
+        self._wall_s = run_limits.wall_s
+        self._cpu_s = run_limits.cpu_s
         self.word = secrets.token_hex(16)
         self.is_open = False
         """True while the worker takes requests."""
         needs = Needs(host.heavy(job), job.starts_programs)
-        text = host.encode(self._job, own, self.word, needs.imports)
-        self._worker: Running = sandbox.start(text, own, needs) if own.wall_s > 0 else _NoTime()
+        text = host.encode(self._job, run_limits, self.word, needs.imports)
+        self._worker: Running = (
+            sandbox.start(text, run_limits, needs) if run_limits.wall_s > 0 else _TimedOutWorker()
+        )
         self.clock = Clock(self._worker.list_threads)
         self._start_s = time.monotonic()
         self._queued_s = queued_s()
@@ -85,7 +87,7 @@ class Talk:
 
     def wait(self) -> None:
         """Wait until the cells have run and the calls have been made."""
-        self._results = self._line_with(self._end_marker)
+        self._results = self._read_until_line_with(self._end_marker)
         reply = read(self._results, self._job, self.word)
         has_all_cells = len(reply.cells) == len(self._job.cells)
         has_all_answers = len(reply.answers) == len(self._job.calls)
@@ -110,7 +112,7 @@ class Talk:
         self._has_asked = True
         self.clock.has_exchanged = True
         self._worker.send(line + b"\n")
-        answer = self._line_with(b"", seconds)
+        answer = self._read_until_line_with(b"", seconds)
         if not answer.endswith(b"\n"):
             self.is_open = False
             self._has_ended_mid_request = True
@@ -128,7 +130,7 @@ class Talk:
         if self.is_open and self._job.later:
             self._has_asked = True
             self._worker.send(host.encode_later(self._job) + b"\n")
-            self._later_results = self._line_with(self._end_marker)
+            self._later_results = self._read_until_line_with(self._end_marker)
 
     def hang_up(self) -> None:
         """Tell the worker that no request follows."""
@@ -158,38 +160,44 @@ class Talk:
             later=self._later_results,
             reply=self._reply,
         )
-        found = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
-        if self._has_ended_mid_request and found.ended == "killed" and self._has_used_cpu(found):
-            notes = tuple(note for note in found.notes if note != host.KILLED)
-            found = found._replace(ended="time", notes=notes)  # the kernel's limit, in a request
-        elif self._has_ended_mid_request and found.ended == "finished":
-            found = found._replace(ended="exited")
-        unique_notes = dict.fromkeys((*found.notes, *self._causes))
-        self.outcome = found._replace(notes=tuple(filter(None, unique_notes)))
-        theirs_s = (status or {}).get("queued_ms", 0) / 1000
-        self._account.charge(self._job, self.outcome, theirs_s + queued_s() - self._queued_s)
-        if found.ended == "time" and self._account.is_used_up(self._limits):
+        outcome = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
+        if (
+            self._has_ended_mid_request
+            and outcome.ended == "killed"
+            and self._has_used_cpu(outcome)
+        ):
+            notes = tuple(note for note in outcome.notes if note != host.KILLED)
+            outcome = outcome._replace(
+                ended="time", notes=notes
+            )  # the kernel's limit, in a request
+        elif self._has_ended_mid_request and outcome.ended == "finished":
+            outcome = outcome._replace(ended="exited")
+        unique_notes = dict.fromkeys((*outcome.notes, *self._causes))
+        self.outcome = outcome._replace(notes=tuple(filter(None, unique_notes)))
+        worker_queued_s = (status or {}).get("queued_ms", 0) / 1000
+        self._account.charge(self._job, self.outcome, worker_queued_s + queued_s() - self._queued_s)
+        if outcome.ended == "time" and self._account.is_used_up(self._limits):
             self.outcome = self.outcome._replace(notes=(*self.outcome.notes, time_left.USED_UP))
         return self.outcome
 
-    def _has_used_cpu(self, found: Outcome) -> bool:
-        return found.cpu_ms >= USED_RATIO * self._cpu_s * 1000
+    def _has_used_cpu(self, outcome: Outcome) -> bool:
+        return outcome.cpu_ms >= USED_RATIO * self._cpu_s * 1000
 
     def stop(self) -> Exit:
         """Stop the worker at once."""
-        running = self._worker
-        self._worker = _NoTime()
-        return running.finish()
+        worker = self._worker
+        self._worker = _TimedOutWorker()
+        return worker.finish()
 
     @property
     def was_killed(self) -> bool:
         """Return True if the sandbox has ended early. Something outside may have killed it, so the
         job deserves another attempt. If the notebook killed it, that attempt ends in the same way.
         """
-        found = self.end()
-        return found.ended == "crashed" and found.wall_ms < self._wall_s * 1000
+        outcome = self.end()
+        return outcome.ended == "crashed" and outcome.wall_ms < self._wall_s * 1000
 
-    def _line_with(self, mark: bytes, seconds: float | None = None) -> bytes:
+    def _read_until_line_with(self, mark: bytes, seconds: float | None = None) -> bytes:
         """Read up to the end of the first line with this mark, or all that the worker writes."""
         searched_bytes = 0
         mark_index = -1

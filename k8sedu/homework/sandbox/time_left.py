@@ -45,13 +45,13 @@ class Account:
 
     def allowed(self, job: Job, limits: Limits) -> tuple[Job, Limits]:
         """Return the job and its limits for the next run."""
-        left_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
-        again_s = limits.cell_s * AGAIN_RATIO
+        remaining_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
+        rerun_limit_s = limits.cell_s * AGAIN_RATIO
         cells = tuple(
-            cell._replace(seconds=again_s) if cell.id in self._slow_cells else cell
+            cell._replace(seconds=rerun_limit_s) if cell.id in self._slow_cells else cell
             for cell in job.cells
         )
-        return job._replace(cells=cells), limits._replace(wall_s=min(limits.wall_s, left_s))
+        return job._replace(cells=cells), limits._replace(wall_s=min(limits.wall_s, remaining_s))
 
     def charge(self, job: Job, outcome: Outcome, queued_s: float) -> None:
         """Count a run, without the time for which it has waited for a processor. A run may have
@@ -66,7 +66,7 @@ class Account:
         """Remember the cells that have timed out with their full limit."""
         pairs = zip(cells, reports, strict=True)
         self._slow_cells |= {
-            cell.id for cell, told in pairs if told.status == "time" and not cell.seconds
+            cell.id for cell, report in pairs if report.status == "time" and not cell.seconds
         }
 
 

@@ -91,37 +91,37 @@ def refusal(said: str, *, starts: bool) -> str:
     """Return bubblewrap's last message, the cause and the solution. If `starts` is set, bubblewrap
     itself works, but the program inside does not.
     """
-    fails = (
+    failure = (
         "starts on this machine, but cannot isolate students' code"
         if starts
         else "cannot start a sandbox on this machine"
     )
-    return f"bubblewrap {fails} ({said}): {cause(said)}"
+    return f"bubblewrap {failure} ({said}): {cause(said)}"
 
 
 def cause(said: str, *, kernel: Path = KERNEL, container: tuple[Path, ...] = CONTAINER) -> str:
     """Return the cause and the solution, based on bubblewrap's last message and the kernel's
     settings.
     """
-    return REMEDIES[_kind(said, kernel, container)]
+    return REMEDIES[_identify_problem(said, kernel, container)]
 
 
-def _kind(said: str, kernel: Path, container: tuple[Path, ...]) -> str:
-    for words, kind in SAID.items():
-        if words in said:
-            return kind
+def _identify_problem(message: str, kernel: Path, container: tuple[Path, ...]) -> str:
+    for fragment, problem in SAID.items():
+        if fragment in message:
+            return problem
     if any(path.exists() for path in container):
         return "container"
-    if _is(kernel / "kernel" / "apparmor_restrict_unprivileged_userns", "1"):
+    if _is_set_to(kernel / "kernel" / "apparmor_restrict_unprivileged_userns", "1"):
         return "apparmor"
-    if _is(kernel / "kernel" / "unprivileged_userns_clone", "0"):
+    if _is_set_to(kernel / "kernel" / "unprivileged_userns_clone", "0"):
         return "switched off"
-    if _is(kernel / "user" / "max_user_namespaces", "0"):
+    if _is_set_to(kernel / "user" / "max_user_namespaces", "0"):
         return "switched off"
     return "other"
 
 
-def _is(setting: Path, value: str) -> bool:
+def _is_set_to(setting: Path, value: str) -> bool:
     """Return whether a kernel setting has the given value. Most kernels lack some of the
     settings.
     """

@@ -107,12 +107,12 @@ def limit(limits: dict[str, Any], tasks: int) -> None:
     """Apply the limits of one process, and the limit on the threads of its user."""
     cpu_s = max(1, round(limits["cpu_s"]))
     resource.setrlimit(resource.RLIMIT_CPU, (cpu_s, cpu_s + 1))
-    for resource_type, most in (
+    for resource_type, maximum in (
         (resource.RLIMIT_AS, limits["memory_bytes"]),
         (resource.RLIMIT_FSIZE, limits["files_bytes"]),
         (resource.RLIMIT_NOFILE, limits["open_files"]),
     ):
-        resource.setrlimit(resource_type, (most, most))
+        resource.setrlimit(resource_type, (maximum, maximum))
     with suppress(ValueError):  # the user's own limit is lower
         resource.setrlimit(resource.RLIMIT_NPROC, (tasks, tasks))
 
@@ -144,8 +144,8 @@ def no_capabilities() -> None:
 def expect_done(answer: int, what: str) -> None:
     """Raise the error of a call to the C library, if it has failed."""
     if answer != 0:
-        number = ctypes.get_errno()
-        raise OSError(number, f"{what}: {os.strerror(number)}")
+        error_number = ctypes.get_errno()
+        raise OSError(error_number, f"{what}: {os.strerror(error_number)}")
 
 
 class Walls:
@@ -186,13 +186,13 @@ class Walls:
         if not limits["starts_programs"]:
             return ""
         # Only the job's user may read its exact memory.
-        group = _libc.setfsgid(self._user)
-        user = _libc.setfsuid(self._user)
+        previous_group = _libc.setfsgid(self._user)
+        previous_user = _libc.setfsuid(self._user)
         try:
             return usage.exceeded(self._proc, limits)
         finally:
-            _libc.setfsuid(user)
-            _libc.setfsgid(group)
+            _libc.setfsuid(previous_user)
+            _libc.setfsgid(previous_group)
 
     def kill(self) -> None:
         """Do nothing, because the kernel kills all processes of a namespace with the first one."""

@@ -46,16 +46,17 @@ def find_loose_views(
     by_owner: dict[int, list[tuple[int, Any]]] = {}
     for number, value in {**known, **loose}.items():
         for array in _list_arrays(value):
-            relatives = by_owner.setdefault(id(_find_owner(array)), [])
+            same_memory = by_owner.setdefault(id(_find_owner(array)), [])
             if number in loose:
                 pairs += [
-                    (number, other)
-                    for other, relative in relatives
-                    if other != number and sys.modules["numpy"].may_share_memory(array, relative)
+                    (number, other_number)
+                    for other_number, other_array in same_memory
+                    if other_number != number
+                    and sys.modules["numpy"].may_share_memory(array, other_array)
                 ]
             if len(pairs) >= WATCHED_MAX:
                 break
-            relatives.append((number, array))
+            same_memory.append((number, array))
     return list(dict.fromkeys(pairs))[:WATCHED_MAX]
 
 
@@ -130,8 +131,8 @@ class LibraryObjects:
     def drop_unused(self) -> None:
         """Watch only the objects that the student's code has kept, as a constructor does."""
         # The two other references are the entry, and the argument of `getrefcount`.
-        kept = [entry for entry in self._states if sys.getrefcount(entry[0]) > 2]
-        self._states = deque(kept, maxlen=WATCHED_MAX)
+        referenced = [entry for entry in self._states if sys.getrefcount(entry[0]) > 2]
+        self._states = deque(referenced, maxlen=WATCHED_MAX)
 
 
 def _read_state(value: Any) -> bytes:

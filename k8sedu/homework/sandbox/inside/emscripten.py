@@ -50,7 +50,7 @@ LIBRARY = "/lib/"
 _system: Any = None
 """The functions of `python.mjs`."""
 _output = 2
-_lacks: set[str] = set()
+_missing_features: set[str] = set()
 _write = os.write
 
 
@@ -61,22 +61,22 @@ def prepare() -> None:
     asyncio._set_running_loop(None)
     vars(asyncio.events).update(_event_loop_policy=None)
     asyncio.events._get_event_loop_policy()._loop_factory = _Loop  # type: ignore[attr-defined]  # Python 3.14 has it
-    _refuse_what_is_missing()
+    _disable_unsupported_features()
     for name in PRELOAD:
         import_module(name)
-    sys.meta_path.append(_Absent())
+    sys.meta_path.append(_MissingModuleReporter())
     worker._alarm.listen()
-    signal.signal(signal.SIGALRM, _ring)
+    signal.signal(signal.SIGALRM, _handle_alarm)
     gc.collect()
     gc.freeze()
 
 
 def run(system: Any, results: int, more: int, output: int) -> None:
     """Run the job in the first line of `more`."""
-    _begin(system, output)
+    _connect_to_host(system, output)
     system.ready()
     _write(results, b"\n")
-    job, environment = _request(more)
+    job, environment = _read_request(more)
     os.environ.clear()
     os.environ.update(environment)
     sys.argv[:] = ["-c"]
@@ -87,26 +87,26 @@ def compile_modules(system: Any, results: int, more: int, output: int) -> None:
     """Import the modules that the request names, and write an archive with the bytecode of all that
     had none. No student's code runs here.
     """
-    _begin(system, output)
+    _connect_to_host(system, output)
     sys.dont_write_bytecode = False
-    with io.BytesIO() as packed:
-        with zipfile.ZipFile(packed, "w") as archive:
+    with io.BytesIO() as buffer:
+        with zipfile.ZipFile(buffer, "w") as archive:
             SourceFileLoader.set_data = lambda _, path, data, **__: archive.writestr(path, data)  # type: ignore[method-assign]  # the folders are read-only
-            for name in _request(more):
+            for name in _read_request(more):
                 with suppress(Exception):  # the job itself reports it
                     import_module(name)
-        worker.writer(results)(packed.getvalue())
+        worker.writer(results)(buffer.getvalue())
 
 
-def _begin(system: Any, output: int) -> None:
+def _connect_to_host(system: Any, output: int) -> None:
     """Connect the standard streams, the clocks and the alarm to the JavaScript side."""
     global _system, _output
     _system = system
     _output = output
-    nothing = os.open(os.devnull, os.O_RDONLY)
-    for source, target in ((nothing, 0), (output, 1), (output, 2)):
+    devnull = os.open(os.devnull, os.O_RDONLY)
+    for source, target in ((devnull, 0), (output, 1), (output, 2)):
         os.dup2(source, target)
-    os.close(nothing)
+    os.close(devnull)
     for name, device in (("stdin", "null"), ("stdout", "deno-stderr"), ("stderr", "deno-stderr")):
         os.unlink(f"/dev/{name}")  # noqa: PTH108  # as in `jupyter`
         os.symlink(f"/dev/{device}", f"/dev/{name}")  # noqa: PTH211  # as above
@@ -118,26 +118,26 @@ def _begin(system: Any, output: int) -> None:
     time.process_time = worker._spent_s = lambda: spent_s() - start_s
     # Here, code that neither computes nor sleeps is waiting for a processor.
     worker._queued_s = lambda: worker._now_s() - spent_s() - _slept["s"]
-    worker._setitimer = lambda _, first, again=0: set_alarm(first, again)
+    worker._setitimer = lambda _, delay_s, interval_s=0: set_alarm(delay_s, interval_s)
 
 
-def _request(descriptor: int) -> Any:
+def _read_request(descriptor: int) -> Any:
     """Read a size, and then that many bytes of JSON, but none of the lines that follow."""
-    left = int.from_bytes(b"".join(os.read(descriptor, 1) for _ in range(4)))
+    remaining_bytes = int.from_bytes(b"".join(os.read(descriptor, 1) for _ in range(4)))
     parts = []
-    while left and (part := os.read(descriptor, min(left, 65_536))):
+    while remaining_bytes and (part := os.read(descriptor, min(remaining_bytes, 65_536))):
         parts.append(part)
-        left -= len(part)
+        remaining_bytes -= len(part)
     return json.loads(b"".join(parts))
 
 
-def _ring(number: int, frame: types.FrameType | None) -> None:
+def _handle_alarm(signal_number: int, frame: types.FrameType | None) -> None:
     """Handle the alarm as the worker does, and report a timeout."""
     try:
-        worker._alarm.ring(number, frame)
+        worker._alarm.ring(signal_number, frame)
     finally:
         if worker._alarm.rang:
-            _tell("time")
+            _report_missing("time")
 
 
 SLEEP_STEP_S = 0.05
@@ -149,9 +149,9 @@ def _sleep(seconds: float) -> None:
     """Sleep without using the processor, and let the alarm interrupt."""
     if seconds < 0:
         raise ValueError("sleep length must be non-negative")
-    end_s = time.monotonic() + seconds
-    while (left_s := end_s - time.monotonic()) > 0:
-        step_s = min(left_s, SLEEP_STEP_S)
+    deadline_s = time.monotonic() + seconds
+    while (remaining_s := deadline_s - time.monotonic()) > 0:
+        step_s = min(remaining_s, SLEEP_STEP_S)
         _slept["s"] += step_s  # in advance, because the alarm may interrupt
         _system.sleep(float(step_s))
 
@@ -161,9 +161,9 @@ class _Loop(asyncio.BaseEventLoop):
 
     def __init__(self) -> None:
         super().__init__()
-        self._selector = types.SimpleNamespace(select=self._wait)
+        self._selector = types.SimpleNamespace(select=self._wait_for_timer)
 
-    def _wait(self, seconds: float | None) -> None:
+    def _wait_for_timer(self, seconds: float | None) -> None:
         _sleep(1 if seconds is None else seconds)
 
     def _process_events(self, _: None) -> None:
@@ -176,45 +176,45 @@ class _Loop(asyncio.BaseEventLoop):
         subprocess.Popen([])
 
 
-def _refuse_what_is_missing() -> None:
+def _disable_unsupported_features() -> None:
     """Make every attempt to use a thread, a process or a socket raise an error."""
-    no_thread = _refusal("threads", RuntimeError)
-    no_program = _refusal("programs", OSError)
-    vars(_thread).update(start_new_thread=no_thread)
-    vars(os).update(dict.fromkeys(PROGRAMS, no_program))
+    refuse_thread = _make_refusing_stub("threads", RuntimeError)
+    refuse_program = _make_refusing_stub("programs", OSError)
+    vars(_thread).update(start_new_thread=refuse_thread)
+    vars(os).update(dict.fromkeys(PROGRAMS, refuse_program))
     locks = sys.modules["_multiprocessing"] = types.ModuleType("_multiprocessing")
-    lock = type("SemLock", (), {"SEM_VALUE_MAX": 1, "__init__": no_program})
-    vars(locks).update(SemLock=lock, sem_unlink=no_program, flags={})
+    lock = type("SemLock", (), {"SEM_VALUE_MAX": 1, "__init__": refuse_program})
+    vars(locks).update(SemLock=lock, sem_unlink=refuse_program, flags={})
     sys.modules["_posixshmem"] = types.ModuleType("_posixshmem")
-    vars(sys.modules["_posixshmem"]).update(shm_open=no_program, shm_unlink=no_program)
+    vars(sys.modules["_posixshmem"]).update(shm_open=refuse_program, shm_unlink=refuse_program)
     base_process = import_module("multiprocessing.process").BaseProcess
-    for owner, name, refusal in (
-        (threading.Thread, "start", no_thread),
-        (subprocess.Popen, "__init__", no_program),
-        (base_process, "start", no_program),
-        (socket, "socketpair", no_program),  # `multiprocessing.Pipe` calls it
-        (socket.socket, "__init__", _no_socket),
-        (socket, "getaddrinfo", _no_socket),
+    for owner, name, replacement in (
+        (threading.Thread, "start", refuse_thread),
+        (subprocess.Popen, "__init__", refuse_program),
+        (base_process, "start", refuse_program),
+        (socket, "socketpair", refuse_program),  # `multiprocessing.Pipe` calls it
+        (socket.socket, "__init__", _refuse_socket),
+        (socket, "getaddrinfo", _refuse_socket),
         (signal, "alarm", lambda _: 0),
         (signal, "setitimer", lambda *_: (0.0, 0.0)),
         (signal, "ITIMER_REAL", 0),
     ):
-        setattr(owner, name, refusal)
+        setattr(owner, name, replacement)
 
 
-def _refusal(what: str, kind: type[Exception]) -> Callable[..., NoReturn]:
+def _make_refusing_stub(feature: str, error_type: type[Exception]) -> Callable[..., NoReturn]:
     def refuse(*_: Any, **__: Any) -> NoReturn:
-        _tell(what)
-        raise kind(f"the WebAssembly sandbox has no {what}")
+        _report_missing(feature)
+        raise error_type(f"the WebAssembly sandbox has no {feature}")
 
     return refuse
 
 
-def _no_socket(*_: Any, **__: Any) -> NoReturn:
+def _refuse_socket(*_: Any, **__: Any) -> NoReturn:
     raise PermissionError(13, "Permission denied")  # as on Linux
 
 
-class _Absent:
+class _MissingModuleReporter:
     """The last finder of `sys.meta_path`, which is asked only for modules that do not exist."""
 
     def find_spec(self, name: str, path: Any, _: Any = None) -> None:
@@ -227,10 +227,10 @@ class _Absent:
             if is_optional and "importlib" not in file:
                 return
             frame = frame.f_back
-        _tell(f"package {name[:50]}")
+        _report_missing(f"package {name[:50]}")
 
 
-def _tell(what: str) -> None:
-    if what not in _lacks and len(_lacks) < LACKS_MOST:
-        _lacks.add(what)
-        _write(_output, MARK + what.encode("ascii", "replace") + b"\n")
+def _report_missing(feature: str) -> None:
+    if feature not in _missing_features and len(_missing_features) < LACKS_MOST:
+        _missing_features.add(feature)
+        _write(_output, MARK + feature.encode("ascii", "replace") + b"\n")

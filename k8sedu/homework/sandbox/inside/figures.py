@@ -20,7 +20,7 @@ DPI = 100
 PIXELS_MAX = 1_600
 TRIES_MOST = 3
 
-_shown: list[Any] = []
+_shown_figures: list[Any] = []
 """The figures that `pyplot.show` has closed."""
 
 
@@ -29,21 +29,21 @@ def drawn(is_wanted: bool) -> list[str]:  # noqa: FBT001  # a call from outside 
     pyplot = sys.modules.get("matplotlib.pyplot")
     if pyplot is None:
         return []
-    figures = [*_shown, *map(pyplot.figure, pyplot.get_fignums())] if is_wanted else []
-    _shown.clear()
+    figures = [*_shown_figures, *map(pyplot.figure, pyplot.get_fignums())] if is_wanted else []
+    _shown_figures.clear()
     notebook = vars(sys.modules["__main__"])
-    shown = _figure_in(notebook.get("_")) if is_wanted else None
-    if shown is not None:
+    result_figure = _find_figure(notebook.get("_")) if is_wanted else None
+    if result_figure is not None:
         del notebook["_"]
-        if shown not in figures:
-            figures.append(shown)
+        if result_figure not in figures:
+            figures.append(result_figure)
     figures = [figure for figure in figures if figure.axes or figure.texts][:FIGURES_MOST]
-    pictures = [_png(figure, BYTES_MAX // len(figures)) for figure in figures]
+    pictures = [_render_png(figure, BYTES_MAX // len(figures)) for figure in figures]
     pyplot.close("all")
     return [b2a_base64(picture, newline=False).decode() for picture in pictures if picture]
 
 
-def _figure_in(value: Any) -> Any:
+def _find_figure(value: Any) -> Any:
     """Return the figure that Jupyter shows for the last value of a cell, if it is one. Some
     packages draw the figure only when Jupyter shows the value.
     """
@@ -53,7 +53,7 @@ def _figure_in(value: Any) -> Any:
     return getattr(plot(), "_figure", None) if callable(plot) else None
 
 
-def _png(figure: Any, bytes_max: int) -> bytes:
+def _render_png(figure: Any, max_bytes: int) -> bytes:
     """Return a figure as a PNG, with fewer pixels if it would be too large. Return nothing if it
     cannot be drawn.
 
@@ -70,10 +70,10 @@ def _png(figure: Any, bytes_max: int) -> bytes:
         except Exception:  # a formula in a label, for example, may not be valid
             return b""
         size = len(file.getvalue())
-        if size <= bytes_max:
+        if size <= max_bytes:
             return file.getvalue()
         # The size grows with the square of the resolution. Aim a little below the limit.
-        dpi *= 0.9 * (bytes_max / size) ** 0.5
+        dpi *= 0.9 * (max_bytes / size) ** 0.5
     return b""
 
 
@@ -89,8 +89,8 @@ def keep_shown() -> None:
     pyplot: Any = sys.modules.get("matplotlib.pyplot")
 
     def show(*_: Any, **__: Any) -> None:
-        _shown.extend(map(pyplot.figure, pyplot.get_fignums()))
-        del _shown[FIGURES_MOST:]
+        _shown_figures.extend(map(pyplot.figure, pyplot.get_fignums()))
+        del _shown_figures[FIGURES_MOST:]
         pyplot.close("all")
 
     if pyplot is not None:

@@ -30,13 +30,13 @@ class Shell:
             config=config, user_module=module, ipython_dir=folder
         )
         if starts_programs:
-            shell.system = self._system
+            shell.system = self._run_shell_command
         else:
-            shell.system = _command
-            shell.getoutput = _output
-        shell.enable_gui = _nothing
+            shell.system = _simulate_command
+            shell.getoutput = _refuse_command
+        shell.enable_gui = _do_nothing
         for magic in ("matplotlib", "pip", "conda"):
-            shell.register_magic_function(_nothing, magic_name=magic)
+            shell.register_magic_function(_do_nothing, magic_name=magic)
         self._shell = shell
 
     def compiled(self, typed: str, name: str, count: int) -> tuple[str, types.CodeType]:
@@ -57,29 +57,29 @@ class Shell:
                 last.value = ast.copy_location(ast.Call(hook, [last.value], []), last)
         return source, jupyter.compiled(tree, name)
 
-    def _system(self, line: str) -> None:
+    def _run_shell_command(self, line: str) -> None:
         """Run a shell command and print its output. IPython's own function needs a terminal."""
         subprocess = import_module("subprocess")
-        done = subprocess.run(
+        result = subprocess.run(
             self._shell.var_expand(line, depth=1),
             shell=True,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
         )
-        sys.stdout.write(done.stdout.decode(errors="replace"))
-        self._shell.user_ns["_exit_code"] = done.returncode
+        sys.stdout.write(result.stdout.decode(errors="replace"))
+        self._shell.user_ns["_exit_code"] = result.returncode
 
 
-def _command(line: str) -> None:
+def _simulate_command(line: str) -> None:
     """Skip a shell command, unless it is `mkdir`."""
     words = line.split()
     if words[:1] == ["mkdir"]:
         os.makedirs(words[-1], exist_ok=True)  # noqa: PTH103  # as in `jupyter`
 
 
-def _output(line: str, **_: Any) -> None:
+def _refuse_command(line: str, **_: Any) -> None:
     raise PermissionError(f"the command {line!r} does not run here")
 
 
-def _nothing(*_: Any) -> None:
+def _do_nothing(*_: Any) -> None:
     pass

@@ -56,9 +56,9 @@ def prepare(
     if "google.colab" in imports:
         _add_colab(files)
     if starts_programs:
-        _for_programs()
+        _prepare_for_programs()
     else:
-        _with_threads(imports)
+        _replace_processes_with_threads(imports)
 
 
 class Judges:
@@ -81,25 +81,27 @@ class _Result:
     def __bool__(self) -> bool:
         return False
 
-    def _missing(self, *_: Any) -> Any:
+    def _raise_unavailable(self, *_: Any) -> Any:
         raise ImportError("the functions of judge have no results when a notebook is graded")
 
-    __getattr__ = __getitem__ = __iter__ = __len__ = __call__ = __round__ = __float__ = _missing
-    __lt__ = __le__ = __gt__ = __ge__ = __add__ = __radd__ = __sub__ = __rsub__ = _missing
+    __getattr__ = __getitem__ = __iter__ = __len__ = __call__ = __round__ = __float__ = (
+        _raise_unavailable
+    )
+    __lt__ = __le__ = __gt__ = __ge__ = __add__ = __radd__ = __sub__ = __rsub__ = _raise_unavailable
 
 
-def _for_programs() -> None:
+def _prepare_for_programs() -> None:
     """Prepare what other programs inherit. Python finds the same packages, and pip does not wait
     for the network. What they print is dropped, because too much of it would stop the notebook.
     """
     path = os.pathsep.join(filter(None, sys.path))
     os.environ.update(PYTHONPATH=path, PIP_NO_INDEX="1", SHELL="/bin/bash", LANG="C.UTF-8")
-    nothing = os.open(os.devnull, os.O_WRONLY)
+    devnull = os.open(os.devnull, os.O_WRONLY)
     for stream in (1, 2):
-        os.dup2(nothing, stream)
+        os.dup2(devnull, stream)
 
 
-def _with_threads(imports: Sequence[str]) -> None:
+def _replace_processes_with_threads(imports: Sequence[str]) -> None:
     """Let pools and processes run as threads, for a job that may not start processes."""
     if "multiprocessing" in imports:
         thread = import_module("threading").Thread
@@ -137,9 +139,9 @@ def _add_colab(files: Iterable[str]) -> None:
     """
 
     def upload() -> dict[str, bytes]:
-        return {name.rpartition("/")[2]: _bytes_of(name) for name in files}
+        return {name.rpartition("/")[2]: _read_bytes(name) for name in files}
 
-    def nothing(*_: Any, **__: Any) -> None:
+    def do_nothing(*_: Any, **__: Any) -> None:
         pass
 
     try:
@@ -147,13 +149,13 @@ def _add_colab(files: Iterable[str]) -> None:
     except ImportError:
         google = sys.modules["google"] = types.ModuleType("google")
     colab: Any = types.ModuleType("google.colab")
-    colab.files = types.SimpleNamespace(upload=upload, download=nothing)
-    colab.drive = types.SimpleNamespace(mount=nothing, flush_and_unmount=nothing)
+    colab.files = types.SimpleNamespace(upload=upload, download=do_nothing)
+    colab.drive = types.SimpleNamespace(mount=do_nothing, flush_and_unmount=do_nothing)
     sys.modules["google.colab"] = colab
     google.colab = colab  # type: ignore[attr-defined]  # as an import does
 
 
-def _bytes_of(name: str) -> bytes:
+def _read_bytes(name: str) -> bytes:
     with open(name, "rb") as file:  # noqa: PTH123  # pathlib is slow to import
         return file.read()
 
@@ -163,21 +165,21 @@ def _find_by_name(files: Iterable[str]) -> None:
     student's computer.
     """
     folder = os.getcwd()  # noqa: PTH109  # as above
-    known = {name.rpartition("/")[2].casefold(): f"{folder}/{name}" for name in files}
-    exists = os.path.exists
-    with_path = io.open
+    path_by_name = {name.rpartition("/")[2].casefold(): f"{folder}/{name}" for name in files}
+    real_exists = os.path.exists
+    real_open = io.open
 
-    def local(path: Any) -> Any:
-        if not isinstance(path, str | os.PathLike) or exists(path):
+    def to_local_path(path: Any) -> Any:
+        if not isinstance(path, str | os.PathLike) or real_exists(path):
             return path
         name = str(os.fspath(path)).replace("\\", "/").rpartition("/")[2]
-        return known.get(name.casefold(), path)
+        return path_by_name.get(name.casefold(), path)
 
-    def open_by_name(file: Any, mode: str = "r", *more: Any, **options: Any) -> Any:
-        return with_path(local(file) if "r" in mode else file, mode, *more, **options)
+    def open_by_name(file: Any, mode: str = "r", *arguments: Any, **options: Any) -> Any:
+        return real_open(to_local_path(file) if "r" in mode else file, mode, *arguments, **options)
 
     builtins.open = io.open = open_by_name
-    os.path.exists = lambda path: exists(local(path))
+    os.path.exists = lambda path: real_exists(to_local_path(path))
 
 
 def find_new_modules() -> None:
@@ -198,12 +200,12 @@ def compiled(source: str | ast.Module, name: str) -> types.CodeType:
 def run(code: types.CodeType, names: dict[str, Any]) -> None:
     """Run a cell, in an event loop if it awaits something or creates a task."""
     if code.co_flags & CO_COROUTINE or not NEED_LOOP.isdisjoint(code.co_names):
-        wait(_in_loop(code, names))
+        wait(_run_in_loop(code, names))
     else:
         exec(code, names)  # running this code is the purpose of the sandbox
 
 
-async def _in_loop(code: types.CodeType, names: dict[str, Any]) -> None:
+async def _run_in_loop(code: types.CodeType, names: dict[str, Any]) -> None:
     result = eval(code, names)  # as above
     if code.co_flags & CO_COROUTINE:
         await result

@@ -97,7 +97,7 @@ def labelled(value: Any) -> Any:
     if value is None or kind in (bool, int, str, list, tuple):
         return value
     if isinstance(value, dict):
-        return _dict(value)
+        return _label_dict(value)
     if isinstance(value, float):
         return value if math.isfinite(value) else {"$float": str(float(value))}
     if is_missing(value):
@@ -107,12 +107,12 @@ def labelled(value: Any) -> Any:
     if hasattr(kind, "total_seconds"):  # a timedelta
         return {"$duration": value.total_seconds()}
     if hasattr(kind, "isoformat"):  # a date, a time, or both
-        return {"$time": _moment(value)}
-    pandas_kind = _in_pandas(kind)
+        return {"$time": _format_time(value)}
+    pandas_kind = _find_pandas_class(kind)
     if hasattr(kind, "tolist") or pandas_kind == "DataFrame":
-        return _columns(value)
+        return _label_array_or_table(value)
     if hasattr(kind, "as_integer_ratio"):
-        return _ratio(value)
+        return _label_ratio(value)
     return {"$text": str(value)} if pandas_kind in ("Interval", "Period") else value
 
 
@@ -173,23 +173,23 @@ def is_missing(value: Any) -> bool:
     return value is None or type(value).__name__ in _MISSING
 
 
-def _in_pandas(kind: type) -> str:
+def _find_pandas_class(kind: type) -> str:
     """Return the name of the pandas class that `kind` is or inherits from, or an empty string. The
     function compares names, because the sandbox imports pandas only if a student does.
     """
-    names = (each.__name__ for each in kind.__mro__ if each.__module__.startswith("pandas"))
-    known = ("DataFrame", "Series", "Interval", "Period")
-    return next((name for name in names if name in known), "")
+    names = (base.__name__ for base in kind.__mro__ if base.__module__.startswith("pandas"))
+    supported = ("DataFrame", "Series", "Interval", "Period")
+    return next((name for name in names if name in supported), "")
 
 
-def _dict(value: dict[Any, Any]) -> dict[str, Any]:
+def _label_dict(value: dict[Any, Any]) -> dict[str, Any]:
     items = list(dict.items(value))
     if all(isinstance(key, str) for key, _ in items):
         return value if type(value) is dict else {str.__str__(key): item for key, item in items}
     return {"$dict": [[key, item] for key, item in items]}
 
 
-def _moment(value: Any) -> str:
+def _format_time(value: Any) -> str:
     if not hasattr(value, "hour"):
         return f"{value.isoformat()}T00:00:00"
     offset = value.utcoffset()
@@ -198,30 +198,30 @@ def _moment(value: Any) -> str:
     return f"{(value.replace(tzinfo=None) - offset).isoformat()}+00:00"
 
 
-def _ratio(value: Any) -> Any:
+def _label_ratio(value: Any) -> Any:
     try:
-        above, below = value.as_integer_ratio()
+        numerator, denominator = value.as_integer_ratio()
     except (ValueError, OverflowError):  # Decimal("NaN"), Decimal("Infinity")
         return {"$float": str(float(value))}
-    return int(above) if below == 1 else {"$ratio": [int(above), int(below)]}
+    return int(numerator) if denominator == 1 else {"$ratio": [int(numerator), int(denominator)]}
 
 
-def _columns(value: Any) -> Any:
+def _label_array_or_table(value: Any) -> Any:
     """Convert what NumPy and pandas store in columns: numbers, arrays, an Index, a Series or a
     DataFrame.
     """
-    cells = getattr(value, "size", 1)
-    if isinstance(cells, int) and cells > CELLS_MAX:
-        raise TooManyCellsError(f"has {cells} cells, expected at most {CELLS_MAX}")
-    kind = _in_pandas(type(value))
+    cell_count = getattr(value, "size", 1)
+    if isinstance(cell_count, int) and cell_count > CELLS_MAX:
+        raise TooManyCellsError(f"has {cell_count} cells, expected at most {CELLS_MAX}")
+    kind = _find_pandas_class(type(value))
     if kind == "Series":
-        return {"$series": {"labels": _labels(value.index), "values": _cells(value)}}
+        return {"$series": {"labels": _list_row_labels(value.index), "values": _list_cells(value)}}
     if kind == "DataFrame":
-        columns = [_cells(value.iloc[:, at]) for at in range(value.shape[1])]
+        columns = [_list_cells(value.iloc[:, index]) for index in range(value.shape[1])]
         return {
             "$table": {
                 "columns": value.columns.tolist(),
-                "labels": _labels(value.index),
+                "labels": _list_row_labels(value.index),
                 "values": columns,
             }
         }
@@ -233,12 +233,14 @@ def _columns(value: Any) -> Any:
     return labelled(value.tolist())
 
 
-def _cells(column: Any) -> list[Any]:
+def _list_cells(column: Any) -> list[Any]:
     return [None if is_missing(cell) else cell for cell in column.tolist()]
 
 
-def _labels(index: Any) -> list[Any] | None:
+def _list_row_labels(index: Any) -> list[Any] | None:
     """Return the labels of the rows, or None if they are 0, 1, 2 …"""
     labels: list[Any] = index.tolist()
-    is_count = all(type(label) is int and label == at for at, label in enumerate(labels))
-    return None if is_count else labels
+    is_default_index = all(
+        type(label) is int and label == position for position, label in enumerate(labels)
+    )
+    return None if is_default_index else labels

@@ -84,15 +84,15 @@ class Walls:
         self._proc = os.open("/proc", os.O_RDONLY)
         # A layer that does not allow moving files between folders forbids it.
         handled = (READ | REFER) & self._rights
-        first = chain(
-            _opened(view["listed"], READ_DIR),  # `import` lists a folder before it opens a file
-            _opened((*view["readable"], *view["devices"], "/proc"), READ),
-            _opened([view["base"]], handled),
+        first_layer = chain(
+            _open_rules(view["listed"], READ_DIR),  # `import` lists a folder before it opens a file
+            _open_rules((*view["readable"], *view["devices"], "/proc"), READ),
+            _open_rules([view["base"]], handled),
         )
-        _restrict(handled, first)
+        _add_layer(handled, first_layer)
         self._rules = [
-            *_opened(view["roots"], READ),
-            *_opened(view["devices"], READ_FILE | WRITE_FILE),
+            *_open_rules(view["roots"], READ),
+            *_open_rules(view["devices"], READ_FILE | WRITE_FILE),
         ]
         soft_limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
         self._handover = min(soft_limit, DESCRIPTORS_MOST) - 1
@@ -100,7 +100,7 @@ class Walls:
         lower ones.
         """
         self._filters = {
-            starts_programs: self._filter(starts_programs=starts_programs)
+            starts_programs: self._load_filter(starts_programs=starts_programs)
             for starts_programs in (False, True)
         }
         self._child_socket = -1
@@ -108,28 +108,28 @@ class Walls:
         self._child = -1
         self._supervisor: Supervisor | None = None
 
-    def _filter(self, *, starts_programs: bool) -> Any:
-        more = rules(self._version, self._handover, starts_programs=starts_programs)
-        return seccomp.loaded(platform.machine(), starts_programs=starts_programs, more=more)
+    def _load_filter(self, *, starts_programs: bool) -> Any:
+        extra_rules = rules(self._version, self._handover, starts_programs=starts_programs)
+        return seccomp.loaded(platform.machine(), starts_programs=starts_programs, more=extra_rules)
 
     def fork(self, limits: dict[str, Any]) -> int:
         """Fork a child, and receive the descriptor through which its filter asks the zygote."""
         if self._child < 0:  # a package may have written its cache when it was imported
             scratch.empty(self.folder)
-        here, there = socket.socketpair()
-        self._child_socket = there.detach()
+        zygote_end, child_end = socket.socketpair()
+        self._child_socket = child_end.detach()
         self._child = os.fork()
         if self._child == 0:
-            here.detach()  # the child closes all descriptors at once
+            zygote_end.detach()  # the child closes all descriptors at once
             return 0
         os.close(self._child_socket)
         # The child's rule for /proc/self holds only while the kernel keeps this folder in memory.
         self._child_proc_folder = os.open(f"/proc/{self._child}", os.O_PATH)
-        with here:
-            _, descriptors, _, _ = socket.recv_fds(here, 1, 1)
+        with zygote_end:
+            _, descriptors, _, _ = socket.recv_fds(zygote_end, 1, 1)
             for listener in descriptors:  # none if the child could not install its filter
                 self._supervisor = Supervisor(
-                    listener, self.folder, limits, self._members, self._child
+                    listener, self.folder, limits, self._list_job_processes, self._child
                 )
         return self._child
 
@@ -137,12 +137,15 @@ class Walls:
         """Isolate the child, whose job is `text`."""
         os.setsid()  # the filter keeps all processes of the job in this session
         _prctl(PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
-        tasks = usage.tasks_of_machine() + 2 * confine.THREADS_MOST
-        own = [(os.open("/proc/self", os.O_PATH), READ), (os.open(".", os.O_PATH), self._rights)]
+        max_tasks = usage.tasks_of_machine() + 2 * confine.THREADS_MOST
+        child_rules = [
+            (os.open("/proc/self", os.O_PATH), READ),
+            (os.open(".", os.O_PATH), self._rights),
+        ]
         scopes = SCOPES if self._version >= SCOPES_SINCE else 0
-        _restrict(self._rights, [*self._rules, *own], scopes)
+        _add_layer(self._rights, [*self._rules, *child_rules], scopes)
         handover = socket.socket(fileno=os.dup2(self._child_socket, self._handover))
-        confine.limit(limits | {"open_files": min(limits["open_files"], self._handover)}, tasks)
+        confine.limit(limits | {"open_files": min(limits["open_files"], self._handover)}, max_tasks)
         listener = seccomp.install_with_listener(self._filters[limits["starts_programs"]])
         with handover:
             socket.send_fds(handover, [b"!"], [listener])
@@ -161,10 +164,10 @@ class Walls:
 
     def exceeded(self, limits: dict[str, Any]) -> str:
         """Return the limit that the job has exceeded, or "" for none."""
-        members = self._members() if limits["starts_programs"] else [self._child]
-        if scratch.is_far_too_full(self.folder, members, limits["files_bytes"]):
+        pids = self._list_job_processes() if limits["starts_programs"] else [self._child]
+        if scratch.is_far_too_full(self.folder, pids, limits["files_bytes"]):
             return "files"
-        return usage.exceeded(self._proc, limits, members) if limits["starts_programs"] else ""
+        return usage.exceeded(self._proc, limits, pids) if limits["starts_programs"] else ""
 
     def queued_s(self, child: int) -> float:
         """Return the time for which the child has waited for a processor."""
@@ -185,13 +188,13 @@ class Walls:
 
     def kill(self) -> None:
         """Kill the job's process groups. A signal to a group also reaches a process that forks."""
-        for member in self._members():
+        for pid in self._list_job_processes():
             with suppress(ProcessLookupError, PermissionError):
-                group = os.getpgid(member)
-                if os.getsid(member) == self._child:  # a new process may have the same ID
+                group = os.getpgid(pid)
+                if os.getsid(pid) == self._child:  # a new process may have the same ID
                     os.killpg(group, signal.SIGKILL)
 
-    def _members(self) -> list[int]:
+    def _list_job_processes(self) -> list[int]:
         return usage.in_session(self._proc, self._child)
 
     def leave(self) -> None:
@@ -214,7 +217,7 @@ def _become_nobody(base: str) -> None:
             os.chown(base, 0, 0)
 
 
-def _opened(paths: Iterable[str], rights: int) -> Iterable[tuple[int, int]]:
+def _open_rules(paths: Iterable[str], rights: int) -> Iterable[tuple[int, int]]:
     """Yield a rule for each path that exists: its descriptor, and the rights that apply to it."""
     for path in paths:
         try:
@@ -230,7 +233,7 @@ def _opened(paths: Iterable[str], rights: int) -> Iterable[tuple[int, int]]:
             os.close(descriptor)
 
 
-def _restrict(handled: int, allowed: Iterable[tuple[int, int]], scopes: int = 0) -> None:
+def _add_layer(handled: int, allowed: Iterable[tuple[int, int]], scopes: int = 0) -> None:
     """Add a layer that forbids the rights in `handled`, except where they are `allowed`. The
     descriptors of the rules are closed.
     """

@@ -19,12 +19,12 @@ def keep(limits: dict[str, Any]) -> None:
     if resource is None:
         return
     cpu_s = max(1, round(limits["cpu_s"]))
-    largest = max(limits["files_bytes"], limits["result_bytes"], limits["output_bytes"])
+    max_file_bytes = max(limits["files_bytes"], limits["result_bytes"], limits["output_bytes"])
     memory_bytes = limits["memory_bytes"]
     for resource_type, soft, hard in (
         (resource.RLIMIT_CPU, cpu_s, cpu_s + 1),
         (resource.RLIMIT_AS, memory_bytes, memory_bytes),
-        (resource.RLIMIT_FSIZE, largest, largest),
+        (resource.RLIMIT_FSIZE, max_file_bytes, max_file_bytes),
         (resource.RLIMIT_CORE, 0, 0),
     ):
         with suppress(ValueError, OSError):
@@ -45,7 +45,11 @@ def allowed() -> dict[str, int]:
         name: resource.getrlimit(getattr(resource, resource_name))[0]
         for name, resource_name in names.items()
     }
-    return {name: most for name, most in limits.items() if most != resource.RLIM_INFINITY}
+    return {
+        name: soft_limit
+        for name, soft_limit in limits.items()
+        if soft_limit != resource.RLIM_INFINITY
+    }
 
 
 def spent_ms() -> int:

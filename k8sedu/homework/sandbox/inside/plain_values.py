@@ -50,7 +50,7 @@ def usual(value: Any) -> Any:
     if isinstance(value, float):
         return float.__add__(value, 0.0)
     if hasattr(type(value), "iterrows"):  # a DataFrame
-        return _columns(value)
+        return _convert_table(value)
     if hasattr(type(value), "tolist"):  # NumPy's numbers and arrays, columns of pandas
         return value.tolist()
     if hasattr(type(value), "as_integer_ratio"):  # Fraction, Decimal
@@ -58,13 +58,13 @@ def usual(value: Any) -> Any:
     if hasattr(type(value), "__dataclass_fields__"):
         return {name: getattr(value, name) for name in value.__dataclass_fields__}
     if isinstance(value, set | frozenset):
-        return _in_order(value)
+        return _sort_items(value)
     if isinstance(value, Iterable) and not isinstance(value, bytes | bytearray | type):
         return list(islice(value, ITEMS_MAX))
     return value
 
 
-def _columns(table: Any) -> Any:
+def _convert_table(table: Any) -> Any:
     """Return a table as a dict of its columns, or as a list of rows if the columns have no
     names.
     """
@@ -74,7 +74,7 @@ def _columns(table: Any) -> Any:
     return table.to_numpy().tolist()
 
 
-def _in_order(items: Iterable[Any]) -> list[Any]:
+def _sort_items(items: Iterable[Any]) -> list[Any]:
     """Sort the items of a set, because their order changes from run to run."""
     try:
         return sorted(items)

@@ -44,13 +44,13 @@ class _Printed(io.RawIOBase):
         return _len(data)
 
 
-_printed = _Printed()
-_stream = io.TextIOWrapper(io.BufferedWriter(_printed), "utf-8", "backslashreplace")
+_raw_output = _Printed()
+_stream = io.TextIOWrapper(io.BufferedWriter(_raw_output), "utf-8", "backslashreplace")
 
 
 def begin(room: int) -> None:
     """Keep this many bytes of what is printed from now on."""
-    _printed.begin(room)
+    _raw_output.begin(room)
     sys.stdout = sys.stderr = _stream
 
 

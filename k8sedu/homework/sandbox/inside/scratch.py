@@ -16,7 +16,7 @@ from k8sedu.homework.sandbox.inside.confine import FILES_MOST
 PAGE_BYTES = 4_096
 FAR_RATIO = 2
 """A job is stopped if it has this many times what is allowed. Below that, only new files fail."""
-_FOLDER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
+_FOLDER_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
 
 def used(folder: str) -> tuple[int, int]:
@@ -25,10 +25,10 @@ def used(folder: str) -> tuple[int, int]:
     """
     size_bytes = 0
     count = 0
-    left = [folder]
-    while left and count <= FAR_RATIO * FILES_MOST:
+    pending = [folder]
+    while pending and count <= FAR_RATIO * FILES_MOST:
         try:
-            entries = list(os.scandir(left.pop()))
+            entries = list(os.scandir(pending.pop()))
         except (FileNotFoundError, NotADirectoryError):  # the job has just moved it
             continue
         except OSError:
@@ -36,10 +36,10 @@ def used(folder: str) -> tuple[int, int]:
         count += len(entries)
         for entry in entries:
             if entry.is_dir(follow_symlinks=False):
-                left.append(entry.path)
+                pending.append(entry.path)
                 continue
             try:
-                size_bytes += _in_pages(entry.stat(follow_symlinks=False))
+                size_bytes += _round_size_to_pages(entry.stat(follow_symlinks=False))
             except FileNotFoundError:
                 count -= 1
             except OSError:
@@ -55,15 +55,15 @@ def is_far_too_full(folder: str, processes: Iterable[int], most_bytes: int) -> b
         with suppress(OSError), os.scandir(f"/proc/{process}/fd") as entries:  # it may have exited
             for entry in entries:
                 with suppress(OSError):
-                    found = entry.stat()
-                    if stat.S_ISREG(found.st_mode) and not found.st_nlink:
-                        deleted[found.st_ino] = _in_pages(found)
+                    file_stat = entry.stat()
+                    if stat.S_ISREG(file_stat.st_mode) and not file_stat.st_nlink:
+                        deleted[file_stat.st_ino] = _round_size_to_pages(file_stat)
     size_bytes += sum(deleted.values())
     return size_bytes > FAR_RATIO * most_bytes or count > FAR_RATIO * FILES_MOST
 
 
-def _in_pages(found: os.stat_result) -> int:
-    pages = (found.st_size + PAGE_BYTES - 1) // PAGE_BYTES
+def _round_size_to_pages(file_stat: os.stat_result) -> int:
+    pages = (file_stat.st_size + PAGE_BYTES - 1) // PAGE_BYTES
     return pages * PAGE_BYTES
 
 
@@ -71,31 +71,31 @@ def empty(folder: str) -> None:
     """Delete everything in a folder that no job uses. Unlike `shutil.rmtree`, this works at any
     depth and with any permissions.
     """
-    here = os.open(folder, _FOLDER)
-    left = [_without_files(here)]
+    descriptor = os.open(folder, _FOLDER_FLAGS)
+    stack = [_delete_files(descriptor)]
     """For each level down to the open folder, the subfolders that still exist."""
-    while left[-1] or len(left) > 1:
-        subfolders = left[-1]
+    while stack[-1] or len(stack) > 1:
+        subfolders = stack[-1]
         if subfolders:
-            os.chmod(subfolders[-1], 0o700, dir_fd=here)
-            here = _move_to_folder(here, subfolders[-1])
-            left.append(_without_files(here))
+            os.chmod(subfolders[-1], 0o700, dir_fd=descriptor)
+            descriptor = _move_to_folder(descriptor, subfolders[-1])
+            stack.append(_delete_files(descriptor))
         else:
-            here = _move_to_folder(here, "..")
-            left.pop()
-            emptied = left[-1].pop()
-            os.rmdir(emptied, dir_fd=here)
-    os.close(here)
+            descriptor = _move_to_folder(descriptor, "..")
+            stack.pop()
+            emptied = stack[-1].pop()
+            os.rmdir(emptied, dir_fd=descriptor)
+    os.close(descriptor)
 
 
 def _move_to_folder(descriptor: int, name: str) -> int:
     """Open a folder relative to an open one, and close the old descriptor."""
-    new_descriptor = os.open(name, _FOLDER, dir_fd=descriptor)
+    new_descriptor = os.open(name, _FOLDER_FLAGS, dir_fd=descriptor)
     os.close(descriptor)
     return new_descriptor
 
 
-def _without_files(folder: int) -> list[str]:
+def _delete_files(folder: int) -> list[str]:
     """Delete the files in a folder, and return its subfolders."""
     folders = []
     for entry in list(os.scandir(folder)):

@@ -126,15 +126,15 @@ def unless(answer: int, *cases: tuple[int, int, int, int]) -> bytes:
     """Return a rule that gives an answer, unless a case applies. A case consists of the position of
     an argument, a mask for its lower half, the masked value, and the answer for it.
     """
-    steps: list[bytes] = []
-    for argument, mask, value, other in cases:
-        steps += [
-            _step(LOAD_WORD, FLAGS_AT + 8 * argument),
-            _step(MASK, mask),
-            _step(JUMP_EQUAL, value, no=1),
-            _step(RETURN, other),
+    instructions: list[bytes] = []
+    for argument, mask, value, case_answer in cases:
+        instructions += [
+            _encode_instruction(LOAD_WORD, FLAGS_AT + 8 * argument),
+            _encode_instruction(MASK, mask),
+            _encode_instruction(JUMP_EQUAL, value, no=1),
+            _encode_instruction(RETURN, case_answer),
         ]
-    return b"".join([*steps, _step(RETURN, answer)])
+    return b"".join([*instructions, _encode_instruction(RETURN, answer)])
 
 
 def for_clone(thread: int, *, starts_programs: bool) -> bytes:
@@ -164,36 +164,45 @@ def program(
     rules[REFUSED["socketpair"]] = _build_socketpair_rule()
     rules.update(more)
     by_number = {numbers[column]: rule for numbers, rule in rules.items()}
-    each = [*(by_number.get(at, unless(ALLOW)) for at in range(UNKNOWN_FROM)), unless(NOT_KNOWN)]
-    # Consecutive numbers with the same rule form one range.
-    ranges = [(at, rule) for at, rule in enumerate(each) if at == 0 or rule != each[at - 1]]
-    head = [
-        _step(LOAD_WORD, ARCHITECTURE_AT),
-        _step(JUMP_EQUAL, architecture, yes=1),
-        _step(RETURN, KILL),
-        _step(LOAD_WORD, NUMBER_AT),
-        _step(JUMP_AT_LEAST, X32_BIT, no=1),
-        _step(RETURN, KILL),
+    all_rules = [
+        *(by_number.get(number, unless(ALLOW)) for number in range(UNKNOWN_FROM)),
+        unless(NOT_KNOWN),
     ]
-    return b"".join([*head, _search(ranges)])
+    # Consecutive numbers with the same rule form one range.
+    ranges = [
+        (number, rule)
+        for number, rule in enumerate(all_rules)
+        if number == 0 or rule != all_rules[number - 1]
+    ]
+    prologue = [
+        _encode_instruction(LOAD_WORD, ARCHITECTURE_AT),
+        _encode_instruction(JUMP_EQUAL, architecture, yes=1),
+        _encode_instruction(RETURN, KILL),
+        _encode_instruction(LOAD_WORD, NUMBER_AT),
+        _encode_instruction(JUMP_AT_LEAST, X32_BIT, no=1),
+        _encode_instruction(RETURN, KILL),
+    ]
+    return b"".join([*prologue, _build_binary_search(ranges)])
 
 
 def _build_socketpair_rule() -> bytes:
     """Return the rule that allows only a pair of Unix stream sockets."""
-    skip_if_unix = _step(LOAD_WORD, FLAGS_AT) + _step(JUMP_EQUAL, AF_UNIX, yes=1)
+    skip_if_unix = _encode_instruction(LOAD_WORD, FLAGS_AT) + _encode_instruction(
+        JUMP_EQUAL, AF_UNIX, yes=1
+    )
     allow_if_stream = unless(NOT_PERMITTED, (1, SOCKET_TYPE, SOCK_STREAM, ALLOW))
     return skip_if_unix + unless(NOT_PERMITTED) + allow_if_stream
 
 
-def _search(ranges: list[tuple[int, bytes]]) -> bytes:
+def _build_binary_search(ranges: list[tuple[int, bytes]]) -> bytes:
     """Return code that runs the right rule. Each range has its first number and its rule."""
     middle = len(ranges) // 2
     first_number, rule = ranges[middle]
     if len(ranges) == 1:
         return rule
-    lower = _search(ranges[:middle])
-    jump = _step(JUMP_AT_LEAST, first_number, yes=len(lower) // 8)
-    return jump + lower + _search(ranges[middle:])
+    lower_half = _build_binary_search(ranges[:middle])
+    jump = _encode_instruction(JUMP_AT_LEAST, first_number, yes=len(lower_half) // 8)
+    return jump + lower_half + _build_binary_search(ranges[middle:])
 
 
 def loaded(
@@ -235,6 +244,6 @@ def install_with_listener(found: Any) -> int:
     return listener
 
 
-def _step(code: int, operand: int, *, yes: int = 0, no: int = 0) -> bytes:
+def _encode_instruction(code: int, operand: int, *, yes: int = 0, no: int = 0) -> bytes:
     """Return one instruction. A jump skips `yes` instructions if its test holds, or else `no`."""
     return struct.pack("<HBBI", code, yes, no, operand)

@@ -99,37 +99,37 @@ class Server:
         """Carry out one request, and write its reply."""
         verb, _, data = line.partition(b" ")
         if verb == b"lead":
-            report = self._notebook.lead(*self._loaded(data))
-            changes = self._returned(None) if self._shared.numbers else {}
-            self._send({"report": report} | changes)
+            report = self._notebook.lead(*self._load_arguments(data))
+            changes = self._describe_result(None) if self._shared.numbers else {}
+            self._send_reply({"report": report} | changes)
         elif self._depth:  # the time limit of the outer request applies
-            self._send(self._tried(verb.decode(), data))
+            self._send_reply(self._run_request(verb.decode(), data))
         else:
             with redirect_stdout(self._printed):
-                reply = self._notebook.timed(lambda: self._tried(verb.decode(), data))
-            self._send(reply)
+                reply = self._notebook.timed(lambda: self._run_request(verb.decode(), data))
+            self._send_reply(reply)
 
     def ask(self, number: int, verb: str, *arguments: Any, **options: Any) -> Any:
         """Use an object of the test. Until the result arrives, the test may send other requests."""
         with self._lock:
-            question = self._returned((number, verb, arguments, options))
+            question = self._describe_result((number, verb, arguments, options))
             self._depth += 1
             try:
-                has_failed, value = self._resumed(question)
+                has_failed, value = self._ask_and_wait(question)
             finally:
                 self._depth -= 1
         if has_failed:
             raise value
         return value
 
-    def _resumed(self, question: Any) -> Any:
+    def _ask_and_wait(self, question: Any) -> Any:
         """Send a question to the test, and serve its requests until the answer arrives."""
         self._notebook.hold(is_held=True)
         try:
-            self._send(question | {"asks": True})
+            self._send_reply(question | {"asks": True})
             for line in self._lines:
                 if line.startswith(b"resume "):
-                    return self._loaded(line.partition(b" ")[2])
+                    return self._load_arguments(line.partition(b" ")[2])
                 self._notebook.hold(is_held=False)
                 self.answer(line)
                 self._notebook.hold(is_held=True)
@@ -137,7 +137,7 @@ class Server:
             self._notebook.hold(is_held=False)
         raise EOFError("the test has ended")
 
-    def _send(self, reply: dict[str, Any]) -> None:
+    def _send_reply(self, reply: dict[str, Any]) -> None:
         self._notebook.hold(is_held=True)
         reply |= {"classes": self._classes, "printed": self._printed.take_text()}
         if "asks" not in reply:
@@ -147,29 +147,31 @@ class Server:
         self._write(_dumps(reply).encode() + b"\n")
         self._notebook.hold(is_held=self._depth > 0)
 
-    def _tried(self, verb: str, data: bytes) -> dict[str, Any]:
+    def _run_request(self, verb: str, data: bytes) -> dict[str, Any]:
         try:
             handler = getattr(self, f"_do_{verb}")
             # No variable may hold the arguments, or `drop_unused` would count its references.
-            return self._returned(handler(*self._loaded(data)))
+            return self._describe_result(handler(*self._load_arguments(data)))
         except (KeyboardInterrupt, MemoryError):
             raise  # the worker reports the limit
         except BaseException as error:  # a student's code may raise anything
-            reply = self._returned((error, error.__cause__))
+            reply = self._describe_result((error, error.__cause__))
             return reply | {"raised": True, "where": lines_of(error)}
 
-    def _returned(self, value: Any) -> dict[str, Any]:
+    def _describe_result(self, value: Any) -> dict[str, Any]:
         """Describe a result, and what has happened to the shared containers."""
         if not self._is_sharing:
-            return {"value": Writer(self._kept).tagged(value)}
+            return {"value": Writer(self._describe_reference).tagged(value)}
         changed = self._shared.find_changed()
-        known = self._shared.numbers
-        writer = SharingWriter(self._kept, known, self._counter)
-        contents = [[number, writer.describe_content(one)] for number, one in changed.items()]
+        shared_numbers = self._shared.numbers
+        writer = SharingWriter(self._describe_reference, shared_numbers, self._counter)
+        contents = [
+            [number, writer.describe_content(container)] for number, container in changed.items()
+        ]
         described = writer.tagged(value)
         views = []
         if writer.new and "numpy" in sys.modules:
-            older = {number: self._shared[number] for number in known.values()}
+            older = {number: self._shared[number] for number in shared_numbers.values()}
             views = copies.find_loose_views(
                 writer.new, older, counts_lazy_copies=self._is_memory_inspected
             )
@@ -180,12 +182,12 @@ class Server:
 
     # -- objects -----------------------------------------------------------------------------------
 
-    def _loaded(self, data: bytes) -> Any:
+    def _load_arguments(self, data: bytes) -> Any:
         """Return the arguments of a request, and apply the test's changes."""
         try:
-            arguments, update = _Reader(a2b_base64(data), self._found).load()
+            arguments, update = _RequestUnpickler(a2b_base64(data), self._resolve_reference).load()
             if type(arguments) is bytes:
-                arguments = _Reader(arguments, self._found).load()
+                arguments = _RequestUnpickler(arguments, self._resolve_reference).load()
             self._is_sharing = update is not None
             new, contents, dropped = update or ({}, {}, ())
             for number, content in contents.items():
@@ -202,7 +204,7 @@ class Server:
         self._shared.record(new)
         return arguments
 
-    def _found(self, kind: str, key: Any) -> Any:
+    def _resolve_reference(self, kind: str, key: Any) -> Any:
         """Return the object that a request refers to instead of containing it."""
         if kind == "module":
             return import_module(key)
@@ -212,38 +214,51 @@ class Server:
             return self._borrowed.setdefault(key, Borrowed(self, key))
         return self._shared[key] if kind == "shared" else self._objects[key]
 
-    def _number(self, value: Any) -> int:
+    def _register_object(self, value: Any) -> int:
         number = self._numbers.setdefault(id(value), len(self._numbers))
         self._objects[number] = value
         return number
 
-    def _kept(self, value: Any) -> list[Any]:
+    def _describe_reference(self, value: Any) -> list[Any]:
         """Describe an object that stays here."""
         if isinstance(value, Exception) and ORIGINAL in vars(value):
             return ["original", vars(value)[ORIGINAL]]
         if type(value) is Borrowed:
             return ["borrowed", vars(value)[NUMBER]]
         if isinstance(value, type):
-            return ["class", self._class(value)]
-        described = [self._number(value), self._class(type(value))]
+            return ["class", self._register_class(value)]
+        numbers = [self._register_object(value), self._register_class(type(value))]
         if isinstance(value, BaseException):
-            return ["error", *described, Writer(self._kept).tagged(_plain(value.args)), _str(value)]
-        return ["object", *described]
+            return [
+                "error",
+                *numbers,
+                Writer(self._describe_reference).tagged(_stringify_errors(value.args)),
+                _format_error(value),
+            ]
+        return ["object", *numbers]
 
-    def _class(self, kind: type) -> int:
+    def _register_class(self, kind: type) -> int:
         """Return the number of a class. The next reply describes it if it is new."""
         if id(kind) not in self._numbers:
-            parents = [self._class(parent) for parent in kind.__bases__]
-            special = {
+            parents = [self._register_class(parent) for parent in kind.__bases__]
+            special_methods = {
                 name
-                for each in kind.__mro__[:-1]
-                for name, method in vars(each).items()
+                for base in kind.__mro__[:-1]
+                for name, method in vars(base).items()
                 if name.startswith("__") and method is not None
             }
-            own = (vars(each) for each in kind.__mro__ if each.__module__ == "__main__")
-            special |= {f"own {name}" for methods in own for name in special.intersection(methods)}
+            notebook_methods = (
+                vars(base) for base in kind.__mro__ if base.__module__ == "__main__"
+            )
+            special_methods |= {
+                f"own {name}"
+                for methods in notebook_methods
+                for name in special_methods.intersection(methods)
+            }
             names = [str(kind.__module__), kind.__name__, str(kind.__doc__ or "")[:2_000]]
-            self._classes.append([self._number(kind), *names, parents, sorted(special)])
+            self._classes.append(
+                [self._register_object(kind), *names, parents, sorted(special_methods)]
+            )
         return self._numbers[id(kind)]
 
     # -- verbs -------------------------------------------------------------------------------------
@@ -293,9 +308,9 @@ class Server:
         finally:
             if self._copies.were_used(value):
                 self._reply_extras["has_used_copy"] = True
-        warned = caught[:WARNINGS_MAX]
+        reported = caught[:WARNINGS_MAX]
         self._reply_extras["warnings"] = [
-            [self._class(one.category), str(one.message)] for one in warned
+            [self._register_class(warning.category), str(warning.message)] for warning in reported
         ]
         return value
 
@@ -344,10 +359,10 @@ class Server:
         else:
             names[name] = value
 
-    def _do_seed(self, plain: Any, of_numpy: Any) -> None:
-        import_module("random").setstate(plain)
-        if of_numpy is not None and "numpy" in sys.modules:
-            import_module("numpy.random").set_state(of_numpy)
+    def _do_seed(self, python_state: Any, numpy_state: Any) -> None:
+        import_module("random").setstate(python_state)
+        if numpy_state is not None and "numpy" in sys.modules:
+            import_module("numpy.random").set_state(numpy_state)
 
     def _do_write(self, name: str, content: bytes | None) -> None:
         """Write a file of the test's, or without content, delete it."""
@@ -362,21 +377,23 @@ class Server:
     def _do_read(self, names: list[str]) -> dict[str, bytes | None]:
         """Return those of the files that have changed since the test last saw them."""
         paths = {name: import_module("pathlib").Path(name) for name in names}
-        now = {name: path.read_bytes() if path.is_file() else None for name, path in paths.items()}
-        changed = {name: data for name, data in now.items() if data != self._files.get(name)}
+        contents = {
+            name: path.read_bytes() if path.is_file() else None for name, path in paths.items()
+        }
+        changed = {name: data for name, data in contents.items() if data != self._files.get(name)}
         self._files |= changed
         return changed
 
 
-class _Reader(pickle.Unpickler):
+class _RequestUnpickler(pickle.Unpickler):
     """Reads a request, in which some objects are only numbers."""
 
     def __init__(self, data: bytes, resolve_reference: Callable[[str, Any], Any]) -> None:
         super().__init__(io.BytesIO(data))
-        self._found = resolve_reference
+        self._resolve_reference = resolve_reference
 
     def persistent_load(self, pid: Any) -> Any:
-        return self._found(*pid)
+        return self._resolve_reference(*pid)
 
 
 SERVER = "_k8sedu_server"
@@ -415,16 +432,16 @@ class Borrowed:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_") and name not in EVENT_STATE:
             raise AttributeError(name)
-        return _forwarded("getattr")(self, name)
+        return _make_forwarding_method("getattr")(self, name)
 
     def __setattr__(self, name: str, value: Any) -> None:
-        _forwarded("setattr")(self, name, value)
+        _make_forwarding_method("setattr")(self, name, value)
 
     def __hash__(self) -> int:
         return hash(vars(self)[NUMBER])
 
 
-def _forwarded(verb: str) -> Callable[..., Any]:
+def _make_forwarding_method(verb: str) -> Callable[..., Any]:
     def method(self: Borrowed, /, *arguments: Any, **options: Any) -> Any:
         return vars(self)[SERVER].ask(vars(self)[NUMBER], verb, *arguments, **options)
 
@@ -432,7 +449,7 @@ def _forwarded(verb: str) -> Callable[..., Any]:
 
 
 for _verb in BORROWED:
-    setattr(Borrowed, _verb, _forwarded(_verb))
+    setattr(Borrowed, _verb, _make_forwarding_method(_verb))
 
 
 def lines_of(error: BaseException) -> str:
@@ -447,12 +464,15 @@ def lines_of(error: BaseException) -> str:
     return f" ({' → '.join(lines[-3:])})" if lines else ""
 
 
-def _plain(arguments: tuple[Any, ...]) -> tuple[Any, ...]:
+def _stringify_errors(arguments: tuple[Any, ...]) -> tuple[Any, ...]:
     """Return the arguments of an error without other errors, which may contain this one."""
-    return tuple(_str(one) if isinstance(one, BaseException) else one for one in arguments)
+    return tuple(
+        _format_error(argument) if isinstance(argument, BaseException) else argument
+        for argument in arguments
+    )
 
 
-def _str(error: BaseException) -> str:
+def _format_error(error: BaseException) -> str:
     try:
         return str(error)[:10_000]
     except Exception:  # a student's own class may have a faulty `__str__`

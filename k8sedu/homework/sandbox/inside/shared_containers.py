@@ -85,26 +85,28 @@ class _Entry:
         self.content = items_of(value) if type(value) in NESTING else value.copy()
 
     def has_changed(self) -> bool:
-        now = self.value
-        last: Any = self.content
-        if type(now) in NESTING:
-            items = items_of(now)
-            return len(items) != len(last) or not all(map(is_, items, last))
-        if hasattr(now, "axes"):  # pandas
-            return not now.equals(last) or _names_of(now) != _names_of(last)
-        if hasattr(now, "dtype"):  # NumPy
-            return (now.shape, now.tobytes()) != (last.shape, last.tobytes())
-        return bool(now != last)
+        current = self.value
+        recorded: Any = self.content
+        if type(current) in NESTING:
+            items = items_of(current)
+            return len(items) != len(recorded) or not all(map(is_, items, recorded))
+        if hasattr(current, "axes"):  # pandas
+            return not current.equals(recorded) or _list_axis_names(current) != _list_axis_names(
+                recorded
+            )
+        if hasattr(current, "dtype"):  # NumPy
+            return (current.shape, current.tobytes()) != (recorded.shape, recorded.tobytes())
+        return bool(current != recorded)
 
     def count_references(self) -> int:
         return getrefcount(self.value)
 
 
-def _names_of(table: Any) -> list[Any]:
+def _list_axis_names(table: Any) -> list[Any]:
     return [table.name if table.ndim == 1 else None, *(axis.names for axis in table.axes)]
 
 
-_UNUSED = _Entry([]).count_references()
+_UNUSED_REFERENCE_COUNT = _Entry([]).count_references()
 """The reference count of a container to which only its entry refers."""
 
 
@@ -138,7 +140,7 @@ class SharedContainers:
         """Forget the containers to which only this table refers, and return their numbers."""
         dropped = []
         for number in list(self._entries):
-            if self._entries[number].count_references() <= _UNUSED:
+            if self._entries[number].count_references() <= _UNUSED_REFERENCE_COUNT:
                 self.drop([number])
                 dropped.append(number)
         return dropped

@@ -38,7 +38,7 @@ WITH_PATHS = {
 """Functions of `os` → the number of their arguments that are paths."""
 
 
-class _Changes:
+class _ImportPatcher:
     """A finder for `sys.meta_path` that changes modules directly after their import."""
 
     def __init__(self) -> None:
@@ -67,27 +67,27 @@ class _Changes:
         return spec  # type: ignore[no-any-return]  # the loader's method is replaced
 
 
-_changes = _Changes()
+_patcher = _ImportPatcher()
 _semaphores: list[Any] = []
 """The locks with their memory. The C library must never close one, because it did not open it."""
 
 
 def allow_many_threads() -> None:
     """Let a thousand threads fit into the memory limit."""
-    _changes.add("threading", _small_stacks)
+    _patcher.add("threading", _use_small_stacks)
 
 
 def install() -> None:
     """Replace everything that a sandbox on Linux lacks."""
     allow_many_threads()
-    _changes.add("multiprocessing.context", _always_fork)
-    _changes.add("multiprocessing.connection", _named_pipes)
-    _changes.add("multiprocessing.synchronize", _unnamed_locks)
-    _changes.add("multiprocessing.heap", lambda heap: heap.Arena._dir_candidates.clear())
-    _changes.add("multiprocessing.shared_memory", _shared_files)
+    _patcher.add("multiprocessing.context", _always_fork)
+    _patcher.add("multiprocessing.connection", _use_named_pipes)
+    _patcher.add("multiprocessing.synchronize", _use_unnamed_locks)
+    _patcher.add("multiprocessing.heap", lambda heap: heap.Arena._dir_candidates.clear())
+    _patcher.add("multiprocessing.shared_memory", _use_files_for_shared_memory)
 
 
-def _small_stacks(threading: Any) -> None:
+def _use_small_stacks(threading: Any) -> None:
     start = threading.Thread.start
 
     @wraps(start)
@@ -108,35 +108,37 @@ def _always_fork(context: Any) -> None:
     context._default_context._default_context = fork
 
 
-def _unnamed_locks(synchronize: Any) -> None:
-    real = synchronize._multiprocessing.SemLock
+def _use_unnamed_locks(synchronize: Any) -> None:
+    lock_class = synchronize._multiprocessing.SemLock
     ctypes = import_module("ctypes")
 
-    def lock(kind: int, value: int, most: int, *_: Any) -> Any:
+    def create_lock(kind: int, value: int, max_value: int, *_: Any) -> Any:
         memory = import_module("mmap").mmap(-1, 64)
         address = ctypes.addressof(ctypes.c_char.from_buffer(memory))
         ctypes.CDLL(None).sem_init(ctypes.c_void_p(address), 1, value)
-        semaphore = real._rebuild(address, kind, most, None)
+        semaphore = lock_class._rebuild(address, kind, max_value, None)
         _semaphores.append((semaphore, memory))
         return semaphore
 
     synchronize._multiprocessing = type(sys)("_multiprocessing")
-    synchronize._multiprocessing.SemLock = lock
+    synchronize._multiprocessing.SemLock = create_lock
 
 
-def _shared_files(shared_memory: Any) -> None:
-    files = shared_memory._posixshmem
-    files.shm_open = lambda name, flags, mode=0o777: os.open(_own_path(name), flags, mode)
-    files.shm_unlink = lambda name: os.unlink(_own_path(name))  # noqa: PTH108  # pathlib would slow down each fork
+def _use_files_for_shared_memory(shared_memory: Any) -> None:
+    posix_shm = shared_memory._posixshmem
+    posix_shm.shm_open = lambda name, flags, mode=0o777: os.open(
+        _make_scratch_path(name), flags, mode
+    )
+    posix_shm.shm_unlink = lambda name: os.unlink(_make_scratch_path(name))  # noqa: PTH108  # pathlib would slow down each fork
 
 
-def _own_path(name: Any) -> str:
+def _make_scratch_path(name: Any) -> str:
     """Return a path in the scratch folder for the address of a socket or of shared memory."""
-    plain = re.sub(r"\W", "-", name if isinstance(name, str) else f"port {name[1]}")
-    return f"{import_module('tempfile').gettempdir()}/.{plain[-100:]}"
+    file_name = re.sub(r"\W", "-", name if isinstance(name, str) else f"port {name[1]}")
+    return f"{import_module('tempfile').gettempdir()}/.{file_name[-100:]}"
 
 
-def _named_pipes(connection: Any) -> None:
+def _use_named_pipes(connection: Any) -> None:
     class Duplex(connection.Connection):  # type: ignore[misc]  # the module is imported late
         """A connection that reads from one pipe and writes to another."""
 
@@ -152,7 +154,7 @@ def _named_pipes(connection: Any) -> None:
             super()._close()
 
     connection.SocketListener = lambda address, *_: _Listener(address, Duplex)
-    connection.SocketClient = lambda address: Duplex(*_connect(_own_path(address)))
+    connection.SocketClient = lambda address: Duplex(*_connect_client(_make_scratch_path(address)))
 
 
 class _Listener:
@@ -162,7 +164,7 @@ class _Listener:
         self._address = address
         self._last_accepted = None
         self._connection = connection
-        self._path = _own_path(address)
+        self._path = _make_scratch_path(address)
         os.mkfifo(self._path)
         self._descriptor = os.open(self._path, os.O_RDWR)
 
@@ -179,22 +181,22 @@ class _Listener:
             os.unlink(self._path)  # noqa: PTH108  # as above
 
 
-def _connect(listener: str) -> tuple[int, int]:
+def _connect_client(listener: str) -> tuple[int, int]:
     """Return a client's descriptors for reading and for writing."""
     try:
-        door = os.open(listener, os.O_WRONLY | os.O_NONBLOCK)
+        listener_pipe = os.open(listener, os.O_WRONLY | os.O_NONBLOCK)
     except OSError:
         raise ConnectionRefusedError("nothing listens at this address") from None
     name = os.urandom(NAME_BYTES // 2).hex()
-    up = f"{listener}.{name}.up"
-    down = f"{listener}.{name}.down"
-    for path in (up, down):
+    to_server = f"{listener}.{name}.up"
+    to_client = f"{listener}.{name}.down"
+    for path in (to_server, to_client):
         os.mkfifo(path)
-    os.write(door, name.encode())
-    os.close(door)
-    outgoing = os.open(up, os.O_WRONLY)
-    incoming = os.open(down, os.O_RDONLY)
-    for path in (up, down):
+    os.write(listener_pipe, name.encode())
+    os.close(listener_pipe)
+    outgoing = os.open(to_server, os.O_WRONLY)
+    incoming = os.open(to_client, os.O_RDONLY)
+    for path in (to_server, to_client):
         os.unlink(path)  # noqa: PTH108  # as above
     return incoming, outgoing
 
@@ -206,41 +208,41 @@ def redirect(job: bytes, folder: str, kept: Sequence[str]) -> None:
     if not any(word in job for word in (b"/tmp", b"/dev/shm", b'.py": ')):
         return
 
-    def moved(match: re.Match[str]) -> str:
+    def redirect_match(match: re.Match[str]) -> str:
         return match[0] if match[0].startswith((folder, *kept)) else folder + match[1]
 
-    def in_text(text: Any) -> Any:
+    def redirect_paths(text: Any) -> Any:
         if isinstance(text, list | tuple):
-            return list(map(in_text, text))
+            return list(map(redirect_paths, text))
         plain = os.fspath(text) if isinstance(text, os.PathLike) else text
-        found = re.sub(TEMPORARY, moved, plain) if isinstance(plain, str) else plain
-        return text if found == plain else found
+        redirected = re.sub(TEMPORARY, redirect_match, plain) if isinstance(plain, str) else plain
+        return text if redirected == plain else redirected
 
-    builtins.open = io.open = _converting(io.open, in_text, 1)
+    builtins.open = io.open = _wrap_with_conversion(io.open, redirect_paths, 1)
     for name, count in (WITH_PATHS | {"system": 1}).items():
         original = getattr(os, name)
-        setattr(os, name, _converting(original, in_text, count))
+        setattr(os, name, _wrap_with_conversion(original, redirect_paths, count))
         for group in (os.supports_fd, os.supports_dir_fd, os.supports_follow_symlinks):
             if original in group:
                 group.add(getattr(os, name))
 
-    def change(owner: Any, name: str, count: int) -> None:
-        setattr(owner, name, _converting(getattr(owner, name), in_text, count))
+    def patch_function(owner: Any, name: str, count: int) -> None:
+        setattr(owner, name, _wrap_with_conversion(getattr(owner, name), redirect_paths, count))
 
-    _changes.add("sqlite3", lambda sqlite3: change(sqlite3, "connect", 1))
-    _changes.add("subprocess", lambda subprocess: change(subprocess.Popen, "__init__", 2))
+    _patcher.add("sqlite3", lambda sqlite3: patch_function(sqlite3, "connect", 1))
+    _patcher.add("subprocess", lambda subprocess: patch_function(subprocess.Popen, "__init__", 2))
     if shells := sys.modules.get("IPython.core.interactiveshell"):
         run = shells.InteractiveShell.run_cell_magic
         shells.InteractiveShell.run_cell_magic = lambda shell, magic, line, cell: run(
-            shell, magic, line, in_text(cell) if magic in ("bash", "sh", "script") else cell
+            shell, magic, line, redirect_paths(cell) if magic in ("bash", "sh", "script") else cell
         )
 
 
-def _converting(function: Any, convert: Callable[[Any], Any], count: int) -> Any:
+def _wrap_with_conversion(function: Any, convert: Callable[[Any], Any], count: int) -> Any:
     """Return a function that converts its first arguments."""
 
     @wraps(function)
-    def converted(*arguments: Any, **options: Any) -> Any:
+    def wrapper(*arguments: Any, **options: Any) -> Any:
         return function(*map(convert, arguments[:count]), *arguments[count:], **options)
 
-    return converted
+    return wrapper

@@ -89,27 +89,29 @@ _NAMES = {numbers[_COLUMN]: name for name, numbers in NUMBERS.items()}
 
 def rules(version: int, handover: int, *, starts_programs: bool) -> dict[seccomp.Numbers, bytes]:
     """Return the filter's further rules for this version of Landlock."""
-    found = {name: unless(answer) for answer, names in ANSWERS.items() for name in names.split()}
-    found["clone"] = seccomp.for_clone(ASK, starts_programs=starts_programs)
-    found["sendmsg"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, handover, ALLOW))
-    found["prlimit64"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, 0, ALLOW))  # 0: its own limits
-    found["ioctl"] = unless(fails(errno.ENOTTY), (1, 0xFFFFFF00, TERMINAL_REQUESTS, ALLOW))
-    found["fcntl"] = _refusing(1, SETS_OWNER_OR_LEASE)
-    found["prctl"] = _refusing(0, PARENT_DEATH_OR_DUMPABLE)
-    for name, at in (("open", 1), ("openat", 2)):
+    by_name = {name: unless(answer) for answer, names in ANSWERS.items() for name in names.split()}
+    by_name["clone"] = seccomp.for_clone(ASK, starts_programs=starts_programs)
+    by_name["sendmsg"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, handover, ALLOW))
+    by_name["prlimit64"] = unless(NOT_PERMITTED, (0, seccomp.WHOLE, 0, ALLOW))  # 0: its own limits
+    by_name["ioctl"] = unless(fails(errno.ENOTTY), (1, 0xFFFFFF00, TERMINAL_REQUESTS, ALLOW))
+    by_name["fcntl"] = _refuse_values(1, SETS_OWNER_OR_LEASE)
+    by_name["prctl"] = _refuse_values(0, PARENT_DEATH_OR_DUMPABLE)
+    for name, position in (("open", 1), ("openat", 2)):
         # Before Linux 6.2, the right to read a file was enough to truncate it in this way.
-        cases = [(at, O_TRUNC | O_ACCMODE, O_TRUNC | mode, fails(errno.EACCES)) for mode in (0, 3)]
+        cases = [
+            (position, O_TRUNC | O_ACCMODE, O_TRUNC | mode, fails(errno.EACCES)) for mode in (0, 3)
+        ]
         if not starts_programs:
-            cases += [(at, flag, flag, ASK) for flag in (O_CREAT, O_TMPFILE)]
-        found[name] = unless(ALLOW, *cases)
+            cases += [(position, flag, flag, ASK) for flag in (O_CREAT, O_TMPFILE)]
+        by_name[name] = unless(ALLOW, *cases)
     if version < TRUNCATE_SINCE:
-        found["truncate"] = unless(NOT_PERMITTED)
+        by_name["truncate"] = unless(NOT_PERMITTED)
     if version < SCOPES_SINCE:
-        found |= dict.fromkeys(SIGNALS, unless(ASK))
-    return {NUMBERS[name]: rule for name, rule in found.items()}
+        by_name |= dict.fromkeys(SIGNALS, unless(ASK))
+    return {NUMBERS[name]: rule for name, rule in by_name.items()}
 
 
-def _refusing(argument: int, values: tuple[int, ...]) -> bytes:
+def _refuse_values(argument: int, values: tuple[int, ...]) -> bytes:
     """Return a rule that refuses a call if the argument at this position has one of the values."""
     return unless(ALLOW, *((argument, seccomp.WHOLE, value, NOT_PERMITTED) for value in values))
 
@@ -139,88 +141,98 @@ class Supervisor:
         request = ctypes.create_string_buffer(REQUEST.size)
         if _libc.ioctl(self.listener, RECEIVE, request):
             return  # a signal has interrupted the call
-        key, caller, _, number, _, _, *arguments = REQUEST.unpack(request.raw)
+        request_id, caller, _, number, _, _, *arguments = REQUEST.unpack(request.raw)
         try:
             error = 0
-            flags = self._decide(_NAMES[number], caller, arguments)
-        except OSError as refused:
-            error = -(refused.errno or errno.EPERM)
+            flags = self._decide_call(_NAMES[number], caller, arguments)
+        except OSError as refusal:
+            error = -(refusal.errno or errno.EPERM)
             flags = 0
         except (ValueError, OverflowError):
             error = -errno.EFAULT
             flags = 0
-        _libc.ioctl(self.listener, SEND, RESPONSE.pack(key, 0, error, flags))
+        _libc.ioctl(self.listener, SEND, RESPONSE.pack(request_id, 0, error, flags))
 
-    def _decide(self, name: str, caller: int, arguments: list[int]) -> int:
+    def _decide_call(self, name: str, caller: int, arguments: list[int]) -> int:
         """Return `CONTINUE` if the kernel may make the call, and 0 if it has been made."""
         if name in ("chmod", "fchmod", "fchmodat", "utimensat"):
-            self._change(name, caller, arguments)
+            self._change_metadata(name, caller, arguments)
             return 0
         if name == "clone":
             self._count_thread()
         elif name in ("open", "openat"):
             self._count_file()
         elif name in SIGNALS:
-            target = _signed(arguments[0])  # 0 is the caller's group, and -1 is everyone
+            target = _to_signed_int(arguments[0])  # 0 is the caller's group, and -1 is everyone
             if target == -1 or (target and os.getsid(abs(target)) != self._session):
-                raise _error(errno.EPERM)
+                raise _make_os_error(errno.EPERM)
         return CONTINUE
 
     def _count_thread(self) -> None:
         if self._spare_threads <= 0:
             self._spare_threads = confine.THREADS_MOST - usage.threads(self._list_job_processes())
         if self._spare_threads <= 0:
-            raise _error(errno.EAGAIN)
+            raise _make_os_error(errno.EAGAIN)
         self._spare_threads -= 1
 
     def _count_file(self) -> None:
         if self._spare_files <= 0:
             size_bytes, count = scratch.used(self._folder)
             if size_bytes > self._max_bytes or count >= confine.FILES_MOST:
-                raise _error(errno.ENOSPC)
+                raise _make_os_error(errno.ENOSPC)
             self._spare_files = count // MEASURED_EVERY
         self._spare_files -= 1
 
-    def _change(self, name: str, caller: int, arguments: list[int]) -> None:
+    def _change_metadata(self, name: str, caller: int, arguments: list[int]) -> None:
         """Change the permissions or the times of a file, if it is in the scratch folder."""
         # Bring the arguments into the order of `fchmodat` and `utimensat`.
         if name == "chmod":
             arguments = [AT_FDCWD, *arguments]
         elif name == "fchmod":
             arguments = [arguments[0], 0, *arguments[1:]]
-        start, path_at, value, flags = arguments[:4]
-        follows = name != "utimensat" or not flags & AT_SYMLINK_NOFOLLOW
-        path = _read(caller, path_at, PATH_BYTES).partition(b"\0")[0] if path_at else b""
-        with ExitStack() as opened:
-            target = _opened(caller, _signed(start), path, follows=follows)
-            opened.callback(os.close, target)
+        base_descriptor, path_address, value, flags = arguments[:4]
+        follows_links = name != "utimensat" or not flags & AT_SYMLINK_NOFOLLOW
+        path = (
+            _read_memory(caller, path_address, PATH_BYTES).partition(b"\0")[0]
+            if path_address
+            else b""
+        )
+        with ExitStack() as stack:
+            target = _open_callers_file(
+                caller, _to_signed_int(base_descriptor), path, follows=follows_links
+            )
+            stack.callback(os.close, target)
             link = f"/proc/self/fd/{target}"
             mode = os.fstat(target).st_mode
             if not f"{os.readlink(link)}/".startswith(f"{self._folder}/"):  # noqa: PTH115  # pathlib would slow down each fork
-                raise _error(errno.EPERM)
+                raise _make_os_error(errno.EPERM)
             if name != "utimensat":
                 permissions = value & 0o777
                 if stat.S_ISDIR(mode):
                     permissions |= 0o700  # the zygote must be able to measure each folder
                 os.chmod(link, permissions)  # noqa: PTH101  # as above
             elif not stat.S_ISLNK(mode):
-                times = _read(caller, value, TIMES_BYTES).ljust(TIMES_BYTES) if value else None
+                times = (
+                    _read_memory(caller, value, TIMES_BYTES).ljust(TIMES_BYTES) if value else None
+                )
                 confine.expect_done(_libc.utimensat(AT_FDCWD, link.encode(), times, 0), name)
 
 
-def _opened(caller: int, start: int, path: bytes, *, follows: bool) -> int:
+def _open_callers_file(caller: int, base_descriptor: int, path: bytes, *, follows: bool) -> int:
     """Return a descriptor of the file that a process means by a descriptor and a path."""
-    own = b"/proc/%d" % caller
+    proc_folder = b"/proc/%d" % caller
     if path.startswith(b"/proc/self/"):
-        path = own + path.removeprefix(b"/proc/self")
-    first = own + (b"/cwd" if start == AT_FDCWD else b"/fd/%d" % start)
+        path = proc_folder + path.removeprefix(b"/proc/self")
+    base_path = proc_folder + (
+        b"/cwd" if base_descriptor == AT_FDCWD else b"/fd/%d" % base_descriptor
+    )
     if not path:
-        return os.open(first, os.O_PATH)
-    whole = path if path.startswith(b"/") else first + b"/" + path
-    return os.open(whole, os.O_PATH | (0 if follows else os.O_NOFOLLOW))
+        return os.open(base_path, os.O_PATH)
+    full_path = path if path.startswith(b"/") else base_path + b"/" + path
+    return os.open(full_path, os.O_PATH | (0 if follows else os.O_NOFOLLOW))
 
 
-def _read(process: int, address: int, size: int) -> bytes:
+def _read_memory(process: int, address: int, size: int) -> bytes:
     memory = os.open(f"/proc/{process}/mem", os.O_RDONLY)
     try:
         return os.pread(memory, size, address)
@@ -228,9 +240,9 @@ def _read(process: int, address: int, size: int) -> bytes:
         os.close(memory)
 
 
-def _signed(argument: int) -> int:
+def _to_signed_int(argument: int) -> int:
     return ctypes.c_int(argument).value
 
 
-def _error(number: int) -> OSError:
+def _make_os_error(number: int) -> OSError:
     return OSError(number, os.strerror(number))
