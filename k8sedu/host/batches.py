@@ -85,7 +85,8 @@ class Grid(NamedTuple):
         except Exception as error:
             sentence = f"{type(error).__name__}: {error}"
             raise SweepError(f"the run with {self.describe(number)} failed: {sentence}") from error
-        return Outcome(result, tuple(dict.fromkeys((w.category, str(w.message)) for w in caught)))
+        distinct = dict.fromkeys((warning.category, str(warning.message)) for warning in caught)
+        return Outcome(result, tuple(distinct))
 
 
 def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool | None) -> list[Any]:
@@ -193,13 +194,14 @@ def _call_remotely(
     waiting = deque((batch, pool.submit(_call_batch, packed, batch, sweep_id)) for batch in batches)
     try:
         while waiting:
-            answer = pickle.loads(waiting[0][1].result())
+            numbers_awaited, future = waiting[0]
+            answer = pickle.loads(future.result())
             if isinstance(answer, SweepError):
                 raise answer
             yield from answer
             waiting.popleft()
     except BrokenExecutor as error:
-        first = grid.describe(waiting[0][0][0])
+        first = grid.describe(numbers_awaited[0])
         raise SweepError(f"the run with {first}, or one soon after it, failed: {error}") from None
     finally:
         for _, future in waiting:

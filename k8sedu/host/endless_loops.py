@@ -76,7 +76,7 @@ class LineLimit:
     """
 
     def __init__(self, most: int = MOST_LINES, *, allows_debugger: bool = True) -> None:
-        self._most = self._left = most
+        self._max_lines = self._lines_left = most
         self._allows_debugger = allows_debugger
         self._is_on = False
 
@@ -98,26 +98,26 @@ class LineLimit:
         """Stop counting while the function executes code from k8sedu. Each pause counts as a fixed
         number of lines.
         """
-        self._left -= LINES_OF_A_CALL
+        self._lines_left -= LINES_OF_A_CALL
         if self._is_on:
             sys.settrace(None)
 
     def begin(self) -> None:
         """Restart the count, because the function has sent a request."""
-        self._left = self._most
+        self._lines_left = self._max_lines
 
     def resume(self) -> None:
         """Continue to count."""
         if self._is_on:
-            sys.settrace(self._watch)
+            sys.settrace(self._count_line)
 
-    def _watch(self, frame: FrameType, event: str, _argument: Any) -> Any:
+    def _count_line(self, frame: FrameType, event: str, _argument: Any) -> Any:
         if event == "call" and _JUMP_TO_ITSELF in frame.f_code.co_code:
             frame.f_trace_opcodes = True  # Python 3.11 reports no lines for `while True: pass`
-        self._left -= 1
-        if self._left < 0:
-            raise EndlessLoopError(self._most)
-        return self._watch
+        self._lines_left -= 1
+        if self._lines_left < 0:
+            raise EndlessLoopError(self._max_lines)
+        return self._count_line
 
 
 @contextmanager
@@ -237,8 +237,9 @@ class Watchdog:
             begin_s = self._begin_s
             if begin_s is None:
                 continue
-            place = begin_s, max(map(self._line_in, sys._current_frames().values()))
-            looks = looks + 1 if place == seen and place[1] else 0
+            line = max(map(self._line_in, sys._current_frames().values()))
+            place = (begin_s, line)  # the start time identifies the run
+            looks = looks + 1 if place == seen and line else 0
             seen = place
             if time.process_time() - begin_s > MOST_S or looks > MOST_LOOKS:
                 self._stop()

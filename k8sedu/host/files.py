@@ -72,9 +72,8 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
     else:
         _announce(path)
         with path.open("rb") as file:
-            size = os.fstat(
-                file.fileno()
-            ).st_size  # the size of a pipe is 0, so its bytes are counted while reading
+            # The size of a pipe is 0, so its bytes are counted while reading.
+            size = os.fstat(file.fileno()).st_size
             data = read_at_most(file, most_bytes) if size <= most_bytes else b""
     if data.startswith(GZIP):
         # gzip ends with the unpacked size, so most files that are too large need no unpacking

@@ -22,7 +22,7 @@ NOT_SAVED = Words("Your progress is not saved: ", "你的进度不会被保存�
 
 
 class NewerFormatError(K8sEduError, RuntimeError):
-    """A file from a newer release. This is no `ValueError`, which readers treat as damage."""
+    """A file from a newer release. This is not a `ValueError`, which readers treat as damage."""
 
 
 def check_format(
@@ -33,7 +33,8 @@ def check_format(
 
     >>> check_format("ada.json", "k8sedu homework result 1", "k8sedu homework result 2")
     """
-    theirs, ours = (NUMBERED.fullmatch(str(each)) for each in (stored, supported))
+    theirs = NUMBERED.fullmatch(str(stored))
+    ours = NUMBERED.fullmatch(str(supported))
     if not theirs or not ours or theirs["kind"] not in (None, ours["kind"]):
         return
     if float(theirs["number"]) > float(ours["number"]):

@@ -52,7 +52,8 @@ def resident_bytes() -> int:
         return 0
     try:
         with open("/proc/self/statm", "rb") as sizes:  # noqa: PTH123 (pathlib is slow to import)
-            return int(sizes.read().split()[1]) * resource.getpagesize()
+            resident_pages = int(sizes.read().split()[1])
+            return resident_pages * resource.getpagesize()
     except OSError:
         return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss if sys.platform == "darwin" else 0
 

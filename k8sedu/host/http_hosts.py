@@ -37,8 +37,8 @@ class Hosts:
         self.is_local = ipaddress.ip_address(address).is_loopback
         """Whether only this computer can connect."""
         listed = {_name_in(each.strip()) for each in os.environ.get(VARIABLE, "").split(",")}
-        self._listed = listed - {""}
-        self._given = _name_in(name)
+        self._allowed_names = listed - {""}
+        self._listen_name = _name_in(name)
 
     def knows(self, host: str) -> bool:
         """Return whether the value of a Host header names this server. Its port does not matter,
@@ -47,7 +47,7 @@ class Hosts:
         name = _name_in(host)
         if not name:
             return False
-        if name in ("localhost", self._given) or name in self._listed:
+        if name in ("localhost", self._listen_name) or name in self._allowed_names:
             return True
         try:
             address = ipaddress.ip_address(name)
@@ -62,7 +62,7 @@ class Hosts:
         if scheme not in ("http", "https") or not _name_in(authority):
             return False
         # A reverse proxy may replace Host, but the browser still names the proxy in Origin.
-        return authority == host.lower() or _name_in(authority) in self._listed
+        return authority == host.lower() or _name_in(authority) in self._allowed_names
 
     @cached_property
     def _own_names(self) -> set[str]:

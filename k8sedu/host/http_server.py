@@ -32,7 +32,8 @@ HTTP2 = b"PRI"
 PIECE_BYTES = 65_536
 SILENCE_S = 30
 """Time after which idle connections are closed."""
-LINGER_S, LINGER_PIECES = 1.0, 64
+LINGER_S = 1.0
+LINGER_PIECES = 64
 """How long the server waits for each piece of a refused request, and how many pieces it reads."""
 
 
@@ -143,11 +144,8 @@ class Handler(_Guarded):
 
     def handle(self) -> None:
         """Serve the connection, or forward it if it uses HTTP/2."""
-        port = (
-            self.server.http2_port()
-            if self.connection.recv(len(HTTP2), socket.MSG_PEEK) == HTTP2
-            else 0
-        )
+        is_http2 = self.connection.recv(len(HTTP2), socket.MSG_PEEK) == HTTP2
+        port = self.server.http2_port() if is_http2 else 0
         if port:
             hand_on(self.connection, port)
         else:

@@ -49,9 +49,8 @@ def leaving(sentence: str) -> Iterator[None]:
 
 def _leave(sentence: str) -> NoReturn:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    end_all = getattr(
-        sys.modules.get("k8sedu.host.processes"), "end_all", None
-    )  # may still be loading
+    processes = sys.modules.get("k8sedu.host.processes")
+    end_all = getattr(processes, "end_all", None)  # the module may still be loading
     if end_all is not None:
         end_all()
     line = "\r\033[K" if os.isatty(2) else ""  # delete a progress bar
@@ -63,10 +62,8 @@ def _is_heard(handler: object) -> bool:
     """Return whether Ctrl-C has an effect here: only in the main thread, and not if signals are
     ignored, as with `nohup`.
     """
-    return threading.current_thread() is threading.main_thread() and handler not in {
-        signal.SIG_IGN,
-        None,
-    }
+    is_main_thread = threading.current_thread() is threading.main_thread()
+    return is_main_thread and handler not in {signal.SIG_IGN, None}
 
 
 @contextmanager
@@ -90,9 +87,7 @@ def _kept_for_later() -> Iterator[None]:
 
 @contextmanager
 def _blocked() -> Iterator[None]:
-    from k8sedu.host.operating_system import (
-        block_ctrl_c,  # here, so that the command starts quickly
-    )
+    from k8sedu.host.operating_system import block_ctrl_c  # late, so that commands start quickly
 
     was_blocked = block_ctrl_c(is_blocked=True)
     try:

@@ -441,7 +441,9 @@ def can_fork() -> bool:
 
 def usable_cpus() -> int:
     """Return the number of CPUs that this process may use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    if hasattr(os, "sched_getaffinity"):
+        return len(os.sched_getaffinity(0))
+    return os.cpu_count() or 1
 
 
 def wait_for(process: subprocess.Popen[bytes], timeout_s: float = float("inf")) -> int | None:

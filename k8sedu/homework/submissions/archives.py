@@ -54,7 +54,7 @@ def unpack(archive: Path, folder: Path, *, most_bytes: int = BYTES_MAX) -> None:
     Raises:
         ArchiveError: the file is not an archive, or its content is too large.
     """
-    list(_unpacked(archive, folder, most_bytes))
+    _unpacked(archive, folder, most_bytes)
     unpack_inner(folder)
 
 
@@ -62,16 +62,17 @@ def unpack_inner(folder: Path, depth: int = DEPTH) -> None:
     """Unpack the archives that students handed in, next to their files, and the archives within
     them.
     """
-    for path in [
+    inner_archives = [
         path
         for path in sorted(folder.rglob("*"))
         if is_archive(path) and path.is_file() and not path.is_symlink()
-    ]:
+    ]
+    for path in inner_archives:
         inner = path.with_suffix("")
         if inner.exists() or path.suffix.lower() != ".zip":
             inner = path.with_name(f"{path.name} (unpacked)")
         with suppress(ArchiveError):
-            list(_unpacked(path, inner, STUDENTS_MAX))
+            _unpacked(path, inner, STUDENTS_MAX)
             path.unlink()
             if depth > 1:
                 unpack_inner(inner, depth - 1)
@@ -95,17 +96,15 @@ def opens(path: Path) -> bool:
         return False
 
 
-def _unpacked(archive: Path, folder: Path, most_bytes: int) -> Iterator[Path]:
+def _unpacked(archive: Path, folder: Path, most_bytes: int) -> None:
+    read_files = _of_tar if archive.name.lower().endswith(TARS) else _of_zip
     try:
-        for name, content in (_of_tar if archive.name.lower().endswith(TARS) else _of_zip)(
-            archive, most_bytes
-        ):
+        for name, content in read_files(archive, most_bytes):
             parts = [part for part in PurePosixPath(name).parts if part not in ("/", "..", ".")]
             if parts and "__MACOSX" not in parts and not parts[-1].startswith("."):
                 path = _free(folder.joinpath(*map(_fitting, parts)))
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)
-                yield path
     except NoDetectorError:
         raise NoDetectorError.about(f"a file name in {archive.name}") from None
     except (
@@ -160,7 +159,7 @@ def _fitting(name: str) -> str:
     """
     if len(name.encode()) <= LONGEST:
         return name
-    start = name.encode()[: LONGEST - 9].decode(errors="ignore")
+    start = name.encode()[: LONGEST - 9].decode(errors="ignore")  # 9 for "~" and the checksum
     ending = PurePosixPath(name).suffix[:10]
     return f"{start}~{zlib.crc32(name.encode()):08x}{ending}"
 
@@ -177,7 +176,7 @@ def _name(info: zipfile.ZipInfo) -> str:
     """
     name = info.filename
     if not info.flag_bits & _UTF8 and not name.isascii():
-        data = name.encode("cp437", "replace")
+        data = name.encode("cp437", "replace")  # undo the decoding that `zipfile` assumes
         try:
             name = data.decode()
         except UnicodeDecodeError:

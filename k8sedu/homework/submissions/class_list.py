@@ -100,14 +100,9 @@ def read_class(path: Path) -> ClassList:
     """
     saved, table = opened(path)
     lines: dict[int, Student] = {}
-    notes = [
-        *saved.notes,
-        *(
-            [f"{path.name} has only names, so they are used as the students' ids"]
-            if table.columns in (BY_NAME, IN_TWO)
-            else ()
-        ),
-    ]
+    notes = list(saved.notes)
+    if table.columns in (BY_NAME, IN_TWO):
+        notes.append(f"{path.name} has only names, so they are used as the students' ids")
     rows = dict(_rows(table))
     remarks = _remarks(saved, table, rows)
     for line, row in rows.items():
@@ -121,9 +116,9 @@ def read_class(path: Path) -> ClassList:
         raise RosterError(f"{path.name} contains no students; it needs one row per student")
     lines = _known_by_more(lines)
     _expect_each_once(path, lines)
-    return ClassList(
-        tuple(lines.values()), (*notes, *_shorter(path, lines), *_lost(path, lines)), lines
-    )
+    notes += _shorter(path, lines)
+    notes += _lost(path, lines)
+    return ClassList(tuple(lines.values()), tuple(notes), lines)
 
 
 def _rows(table: Table) -> Iterator[tuple[int, Row]]:
@@ -151,9 +146,8 @@ def _rows(table: Table) -> Iterator[tuple[int, Row]]:
             (line, row | {"student": row["identifier"], "name": row["student"]})
             for line, row in rows.items()
         )
-    elif (
-        table.columns != CANVAS and "id" in names and "student" not in names
-    ):  # an internal number from another program, if there is a better id
+    elif table.columns != CANVAS and "id" in names and "student" not in names:
+        # The column ID may hold another program's internal number, so prefer the student number.
         yield from (
             (line, row | {"student": row["number"] or row["student"]}) for line, row in rows.items()
         )
@@ -168,19 +162,19 @@ def _without_words(rows: Mapping[int, Row]) -> dict[int, Row]:
     gaps = [line for line, row in rows.items() if row["student"] and is_missing(row["student"])]
     if any(row["student"].isalpha() for line, row in rows.items() if line not in gaps):
         return dict(rows)
-    return {
-        line: {
-            name: "" if line in gaps and is_missing(cell) else cell for name, cell in row.items()
+    cleaned = dict(rows)
+    for line in gaps:
+        cleaned[line] = {
+            name: "" if is_missing(cell) else cell for name, cell in rows[line].items()
         }
-        for line, row in rows.items()
-    }
+    return cleaned
 
 
 def _of_classroom(row: Row) -> Row:
     """Return a row of GitHub Classroom's roster, whose identifier is any text, often a name."""
     called = _spoken(row["student"]) or row.get("github", "")
     name = called if " " in called else row.get("name", "")
-    return row | {"student": called and file_name(called), "name": name}
+    return row | {"student": file_name(called) if called else "", "name": name}
 
 
 def _spoken(name: str) -> str:
@@ -207,54 +201,55 @@ def _are_names(rows: Sequence[Row]) -> bool:
 
 def _remarks(saved: Saved, table: Table, rows: Mapping[int, Row]) -> dict[int, str]:
     """Return the lines with a remark or a total that could be mistaken for a student."""
-    lines = list(enumerate(saved.lines, 1))[table.header_line :]
-    notes = {
-        at: cells
-        for at, line in lines
-        if (
-            cells := [
-                cell for field in line.split(table.separator) if (cell := field.strip(' "\n'))
-            ]
-        )
-    }
-    remarks = _last_remarks(list(notes.items())) | {
-        at: cells[0] for at, cells in notes.items() if is_count(cells)
-    }
+    notes = _split_lines(saved, table)
+    remarks = _last_remarks(list(notes.items()))
+    remarks |= {at: cells[0] for at, cells in notes.items() if is_count(cells)}
     are_named = any(map(full_name, rows.values()))
     have_blanks = any(" " in row["student"] for row in rows.values() if full_name(row))
     is_below = False
     for line, row in rows.items():
         is_below = is_below or line in remarks or no_student(row) not in ("", EMPTY)
         is_alone = are_named and not full_name(row)
-        if is_alone and (
-            is_below or (" " in row["student"] and not have_blanks)
-        ):  # for example, Group A
+        is_heading = " " in row["student"] and not have_blanks  # for example, Group A
+        if is_alone and (is_below or is_heading):
             remarks[line] = next(filter(None, row.values()), "")
     return {
         line: f"{text[:60]!r} is not a student and was skipped" for line, text in remarks.items()
     }
 
 
+def _split_lines(saved: Saved, table: Table) -> dict[int, list[str]]:
+    """Return line number → the nonempty cells, for the lines below the header that have any."""
+    cells_by_line = {}
+    for number, line in list(enumerate(saved.lines, 1))[table.header_line :]:
+        stripped = (field.strip(' "\n') for field in line.split(table.separator))
+        if cells := [cell for cell in stripped if cell]:
+            cells_by_line[number] = cells
+    return cells_by_line
+
+
 def _last_remarks(rows: Sequence[tuple[int, list[str]]]) -> dict[int, str]:
     """Return the last lines that contain only one text, such as the date of the export."""
-    others = [cells[0] for _, cells in rows if len(cells) > 1] or [
-        cells[0] for _, cells in rows[:-1]
-    ]
-    unlike = (
-        form
-        for form in (REMARK, DATED)
-        if sum(map(bool, map(form.search, others))) * 5 <= len(others)
-    )
-    form = next(unlike, None)
+    others = [cells[0] for _, cells in rows if len(cells) > 1]
+    if not others:  # a list with one column
+        others = [cells[0] for _, cells in rows[:-1]]
+    # A pattern identifies remarks only if the students' own rows rarely match it.
+    form = next((form for form in (REMARK, DATED) if _matches_rarely(form, others)), None)
     last = takewhile(lambda row: _is_remark(row[1], form), reversed(rows))
     return {at: texts[0] for at, texts in last}
 
 
+def _matches_rarely(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
+    """Return True if the pattern matches at most a fifth of the texts."""
+    match_count = sum(1 for text in texts if pattern.search(text))
+    return match_count * 5 <= len(texts)
+
+
 def _is_remark(texts: Sequence[str], form: re.Pattern[str] | None) -> bool:
     """Return True if the line is a single remark, or a form field such as `Date:`."""
-    return all(text.endswith((":", "：")) for text in texts) or (
-        len(texts) == 1 and form is not None and form.search(texts[0]) is not None
-    )
+    if all(text.endswith((":", "：")) for text in texts):
+        return True
+    return len(texts) == 1 and form is not None and form.search(texts[0]) is not None
 
 
 def _shorter(path: Path, lines: Mapping[int, Student]) -> Iterator[str]:
@@ -262,8 +257,8 @@ def _shorter(path: Path, lines: Mapping[int, Student]) -> Iterator[str]:
     removed its leading zeros.
     """
     lengths = Counter(len(student.id) for student in lines.values() if student.id.isdecimal())
-    usual = max(lengths, key=lambda length: (lengths[length], length), default=0)
-    usual = max(lengths) if usual >= LONG else usual
+    commonest_length = max(lengths, key=lambda length: (lengths[length], length), default=0)
+    usual = max(lengths) if commonest_length >= LONG else commonest_length
     for line, student in lines.items():
         if student.id.isdecimal() and len(student.id) < usual:
             met = f"{path.name}, line {line}: the number {student.id} is shorter than others"
@@ -394,9 +389,9 @@ def _names_alone(saved: Saved) -> tuple[Column, ...] | None:
                 for name, cell in zip(table.header, row, strict=False)
                 if folded(name) not in known
             ]
-            if not "".join(others).strip() and not any(
-                letter.isdecimal() for letter in "".join(names)
-            ):
+            has_other_data = bool("".join(others).strip())
+            has_digits = any(letter.isdecimal() for letter in "".join(names))
+            if not has_other_data and not has_digits:
                 return columns
     return None
 
@@ -408,4 +403,5 @@ def _is_canvas(text: str) -> bool:
     lines = text.splitlines()[:10]
     is_its_own = re.search("sis (user|login) id|points possible", "\n".join(lines), re.IGNORECASE)
     called = Column("name", others=("student", "last name"))
-    return columns_found(lines, (called, *CANVAS[1:3])) == 3 and bool(is_its_own)
+    id_column, section_column = CANVAS[1:3]
+    return columns_found(lines, (called, id_column, section_column)) == 3 and bool(is_its_own)

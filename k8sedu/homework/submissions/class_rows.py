@@ -74,6 +74,7 @@ _FEW = re.compile(r"=|\d{1,4}(?!\d)")
 formula for a total.
 """
 EMPTY = "nobody"
+"""The reason for skipping a row that needs no note."""
 
 
 def of_canvas(row: Row) -> Row:
@@ -109,13 +110,9 @@ def no_student(row: Row) -> str:
     cells = [
         value for name, value in row.items() if value and name != "role" and value not in MISSING
     ]
-    return (
-        f"{cells[0]!r} is not a student and was skipped"
-        if is_count(cells)
-        else ""
-        if cells
-        else EMPTY
-    )
+    if is_count(cells):
+        return f"{cells[0]!r} is not a student and was skipped"
+    return "" if cells else EMPTY
 
 
 def is_count(cells: Sequence[str]) -> bool:
@@ -152,9 +149,9 @@ def student_in(row: Row, where: str) -> Student:
     else:  # Moodle's own number is an id only if grading is anonymous
         named = (plain_id(row["student"]), number, account, email if "@" in email else "")
         called = next((name for name in named if name and not PARTICIPANT.fullmatch(name)), "")
-        called = _expect_id(
-            called or (f"Participant {participant[1]}" if participant else ""), where
-        )
+        if not called and participant:
+            called = f"Participant {participant[1]}"
+        called = _expect_id(called, where)
         others = {
             "number": number,
             "account": account,
@@ -163,14 +160,14 @@ def student_in(row: Row, where: str) -> Student:
         }
     others["GitHub"] = row.get("github", "").removeprefix("@")
     known = {name: value for name, value in others.items() if value}
-    extension = (
-        row["status"] if participant and read_written(row["status"]) else ""
-    )  # Moodle writes no other dates in this column
+    # A date in Moodle's status is always that of an extension.
+    extension = row["status"] if participant and read_written(row["status"]) else ""
+    due = row.get("due", "") or extension or row.get("override", "")  # Moodle's own precedence
     return Student(
         id=called,
         name=full_name(row),
         email=email,
-        due=row.get("due", "") or extension or row.get("override", ""),  # Moodle's own precedence
+        due=due,
         others=known,
         submitted=row.get("handed in", ""),
         is_draft=bool(participant and DRAFT.match(row["status"])),
@@ -232,16 +229,14 @@ def plain_id(cell: str) -> str:
     ... ]
     ['0012', '20261234', '20261234', '20261234', '2026', '', '0012', '2.02612E+11']
     """
-    typed = (
-        "".join(str(decimal(letter, letter)) for letter in normalize("NFKC", cell))
-        .removeprefix("'")
-        .strip()
-    )
+    with_ascii_digits = "".join(str(decimal(letter, letter)) for letter in normalize("NFKC", cell))
+    typed = with_ascii_digits.removeprefix("'").strip()
     if typed in MISSING:
         return ""
     typed = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", typed)  # Brightspace writes ids this way
     if re.fullmatch(r"\d{1,3}([.,'’]\d{3})+", typed) or "\xa0" in cell or "\u202f" in cell:
-        typed = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", typed)
+        typed = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", typed)  # remove thousands separators
+    # Scientific notation has lost no digit if it has as many decimals as its exponent says.
     if (short := SHORTENED.fullmatch(typed)) and len(short[1] or "") > int(typed[-2:]):
         typed = str(int(Decimal(typed.replace(",", "."))))
     return re.sub(r"^(\d+)[.,]00?$", r"\1", typed)
@@ -251,7 +246,8 @@ def full_name(row: Row) -> str:
     """Return first and last name, in the order that is usual in their language."""
     name, first, last = (_word(row.get(key, "")) for key in ("name", "first name", "last name"))
     if name and first and not last and first not in name:  # Name, Vorname
-        name, last = "", name
+        last = name
+        name = ""
     if name or not (first or last):
         return name
     is_chinese = all("\u4e00" <= letter <= "\u9fff" for letter in first + last)

@@ -89,16 +89,16 @@ class FileNames:
             if "GitHub" in student.others
         }
         plain = set(map(_plain, names))
-        self._shared = _in_most([set(_WORD.findall(name)) for name in plain], least=2)
-        self._shared |= set(_WORD.findall(_plain(assignment)))
-        self._prefixes = _in_most([set(_prefixes(name)) for name in plain], least=1)
-        self._classroom = self._of_classroom(plain)
+        self._shared_words = _in_most([set(_WORD.findall(name)) for name in plain], min_count=2)
+        self._shared_words |= set(_WORD.findall(_plain(assignment)))
+        self._shared_prefixes = _in_most([set(_prefixes(name)) for name in plain], min_count=1)
+        self._classroom_prefixes = self._of_classroom(plain)
 
     def _of_classroom(self, names: set[str]) -> list[str]:
         """Return the prefixes after which most names continue with a listed GitHub username."""
         found = {
             prefix: sum(name.removeprefix(prefix) in self._accounts for name in names)
-            for prefix in ("", *self._prefixes)
+            for prefix in ("", *self._shared_prefixes)
         }
         best = max(found.values())
         if best <= len(names & set(map(_plain, self._students))):  # `collect` has named them
@@ -108,12 +108,16 @@ class FileNames:
     def endings(self, name: str) -> list[str]:
         """Return the name without each prefix that most names share, the longest ending first."""
         text = _plain(name)
-        return [text[len(prefix) :] for prefix in _prefixes(text) if prefix in self._prefixes]
+        return [
+            text[len(prefix) :] for prefix in _prefixes(text) if prefix in self._shared_prefixes
+        ]
 
     def repository(self, name: str) -> Reading | None:
         """Return the owner of a repository, or None if the name is not from GitHub Classroom."""
         text = _plain(name)
-        users = [text[len(prefix) :] for prefix in self._classroom if text.startswith(prefix)]
+        users = [
+            text[len(prefix) :] for prefix in self._classroom_prefixes if text.startswith(prefix)
+        ]
         owners = sorted({self._accounts[user] for user in users if user in self._accounts})
         if owners:
             return Reading(tuple(owners), len(owners) == 1)
@@ -145,6 +149,7 @@ class FileNames:
         return self._judged(self._students[student], text, parts, rest)
 
     def _mentions(self, text: str, words: Sequence[re.Match[str]]) -> Iterator[_Mention]:
+        """Yield each run of consecutive words that is a student's id or name."""
         letters = [plain_letters(word[0]) for word in words]
         for first, word in enumerate(words):
             for last in range(first, min(first + WORDS_MAX, len(words))):
@@ -158,14 +163,17 @@ class FileNames:
         self, student: Student, text: str, parts: Sequence[str], rest: Sequence[str]
     ) -> Reading:
         """Decide whether the rest of a file name may belong to someone who is not listed."""
-        own = [word for word in rest if word not in self._shared]
-        if any(sum(map(str.isdecimal, part)) >= LONG for part in parts):
+        own = [word for word in rest if word not in self._shared_words]
+        has_student_number = any(sum(map(str.isdecimal, part)) >= LONG for part in parts)
+        if has_student_number:
+            # Two or three further Chinese characters may be another person's name.
             is_name = len(re.findall(f"[{_HAN}]", "".join(own))) in (2, 3)
             is_chinese = bool(re.match(f"[{_HAN}]", student.name))
             is_strange = is_name and is_chinese and len(set(parts)) == 1
-            return Reading((student.id,), not is_strange, is_strange)
+            return Reading((student.id,), is_sure=not is_strange, is_contradicted=is_strange)
+        # A number that is as long as the student's own may be another student's.
         lengths = {len(key) for key in (student.id, *student.others.values()) if key.isdecimal()}
-        if any(word.isdecimal() and LONG <= len(word) in lengths for word in own):
+        if any(word.isdecimal() and len(word) >= LONG and len(word) in lengths for word in own):
             return Reading((student.id,), is_contradicted=True)
         is_whole = any(self._is_whole_name(part, text, student) for part in parts)
         return Reading((student.id,), is_whole or all(word.isdecimal() for word in own))
@@ -195,10 +203,10 @@ def _prefixes(name: str) -> list[str]:
     return [name[: match.end()] for match in re.finditer("-", name)]
 
 
-def _in_most(parts: Sequence[set[str]], *, least: int) -> set[str]:
-    """Return the texts that are in more than half of the sets, and in at least `least`."""
+def _in_most(parts: Sequence[set[str]], *, min_count: int) -> set[str]:
+    """Return the texts that are in more than half of the sets, and in at least `min_count`."""
     counts = Counter(text for some in parts for text in some)
-    return {text for text, count in counts.items() if count * 2 > len(parts) and count >= least}
+    return {text for text, count in counts.items() if count * 2 > len(parts) and count >= min_count}
 
 
 def _longest(mentions: Sequence[_Mention]) -> list[_Mention]:

@@ -68,14 +68,14 @@ class Class:
             return file_name(made_for.id), self._renamed(by, owner, reading)
         sent = sent or self._named_in(by, reading)
         if sent is None:
-            return "" if self.is_listed else self._unlisted(by), _of_another(by.called, owner)
-        is_own = made_for == sent or (
-            made_for is None and not self._is_doubtful(owner)
-        )  # the class list may use different ids for all students
-        return file_name(sent.id), (
-            *self._perhaps_a_groups(by, sent),
-            *(() if is_own else _of_another(sent.id, owner)),
-        )
+            student_id = "" if self.is_listed else self._unlisted(by)
+            return student_id, _of_another(by.called, owner)
+        # An unknown owner is not suspicious: the class list may use different ids for all students.
+        is_own = made_for == sent or (made_for is None and not self._is_doubtful(owner))
+        notes = self._perhaps_a_groups(by, sent)
+        if not is_own:
+            notes += _of_another(sent.id, owner)
+        return file_name(sent.id), notes
 
     def _without_group_id(self, by: Sender) -> Sender:
         """Drop a number that is a participant's only by coincidence. Moodle numbers its groups
@@ -93,6 +93,7 @@ class Class:
         if not by.platform and (repository := self.file_names.repository(by.called)):
             return repository
         matches = [self.people.all_called(name) for name in by.names]
+        # Prefer the first name that matches exactly one student.
         known = min(filter(None, matches), key=lambda several: len(several) > 1, default=[])
         reading = Reading(tuple(student.id for student in known), len(known) == 1)
         if not known and by.platform in ("", "Brightspace"):
@@ -127,12 +128,11 @@ class Class:
         is_named = by.platform == "Canvas" and by.called != by.names[0] and bool(sent.name)
         if not is_named or self.groups or sent in self.people.all_called(by.called):
             return ()
-        return (
-            (
-                f"Canvas calls the file {by.called[:60]!r}, which is not {sent.name!r}; if it is a"
-                " group's, name its students with --groups"
-            ),
+        note = (
+            f"Canvas calls the file {by.called[:60]!r}, which is not {sent.name!r}; if it is a"
+            " group's, name its students with --groups"
         )
+        return (note,)
 
     def twins(self, by: Sender) -> tuple[str, ...]:
         """Return the ids of all students who may be the sender, if the names do not settle it."""
@@ -169,12 +169,11 @@ class Class:
         is_called = owner.student.casefold() in by.called.casefold() and len(reading.students) < 2
         if by.platform or is_called:
             return ()
-        return (
-            (
-                f"the file is called {by.called[:60]!r}; the notebook was made for"
-                f" {owner.student[:60]!r}, and is graded as theirs"
-            ),
+        note = (
+            f"the file is called {by.called[:60]!r}; the notebook was made for"
+            f" {owner.student[:60]!r}, and is graded as theirs"
         )
+        return (note,)
 
 
 def is_moodle_folder_of(student: Student, name: str) -> bool:
@@ -194,9 +193,8 @@ def _of_another(student: str, owner: Owner) -> tuple[str, ...]:
     if not _is_named(owner) or owner.student == student:
         return ()
     name = owner.student[:60]
-    return (
-        (
-            f"the notebook was made for {name!r} and submitted by {student!r}; it was graded with"
-            f" {name}'s parameters"
-        ),
+    note = (
+        f"the notebook was made for {name!r} and submitted by {student!r}; it was graded with"
+        f" {name}'s parameters"
     )
+    return (note,)

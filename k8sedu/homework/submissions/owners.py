@@ -64,10 +64,9 @@ def seed_line(source: str) -> Iterator[tuple[str, int]]:
     >>> list(seed_line('STUDENT, SEED = "ada", 7')), list(seed_line("pass"))
     ([('ada', 7)], [])
     """
+    _, _, values = source.partition("=")
     try:
-        student, number, *_ = ast.literal_eval(
-            source.partition("=")[2].strip()
-        )  # optionally also the language
+        student, number, *_ = ast.literal_eval(values.strip())  # the language may follow
         yield str(student), int(number)
     except (ValueError, SyntaxError, TypeError, RecursionError, MemoryError):
         return

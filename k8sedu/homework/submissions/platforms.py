@@ -64,7 +64,8 @@ class Sender(NamedTuple):
     @property
     def called(self) -> str:
         """Return a name to use as the student's id if nothing else identifies the student."""
-        return self.names[1 if self.platform in ("Canvas", "Moodle") and len(self.names) > 1 else 0]
+        starts_with_account = self.platform in ("Canvas", "Moodle") and len(self.names) > 1
+        return self.names[1] if starts_with_account else self.names[0]
 
 
 def sender(name: str) -> Sender:
@@ -82,17 +83,13 @@ def sender(name: str) -> Sender:
         return Sender((match["name"], account), "Brightspace", file, submitted=_attempted(match))
     if match := _BLACKBOARD.fullmatch(name):
         words = match["name"].split("_")
-        users = tuple(
-            "_".join(words[start:]) for start in range(len(words) - 1, 0, -1)
-        )  # a user name may contain an underscore, too
-        when = datetime.strptime(
-            match["when"], "%Y-%m-%d-%H-%M-%S"
-        )  # the time is in the platform's time zone
+        # A user name may contain an underscore, too, so each ending is a candidate.
+        users = tuple("_".join(words[start:]) for start in range(len(words) - 1, 0, -1))
+        when = datetime.strptime(match["when"], "%Y-%m-%d-%H-%M-%S")  # in the platform's time zone
         return Sender(users or (match["name"],), "Blackboard", match["file"] or "", submitted=when)
     if match := _MOODLE.fullmatch(name):
-        numbers = (
-            (f"Moodle {match['user']}",) if match["user"] else ()
-        )  # students without a group share a group without a number
+        # Students without a group share a group without a number.
+        numbers = (f"Moodle {match['user']}",) if match["user"] else ()
         return Sender((*numbers, match["name"]), "Moodle", match["file"] or "")
     if match := _CANVAS.fullmatch(name):
         names = tuple(filter(None, (f"Canvas {match['user']}", match["name"])))
@@ -106,7 +103,9 @@ def _attempted(match: re.Match[str]) -> datetime | None:
     """
     hour = int(match["hour"])
     if match["half"]:
-        hour = hour % 12 + 12 * (match["half"] in "Pp")
+        hour %= 12
+        if match["half"] in "Pp":
+            hour += 12
     day = re.sub(r"(?<=[^\W\d]), (?=\d{4})", " ", match["day"])  # 1 December, 2026
     moment = read_written(f"{day} {hour:02}:{match['minute']}", UTC)
     return moment.replace(tzinfo=None) if moment else None
@@ -126,9 +125,8 @@ def gradescope(text: str) -> dict[str, tuple[Sender, ...]]:
     import yaml  # imported here, because most folders are not from Gradescope
 
     try:
-        data = yaml.load(
-            text, Loader=yaml.BaseLoader
-        )  # reads all values as strings: 00123456 is a student's number, not an octal number
+        # Read all values as strings: 00123456 is a student's number, not an octal number.
+        data = yaml.load(text, Loader=yaml.BaseLoader)
     except (yaml.YAMLError, RecursionError):
         return {}
     folders = data.items() if isinstance(data, dict) else ()
@@ -158,8 +156,6 @@ def _moment(text: str) -> datetime | None:
     )
     if match is None:
         return None
-    zone = match[3] or "Z"
-    moment = datetime.fromisoformat(
-        f"{match[1]}T{match[2]}{'+00:00' if zone in ('Z', 'UTC') else zone}"
-    )
-    return moment.astimezone(UTC)
+    day, time, zone = match.groups()
+    offset = "+00:00" if zone in (None, "Z", "UTC") else zone
+    return datetime.fromisoformat(f"{day}T{time}{offset}").astimezone(UTC)

@@ -192,9 +192,8 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
     names = notes.read(folder).sent
     all_entries = []
     for path in sorted(folder.iterdir()):
-        is_sent = not path.name.startswith("_") or bool(
-            sender(_stem(path)).platform
-        )  # Canvas removes everything from a name without Latin letters
+        # Canvas removes everything from a name without Latin letters, so it may start with "_".
+        is_sent = not path.name.startswith("_") or bool(sender(_stem(path)).platform)
         if is_sent and not path.name.startswith("."):
             by = noted.get(path.name) or (sender(normalize("NFC", _stem(path))),)
             sent = names.get(path.name) or (path.name if by[0].platform else "")
@@ -242,22 +241,16 @@ def _entry(path: Path, by: Sender, zone: tzinfo | None) -> Iterator[Entry]:
             fault=f"{path.name} is a symbolic link, expected the student's own folder or notebook",
         )
     elif path.is_dir():
+        paths = list(_inside(path, DEPTH)) or _exports(path)
         inner = tuple(
             Found(notebook, read_owner(notebook), when or _stamp(path, notebook, by, zone))
-            for notebook in [*_inside(path, DEPTH)] or _exports(path)
+            for notebook in paths
         )
-        by = by._replace(
-            is_late=by.is_late
-            or any(
-                (notebook.path.parent / LATE_NOTE).is_file() for notebook in inner if notebook.path
-            )
-        )
-        yield Entry(
-            name,
-            by,
-            inner,
-            "" if inner else f"{path.name} contains {_lying(path)}, expected a notebook (.ipynb)",
-        )
+        is_late = by.is_late or any((notebook.parent / LATE_NOTE).is_file() for notebook in paths)
+        fault = ""
+        if not inner:
+            fault = f"{path.name} contains {_lying(path)}, expected a notebook (.ipynb)"
+        yield Entry(name, by._replace(is_late=is_late), inner, fault)
     else:
         from k8sedu.homework.submissions import archives  # rarely needed
 
@@ -273,10 +266,8 @@ def _entry(path: Path, by: Sender, zone: tzinfo | None) -> Iterator[Entry]:
 
 def _lying(folder: Path) -> str:
     """Return the names of the first files in a folder that contains no notebook."""
-    return (
-        ", ".join(sorted(path.name for path in folder.rglob("[!.]*") if path.is_file())[:3])
-        or "nothing"
-    )
+    names = sorted(path.name for path in folder.rglob("[!.]*") if path.is_file())
+    return ", ".join(names[:3]) or "nothing"
 
 
 def owners(found: Iterable[Entry]) -> list[Owner]:
@@ -305,8 +296,8 @@ def _inside(place: Path, depth: int) -> Iterator[Path]:
         path for path in sorted(place.iterdir()) if not path.name.startswith((".", "__MACOSX"))
     ]
     yield from (path for path in lying if _is_notebook(path) and not path.is_dir())
-    for path in lying if depth else ():
-        if path.is_dir() and not path.is_symlink():
+    for path in lying:
+        if depth and path.is_dir() and not path.is_symlink():
             yield from _inside(path, depth - 1)
 
 
@@ -366,9 +357,8 @@ def sent_by(
     together: dict[str, set[str]] = defaultdict(set)
     known: dict[tuple[str, ...], str] = {}
     doubts: dict[str, str] = {}
-    for entry, notebook in sorted(
-        sent, key=lambda pair: pair[1] is None
-    ):  # notebooks first: they identify the student of the text next to them
+    # Notebooks come first, because they identify the student of the text next to them.
+    for entry, notebook in sorted(sent, key=lambda pair: pair[1] is None):
         path, owner, submitted = notebook or Found(None)
         mates = (
             [other.sender for other in found if other.source == entry.source]
@@ -381,17 +371,13 @@ def sent_by(
             known.setdefault(entry.sender.names, student)
         if entry.is_surely_sent or (student and students):
             name = student or file_name(entry.sender.called)
-            twins = () if student else people.twins(entry.sender)
-            doubts |= dict.fromkeys(twins, _doubt(name, twins, entry.sender))
-            fault = (
-                entry.fault
-                if student
-                else (
-                    doubts[twins[0]]
-                    if twins
-                    else _stranger(name, entry.sender, is_grouped=bool(groups))
-                )
-            )
+            if student:
+                fault = entry.fault
+            elif twins := people.twins(entry.sender):
+                fault = _doubt(name, twins, entry.sender)
+                doubts |= dict.fromkeys(twins, fault)
+            else:
+                fault = _stranger(name, entry.sender, is_grouped=bool(groups))
             late = (LATE,) if entry.sender.is_late and submitted is None else ()
             notes = (*remarks, *late, *_passed_over(entry, notebook, assignment))
             submission = Submission(
@@ -408,10 +394,8 @@ def sent_by(
             together[str(entry.source)].add(name)
     for name, fault in doubts.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
-    return shared(
-        by_student,
-        [*(groups or {}).values(), *(tuple(sorted(mates)) for mates in together.values())],
-    )
+    joint_senders = [tuple(sorted(names)) for names in together.values()]
+    return shared(by_student, [*(groups or {}).values(), *joint_senders])
 
 
 def _doubt(name: str, students: Sequence[str], by: Sender) -> str:
@@ -483,14 +467,8 @@ def came(submissions: Iterable[Submission], times: Mapping[str, datetime]) -> li
     """Add submission times that the grader has looked up."""
     timed = []
     for submission in submissions:
-        when = next(
-            (
-                times[student]
-                for student in (submission.student, *submission.group)
-                if student in times and submission.path
-            ),
-            None,
-        )
+        members = (submission.student, *submission.group) if submission.path else ()
+        when = next((times[student] for student in members if student in times), None)
         remarks = tuple(
             remark for remark in submission.remarks if kind_of(remark) is not Kind.LATE_WITHOUT_TIME
         )
@@ -503,8 +481,10 @@ def _chosen(entry: Entry, assignment: str) -> tuple[Entry, Found | None]:
     otherwise by its name.
     """
     wanted = list(entry.notebooks)
-    for is_meant in (_says, _is_begun, _is_called) if len(wanted) > 1 else ():
-        wanted = [notebook for notebook in wanted if is_meant(notebook, assignment)] or wanted
+    if len(wanted) > 1:
+        for is_meant in (_says, _is_begun, _is_called):
+            # A criterion that no notebook meets is ignored.
+            wanted = [notebook for notebook in wanted if is_meant(notebook, assignment)] or wanted
     if len(wanted) < 2:
         return entry, next(iter(wanted), None)
     names = (
@@ -530,9 +510,9 @@ def _is_begun(one: Found, _: str = "") -> bool:
         )
     except (NotebookError, OSError):
         return False
+    stub_line = nb.CODE_STUB.splitlines()[1]
     return not answers or any(
-        nb.CODE_STUB.splitlines()[1] not in text and text.strip() != nb.TEXT_STUB
-        for text in answers
+        stub_line not in text and text.strip() != nb.TEXT_STUB for text in answers
     )
 
 
@@ -551,14 +531,13 @@ def _passed_over(entry: Entry, chosen: Found | None, assignment: str) -> tuple[s
         and _is_begun(notebook)
     ]
     names = ", ".join(notebook.path.name for notebook in others if notebook.path)
-    return (
-        (
-            f"{chosen.path.name} counts, not {names}, which also belongs to {assignment!r};"
-            " remove the one that should not count",
-        )
-        if names and chosen.path
-        else ()
+    if not names or not chosen.path:
+        return ()
+    note = (
+        f"{chosen.path.name} counts, not {names}, which also belongs to {assignment!r};"
+        " remove the one that should not count"
     )
+    return (note,)
 
 
 def _is_called(one: Found, assignment: str) -> bool:
@@ -582,9 +561,8 @@ def _one(student: str, several: Sequence[Submission], assignment: str) -> Submis
         remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
     real = [notebook for notebook in real if _is_begun(Found(notebook.path))] or real
-    if (
-        len({nb.digest_of(_content(notebook.path)) for notebook in real}) == 1
-    ):  # the same file twice, or only one file with answers
+    digests = {nb.digest_of(_content(notebook.path)) for notebook in real}
+    if len(digests) == 1:  # the same file twice, or only one file with answers
         return real[0]
     names = ", ".join(str(notebook.path.name) for notebook in real[:3] if notebook.path)
     return Submission(

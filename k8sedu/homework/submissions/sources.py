@@ -24,10 +24,10 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.roster import Submission
 
-EARLIER, LOOKED_AT = "earlier", 9
-"""The folder with earlier editions, in a subfolder for each release, and the number of submissions
-checked to find a class's edition.
-"""
+EARLIER = "earlier"
+"""The folder with earlier editions, in a subfolder for each release."""
+LOOKED_AT = 9
+"""The number of submissions that are checked to find a class's edition."""
 KEPT = "_assignment.ipynb"
 """The name of the copy that is stored with the results, so that feedback uses the same edition as
 grading.
@@ -86,12 +86,9 @@ def in_language(assignment: Assignment, language: str | None) -> Assignment:
         return assignment
     path = find_edition(assignment.name, assignment.edition) or find(assignment.name)
     other = load(translation(path, str(language)))
-    return (
-        other
-        if [question.id for question in other.questions]
-        == [question.id for question in assignment.questions]
-        else assignment
-    )
+    translated_ids = [question.id for question in other.questions]
+    original_ids = [question.id for question in assignment.questions]
+    return other if translated_ids == original_ids else assignment
 
 
 def find_edition(name: str, edition: str) -> Path | None:
@@ -148,15 +145,9 @@ def of_owners(
     (name, edition), _ = named.most_common(1)[0]
     known = releases(name)
     here = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
-    if same := next(
-        (
-            path
-            for path in (*known, *here)
-            if nb.digest_of(beside.read(path, is_instructors=True))[:12] == edition
-        ),
-        None,
-    ):
-        return same
+    for path in (*known, *here):
+        if nb.digest_of(beside.read(path, is_instructors=True))[:12] == edition:
+            return path
     if not known:
         for path in reversed(here):
             if is_instructors(path):
@@ -165,7 +156,10 @@ def of_owners(
             f"most notebooks belong to the assignment {name!r}; give its instructor's notebook as"
             " --assignment"
         )
-    return _alike([*known[:2], *(path for path in here if path == kept), *known[2:]], notebooks)
+    newest = known[:2]  # in English and in Chinese
+    earlier = known[2:]
+    saved = [path for path in here if path == kept]
+    return _alike([*newest, *saved, *earlier], notebooks)
 
 
 def releases(name: str) -> list[Path]:
@@ -204,8 +198,10 @@ def _alike(candidates: Sequence[Path], notebooks: Sequence[Path]) -> Path:
     for path in notebooks[:LOOKED_AT]:
         with suppress(NotebookError, OSError):
             given.append(nb.read(path))
+    if not given:
+        return candidates[0]
     matches: dict[Path, int] = {}
-    for path in candidates if given else ():
+    for path in candidates:
         edition = load(path)
         matches[path] = sum(reads_alike(edition, notebook) for notebook in given)
         if matches[path] == len(given):  # no later edition can match more, and each is slow to load

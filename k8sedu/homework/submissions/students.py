@@ -94,11 +94,8 @@ def place_name(student: str) -> str:
     Raises:
         RosterError: the student's id is not valid as a file name.
     """
-    return (
-        DEVICE.sub(r"\1_", known_student(student), count=1)
-        if DEVICE.match(student)
-        else known_student(student)
-    )
+    checked_id = known_student(student)
+    return DEVICE.sub(r"\1_", checked_id, count=1) if DEVICE.match(student) else checked_id
 
 
 def file_name(name: str) -> str:
@@ -133,6 +130,7 @@ class Directory:
 
     def __init__(self, students: Iterable[Student]) -> None:
         self._levels: list[dict[str, set[str]]] = [{} for _ in range(5)]
+        """For each level of `_names`: a name → the ids of the students who have it."""
         self._students = {student.id: student for student in students}
         for student in self._students.values():
             for level, names in enumerate(_names(student)):
@@ -156,12 +154,10 @@ class Directory:
             if platform in ACCOUNTS
         )
         ids = (value for name, value in student.others.items() if name not in ACCOUNTS)
-        return next(
-            filter(
-                None, map(self.find, filter(None, (*accounts, *ids, student.email, student.name)))
-            ),
-            None,
-        )
+        for key in (*accounts, *ids, student.email, student.name):
+            if key and (match := self.find(key)):
+                return match
+        return None
 
     def all_called(self, name: str) -> list[Student]:
         """Return all students who match a name at the most reliable level that has a match."""
@@ -222,7 +218,9 @@ def without_zeros(name: str) -> str:
     ('123456', '123456', '')
     """
     digits = name.strip().removeprefix("'").removesuffix(".0")
-    return digits.lstrip("0") or "0" if digits.isdecimal() else ""
+    if not digits.isdecimal():
+        return ""
+    return digits.lstrip("0") or "0"
 
 
 def plain_letters(name: str) -> str:
@@ -231,13 +229,8 @@ def plain_letters(name: str) -> str:
     >>> plain_letters("Søren Żak"), plain_letters("Łukasz")
     ('sorenzak', 'lukasz')
     """
-    return folded(
-        "".join(
-            letter
-            for letter in normalize("NFD", name.casefold().translate(_PLAIN))
-            if not combining(letter)
-        )
-    )
+    decomposed = normalize("NFD", name.casefold().translate(_PLAIN))
+    return folded("".join(letter for letter in decomposed if not combining(letter)))
 
 
 def two_letters(name: str) -> str:

@@ -32,13 +32,14 @@ _WRITTEN = (
 """
 _CHINESE = re.compile(r"(\d{4})年 ?(\d{1,2})月 ?(\d{1,2})日\D*(\d{1,2}):(\d\d)")
 _TIME = r"(?:,?[ T](?P<hour>\d{1,2})(?P<time>:\d\d(?::\d\d)?)(?: ?(?P<half>[AP])M)?)?"
+_NUMERIC_YEAR_LAST = re.compile(
+    rf"(?P<first>\d{{1,2}})(?P<sign>[./])(?P<second>\d{{1,2}})[./](?P<year>\d{{4}}){_TIME}"
+)
 _DAYS = (
     re.compile(
         rf"(?P<year>\d{{4}})(?P<sign>[-/.年])(?P<second>\d{{1,2}})[-/.月](?P<first>\d{{1,2}})日?{_TIME}"
     ),
-    re.compile(
-        rf"(?P<first>\d{{1,2}})(?P<sign>[./])(?P<second>\d{{1,2}})[./](?P<year>\d{{4}}){_TIME}"
-    ),
+    _NUMERIC_YEAR_LAST,
     re.compile(
         rf"(?P<first>\d{{1,2}})(?P<sign>\.? )(?P<second>[^\W\d]{{3,}})\.? (?P<year>\d{{4}}){_TIME}"
     ),
@@ -46,6 +47,9 @@ _DAYS = (
         rf"(?P<sign>)(?P<second>[^\W\d]{{3,}})\.? (?P<first>\d{{1,2}}), (?P<year>\d{{4}}){_TIME}"
     ),
 )
+"""The group `first` is the day, and `second` the month, except in an American 12/31/2026."""
+_SPREADSHEET_EPOCH = datetime(1899, 12, 30)
+_MINUTES_PER_DAY = 1440
 _SERIAL = re.compile(r"[45]\d{4}(?:\.\d+)?")
 """Matches a date in this century that a spreadsheet has saved as a day number."""
 _MONTHS = (
@@ -148,7 +152,9 @@ def _named(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
     if offset := _OFFSET.fullmatch(name):
         return datetime.fromisoformat(f"2026-01-01T00:00{offset[1]}:{offset[2]}").tzinfo or UTC
     own = placed(moment, zone)
-    return own.tzinfo or UTC if own.tzname() == name else zone_of(name)
+    if own.tzname() == name:
+        return own.tzinfo or UTC
+    return zone_of(name)
 
 
 def iso(text: str) -> str:
@@ -171,48 +177,39 @@ def iso(text: str) -> str:
     ('2026-12-31T18:05', '2026-12-31', '2026-12-31T18:00', '10/12/2026')
     """
     if _SERIAL.fullmatch(text.strip()):
-        moment = datetime(1899, 12, 30) + timedelta(
-            days=round(float(text) * 1440) / 1440
-        )  # the time zone is added later
+        minutes = round(float(text) * _MINUTES_PER_DAY)
+        moment = _SPREADSHEET_EPOCH + timedelta(days=minutes / _MINUTES_PER_DAY)
         return f"{moment:%Y-%m-%d}" + (f"T{moment:%H:%M}" if "." in text else "")
     date = next((match for form in _DAYS if (match := form.fullmatch(text.strip()))), None)
     if date is None:
         return text
-    first = date["first"]
-    second = date["second"]
     year = int(date["year"])
-    if not second.isdecimal():
-        second = str(_month(second))
-    day = int(first)
-    month = int(second)
-    if date.re is _DAYS[1] and date["sign"] == "/" and day != month:
+    day = int(date["first"])
+    month = int(date["second"]) if date["second"].isdecimal() else _month(date["second"])
+    # With slashes, the month may come first. Only a number above 12 shows which one is the day.
+    if date.re is _NUMERIC_YEAR_LAST and date["sign"] == "/" and day != month:
         if max(day, month) <= 12:
             return text
-        day, month = max(day, month), min(day, month)
-    return f"{year:04}-{month:02}-{day:02}" + (
-        f"T{_hour(date):02}{date['time']}" if date["time"] else ""
-    )
+        month, day = sorted((day, month))
+    iso_date = f"{year:04}-{month:02}-{day:02}"
+    return f"{iso_date}T{_hour(date):02}{date['time']}" if date["time"] else iso_date
 
 
 def _hour(found: re.Match[str]) -> int:
     """Return the hour of a time, which may be in 12-hour format."""
-    return (
-        int(found["hour"]) % 12 + 12 * (found["half"] == "P")
-        if found["half"]
-        else int(found["hour"])
-    )
+    hour = int(found["hour"])
+    if not found["half"]:
+        return hour
+    is_afternoon = found["half"].upper().startswith("P")
+    return hour % 12 + (12 if is_afternoon else 0)
 
 
 def _month(name: str) -> int:
     """Return the number of a month, or 0 if the name is not a month."""
-    return next(
-        (
-            number
-            for number, begun in enumerate(_MONTHS, 1)
-            if name.lower().startswith(tuple(begun.split()))
-        ),
-        0,
-    )
+    for number, prefixes in enumerate(_MONTHS, 1):
+        if name.lower().startswith(tuple(prefixes.split())):
+            return number
+    return 0
 
 
 def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
@@ -242,8 +239,8 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
             hour = hour % 12 + 12
     elif parts := next((match for form in _WRITTEN if (match := form.search(text))), None):
         month = _month(parts["month"])
-        day, year, hour, minute = (int(parts[name]) for name in ("day", "year", "hour", "minute"))
-        hour = hour % 12 + 12 * (parts["half"].upper() == "PM") if parts["half"] else hour
+        day, year, minute = (int(parts[name]) for name in ("day", "year", "minute"))
+        hour = _hour(parts)
     else:
         return read_stamp(text, zone)
     try:

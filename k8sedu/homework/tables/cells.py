@@ -22,8 +22,10 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 MOST_DIGITS = 15
-_FORMAT, _PART = re.compile(r'(?:"[^"]*"|\\.|[0 ()-])+'), re.compile(r'"([^"]*)"|\\(.)|0')
-"""A number format that shows all digits, and one part of it: a text, a character, or a digit."""
+_FORMAT = re.compile(r'(?:"[^"]*"|\\.|[0 ()-])+')
+"""A number format that shows all digits."""
+_PART = re.compile(r'"([^"]*)"|\\(.)|0')
+"""One part of such a format: a quoted text, an escaped character, or a digit."""
 
 
 _BESIDE = re.compile(r"\[[^\]]*\]|_.|\*.|#(?=0)")
@@ -83,6 +85,14 @@ def _formatted(number: int, form: str) -> str:
     if not places or number < 0 or not _FORMAT.fullmatch(form):
         return str(number)
     digits = str(number).zfill(places)
+    # If there are more digits than zeros in the format, the first zero takes the surplus.
     more = len(digits) - places + 1
     signs = iter((digits[:more], *digits[more:]))
-    return _PART.sub(lambda part: next(signs) if part[0] == "0" else part[1] or part[2] or "", form)
+
+    def fill_in(part: re.Match[str]) -> str:
+        if part[0] == "0":
+            return next(signs)
+        quoted, escaped = part.groups()
+        return quoted or escaped or ""
+
+    return _PART.sub(fill_in, form)

@@ -60,7 +60,7 @@ def _cells(text: str) -> Iterator[str]:
 
 def _is_meant(cell: str, names: frozenset[str]) -> bool:
     """Return True if the cell contains a known name followed by a remark, or two known names."""
+    if folded(_REMARK.sub("", cell)) in names:
+        return True
     whole = folded(cell)
-    return folded(_REMARK.sub("", cell)) in names or any(
-        whole[:at] in names and whole[at:] in names for at in range(1, len(whole))
-    )
+    return any(whole[:at] in names and whole[at:] in names for at in range(1, len(whole)))

@@ -36,14 +36,20 @@ def grids(data: bytes) -> Iterator[Grid]:
         with zipfile.ZipFile(io.BytesIO(data)) as archive:
             data = archive.read("content.xml")
     document = ET.fromstring(data)
-    hidden = {
-        style.get(f"{STYLE}name")
-        for style in document.iter(f"{STYLE}style")
-        for properties in style.iter(f"{STYLE}table-properties")
-        if properties.get(f"{TABLE}display") == "false"
-    }
+    styles = document.iter(f"{STYLE}style")
+    hidden = {style.get(f"{STYLE}name") for style in styles if _hides_table(style)}
     for table in document.iter(f"{TABLE}table"):
         yield _grid(table, is_hidden=table.get(f"{TABLE}style-name") in hidden)
+
+
+def _hides_table(style: ET.Element) -> bool:
+    all_properties = style.iter(f"{STYLE}table-properties")
+    return any(properties.get(f"{TABLE}display") == "false" for properties in all_properties)
+
+
+def _is_cell(element: ET.Element) -> bool:
+    """Return True for a `table-cell` or a `covered-table-cell`."""
+    return element.tag.startswith(TABLE) and element.tag.endswith("table-cell")
 
 
 def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
@@ -52,24 +58,13 @@ def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
     merged: list[tuple[int, int, int]] = []
     most = MOST_CELLS
     for row in _repeated(table.iter(f"{TABLE}table-row"), "rows"):
-        cells = list(
-            _repeated(
-                (
-                    cell
-                    for cell in row
-                    if cell.tag.startswith(f"{TABLE}") and cell.tag.endswith("table-cell")
-                ),
-                "columns",
-            )
-        )
+        cells = list(_repeated(filter(_is_cell, row), "columns"))
         if row.get(f"{TABLE}visibility", "visible") != "visible":
             hidden_rows.append(len(rows))
-        merged += [
-            (len(rows), len(rows) + int(several), column)
-            for column, cell in enumerate(cells)
-            if (several := cell.get(f"{TABLE}number-rows-spanned", "1")) != "1"
-            and cell.get(f"{TABLE}number-columns-spanned", "1") == "1"
-        ]
+        for column, cell in enumerate(cells):
+            row_span = cell.get(f"{TABLE}number-rows-spanned", "1")
+            if row_span != "1" and cell.get(f"{TABLE}number-columns-spanned", "1") == "1":
+                merged.append((len(rows), len(rows) + int(row_span), column))
         rows.append([_shown(cell) for cell in cells])
         most -= len(cells) + 1
         if most < 0:
@@ -89,12 +84,12 @@ def _repeated(elements: Iterable[ET.Element], what: str) -> Iterator[ET.Element]
     """
     waiting: list[tuple[ET.Element, int]] = []
     for element in elements:
-        waiting.append(
-            (element, min(int(element.get(f"{TABLE}number-{what}-repeated", "1")), MOST_CELLS))
-        )
-        if any(
+        repetitions = int(element.get(f"{TABLE}number-{what}-repeated", "1"))
+        waiting.append((element, min(repetitions, MOST_CELLS)))
+        has_content = any(
             part.tag == f"{TEXT}p" or f"{OFFICE}value" in part.attrib for part in element.iter()
-        ):
+        )
+        if has_content:
             for item, often in waiting:
                 yield from repeat(item, often)
             waiting = []

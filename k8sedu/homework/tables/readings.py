@@ -137,5 +137,7 @@ def example(text: str) -> str:
     there is one.
     """
     cells = [cell.strip() for cell in re.findall(r'[^\x00-\x1f,;"]+', text) if not cell.isascii()]
+    if not cells:
+        return ""
     odd = (cell for cell in cells[:MOST_BY_CHANCE] if oddity(cell))
-    return (next(odd, "") or "".join(cells[:1]))[:LONGEST_EXAMPLE]
+    return next(odd, cells[0])[:LONGEST_EXAMPLE]

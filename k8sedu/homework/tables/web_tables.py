@@ -51,7 +51,7 @@ class _Table:
         self.rows: list[list[list[str]]] = []
         self.merged: list[tuple[int, int, int]] = []
 
-    def add(self, columns: int, rows: int) -> None:
+    def begin_cell(self, columns: int, rows: int) -> None:
         """Begin a cell. Positions covered by a cell from a row above stay empty."""
         row = self.rows[-1]
         at = len(self.rows) - 1
@@ -60,7 +60,7 @@ class _Table:
         if rows > 1:
             self.merged.append((at, at + rows, len(row)))
         row += [[] for _ in range(columns)]
-        self.open = row[len(row) - columns]
+        self.current_cell = row[len(row) - columns]
 
 
 class _Tables(HTMLParser):
@@ -69,22 +69,24 @@ class _Tables(HTMLParser):
     def __init__(self) -> None:
         super().__init__()
         self.tables: list[_Table] = []
-        self.within: list[_Table] = []
+        self.open_tables: list[_Table] = []
         self.is_shown = True
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         """Begin a table, a row or a cell."""
         if tag == "table":
-            self.within.append(_Table())
-            self.tables.append(self.within[-1])
-        elif tag == "tr" and self.within:
-            self.within[-1].rows.append([])
-        elif tag in ("td", "th") and self.within:
-            self.within[-1].rows = self.within[-1].rows or [[]]
+            self.open_tables.append(_Table())
+            self.tables.append(self.open_tables[-1])
+        elif tag == "tr" and self.open_tables:
+            self.open_tables[-1].rows.append([])
+        elif tag in ("td", "th") and self.open_tables:
+            table = self.open_tables[-1]
+            if not table.rows:  # the page has left out <tr>
+                table.rows.append([])
             spans = dict(attrs)
-            self.within[-1].add(
-                *(min(int(spans.get(name) or 1), MOST_SPANNED) for name in ("colspan", "rowspan"))
-            )
+            columns = min(int(spans.get("colspan") or 1), MOST_SPANNED)
+            rows = min(int(spans.get("rowspan") or 1), MOST_SPANNED)
+            table.begin_cell(columns, rows)
         elif tag == "br":
             self.handle_data(" ")
         self.is_shown = tag not in UNSHOWN
@@ -92,10 +94,10 @@ class _Tables(HTMLParser):
     def handle_endtag(self, tag: str) -> None:
         """Finish the current table at its end tag."""
         self.is_shown = True
-        if tag == "table" and self.within:
-            self.within.pop()
+        if tag == "table" and self.open_tables:
+            self.open_tables.pop()
 
     def handle_data(self, data: str) -> None:
         """Add a text to the current cell."""
-        if self.is_shown and self.within and any(self.within[-1].rows):
-            self.within[-1].open.append(data)
+        if self.is_shown and self.open_tables and any(self.open_tables[-1].rows):
+            self.open_tables[-1].current_cell.append(data)

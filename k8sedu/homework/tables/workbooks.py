@@ -13,7 +13,6 @@ import io
 import re
 import zipfile
 from collections.abc import Iterable, Iterator, Sequence
-from functools import reduce
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -63,7 +62,9 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
     needed = [column for column in columns if column.is_needed]
     fitting = [sheet for sheet in sheets if _found(sheet, needed) == len(needed)]
     shown_ones = [sheet for sheet in fitting if not sheet.is_hidden] or fitting
-    different = list({sheet.text: sheet for sheet in reversed(shown_ones)}.values())[::-1]
+    # Of several sheets with the same content, the first one is kept.
+    by_text = {sheet.text: sheet for sheet in reversed(shown_ones)}
+    different = list(reversed(by_text.values()))
     if not sheets:
         raise TextInputError(
             f"{path.name} contains no table; a portal may send a page like this if you are not"
@@ -115,14 +116,14 @@ def _other(data: bytes) -> str:
         return ""
     with zipfile.ZipFile(io.BytesIO(data)) as archive:
         parts = archive.namelist()
-        if "META-INF/manifest.xml" in parts and b"encryption-data" in archive.read(
-            "META-INF/manifest.xml"
-        ):
+        manifest = "META-INF/manifest.xml"
+        if manifest in parts and b"encryption-data" in archive.read(manifest):
             return LOCKED
+    for part in parts:
+        if part in OTHERS:
+            return OTHERS[part]
     is_workbook = "content.xml" in parts or any(part.startswith("xl/") for part in parts)
-    return next(
-        (OTHERS[part] for part in parts if part in OTHERS), "" if is_workbook else "an archive"
-    )
+    return "" if is_workbook else "an archive"
 
 
 def _grids(data: bytes) -> Iterable[Grid]:
@@ -159,9 +160,10 @@ def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
             for row in sheet.iter_rows()
         ]
         unsolved = ""
-        for cell in (
+        formula_cells = (
             cell for row in typed[sheet.title].iter_rows() for cell in row if cell.data_type == "f"
-        ):
+        )
+        for cell in formula_cells:
             if sheet[cell.coordinate].value is None:
                 rows[cell.row - 1][cell.column - 1] = str(getattr(cell.value, "text", cell.value))
                 unsolved = unsolved or cell.coordinate
@@ -196,10 +198,10 @@ def _of_today(data: bytes) -> bytes:
     written = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(data)) as old, zipfile.ZipFile(written, "w") as new:
         for part in old.namelist():
-            new.writestr(
-                part,
-                reduce(lambda text, name: text.replace(name, names[name]), names, old.read(part)),
-            )
+            content = old.read(part)
+            for strict_name, usual_name in names.items():
+                content = content.replace(strict_name, usual_name)
+            new.writestr(part, content)
     return written.getvalue()
 
 
@@ -233,9 +235,8 @@ def _of_old_cell(cell: Any, book: Any) -> str:
         return str(xlrd.error_text_from_code.get(cell.value, "#N/A"))
     if cell.ctype == xlrd.XL_CELL_BOOLEAN:
         return str(bool(cell.value))
-    return shown(
-        cell.value, str(book.format_map[book.xf_list[cell.xf_index].format_key].format_str)
-    )
+    format_key = book.xf_list[cell.xf_index].format_key
+    return shown(cell.value, str(book.format_map[format_key].format_str))
 
 
 def _of_others(data: bytes) -> Iterator[Grid]:
@@ -248,7 +249,7 @@ def _of_others(data: bytes) -> Iterator[Grid]:
         yield Grid(
             sheet.name,
             [[shown(value) for value in row] for row in rows],
-            "Visible" not in str(sheet.visible),
+            is_hidden="Visible" not in str(sheet.visible),
         )
 
 
@@ -256,15 +257,16 @@ def _as_sheet(grid: Grid, file: str) -> Sheet:
     rows = [list(row) for row in grid.rows]
     for first, end, column in grid.merged:  # one cell next to several rows applies to each of them
         for at in range(first + 1, min(end, len(rows))):
-            rows[at] = [*rows[at], *[""] * (column + 1 - len(rows[at]))]
+            missing_cells = column + 1 - len(rows[at])
+            rows[at] += [""] * missing_cells
             rows[at][column] = rows[first][column]
     hidden = sum(any(rows[number]) for number in grid.hidden_rows if number < len(rows))
-    were = inflected(hidden, "was", "were")
-    notes = (
-        [f"{file}: {plural(hidden, 'hidden row')} of the sheet {grid.name!r} {were} read, too"]
-        if hidden
-        else []
-    )
+    notes = []
+    if hidden:
+        were = inflected(hidden, "was", "were")
+        notes.append(
+            f"{file}: {plural(hidden, 'hidden row')} of the sheet {grid.name!r} {were} read, too"
+        )
     if grid.unsolved:
         met = f"{file}: the formula in {grid.unsolved} of the sheet {grid.name!r} has no result yet"
         notes.append(f"{met}; open it in a spreadsheet and save it again")

@@ -83,12 +83,9 @@ def set_aside(path: Path, content: str) -> Path | None:
         return None
     if path.read_bytes().removeprefix(b"\xef\xbb\xbf") in (b"", content.encode()):
         return None
-    kept = next(
-        name
-        for number in count(1)
-        if not (name := path.with_suffix(f".{number}{path.suffix}")).exists()
-    )
-    return path.replace(kept)
+    candidates = (path.with_suffix(f".{number}{path.suffix}") for number in count(1))
+    backup = next(candidate for candidate in candidates if not candidate.exists())
+    return path.replace(backup)
 
 
 def harmless(cell: Any) -> Any:

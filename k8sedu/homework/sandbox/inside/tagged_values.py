@@ -83,9 +83,10 @@ class Writer:
     """
 
     def __init__(self, kept: Callable[[Any], list[Any]]) -> None:
-        self._kept = kept
-        self._open: set[int] = set()
-        self._done: dict[int, tuple[int, Any]] = {}
+        self._describe_reference = kept
+        self._ancestor_ids: set[int] = set()
+        """The IDs of the containers around the value that is being described."""
+        self._described: dict[int, tuple[int, Any]] = {}
         """ID of a container → its number, and the container, so that the ID stays in use."""
 
     def tagged(self, value: Any) -> Any:
@@ -99,18 +100,19 @@ class Writer:
             return value if math.isfinite(value) else ["float", [name_of_nan(value) or repr(value)]]
         if kind is bytes:
             return ["bytes", [b2a_base64(value, newline=False).decode()]]
-        if id(value) in self._done:
-            return ["same", self._done[id(value)][0]]
-        is_endless = id(value) in self._open or len(self._open) >= DEPTH_MAX
+        if id(value) in self._described:
+            number, _ = self._described[id(value)]
+            return ["same", number]
+        is_endless = id(value) in self._ancestor_ids or len(self._ancestor_ids) >= DEPTH_MAX
         found = None if is_endless else parts_of(value)
-        return self._kept(value) if found is None else self._copied(value, *found)
+        return self._describe_reference(value) if found is None else self._copied(value, *found)
 
     def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
-        self._open.add(id(value))
+        self._ancestor_ids.add(id(value))
         described = [tag, [self.tagged(part) for part in parts]]
-        self._open.remove(id(value))
+        self._ancestor_ids.remove(id(value))
         if tag in CHANGEABLE:
-            self._done[id(value)] = len(self._done), value
+            self._described[id(value)] = len(self._described), value
         return described
 
 
@@ -121,39 +123,39 @@ class SharingWriter(Writer):
         self, kept: Callable[[Any], list[Any]], known: Mapping[int, int], numbers: Iterator[int]
     ) -> None:
         super().__init__(kept)
-        self._known = dict(known)
+        self._number_by_id = dict(known)
         self._numbers = numbers
-        self._shares = True
+        self._is_sharing = True
         self.new: dict[int, Any] = {}
 
     def tagged(self, value: Any) -> Any:
         """Return the description of a value."""
-        if type(value) in (int, str, float) or not (self._shares and is_changeable(value)):
+        if type(value) in (int, str, float) or not (self._is_sharing and is_changeable(value)):
             return super().tagged(value)
-        if id(value) in self._known:
-            return ["shared", self._known[id(value)]]
-        if id(value) in self._open or len(self._open) >= DEPTH_MAX:
-            return self._kept(value)
+        if id(value) in self._number_by_id:
+            return ["shared", self._number_by_id[id(value)]]
+        if id(value) in self._ancestor_ids or len(self._ancestor_ids) >= DEPTH_MAX:
+            return self._describe_reference(value)
         number = next(self._numbers)
         self.new[number] = value
         if type(value) in (list, dict):  # the reader lets these two contain themselves
-            self._known[id(value)] = number
+            self._number_by_id[id(value)] = number
         view = view_of(value)
         content = self._copied(value, "view", view) if view else self.describe_content(value)
-        self._known[id(value)] = number
+        self._number_by_id[id(value)] = number
         return ["new", number, content]
 
     def describe_content(self, container: Any) -> list[Any]:
         """Return the description of a container, even if it has a number."""
         parts = parts_of(container)
-        return self._copied(container, *parts) if parts else self._kept(container)
+        return self._copied(container, *parts) if parts else self._describe_reference(container)
 
     def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
-        shares = self._shares
+        shares = self._is_sharing
         # The parts of an array or a table exist only for this description.
-        self._shares = shares and (type(value) in NESTING or tag == "view")
+        self._is_sharing = shares and (type(value) in NESTING or tag == "view")
         described = super()._copied(value, tag, parts)
-        self._shares = shares
+        self._is_sharing = shares
         return described
 
 
@@ -181,6 +183,7 @@ def parts_of(value: Any) -> tuple[str, Iterable[Any]] | None:
     package = str(kind.__module__).partition(".")[0]
     if (parts := _PARTS.get(f"{package}.{kind.__name__}")) is not None:
         return kind.__name__, parts(value)
+    # Slice first, because `len` fails for a huge range.
     if kind is range and len(value[: RANGE_MAX + 1]) <= RANGE_MAX:
         return "range", (value.start, value.stop, value.step)
     if package == "pathlib" and hasattr(kind, "as_posix"):

@@ -16,7 +16,8 @@ from typing import Any
 PROCESSES_MOST = 32
 PERIOD_S = 0.02
 """Time between two readings."""
-TIMES, PAGES = slice(11, 15), 21
+TIMES = slice(11, 15)
+PAGES = 21
 """Positions in a line of `stat`, after the name: the processor times of the process and of its
 finished children, and its pages of memory.
 """
@@ -61,7 +62,8 @@ def threads(members: Iterable[int]) -> int:
 
 def tasks_of_machine() -> int:
     """Return the number of threads of all processes."""
-    return int(_read("/proc/loadavg").split()[3].partition(b"/")[2])
+    running_and_total = _read("/proc/loadavg").split()[3]  # such as b"2/512"
+    return int(running_and_total.partition(b"/")[2])
 
 
 def _all(proc: int) -> list[int]:

@@ -56,7 +56,8 @@ RINGS_AGAIN_S = 0.5
 waits for its threads.
 """
 
-RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
+RECURSION_USUAL = 3_000
+RECURSION_MOST = 250_000
 """Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
 endless recursion uses up the notebook's time and memory.
 """
@@ -66,15 +67,25 @@ EMPTY = ("", "pass")
 """Cells that are skipped. Most cells with checks, or with their import, arrive in this form."""
 CHANGED = "it has changed a given name"
 _BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
+# Bound now, because a student's code may replace them.
 _min = min
 _allow_recursion = sys.setrecursionlimit
-_type, _len, _repr, _isinf, _isnan = type, len, repr, math.isinf, math.isnan
-_dumps, _decode = json.JSONEncoder(allow_nan=False).encode, json.JSONDecoder().raw_decode
-_read, _write = os.read, os.write
-_now_s, _spent_s = time.monotonic, time.process_time
+_type = type
+_len = len
+_repr = repr
+_isinf = math.isinf
+_isnan = math.isnan
+_dumps = json.JSONEncoder(allow_nan=False).encode
+_decode = json.JSONDecoder().raw_decode
+_read = os.read
+_write = os.write
+_now_s = time.monotonic
+_spent_s = time.process_time
 _queued_s: Callable[[], float] = run_queue.queued_s
-_packed, _unpacked = marshal.dumps, marshal.loads  # three times as fast as JSON
-_setitimer, _REAL = getattr(signal, "setitimer", lambda *_: None), getattr(signal, "ITIMER_REAL", 0)
+_packed = marshal.dumps  # three times as fast as JSON
+_unpacked = marshal.loads
+_setitimer = getattr(signal, "setitimer", lambda *_: None)
+_REAL = getattr(signal, "ITIMER_REAL", 0)
 
 
 class PlainValueError(K8sEduError, TypeError):
@@ -89,8 +100,11 @@ class _Alarm:
     """
 
     def __init__(self) -> None:
-        self.rang = self.is_heard = self.is_held = False
-        self._due_s = self._last_s = 0.0
+        self.rang = False
+        self.is_installed = False
+        self.is_held = False
+        self._cpu_deadline_s = 0.0
+        self._clock_deadline_s = 0.0
         """The code is interrupted when it has used this processor time, or when the clock shows
         this time.
         """
@@ -103,20 +117,20 @@ class _Alarm:
     def listen(self) -> None:
         """Handle the alarm from now on, in this process and in its forks."""
         global _setitimer
-        if not self.is_heard and hasattr(signal, "SIGALRM"):
+        if not self.is_installed and hasattr(signal, "SIGALRM"):
             signal.signal(signal.SIGALRM, self.ring)
-        elif not self.is_heard and os.name == "nt":
+        elif not self.is_installed and os.name == "nt":
             from k8sedu.host.thread_timer import alarm_timer
 
             _setitimer = alarm_timer(self.ring).set
-        self.is_heard = True
+        self.is_installed = True
 
     def set(self, seconds: float) -> None:
         self.rang = False
         self._first_queued_s = None
         self._limit_s = seconds
-        self._due_s = _spent_s() + USED_RATIO * seconds
-        self._last_s = _now_s() + self.wait_ratio * seconds
+        self._cpu_deadline_s = _spent_s() + USED_RATIO * seconds
+        self._clock_deadline_s = _now_s() + self.wait_ratio * seconds
         _setitimer(_REAL, seconds, min(seconds, RINGS_AGAIN_S))
 
     def ring(self, _: int, frame: types.FrameType | None) -> None:
@@ -124,10 +138,12 @@ class _Alarm:
         because the system frees memory. If other programs have used the processor, wait for the
         next alarm.
         """
-        if self.is_held or (_spent_s() < self._due_s and self._own_s() < self._last_s):
+        if self.is_held or (
+            _spent_s() < self._cpu_deadline_s and self._own_s() < self._clock_deadline_s
+        ):
             return
         self.rang = True
-        self.overslept_s = self._limit_s if _spent_s() < self._due_s else None
+        self.overslept_s = self._limit_s if _spent_s() < self._cpu_deadline_s else None
         if frame is None or frame.f_code not in _RUNNERS:
             raise KeyboardInterrupt
 
@@ -148,20 +164,29 @@ class _States:
     """The names that a notebook has defined, and their values after certain cells."""
 
     def __init__(
-        self, names: dict[str, Any], kept: list[int], given: dict[str, Any], *, restores: bool
+        self,
+        names: dict[str, Any],
+        checkpoint_cells: list[int],
+        given: dict[str, Any],
+        *,
+        restores: bool,
     ) -> None:
-        self.names, self.kept, self.given, self.at = names, kept, _packed(given), -1
-        self.after: dict[int, dict[str, Any]] = {}
-        self.last: dict[str, Any] = {}
-        self.restores, self.original = restores, self._new()
+        self.names = names
+        self.checkpoint_cells = checkpoint_cells
+        self.packed_given = _packed(given)
+        self.restored_cell = -1
+        self.names_after_cell: dict[int, dict[str, Any]] = {}
+        self.final_names: dict[str, Any] = {}
+        self.restores = restores
+        self.original = self._new()
         names[GIVEN] = self._new
         if not restores:
             names.update(self._new())
 
     def _new(self) -> dict[str, Any]:
-        return {name: _received(value) for name, value in _unpacked(self.given).items()}
+        return {name: _received(value) for name, value in _unpacked(self.packed_given).items()}
 
-    def renew(self) -> None:
+    def restore_given(self) -> None:
         """Restore the given names, because an experiment may have changed them."""
         if self.restores:
             self.names.update(self._new())
@@ -173,24 +198,27 @@ class _States:
         except BaseException:  # comparing tables does not return one truth value
             return True
 
-    def keep(self, index: int) -> None:
-        if index in self.kept:
-            self.after[index] = self.names.copy()
+    def save_checkpoint(self, index: int) -> None:
+        if index in self.checkpoint_cells:
+            self.names_after_cell[index] = self.names.copy()
 
     def finish(self) -> None:
         """Keep the names after the last cell, without those that hide a builtin such as `len`."""
-        self.last = {name: value for name, value in self.names.items() if name not in _BUILTIN}
+        self.final_names = {
+            name: value for name, value in self.names.items() if name not in _BUILTIN
+        }
 
-    def go(self, after: int) -> None:
+    def restore_checkpoint(self, after: int) -> None:
         """Restore the names as they were after a cell. Names that were first bound after that cell
         are kept.
         """
-        if after != self.at:
+        if after != self.restored_cell:
             for name in _BUILTIN.intersection(self.names):
                 del self.names[name]
-            self.names.update(self.last)
-            self.names.update(self.after[after] if after >= 0 else {})
-            self.at = after
+            self.names.update(self.final_names)
+            if after >= 0:
+                self.names.update(self.names_after_cell[after])
+            self.restored_cell = after
 
 
 def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) -> None:
@@ -202,7 +230,8 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
 
     def tell(**found: Any) -> None:
         lines.append(_dumps({"word": word, **found}) + "\n")
-        if found["kind"] in ("start", "end"):  # one of them follows; each write wakes the reader
+        # Each write wakes the reader, so results wait for the next "start" or "end" line.
+        if found["kind"] in ("start", "end"):
             write("".join(lines).encode())
             lines.clear()
 
@@ -226,12 +255,12 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     notebook.run_cells()
     notebook.run_again()
     notebook.states.finish()
-    notebook.make(notebook.waiting)
+    notebook.make_calls(notebook.waiting)
     told = _told(more)
     server = serving.Server(notebook, told, write)
     for line in told:
         if line.startswith(b"["):
-            notebook.make(dict(enumerate(decoded(line))))
+            notebook.make_calls(dict(enumerate(decoded(line))))
         else:
             server.answer(line)
 
@@ -255,44 +284,46 @@ class _Notebook:
     """A student's notebook while it runs."""
 
     def __init__(
-        self, job: dict[str, Any], names: dict[str, Any], tell: Callable[..., None]
+        self, job: dict[str, Any], names: dict[str, Any], report: Callable[..., None]
     ) -> None:
-        self.cells, self.limits, self.tell, self.names = job["cells"], job["limits"], tell, names
+        self.cells = job["cells"]
+        self.limits = job["limits"]
+        self.report = report
+        self.names = names
         restores = job["restores_given"]
         self.states = _States(names, job["kept"], job["given"], restores=restores)
         self.waiting: dict[int, dict[str, Any]] = dict(enumerate(job["calls"]))
         """The calls that have not returned a value yet."""
         self.shell: ipython.Shell | None = None
-        self._lacking: list[int] = []
+        self._cells_with_name_errors: list[int] = []
         """The cells that failed because a name was not defined."""
-        self._slow: set[str] = set()
+        self._slow_functions: set[str] = set()
         """The functions that have timed out."""
-        self._is_slow = False
+        self._has_slow_experiment = False
         """True after an experiment has timed out."""
-        self._most_s = math.inf
+        self._max_s = math.inf
         """A shorter limit that the trusted side has set for the next cells and calls."""
-        self._led: list[dict[str, Any]] = job.get("led", [])
+        self._on_demand_cells: list[dict[str, Any]] = job.get("led", [])
 
     def lead(self, verb: str, *arguments: Any) -> Any:
         """Run one of the `led` cells, make a call, or convert a value, and return the report."""
-        self.cells = self._led
-        self.tell = lambda **_: None
+        self.cells = self._on_demand_cells
+        self.report = lambda **_: None
         if verb == "alarm":
-            self._most_s = arguments[0] or math.inf
-            _alarm.wait_ratio = arguments[1]
+            limit_s, _alarm.wait_ratio = arguments
+            self._max_s = limit_s or math.inf
             return None
         if verb == "overslept":
             return _alarm.overslept_s
         if verb == "plain":
-            call = {"name": "", "arguments": None, "is_labelled": arguments[1]}
-            return _call(
-                call, {"": arguments[0]}, self.limits["call_s"], self.limits["value_bytes"]
-            )
+            value, is_labelled = arguments
+            call = {"name": "", "arguments": None, "is_labelled": is_labelled}
+            return _call(call, {"": value}, self.limits["call_s"], self.limits["value_bytes"])
         return self._cell(*arguments) if verb == "cell" else self._call(0, *arguments)
 
     def timed(self, action: Callable[[], dict[str, Any]]) -> dict[str, Any]:
         """Return the reply to a test's request, or the limit that the request has exceeded."""
-        seconds = _min(self.limits["cell_s"], self._most_s)
+        seconds = _min(self.limits["cell_s"], self._max_s)
         try:
             _alarm.set(seconds)
             return action()
@@ -311,16 +342,15 @@ class _Notebook:
         for index, cell in enumerate(self.cells):
             status, says = self._cell(index) if cell["source"] not in EMPTY else ("ok", "")
             if status == "error" and says.startswith("NameError"):
-                self._lacking.append(index)
+                self._cells_with_name_errors.append(index)
             else:
-                self.tell(kind="cell", index=index, status=status, says=says)
-            self.states.keep(index)
-            for number in [
-                number for number, call in self.waiting.items() if call["after"] == index
-            ]:
+                self.report(kind="cell", index=index, status=status, says=says)
+            self.states.save_checkpoint(index)
+            due_calls = [number for number, call in self.waiting.items() if call["after"] == index]
+            for number in due_calls:
                 found = self._call(number, self.waiting[number])
                 if found.get("reason") not in ("no name", "error"):
-                    self.tell(kind="call", index=number, **found)
+                    self.report(kind="call", index=number, **found)
                     del self.waiting[number]
 
     def run_again(self) -> None:
@@ -328,43 +358,51 @@ class _Notebook:
         succeeds.
         """
         reports: dict[int, tuple[str, str]] = {}
-        left = self._lacking
+        left = self._cells_with_name_errors
         while left:
+            more = []
             for index in left:
-                reports[index] = self._cell(index)
-            more = [index for index in left if reports[index][1].startswith("NameError")]
+                status, says = self._cell(index)
+                reports[index] = (status, says)
+                if says.startswith("NameError"):
+                    more.append(index)
             left = more if _len(more) < _len(left) else []
         for index, (status, says) in reports.items():
-            self.tell(kind="cell", index=index, status=status, says=says)
+            self.report(kind="cell", index=index, status=status, says=says)
 
-    def make(self, calls: dict[int, dict[str, Any]]) -> None:
+    def make_calls(self, calls: dict[int, dict[str, Any]]) -> None:
         """Make these calls, each with the names as they were after the cell in its `after`. At the
         end, report that the list is complete.
         """
         for index, call in calls.items():
             printing.flush()
-            self.states.go(call["after"])
-            self.tell(kind="call", index=index, **self._call(index, call))
+            self.states.restore_checkpoint(call["after"])
+            self.report(kind="call", index=index, **self._call(index, call))
         printing.flush()
-        self.tell(kind="end")
+        self.report(kind="end")
 
     def _cell(self, index: int) -> tuple[str, str]:
         cell = self.cells[index]
-        self.tell(kind="start", what="cell", index=index)
-        self.states.renew()
-        own_s = cell["seconds"] * (PATIENCE_RATIO if self._is_slow else 1)
-        seconds = _min(own_s or self.limits["cell_s"], self._most_s)
+        self.report(kind="start", what="cell", index=index)
+        self.states.restore_given()
+        own_s = cell["seconds"] * (PATIENCE_RATIO if self._has_slow_experiment else 1)
+        seconds = _min(own_s or self.limits["cell_s"], self._max_s)
         status, says = _cell(cell, self.names, seconds, self.shell)
-        self._is_slow = self._is_slow or (status == "time" and own_s > 0)
-        return status, CHANGED if status == "ok" and self.states.has_changed() else says
+        if status == "time" and own_s > 0:
+            self._has_slow_experiment = True
+        if status == "ok" and self.states.has_changed():
+            return status, CHANGED
+        return status, says
 
     def _call(self, index: int, call: dict[str, Any]) -> dict[str, Any]:
-        self.tell(kind="start", what="call", index=index)
-        self.states.renew()
-        seconds = self.limits["call_s"] * (PATIENCE_RATIO if call["name"] in self._slow else 1)
-        found = _call(call, self.names, _min(seconds, self._most_s), self.limits["value_bytes"])
-        if found.get("reason") == "time" and not self._led:
-            self._slow.add(call["name"])
+        self.report(kind="start", what="call", index=index)
+        self.states.restore_given()
+        seconds = self.limits["call_s"] * (
+            PATIENCE_RATIO if call["name"] in self._slow_functions else 1
+        )
+        found = _call(call, self.names, _min(seconds, self._max_s), self.limits["value_bytes"])
+        if found.get("reason") == "time" and not self._on_demand_cells:
+            self._slow_functions.add(call["name"])
         return found
 
 
@@ -401,21 +439,18 @@ def _cell(
         if "import" in source:
             jupyter.find_new_modules()
         _alarm.set(seconds)
-        reads_programs = "getoutput(" in source or "subprocess" in source  # they print other things
-        _exec(
-            code,
-            source,
-            names,
-            (Exception,) if cell["ran_at_home"] or reads_programs else ENVIRONMENT_ERRORS,
-        )
+        # A program may print something else here than at home, which can cause any error.
+        reads_programs = "getoutput(" in source or "subprocess" in source
+        skippable = (Exception,) if cell["ran_at_home"] or reads_programs else ENVIRONMENT_ERRORS
+        _exec(code, source, names, skippable)
     except BaseException as error:  # a student's code may raise anything
         _setitimer(_REAL, 0)
         if isinstance(error, MemoryError):
             return "memory", "MemoryError"
         if isinstance(error, SystemExit | KeyboardInterrupt):
-            return (
-                ("time", f"longer than {seconds:g} s") if _alarm.rang else ("exited", _said(error))
-            )
+            if _alarm.rang:
+                return "time", f"longer than {seconds:g} s"
+            return "exited", _said(error)
         return "error", _said(error) + serving.lines_of(error)
     finally:
         _setitimer(_REAL, 0)
@@ -454,14 +489,9 @@ def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.C
     statement = body[at]
     rest = body[at + 1 :]
     if isinstance(statement, ast.Import | ast.ImportFrom):
-        lost = next(
-            (
-                alias
-                for alias in statement.names
-                if f"{alias.name}.".startswith(f"{getattr(error, 'name', '')}.")
-            ),
-            statement.names[0],
-        )
+        prefix = f"{getattr(error, 'name', '')}."
+        culprits = (alias for alias in statement.names if f"{alias.name}.".startswith(prefix))
+        lost = next(culprits, statement.names[0])
         others = [alias for alias in statement.names if alias is not lost]
         absent.add((lost.asname or lost.name).partition(".")[0])
         if isinstance(statement, ast.Import) and others:
@@ -485,9 +515,11 @@ def _failed_at(body: list[ast.stmt], file: str, error: Exception) -> int:
         trace = trace.tb_next
     if trace is None:
         return _len(body) - 1
-    line, _, column, _ = list(trace.tb_frame.f_code.co_positions())[trace.tb_lasti // 2]
+    positions = list(trace.tb_frame.f_code.co_positions())
+    line, _, column, _ = positions[trace.tb_lasti // 2]  # an instruction has two bytes
+    error_position = (line or 0, column or 0)
     ends = ((each.end_lineno or 0, each.end_col_offset or 0) for each in body[:-1])
-    return sum(end <= (line or 0, column or 0) for end in ends)
+    return sum(1 for end in ends if end <= error_position)
 
 
 def _call(

@@ -128,9 +128,19 @@ def _rehearse() -> None:
     calls = [{"name": "answer", "arguments": [1], "after": 0, "is_labelled": False}]
     limits = {"cell_s": 1, "call_s": 1, "value_bytes": 100, "output_bytes": 100}
     job = json.dumps(
-        {"cells": [cell], "calls": calls, "kept": [], "given": {}, "limits": limits, "word": ""}
-        | {"files": {}, "imports": [], "restores_given": True, "needs_ipython": False}
-        | {"starts_programs": False}
+        {
+            "cells": [cell],
+            "calls": calls,
+            "kept": [],
+            "given": {},
+            "limits": limits,
+            "word": "",
+            "files": {},
+            "imports": [],
+            "restores_given": True,
+            "needs_ipython": False,
+            "starts_programs": False,
+        }
     )
     for _ in range(REHEARSALS):
         worker.run(worker.decoded(job.encode()), lambda _: None)
@@ -221,19 +231,20 @@ def live(limits: dict[str, Any], descriptors: list[int], control: int, walls: Wa
         os._exit(code)
 
 
-RESULTS, MORE = 3, 4
+RESULTS = 3
+MORE = 4
 """The child's descriptors for the results, and for further requests."""
 
 
-def _arrange(results: int, output: int, more: int) -> None:
+def _arrange(results: int, output: int, requests: int) -> None:
     """Set up the child's streams: no input, output and errors in one pipe, results in another;
     close all other descriptors.
     """
     results = os.dup2(results, 0)  # out of the way of the next two
-    more = os.dup2(more, 1)
+    requests = os.dup2(requests, 1)
     os.dup2(output, 2)
     os.dup2(results, RESULTS, inheritable=False)
-    os.dup2(more, MORE, inheritable=False)
+    os.dup2(requests, MORE, inheritable=False)
     os.closerange(MORE + 1, 1024)
     os.dup2(2, 1)
     nothing = os.open("/dev/null", os.O_RDONLY)

@@ -77,8 +77,10 @@ def compile_once(built: Runtime, module: str) -> None:
     with suppress(OSError):  # without bytecode, jobs only start more slowly
         for name, data in bytecode.items():
             top, *parts = name.strip("/").split("/")
-            library, parts = (built.models, parts) if top == "lesson" else (built.python, parts[1:])
-            path = library.joinpath("library", *parts)
+            if top == "lesson":
+                path = built.models.joinpath("library", *parts)
+            else:  # below /lib/python3.X
+                path = built.python.joinpath("library", *parts[1:])
             path.parent.mkdir(exist_ok=True)
             partial = path.with_suffix(f".{os.urandom(8).hex()}")
             partial.write_bytes(data)
@@ -102,6 +104,7 @@ def _digest(parts: Iterable[bytes]) -> str:
 
 
 def _build(folder: Path, fill: Callable[[Path], None]) -> None:
+    """Create and fill a folder unless it exists, and delete those that have long been unused."""
     if folder.is_dir():
         with suppress(OSError):  # a finished cache may be read-only
             os.utime(folder)
