@@ -102,10 +102,14 @@ def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool |
     if executor is None:
         with task(work, wanted=progress):
             call_s = _call_first(grid, outcomes)
-    left = range(len(outcomes), grid.size)
-    is_long = executor is not None or len(left) * call_s > (FORK_S if can_fork() else SPAWN_S)
+    remaining = range(len(outcomes), grid.size)
+    is_long = executor is not None or len(remaining) * call_s > (FORK_S if can_fork() else SPAWN_S)
     needs_workers = is_long and (executor is not None or workers != 1)
-    if needs_workers and outcomes and _shares_global_generator(grid, left.start - 1, random_states):
+    if (
+        needs_workers
+        and outcomes
+        and _shares_global_generator(grid, remaining.start - 1, random_states)
+    ):
         warn_user(
             "This sweep uses one core, because its calls share the global generator of random or"
             " numpy.random; create one from the seed."
@@ -115,27 +119,27 @@ def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool |
     # The workers start between the two tasks: a fork must not copy the thread that draws progress.
     with (
         chosen(
-            executor if packed else None, workers=workers if packed else 1, runs=len(left)
+            executor if packed else None, workers=workers if packed else 1, runs=len(remaining)
         ) as pool,
         task(work, wanted=progress),
     ):
         if pool is None or packed is None:
-            outcomes.extend(map(grid.call, left))
+            outcomes.extend(map(grid.call, remaining))
         else:
-            size = _choose_batch_size(len(left), call_s, workers or processors())
-            outcomes.extend(_call_remotely(grid, packed, pool, left, size))
+            size = _choose_batch_size(len(remaining), call_s, workers or processors())
+            outcomes.extend(_call_remotely(grid, packed, pool, remaining, size))
     _repeat_warnings(grid, outcomes)
     return [outcome.result for outcome in outcomes]
 
 
 def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
     """Make the first calls, which also load what workers need. Return the mean time of one."""
-    begun_s = time.monotonic()
+    start_s = time.monotonic()
     for number in range(grid.size):
         outcomes.append(grid.call(number))
-        if time.monotonic() - begun_s >= TRIAL_S:
+        if time.monotonic() - start_s >= TRIAL_S:
             break
-    return (time.monotonic() - begun_s) / len(outcomes)
+    return (time.monotonic() - start_s) / len(outcomes)
 
 
 def _read_random_states() -> bytes:

@@ -140,20 +140,20 @@ def at_most(seconds: float) -> Iterator[None]:
     if timer is None or threading.current_thread() is not threading.main_thread():
         yield
         return
-    number, set_timer = timer
+    signal_number, set_timer = timer
 
-    def ring(*_: object) -> None:
+    def raise_timeout(*_: object) -> None:
         raise TooLongError(f"it took longer than {seconds:g} s")
 
-    handler = signal.signal(number, ring)
-    left, again = set_timer(seconds)
+    previous_handler = signal.signal(signal_number, raise_timeout)
+    outer_delay_s, outer_interval_s = set_timer(seconds)
     try:
         yield
     finally:
         set_timer(0)
-        signal.signal(number, handler)
+        signal.signal(signal_number, previous_handler)
         # An outer limit has been paused during the block.
-        set_timer(left, again)
+        set_timer(outer_delay_s, outer_interval_s)
 
 
 @cache
@@ -231,29 +231,29 @@ class Watchdog:
             self._begin_s = None
 
     def _watch(self, is_over: threading.Event) -> None:
-        looks = 0
-        seen = (0.0, 0)
+        stalled_checks = 0
+        previous_position = (0.0, 0)
         while not is_over.wait(LOOK_S):
             begin_s = self._begin_s
             if begin_s is None:
                 continue
-            line = max(map(self._line_in, sys._current_frames().values()))
-            place = (begin_s, line)  # the start time identifies the run
-            looks = looks + 1 if place == seen and line else 0
-            seen = place
-            if time.process_time() - begin_s > MOST_S or looks > MOST_LOOKS:
-                self._stop()
+            line = max(map(self._find_running_line, sys._current_frames().values()))
+            position = (begin_s, line)  # the start time identifies the run
+            stalled_checks = stalled_checks + 1 if position == previous_position and line else 0
+            previous_position = position
+            if time.process_time() - begin_s > MOST_S or stalled_checks > MOST_LOOKS:
+                self._interrupt_function()
 
-    def _stop(self) -> None:
+    def _interrupt_function(self) -> None:
         """Raise an error in the thread that is inside the function."""
         for thread, frame in sys._current_frames().items():
-            line = self._line_in(frame)
+            line = self._find_running_line(frame)
             if line:
                 self.line = line
                 interrupt(thread)
                 return
 
-    def _line_in(self, frame: FrameType | None) -> int:
+    def _find_running_line(self, frame: FrameType | None) -> int:
         """Return the line of the controller's file that is running, or 0."""
         while frame is not None:
             if frame.f_code.co_filename == self.file:

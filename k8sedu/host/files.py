@@ -70,7 +70,7 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
         data = read_at_most(sys.stdin.buffer, most_bytes)
         size = 0
     else:
-        _announce(path)
+        _notify_listeners(path)
         with path.open("rb") as file:
             # The size of a pipe is 0, so its bytes are counted while reading.
             size = os.fstat(file.fileno()).st_size
@@ -78,7 +78,7 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
     if data.startswith(GZIP):
         # gzip ends with the unpacked size, so most files that are too large need no unpacking
         size = max(size, unpacked_size(data))
-        data = _unpacked_whole(data, name, most_bytes) if size <= most_bytes else b""
+        data = _decompress_gzip(data, name, most_bytes) if size <= most_bytes else b""
     if max(len(data), size) > most_bytes:
         raise TooLargeError(f"{name} exceeds the limit of {most_bytes >> 20} MiB")
     return decode(data, name)
@@ -100,17 +100,17 @@ def unpacked_size(data: bytes) -> int:
     return size if 200 * len(data) < size <= 1_100 * len(data) else 0
 
 
-def _announce(path: Path) -> None:
+def _notify_listeners(path: Path) -> None:
     for listener in before_reading:
         listener(path)
 
 
-def _unpacked_whole(data: bytes, name: str, most_bytes: int) -> bytes:
+def _decompress_gzip(data: bytes, name: str, max_bytes: int) -> bytes:
     """Unpack a gzip file, but only to just beyond the limit, because a small file can unpack
     to a very large one.
     """
     try:
-        return read_at_most(gzip.GzipFile(fileobj=io.BytesIO(data)), most_bytes)
+        return read_at_most(gzip.GzipFile(fileobj=io.BytesIO(data)), max_bytes)
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise TextInputError(f"{name}: not a complete gzip file ({error})") from None
 
@@ -131,30 +131,30 @@ def text_lines(path: Path) -> Iterator[Iterator[str]]:
         OSError: the file cannot be read.
     """
     encoding = ""
-    _announce(path)
+    _notify_listeners(path)
     try:
-        with path.open("rb") as raw, _unpacked(raw) as data:
+        with path.open("rb") as raw, _wrap_if_gzip(raw) as data:
             start = data.peek(1 << 10)
             refuse_others(start, path.name)
             encoding = encoding_of(start)
             with io.TextIOWrapper(data, encoding, errors="surrogateescape") as text:
-                yield checked_lines(_short_lines(text, path.name), path.name)
+                yield checked_lines(_read_bounded_lines(text, path.name), path.name)
     except UnicodeDecodeError:
         raise damaged(path.name, encoding) from None
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise TextInputError(f"{path.name}: not a complete gzip file ({error})") from None
 
 
-def _short_lines(text: io.TextIOWrapper, name: str) -> Iterator[str]:
+def _read_bounded_lines(text: io.TextIOWrapper, name: str) -> Iterator[str]:
     """Yield the lines, but never read an endless one into memory."""
-    most = LINE_SIZE.most * MIB
-    while line := text.readline(most + 1):
-        if len(line) > most:
+    max_length = LINE_SIZE.most * MIB
+    while line := text.readline(max_length + 1):
+        if len(line) > max_length:
             raise TooLargeError(f"{name} has a line that exceeds the limit of {LINE_SIZE}")
         yield line
 
 
-def _unpacked(raw: io.BufferedReader) -> io.BufferedReader | gzip.GzipFile:
+def _wrap_if_gzip(raw: io.BufferedReader) -> io.BufferedReader | gzip.GzipFile:
     return gzip.GzipFile(fileobj=raw) if raw.peek(2).startswith(GZIP) else raw
 
 
@@ -201,10 +201,10 @@ def check_data_folder(folder: Path | None) -> None:
 
 def is_stream(path: Path) -> bool:
     """Return whether a path is a pipe, a terminal or the null device, which store nothing."""
-    return _descriptor(path) is not None or path.is_char_device() or path.is_fifo()
+    return _parse_descriptor(path) is not None or path.is_char_device() or path.is_fifo()
 
 
-def _descriptor(path: Path) -> int | None:
+def _parse_descriptor(path: Path) -> int | None:
     """Return the number of the open file that a path such as /dev/stdout stands for."""
     match = DESCRIPTOR.fullmatch(str(path))
     return int(match[1]) if match else STANDARD.get(str(path))
@@ -225,9 +225,9 @@ def write_whole(path: Path, content: str | bytes, *, private: bool = False) -> N
     data = content.encode() if isinstance(content, str) else content
     try:
         if is_stream(path):
-            _send(path, data)
+            _write_to_stream(path, data)
         else:
-            _replace(path, data, OWNER_ONLY if private else 0o777)
+            _replace_atomically(path, data, OWNER_ONLY if private else 0o777)
     except OSError as error:
         # The error for a full disk has no file name, and the temporary name means nothing to users.
         error.filename = str(path)
@@ -235,42 +235,42 @@ def write_whole(path: Path, content: str | bytes, *, private: bool = False) -> N
         raise
 
 
-def _send(path: Path, data: bytes) -> None:
+def _write_to_stream(path: Path, data: bytes) -> None:
     # Opening /dev/stdout again would empty a file that the shell appends to.
-    number = _descriptor(path)
+    descriptor = _parse_descriptor(path)
     sys.stdout.flush()
-    with path.open("wb") if number is None else os.fdopen(os.dup(number), "wb") as stream:
+    with path.open("wb") if descriptor is None else os.fdopen(os.dup(descriptor), "wb") as stream:
         stream.write(data)
 
 
-def _replace(path: Path, data: bytes, allowed: int) -> None:
+def _replace_atomically(path: Path, data: bytes, allowed: int) -> None:
     """Write a temporary file with no permissions beyond `allowed`, and rename it to `path`."""
     from k8sedu.host.operating_system import replace_file  # pages that only read do not load it
 
     try:
-        old = path.stat()
+        old_stat = path.stat()
     except FileNotFoundError:
-        old = None
-    mode = allowed & (0o666 if old is None else OWNER_ONLY)
+        old_stat = None
+    mode = allowed & (0o666 if old_stat is None else OWNER_ONLY)
     # The file is always new ("x"): one that was left there would keep its owner and permissions.
-    beside = path.with_name(f".{path.name[:50]}.{os.urandom(6).hex()}.part")
+    temporary = path.with_name(f".{path.name[:50]}.{os.urandom(6).hex()}.part")
     try:
-        with open(beside, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             file.write(data)
-        if old is not None:
-            _inherit(beside, old, allowed)
-        replace_file(beside, path)
+        if old_stat is not None:
+            _copy_permissions(temporary, old_stat, allowed)
+        replace_file(temporary, path)
     except BaseException:  # including Ctrl-C
-        beside.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
         raise
 
 
-def _inherit(path: Path, old: os.stat_result, allowed: int) -> None:
+def _copy_permissions(path: Path, old_stat: os.stat_result, allowed: int) -> None:
     """Give a new file the group and the permissions of the file that it replaces."""
-    mode = old.st_mode & allowed
-    if path.stat().st_gid != old.st_gid:  # never on Windows, where every group is 0
+    mode = old_stat.st_mode & allowed
+    if path.stat().st_gid != old_stat.st_gid:  # never on Windows, where every group is 0
         try:
-            os.chown(path, -1, old.st_gid)
+            os.chown(path, -1, old_stat.st_gid)
         except OSError:
             mode &= ~0o070  # these permissions were meant for another group
     with suppress(OSError):  # a FAT drive or a network share may have no permissions to set

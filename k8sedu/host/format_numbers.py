@@ -33,17 +33,21 @@ def check_format(
 
     >>> check_format("ada.json", "k8sedu homework result 1", "k8sedu homework result 2")
     """
-    theirs = NUMBERED.fullmatch(str(stored))
-    ours = NUMBERED.fullmatch(str(supported))
-    if not theirs or not ours or theirs["kind"] not in (None, ours["kind"]):
+    stored_match = NUMBERED.fullmatch(str(stored))
+    supported_match = NUMBERED.fullmatch(str(supported))
+    if (
+        not stored_match
+        or not supported_match
+        or stored_match["kind"] not in (None, supported_match["kind"])
+    ):
         return
-    if float(theirs["number"]) > float(ours["number"]):
+    if float(stored_match["number"]) > float(supported_match["number"]):
         sentence = Words(
             "{} is from a newer k8sedu (format {}, expected {}), so it is left unchanged; upgrade"
             " k8sedu to use it",
             "{} 来自较新版本的 k8sedu（格式为 {}，当前支持 {}），因此未作改动；请升级 k8sedu",
         )
-        raise error(sentence.in_().format(name, theirs["number"], ours["number"]))
+        raise error(sentence.in_().format(name, stored_match["number"], supported_match["number"]))
 
 
 @cache

@@ -18,12 +18,12 @@ from contextlib import contextmanager
 @contextmanager
 def collector_asleep() -> Iterator[None]:
     """Pause the garbage collector inside this block. Objects without cycles are still freed."""
-    was_awake = gc.isenabled()
+    was_enabled = gc.isenabled()
     gc.disable()
     try:
         yield
     finally:
-        if was_awake:
+        if was_enabled:
             # Move the new objects to the oldest generation, so that the collector does not
             # scan them all at once.
             gc.freeze()

@@ -36,15 +36,17 @@ class Hosts:
     def __init__(self, name: str, address: str) -> None:
         self.is_local = ipaddress.ip_address(address).is_loopback
         """Whether only this computer can connect."""
-        listed = {_name_in(each.strip()) for each in os.environ.get(VARIABLE, "").split(",")}
-        self._allowed_names = listed - {""}
-        self._listen_name = _name_in(name)
+        allowed_names = {
+            _parse_host_name(entry.strip()) for entry in os.environ.get(VARIABLE, "").split(",")
+        }
+        self._allowed_names = allowed_names - {""}
+        self._listen_name = _parse_host_name(name)
 
     def knows(self, host: str) -> bool:
         """Return whether the value of a Host header names this server. Its port does not matter,
         because an SSH tunnel or a container may change it.
         """
-        name = _name_in(host)
+        name = _parse_host_name(host)
         if not name:
             return False
         if name in ("localhost", self._listen_name) or name in self._allowed_names:
@@ -59,17 +61,20 @@ class Hosts:
     def is_own_origin(self, origin: str, host: str) -> bool:
         """Return whether the value of an Origin header names a page of this server."""
         scheme, _, authority = origin.lower().partition("://")
-        if scheme not in ("http", "https") or not _name_in(authority):
+        if scheme not in ("http", "https") or not _parse_host_name(authority):
             return False
         # A reverse proxy may replace Host, but the browser still names the proxy in Origin.
-        return authority == host.lower() or _name_in(authority) in self._allowed_names
+        return authority == host.lower() or _parse_host_name(authority) in self._allowed_names
 
     @cached_property
     def _own_names(self) -> set[str]:
         """The names of this computer. They are read late, because `getfqdn` may wait for DNS."""
         name = socket.gethostname()
-        short = name.partition(".")[0]
-        return {_name_in(each) for each in (name, short, f"{short}.local", socket.getfqdn())}
+        short_name = name.partition(".")[0]
+        return {
+            _parse_host_name(alias)
+            for alias in (name, short_name, f"{short_name}.local", socket.getfqdn())
+        }
 
 
 def foreign_host(host: str) -> str:
@@ -88,7 +93,7 @@ def foreign_origin(origin: str) -> str:
     )
 
 
-def _name_in(authority: str) -> str:
+def _parse_host_name(authority: str) -> str:
     """Return the name or address in "HOST:PORT", or an empty string if the form is not valid."""
     match = _AUTHORITY.fullmatch(authority.lower())
     return (match["ipv6"] or match["name"]).removesuffix(".") if match else ""

@@ -161,7 +161,7 @@ class Handler(_Guarded):
             BodyError: the body is not valid.
         """
         if self.headers.get("Transfer-Encoding", "").lower() == "chunked":
-            return b"".join(self._chunks())
+            return b"".join(self._read_chunks())
         length = self.headers.get("Content-Length", "0")
         if not length.isdecimal():
             self.close_connection = True
@@ -173,7 +173,7 @@ class Handler(_Guarded):
             )
         return self.rfile.read(int(length))
 
-    def _chunks(self) -> Iterator[bytes]:
+    def _read_chunks(self) -> Iterator[bytes]:
         """Yield the chunks of a body with unknown length."""
         total = 0
         while True:
@@ -265,13 +265,13 @@ def linger(connection: socket.socket) -> None:
 
 def hand_on(connection: socket.socket, port: int) -> None:
     """Forward bytes between a client and a local server until one of them closes the connection."""
-    with suppress(OSError), socket.create_connection(("127.0.0.1", port)) as inner:
+    with suppress(OSError), socket.create_connection(("127.0.0.1", port)) as backend:
         connection.settimeout(None)
-        threading.Thread(target=_carry, args=(inner, connection), daemon=True).start()
-        _carry(connection, inner)
+        threading.Thread(target=_copy_bytes, args=(backend, connection), daemon=True).start()
+        _copy_bytes(connection, backend)
 
 
-def _carry(source: socket.socket, target: socket.socket) -> None:
+def _copy_bytes(source: socket.socket, target: socket.socket) -> None:
     with suppress(OSError):
         while data := source.recv(PIECE_BYTES):
             target.sendall(data)

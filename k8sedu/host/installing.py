@@ -187,7 +187,7 @@ def for_program(name: str) -> str:
     # conda needs no administrator, but Ubuntu's AppArmor profile allows only /usr/bin/bwrap.
     prefers_conda = name != "bwrap" or manager not in MANAGERS
     if "conda" in program.packages and prefers_conda and installer() == "conda":
-        return _conda([program.packages["conda"]])
+        return _build_conda_command([program.packages["conda"]])
     package = program.packages.get(family) or program.packages.get(manager)
     if package is None:
         return program.otherwise
@@ -214,12 +214,14 @@ def for_extra(extra: str) -> str:
 def for_packages(*names: str) -> str:
     """Return the command that installs packages into the environment of this Python."""
     tool = installer()
-    wanted = " ".join(map(_bounded, names))
+    requirements = " ".join(map(_format_requirement, names))
     if tool == "uv":
-        return f"uv pip install --python {_quoted(sys.executable)} {wanted}"
+        return f"uv pip install --python {_quote_path(sys.executable)} {requirements}"
     if tool == "conda" and PIP_ONLY.isdisjoint(names):
-        return _conda([_bounded(name, CONDA_NAMES.get(name)) for name in names])
-    return f"{_python()} -m pip install {wanted}"
+        return _build_conda_command(
+            [_format_requirement(name, CONDA_NAMES.get(name)) for name in names]
+        )
+    return f"{_name_python()} -m pip install {requirements}"
 
 
 def installer() -> str:
@@ -234,32 +236,32 @@ def installer() -> str:
     return "uv" if re.search(r"^uv\s*=", settings, re.MULTILINE) else "pip"
 
 
-def _bounded(name: str, conda_name: str | None = None) -> str:
+def _format_requirement(name: str, conda_name: str | None = None) -> str:
     """Return a package with its bounds, in the quotes that every shell understands."""
     bounds = ",".join(table[name] for table in (LOWER_BOUNDS, UPPER_BOUNDS) if name in table)
     return f'"{conda_name or name}{bounds}"' if bounds else name
 
 
-def _conda(names: list[str]) -> str:
+def _build_conda_command(names: list[str]) -> str:
     """Return the command for conda, or for mamba if the user has only that."""
     import shutil
 
     tool = next(filter(shutil.which, ("conda", "mamba", "micromamba")), "conda")
-    return f"{tool} install -p {_quoted(sys.prefix)} -c conda-forge {' '.join(names)}"
+    return f"{tool} install -p {_quote_path(sys.prefix)} -c conda-forge {' '.join(names)}"
 
 
-def _python() -> str:
+def _name_python() -> str:
     """Return "python" if that word starts this Python, and otherwise its path."""
     import shutil
 
-    found = shutil.which("python")
+    on_path = shutil.which("python")
     # Only the folder identifies an environment, because all of them link to the same program.
-    if found is not None and Path(found).parent == Path(sys.executable).parent:
+    if on_path is not None and Path(on_path).parent == Path(sys.executable).parent:
         return "python"
-    return _quoted(sys.executable)
+    return _quote_path(sys.executable)
 
 
-def _quoted(path: str) -> str:
+def _quote_path(path: str) -> str:
     if not is_windows():
         return shlex.quote(path)
     return f'"{path}"' if " " in path else path

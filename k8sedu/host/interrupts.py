@@ -25,7 +25,7 @@ def undisturbed() -> Iterator[None]:
     """Delay Ctrl-C until the end of the block. Processes and threads that the block starts ignore
     Ctrl-C unless they enable it again.
     """
-    with _kept_for_later(), _blocked():
+    with _postpone_sigint(), _block_sigint():
         yield
 
 
@@ -37,28 +37,28 @@ def leaving(sentence: str) -> Iterator[None]:
     No cleanup code runs, so nothing can delay it.
     """
     handler = signal.getsignal(signal.SIGINT)
-    if not _is_heard(handler):
+    if not _can_interrupt(handler):
         yield
         return
-    signal.signal(signal.SIGINT, lambda *_: _leave(sentence))
+    signal.signal(signal.SIGINT, lambda *_: _exit_now(sentence))
     try:
         yield
     finally:
         signal.signal(signal.SIGINT, handler)
 
 
-def _leave(sentence: str) -> NoReturn:
+def _exit_now(sentence: str) -> NoReturn:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     processes = sys.modules.get("k8sedu.host.processes")
     end_all = getattr(processes, "end_all", None)  # the module may still be loading
     if end_all is not None:
         end_all()
-    line = "\r\033[K" if os.isatty(2) else ""  # delete a progress bar
-    os.write(2, f"{line}{sentence}\n".encode())
+    erase_line = "\r\033[K" if os.isatty(2) else ""  # delete a progress bar
+    os.write(2, f"{erase_line}{sentence}\n".encode())
     os._exit(INTERRUPTED)
 
 
-def _is_heard(handler: object) -> bool:
+def _can_interrupt(handler: object) -> bool:
     """Return whether Ctrl-C has an effect here: only in the main thread, and not if signals are
     ignored, as with `nohup`.
     """
@@ -67,26 +67,26 @@ def _is_heard(handler: object) -> bool:
 
 
 @contextmanager
-def _kept_for_later() -> Iterator[None]:
+def _postpone_sigint() -> Iterator[None]:
     """Store the signal and handle it later. Blocking is not enough, because a different thread may
     receive the signal and the main thread would still act on it.
     """
     handler = signal.getsignal(signal.SIGINT)
-    if not _is_heard(handler):
+    if not _can_interrupt(handler):
         yield
         return
-    heard: list[int] = []
-    signal.signal(signal.SIGINT, lambda number, _: heard.append(number))
+    received: list[int] = []
+    signal.signal(signal.SIGINT, lambda number, _: received.append(number))
     try:
         yield
     finally:
         signal.signal(signal.SIGINT, handler)
-        if heard:
+        if received:
             signal.raise_signal(signal.SIGINT)
 
 
 @contextmanager
-def _blocked() -> Iterator[None]:
+def _block_sigint() -> Iterator[None]:
     from k8sedu.host.operating_system import block_ctrl_c  # late, so that commands start quickly
 
     was_blocked = block_ctrl_c(is_blocked=True)

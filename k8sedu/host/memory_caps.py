@@ -23,11 +23,11 @@ CAP_FILES = {"": ("memory.max", "anon"), "memory": ("memory.limit_in_bytes", "to
 
 def spare_bytes(root: Path = Path("/")) -> float:
     """Return the room below the nearest cap, or infinity if no cap is known."""
-    rooms = [math.inf]
+    margins_bytes = [math.inf]
     for measure in (_measure_process, _measure_control_groups):
         with suppress(OSError):  # only Linux has these files, and a sandbox may hide them
-            rooms.extend(measure(root))
-    return min(rooms)
+            margins_bytes.extend(measure(root))
+    return min(margins_bytes)
 
 
 def _measure_process(root: Path) -> Iterator[int]:
@@ -54,5 +54,5 @@ def _measure_control_groups(root: Path) -> Iterator[int]:
             folder = root / "sys/fs/cgroup" / hierarchy / group
             with suppress(OSError, ValueError):  # without a cap, the file is missing or says "max"
                 cap_bytes = int((folder / cap_file).read_bytes())
-                words = (folder / "memory.stat").read_text(encoding="utf-8").split()
-                yield cap_bytes - int(words[words.index(row) + 1])
+                fields = (folder / "memory.stat").read_text(encoding="utf-8").split()
+                yield cap_bytes - int(fields[fields.index(row) + 1])

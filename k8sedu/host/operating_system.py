@@ -57,7 +57,7 @@ _UNSUPPORTED = {errno.EINVAL, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, err
 """Errors of network drives and of folders that are shared with a virtual machine."""
 
 
-def _module(name: str) -> Any:
+def _import_if_available(name: str) -> Any:
     """Return a module of the standard library, or None if this system does not have it."""
     try:
         return import_module(name)
@@ -110,13 +110,13 @@ def on_stop(handler: Callable[..., object]) -> None:
 @contextmanager
 def stop_handler(handler: Callable[..., object]) -> Iterator[None]:
     """Do what `on_stop` does, but only within the block."""
-    before = {number: signal.getsignal(number) for number in _stop_signals()}
+    previous_handlers = {number: signal.getsignal(number) for number in _stop_signals()}
     on_stop(handler)
     try:
         yield
     finally:
-        for number, earlier in before.items():
-            signal.signal(number, earlier)
+        for number, previous in previous_handlers.items():
+            signal.signal(number, previous)
 
 
 def _stop_signals() -> list[int]:
@@ -161,9 +161,9 @@ class StopEvent(threading.Event):
 
     def wait(self, timeout: float | None = None) -> bool:
         """Wait until the event is set or the time is up. Return whether the event is set."""
-        end_s = time.monotonic() + (float("inf") if timeout is None else timeout)
-        while not self._is_set and (left_s := end_s - time.monotonic()) > 0:
-            time.sleep(min(left_s, GLANCE_S))
+        deadline_s = time.monotonic() + (float("inf") if timeout is None else timeout)
+        while not self._is_set and (remaining_s := deadline_s - time.monotonic()) > 0:
+            time.sleep(min(remaining_s, GLANCE_S))
         return self._is_set
 
 
@@ -193,10 +193,10 @@ def input_lines(over: threading.Event) -> Iterator[str]:
 
 def piped_lines() -> Iterator[str]:
     """Yield the lines of the standard input until it ends. A daemon thread may wait for them."""
-    return _lines(_input_pieces())
+    return _decode_lines(_read_input_chunks())
 
 
-def _input_pieces() -> Iterator[bytes]:
+def _read_input_chunks() -> Iterator[bytes]:
     """Yield the bytes of the standard input as they arrive."""
     stream = getattr(sys.stdin, "buffer", None)
     # Python aborts at exit if a thread still waits in a buffered stream and holds its lock.
@@ -204,15 +204,15 @@ def _input_pieces() -> Iterator[bytes]:
     while stream is not None:
         try:
             _await_pipe(stream)
-            piece = stream.read(4096)
+            chunk = stream.read(4096)
         except (OSError, ValueError) as error:
             if getattr(error, "errno", None) != errno.EIO:
                 return
-            piece = None  # a background job can read again after `fg`
-        if piece is None:
+            chunk = None  # a background job can read again after `fg`
+        if chunk is None:
             time.sleep(GLANCE_S)
-        elif piece:
-            yield piece
+        elif chunk:
+            yield chunk
         else:
             return
 
@@ -221,35 +221,35 @@ def _await_pipe(stream: IO[bytes]) -> None:
     """On Windows, wait until a pipe has bytes. A pending read would block all other uses of the
     pipe, and some libraries inspect the standard input when they are loaded.
     """
-    winapi = _module("_winapi") if is_windows() else None
+    winapi = _import_if_available("_winapi") if is_windows() else None
     if winapi is None:
         return
     with suppress(OSError):  # not a pipe, or the pipe has ended
-        handle = _module("msvcrt").get_osfhandle(stream.fileno())
+        handle = _import_if_available("msvcrt").get_osfhandle(stream.fileno())
         while not winapi.PeekNamedPipe(handle)[0]:
             time.sleep(GLANCE_S)
 
 
-def _lines(pieces: Iterator[bytes]) -> Iterator[str]:
+def _decode_lines(chunks: Iterator[bytes]) -> Iterator[str]:
     r"""Yield the lines in these bytes. PowerShell may send a byte order mark, or UTF-16.
 
-    >>> list(_lines(iter([b"\xef\xbb\xbfget no", b"des\r\nquit"])))
+    >>> list(_decode_lines(iter([b"\xef\xbb\xbfget no", b"des\r\nquit"])))
     ['get nodes', 'quit']
     """
     decoder = None
-    rest = ""
-    for piece in pieces:
-        if decoder is None and piece.startswith(codecs.BOM_UTF16_LE):
+    unfinished = ""
+    for chunk in chunks:
+        if decoder is None and chunk.startswith(codecs.BOM_UTF16_LE):
             decoder = codecs.getincrementaldecoder("utf-16")("replace")
         elif decoder is None:
             decoder = codecs.getincrementaldecoder("utf-8-sig")("surrogateescape")
-        *complete, rest = (rest + decoder.decode(piece)).split("\n")
-        yield from map(_as_typed, complete)
-    if rest:
-        yield _as_typed(rest)
+        *complete, unfinished = (unfinished + decoder.decode(chunk)).split("\n")
+        yield from map(_clean_line, complete)
+    if unfinished:
+        yield _clean_line(unfinished)
 
 
-def _as_typed(line: str) -> str:
+def _clean_line(line: str) -> str:
     """Return a line without its CR. A line that is not UTF-8 is in the system's code page."""
     data = line.removesuffix("\r").encode(errors="surrogateescape")
     try:
@@ -300,8 +300,8 @@ def data_folder(environment: Mapping[str, str]) -> Path:
 
 def cache_folder(environment: Mapping[str, str]) -> Path:
     """Return the folder in which applications store what they can download or build again."""
-    if chosen := environment.get("XDG_CACHE_HOME"):
-        return Path(chosen)
+    if configured := environment.get("XDG_CACHE_HOME"):
+        return Path(configured)
     if is_windows():
         return data_folder(environment)
     return Path.home() / ("Library/Caches" if sys.platform == "darwin" else ".cache")
@@ -311,9 +311,9 @@ def make_private_folder(folder: Path) -> None:
     """Create a folder and its missing parents, accessible only to their owner. Folders that
     already exist keep their permissions.
     """
-    missing = [place for place in (folder, *folder.parents) if not place.exists()]
-    for place in reversed(missing):
-        place.mkdir(mode=OWNER_ONLY_FOLDER, exist_ok=True)
+    missing = [path for path in (folder, *folder.parents) if not path.exists()]
+    for path in reversed(missing):
+        path.mkdir(mode=OWNER_ONLY_FOLDER, exist_ok=True)
     folder.mkdir(exist_ok=True)  # raises an error if a file has this name
 
 
@@ -329,9 +329,9 @@ def open_private(path: Path, *, append: bool = False) -> BinaryIO:
 def restrict_to_owner(path: Path) -> None:
     """Keep other users out of a file, or out of a folder and the files directly in it."""
     files = [child for child in path.iterdir() if child.is_file()] if path.is_dir() else []
-    for place in (path, *files):
+    for target in (path, *files):
         with suppress(OSError):  # a USB stick has no permissions
-            place.chmod(stat.S_IMODE(place.stat().st_mode) & stat.S_IRWXU)
+            target.chmod(stat.S_IMODE(target.stat().st_mode) & stat.S_IRWXU)
 
 
 def sync_folder(folder: Path) -> None:
@@ -354,9 +354,9 @@ def try_lock(file: IO[bytes]) -> bool:
     A file system without locks gives no protection.
     """
     try:
-        if fcntl := _module("fcntl"):
+        if fcntl := _import_if_available("fcntl"):
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        elif msvcrt := _module("msvcrt"):
+        elif msvcrt := _import_if_available("msvcrt"):
             file.seek(0)  # Windows locks the bytes at the current position, even in an empty file
             msvcrt.locking(file.fileno(), msvcrt.LK_NBLCK, 1)
     except OSError as error:
@@ -450,10 +450,10 @@ def wait_for(process: subprocess.Popen[bytes], timeout_s: float = float("inf")) 
     """Return the exit code of a process, or None if the time is up. Ctrl-C interrupts the wait."""
     import subprocess
 
-    end_s = time.monotonic() + timeout_s
-    while (left_s := end_s - time.monotonic()) > 0:
+    deadline_s = time.monotonic() + timeout_s
+    while (remaining_s := deadline_s - time.monotonic()) > 0:
         with suppress(subprocess.TimeoutExpired):
-            return process.wait(min(left_s, GLANCE_S))
+            return process.wait(min(remaining_s, GLANCE_S))
     return process.poll()
 
 

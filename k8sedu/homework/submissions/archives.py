@@ -37,7 +37,7 @@ DEPTH = 3
 _UTF8 = 0x800
 _ENCRYPTED = 1
 TARS = (".tar", ".tar.gz", ".tgz", ".tar.xz", ".tar.bz2")
-_WINDOWS = ("cp850", "cp1252", "cp1250")
+_WINDOWS_CODE_PAGES = ("cp850", "cp1252", "cp1250")
 """Windows code pages in which file names may be encoded. In Western Europe, Windows still uses the
 DOS code page for archives.
 """
@@ -54,7 +54,7 @@ def unpack(archive: Path, folder: Path, *, most_bytes: int = BYTES_MAX) -> None:
     Raises:
         ArchiveError: the file is not an archive, or its content is too large.
     """
-    _unpacked(archive, folder, most_bytes)
+    _extract_files(archive, folder, most_bytes)
     unpack_inner(folder)
 
 
@@ -72,7 +72,7 @@ def unpack_inner(folder: Path, depth: int = DEPTH) -> None:
         if inner.exists() or path.suffix.lower() != ".zip":
             inner = path.with_name(f"{path.name} (unpacked)")
         with suppress(ArchiveError):
-            _unpacked(path, inner, STUDENTS_MAX)
+            _extract_files(path, inner, STUDENTS_MAX)
             path.unlink()
             if depth > 1:
                 unpack_inner(inner, depth - 1)
@@ -90,19 +90,19 @@ def opens(path: Path) -> bool:
     try:
         if path.name.lower().endswith(TARS):
             return tarfile.is_tarfile(path)
-        with zipfile.ZipFile(path) as opened:
-            return not any(info.flag_bits & _ENCRYPTED for info in opened.infolist())
+        with zipfile.ZipFile(path) as zip_file:
+            return not any(info.flag_bits & _ENCRYPTED for info in zip_file.infolist())
     except (zipfile.BadZipFile, OSError, EOFError):
         return False
 
 
-def _unpacked(archive: Path, folder: Path, most_bytes: int) -> None:
-    read_files = _of_tar if archive.name.lower().endswith(TARS) else _of_zip
+def _extract_files(archive: Path, folder: Path, max_bytes: int) -> None:
+    read_files = _read_tar if archive.name.lower().endswith(TARS) else _read_zip
     try:
-        for name, content in read_files(archive, most_bytes):
+        for name, content in read_files(archive, max_bytes):
             parts = [part for part in PurePosixPath(name).parts if part not in ("/", "..", ".")]
             if parts and "__MACOSX" not in parts and not parts[-1].startswith("."):
-                path = _free(folder.joinpath(*map(_fitting, parts)))
+                path = _find_unused_path(folder.joinpath(*map(_shorten_name, parts)))
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)
     except NoDetectorError:
@@ -122,55 +122,57 @@ def _unpacked(archive: Path, folder: Path, most_bytes: int) -> None:
         ) from None
 
 
-def _of_zip(archive: Path, most_bytes: int) -> Iterator[tuple[str, bytes]]:
-    with zipfile.ZipFile(archive) as opened:
-        files = [info for info in opened.infolist() if not info.is_dir()]
-        _expect_few(archive, len(files), sum(info.file_size for info in files), most_bytes)
+def _read_zip(archive: Path, max_bytes: int) -> Iterator[tuple[str, bytes]]:
+    with zipfile.ZipFile(archive) as zip_file:
+        files = [info for info in zip_file.infolist() if not info.is_dir()]
+        _check_size(archive, len(files), sum(info.file_size for info in files), max_bytes)
         for info in files:
-            yield _name(info), opened.read(info)
+            yield _decode_name(info), zip_file.read(info)
 
 
-def _of_tar(archive: Path, most_bytes: int) -> Iterator[tuple[str, bytes]]:
+def _read_tar(archive: Path, max_bytes: int) -> Iterator[tuple[str, bytes]]:
     """Yield the files in a tar archive, without links. The sizes of the files are known only while
     reading.
     """
     size = 0
-    with tarfile.open(archive) as opened:
-        for number, info in enumerate(opened, 1):
+    with tarfile.open(archive) as tar_file:
+        for number, info in enumerate(tar_file, 1):
             size += info.size
-            _expect_few(archive, number, size, most_bytes)
-            if info.isfile() and (content := opened.extractfile(info)):
+            _check_size(archive, number, size, max_bytes)
+            if info.isfile() and (content := tar_file.extractfile(info)):
                 yield normalize("NFC", info.name), content.read()
 
 
-def _expect_few(archive: Path, count: int, size: int, most_bytes: int) -> None:
+def _check_size(archive: Path, count: int, size: int, max_bytes: int) -> None:
     """Raise an error if an archive has too many files or is too large."""
-    if size > most_bytes or count > FILES_MAX:
-        met = f"{archive.name} contains {plural(count, 'file')} with {size >> 20} MB"
-        raise ArchiveError(f"{met}, expected at most {FILES_MAX} files with {most_bytes >> 20} MB")
+    if size > max_bytes or count > FILES_MAX:
+        problem = f"{archive.name} contains {plural(count, 'file')} with {size >> 20} MB"
+        raise ArchiveError(
+            f"{problem}, expected at most {FILES_MAX} files with {max_bytes >> 20} MB"
+        )
 
 
-def _fitting(name: str) -> str:
+def _shorten_name(name: str) -> str:
     """Return a name that is short enough for the file system. A platform adds its own words to the
     student's file name, which may already be a whole sentence.
 
-    >>> _fitting("raft.ipynb"), _fitting("x" * 300 + ".ipynb")[-20:]
+    >>> _shorten_name("raft.ipynb"), _shorten_name("x" * 300 + ".ipynb")[-20:]
     ('raft.ipynb', 'xxxxx~555a4505.ipynb')
     """
     if len(name.encode()) <= LONGEST:
         return name
     start = name.encode()[: LONGEST - 9].decode(errors="ignore")  # 9 for "~" and the checksum
-    ending = PurePosixPath(name).suffix[:10]
-    return f"{start}~{zlib.crc32(name.encode()):08x}{ending}"
+    suffix = PurePosixPath(name).suffix[:10]
+    return f"{start}~{zlib.crc32(name.encode()):08x}{suffix}"
 
 
-def _free(path: Path) -> Path:
+def _find_unused_path(path: Path) -> Path:
     """Return the path, or an unused one next to it, so that no file replaces another."""
     names = (path.with_name(f"{path.stem} ({number}){path.suffix}") for number in count(2))
     return path if not path.exists() else next(name for name in names if not name.exists())
 
 
-def _name(info: zipfile.ZipInfo) -> str:
+def _decode_name(info: zipfile.ZipInfo) -> str:
     """Return the original file name. Names without the UTF-8 flag may still be in UTF-8, or in a
     code page.
     """
@@ -180,6 +182,10 @@ def _name(info: zipfile.ZipInfo) -> str:
         try:
             name = data.decode()
         except UnicodeDecodeError:
-            usual = (NAMED_PAGE.get(), *_WINDOWS) if NAMED_PAGE.get() else _WINDOWS
-            name = data.decode(next(iter(code_pages(data, usual)), "cp437"))
+            likely_pages = (
+                (NAMED_PAGE.get(), *_WINDOWS_CODE_PAGES)
+                if NAMED_PAGE.get()
+                else _WINDOWS_CODE_PAGES
+            )
+            name = data.decode(next(iter(code_pages(data, likely_pages)), "cp437"))
     return normalize("NFC", name).replace("\\", "/")

@@ -99,29 +99,29 @@ def read_class(path: Path) -> ClassList:
             twice.
     """
     saved, table = opened(path)
-    lines: dict[int, Student] = {}
+    students_by_line: dict[int, Student] = {}
     notes = list(saved.notes)
     if table.columns in (BY_NAME, IN_TWO):
         notes.append(f"{path.name} has only names, so they are used as the students' ids")
-    rows = dict(_rows(table))
-    remarks = _remarks(saved, table, rows)
+    rows = dict(_read_rows(table))
+    remarks = _find_remarks(saved, table, rows)
     for line, row in rows.items():
         where = f"{path.name}, line {line}"
-        passed_over = no_student(row) or remarks.get(line, "")
-        if not passed_over:
-            lines[line] = student_in(row, where)
-        elif passed_over != EMPTY:
-            notes.append(f"{where}: {passed_over}")
-    if not lines:
+        skip_reason = no_student(row) or remarks.get(line, "")
+        if not skip_reason:
+            students_by_line[line] = student_in(row, where)
+        elif skip_reason != EMPTY:
+            notes.append(f"{where}: {skip_reason}")
+    if not students_by_line:
         raise RosterError(f"{path.name} contains no students; it needs one row per student")
-    lines = _known_by_more(lines)
-    _expect_each_once(path, lines)
-    notes += _shorter(path, lines)
-    notes += _lost(path, lines)
-    return ClassList(tuple(lines.values()), tuple(notes), lines)
+    students_by_line = _replace_row_numbers(students_by_line)
+    _expect_unique_ids(path, students_by_line)
+    notes += _warn_of_lost_zeros(path, students_by_line)
+    notes += _warn_of_lost_letters(path, students_by_line)
+    return ClassList(tuple(students_by_line.values()), tuple(notes), students_by_line)
 
 
-def _rows(table: Table) -> Iterator[tuple[int, Row]]:
+def _read_rows(table: Table) -> Iterator[tuple[int, Row]]:
     """Yield the rows by line, with the column names of a class list.
 
     Raises:
@@ -132,21 +132,21 @@ def _rows(table: Table) -> Iterator[tuple[int, Row]]:
         if isinstance(row, CellError):
             raise RosterError(f"{table.where}, line {line}: {row}")
         rows[line] = of_canvas(row) if table.columns == CANVAS else row
-    rows = _without_words(rows)
-    names = set(map(folded, table.header))
+    rows = _clear_placeholders(rows)
+    headers = set(map(folded, table.header))
     if table.columns in (BY_NAME, IN_TWO):
         yield from (
-            (line, row | {"student": file_name(_spoken(full_name(row)))})
+            (line, row | {"student": file_name(_put_first_name_first(full_name(row)))})
             for line, row in rows.items()
         )
-    elif "githubusername" in names and names & {"identifier", "rosteridentifier"}:
-        yield from ((line, _of_classroom(row)) for line, row in rows.items())
-    elif table.columns != CANVAS and "student" in names and _are_names(list(rows.values())):
+    elif "githubusername" in headers and headers & {"identifier", "rosteridentifier"}:
+        yield from ((line, _convert_classroom_row(row)) for line, row in rows.items())
+    elif table.columns != CANVAS and "student" in headers and _are_names(list(rows.values())):
         yield from (
             (line, row | {"student": row["identifier"], "name": row["student"]})
             for line, row in rows.items()
         )
-    elif table.columns != CANVAS and "id" in names and "student" not in names:
+    elif table.columns != CANVAS and "id" in headers and "student" not in headers:
         # The column ID may hold another program's internal number, so prefer the student number.
         yield from (
             (line, row | {"student": row["number"] or row["student"]}) for line, row in rows.items()
@@ -155,32 +155,34 @@ def _rows(table: Table) -> Iterator[tuple[int, Row]]:
         yield from rows.items()
 
 
-def _without_words(rows: Mapping[int, Row]) -> dict[int, Row]:
+def _clear_placeholders(rows: Mapping[int, Row]) -> dict[int, Row]:
     """Return the rows without words such as `None`, which programs write into empty cells, if the
     other rows have numbers.
     """
-    gaps = [line for line, row in rows.items() if row["student"] and is_missing(row["student"])]
-    if any(row["student"].isalpha() for line, row in rows.items() if line not in gaps):
+    placeholder_lines = [
+        line for line, row in rows.items() if row["student"] and is_missing(row["student"])
+    ]
+    if any(row["student"].isalpha() for line, row in rows.items() if line not in placeholder_lines):
         return dict(rows)
     cleaned = dict(rows)
-    for line in gaps:
+    for line in placeholder_lines:
         cleaned[line] = {
             name: "" if is_missing(cell) else cell for name, cell in rows[line].items()
         }
     return cleaned
 
 
-def _of_classroom(row: Row) -> Row:
+def _convert_classroom_row(row: Row) -> Row:
     """Return a row of GitHub Classroom's roster, whose identifier is any text, often a name."""
-    called = _spoken(row["student"]) or row.get("github", "")
-    name = called if " " in called else row.get("name", "")
-    return row | {"student": file_name(called) if called else "", "name": name}
+    identifier = _put_first_name_first(row["student"]) or row.get("github", "")
+    name = identifier if " " in identifier else row.get("name", "")
+    return row | {"student": file_name(identifier) if identifier else "", "name": name}
 
 
-def _spoken(name: str) -> str:
+def _put_first_name_first(name: str) -> str:
     """Return a name such as `Lovelace, Ada` in spoken order, without the comma.
 
-    >>> _spoken("Lovelace, Ada"), _spoken("Ada Lovelace")
+    >>> _put_first_name_first("Lovelace, Ada"), _put_first_name_first("Ada Lovelace")
     ('Ada Lovelace', 'Ada Lovelace')
     """
     last, _, first = name.partition(",")
@@ -199,19 +201,19 @@ def _are_names(rows: Sequence[Row]) -> bool:
     )
 
 
-def _remarks(saved: Saved, table: Table, rows: Mapping[int, Row]) -> dict[int, str]:
+def _find_remarks(saved: Saved, table: Table, rows: Mapping[int, Row]) -> dict[int, str]:
     """Return the lines with a remark or a total that could be mistaken for a student."""
-    notes = _split_lines(saved, table)
-    remarks = _last_remarks(list(notes.items()))
-    remarks |= {at: cells[0] for at, cells in notes.items() if is_count(cells)}
-    are_named = any(map(full_name, rows.values()))
-    have_blanks = any(" " in row["student"] for row in rows.values() if full_name(row))
-    is_below = False
+    cells_by_line = _split_lines(saved, table)
+    remarks = _find_trailing_remarks(list(cells_by_line.items()))
+    remarks |= {number: cells[0] for number, cells in cells_by_line.items() if is_count(cells)}
+    has_names = any(map(full_name, rows.values()))
+    ids_have_spaces = any(" " in row["student"] for row in rows.values() if full_name(row))
+    is_below_list = False
     for line, row in rows.items():
-        is_below = is_below or line in remarks or no_student(row) not in ("", EMPTY)
-        is_alone = are_named and not full_name(row)
-        is_heading = " " in row["student"] and not have_blanks  # for example, Group A
-        if is_alone and (is_below or is_heading):
+        is_below_list = is_below_list or line in remarks or no_student(row) not in ("", EMPTY)
+        lacks_name = has_names and not full_name(row)
+        is_heading = " " in row["student"] and not ids_have_spaces  # for example, Group A
+        if lacks_name and (is_below_list or is_heading):
             remarks[line] = next(filter(None, row.values()), "")
     return {
         line: f"{text[:60]!r} is not a student and was skipped" for line, text in remarks.items()
@@ -228,15 +230,17 @@ def _split_lines(saved: Saved, table: Table) -> dict[int, list[str]]:
     return cells_by_line
 
 
-def _last_remarks(rows: Sequence[tuple[int, list[str]]]) -> dict[int, str]:
+def _find_trailing_remarks(rows: Sequence[tuple[int, list[str]]]) -> dict[int, str]:
     """Return the last lines that contain only one text, such as the date of the export."""
-    others = [cells[0] for _, cells in rows if len(cells) > 1]
-    if not others:  # a list with one column
-        others = [cells[0] for _, cells in rows[:-1]]
+    first_cells = [cells[0] for _, cells in rows if len(cells) > 1]
+    if not first_cells:  # a list with one column
+        first_cells = [cells[0] for _, cells in rows[:-1]]
     # A pattern identifies remarks only if the students' own rows rarely match it.
-    form = next((form for form in (REMARK, DATED) if _matches_rarely(form, others)), None)
-    last = takewhile(lambda row: _is_remark(row[1], form), reversed(rows))
-    return {at: texts[0] for at, texts in last}
+    pattern = next(
+        (pattern for pattern in (REMARK, DATED) if _matches_rarely(pattern, first_cells)), None
+    )
+    trailing = takewhile(lambda row: _is_remark(row[1], pattern), reversed(rows))
+    return {line: texts[0] for line, texts in trailing}
 
 
 def _matches_rarely(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
@@ -245,32 +249,34 @@ def _matches_rarely(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
     return match_count * 5 <= len(texts)
 
 
-def _is_remark(texts: Sequence[str], form: re.Pattern[str] | None) -> bool:
+def _is_remark(texts: Sequence[str], pattern: re.Pattern[str] | None) -> bool:
     """Return True if the line is a single remark, or a form field such as `Date:`."""
     if all(text.endswith((":", "：")) for text in texts):
         return True
-    return len(texts) == 1 and form is not None and form.search(texts[0]) is not None
+    return len(texts) == 1 and pattern is not None and pattern.search(texts[0]) is not None
 
 
-def _shorter(path: Path, lines: Mapping[int, Student]) -> Iterator[str]:
+def _warn_of_lost_zeros(path: Path, students_by_line: Mapping[int, Student]) -> Iterator[str]:
     """Warn about the first number that is shorter than others, because a spreadsheet may have
     removed its leading zeros.
     """
-    lengths = Counter(len(student.id) for student in lines.values() if student.id.isdecimal())
+    lengths = Counter(
+        len(student.id) for student in students_by_line.values() if student.id.isdecimal()
+    )
     commonest_length = max(lengths, key=lambda length: (lengths[length], length), default=0)
-    usual = max(lengths) if commonest_length >= LONG else commonest_length
-    for line, student in lines.items():
-        if student.id.isdecimal() and len(student.id) < usual:
-            met = f"{path.name}, line {line}: the number {student.id} is shorter than others"
-            yield f"{met}; if a spreadsheet has removed its zeros, format that column as text"
+    expected_length = max(lengths) if commonest_length >= LONG else commonest_length
+    for line, student in students_by_line.items():
+        if student.id.isdecimal() and len(student.id) < expected_length:
+            problem = f"{path.name}, line {line}: the number {student.id} is shorter than others"
+            yield f"{problem}; if a spreadsheet has removed its zeros, format that column as text"
             return
 
 
-def _lost(path: Path, lines: Mapping[int, Student]) -> Iterator[str]:
+def _warn_of_lost_letters(path: Path, students_by_line: Mapping[int, Student]) -> Iterator[str]:
     """Warn about the first name in which question marks replace letters that a code page does not
     have.
     """
-    for line, student in lines.items():
+    for line, student in students_by_line.items():
         if "?" in student.name or "\ufffd" in student.name:
             yield (
                 f"{path.name}, line {line}: a spreadsheet has lost letters in the name"
@@ -279,32 +285,32 @@ def _lost(path: Path, lines: Mapping[int, Student]) -> Iterator[str]:
             return
 
 
-def _known_by_more(lines: dict[int, Student]) -> dict[int, Student]:
+def _replace_row_numbers(students_by_line: dict[int, Student]) -> dict[int, Student]:
     """Replace ids that only number the rows, as in form results, with better ones."""
-    better = [
+    better_ids = [
         student.others.get("number") or student.others.get("account") or student.email
-        for student in lines.values()
+        for student in students_by_line.values()
     ]
     if (
-        not _are_counted([student.id for student in lines.values()])
-        or not all(better)
-        or len(lines) == 1
+        not _are_row_numbers([student.id for student in students_by_line.values()])
+        or not all(better_ids)
+        or len(students_by_line) == 1
     ):
-        return lines
+        return students_by_line
     return {
-        at: student._replace(id=name)
-        for (at, student), name in zip(lines.items(), better, strict=True)
+        line: student._replace(id=better_id)
+        for (line, student), better_id in zip(students_by_line.items(), better_ids, strict=True)
     }
 
 
-def _are_counted(ids: Sequence[str]) -> bool:
+def _are_row_numbers(ids: Sequence[str]) -> bool:
     """Return True if the ids only number the rows, possibly with gaps from deleted answers.
 
     >>> (
-    ...     _are_counted(["1", "2", "5"]),
-    ...     _are_counted(["2", "1"]),
-    ...     _are_counted(["01", "02"]),
-    ...     _are_counted(["101", "205"]),
+    ...     _are_row_numbers(["1", "2", "5"]),
+    ...     _are_row_numbers(["2", "1"]),
+    ...     _are_row_numbers(["01", "02"]),
+    ...     _are_row_numbers(["101", "205"]),
     ... )
     (True, False, False, False)
     """
@@ -316,17 +322,17 @@ def _are_counted(ids: Sequence[str]) -> bool:
     )
 
 
-def _expect_each_once(path: Path, lines: Mapping[int, Student]) -> None:
+def _expect_unique_ids(path: Path, students_by_line: Mapping[int, Student]) -> None:
     """Raise an error if two ids are equal or differ only in case, because Windows and macOS would
     use the same folder for both.
     """
-    listed: set[str] = set()
-    for line, student in lines.items():
-        if student.id.casefold() in listed:
+    seen_ids: set[str] = set()
+    for line, student in students_by_line.items():
+        if student.id.casefold() in seen_ids:
             raise RosterError(
                 f"{path.name}, line {line} lists {student.id!r} again; list each student only once"
             )
-        listed.add(student.id.casefold())
+        seen_ids.add(student.id.casefold())
 
 
 def opened(path: Path) -> tuple[Saved, Table]:
@@ -340,14 +346,14 @@ def opened(path: Path) -> tuple[Saved, Table]:
         saved = read_saved(path, COLUMNS)
         columns = CANVAS if _is_canvas(saved.text) else understood(COLUMNS, saved.text)
         if not columns_found(saved.lines, columns[:1]):
-            columns = _names_alone(saved) or columns
+            columns = _detect_name_columns(saved) or columns
         table = Table(saved.lines, columns, where=path.name, least=1)
-        return saved, _with_overrides(saved, table)
+        return saved, _add_override_column(saved, table)
     except (TableError, TextInputError) as error:
         raise RosterError(str(error)) from None
 
 
-def _with_overrides(saved: Saved, table: Table) -> Table:
+def _add_override_column(saved: Saved, table: Table) -> Table:
     """Return the table with the column `override`, if it is a worksheet of Moodle that has each
     student's deadline.
 
@@ -355,41 +361,47 @@ def _with_overrides(saved: Saved, table: Table) -> Table:
     Only their order is reliable, because in Chinese, one word can name the second or the third.
     """
     statuses = {folded(name) for name in (STATUS.name, *STATUS.others)}
-    at = next((at for at, name in enumerate(table.header) if folded(name) in statuses), None)
-    dates = [] if at is None else [folded(name) for name in table.header[at + 1 : at + 4]]
-    if len(dates) < 3 or table.columns == CANVAS:
+    index = next(
+        (index for index, name in enumerate(table.header) if folded(name) in statuses), None
+    )
+    date_headers = (
+        [] if index is None else [folded(name) for name in table.header[index + 1 : index + 4]]
+    )
+    if len(date_headers) < 3 or table.columns == CANVAS:
         return table
     columns = [
-        column._replace(others=tuple(name for name in column.others if folded(name) not in dates))
+        column._replace(
+            others=tuple(name for name in column.others if folded(name) not in date_headers)
+        )
         for column in table.columns
     ]
-    columns.append(Column("override", is_needed=False, others=(dates[1],)))
+    columns.append(Column("override", is_needed=False, others=(date_headers[1],)))
     with suppress(TableError):
         rows = (row for _, row in Table(saved.lines, columns, least=1) if isinstance(row, dict))
         if any(
-            PARTICIPANT.match(one["identifier"]) and read_written(one["override"]) for one in rows
+            PARTICIPANT.match(row["identifier"]) and read_written(row["override"]) for row in rows
         ):
             return Table(saved.lines, columns, where=table.where, least=1)
     return table
 
 
-def _names_alone(saved: Saved) -> tuple[Column, ...] | None:
+def _detect_name_columns(saved: Saved) -> tuple[Column, ...] | None:
     """Return the columns of a list that contains only names, or None if an unknown column could
     contain ids.
     """
-    known = {folded(name) for column in COLUMNS for name in (column.name, *column.others)}
+    known_headers = {folded(name) for column in COLUMNS for name in (column.name, *column.others)}
     for columns in (BY_NAME, IN_TWO):
         with suppress(TableError, csv.Error):
             table = Table(saved.lines, columns, least=1)
             names = [full_name(row) for _, row in table if not isinstance(row, CellError)]
             rows = csv.reader(list(saved.lines)[table.header_line :], delimiter=table.separator)
-            others = [
+            other_cells = [
                 cell
                 for row in rows
                 for name, cell in zip(table.header, row, strict=False)
-                if folded(name) not in known
+                if folded(name) not in known_headers
             ]
-            has_other_data = bool("".join(others).strip())
+            has_other_data = bool("".join(other_cells).strip())
             has_digits = any(letter.isdecimal() for letter in "".join(names))
             if not has_other_data and not has_digits:
                 return columns
@@ -401,7 +413,11 @@ def _is_canvas(text: str) -> bool:
     them, and has its own account ID and other columns that only Canvas uses.
     """
     lines = text.splitlines()[:10]
-    is_its_own = re.search("sis (user|login) id|points possible", "\n".join(lines), re.IGNORECASE)
-    called = Column("name", others=("student", "last name"))
+    canvas_marker = re.search(
+        "sis (user|login) id|points possible", "\n".join(lines), re.IGNORECASE
+    )
+    name_column = Column("name", others=("student", "last name"))
     id_column, section_column = CANVAS[1:3]
-    return columns_found(lines, (called, id_column, section_column)) == 3 and bool(is_its_own)
+    return columns_found(lines, (name_column, id_column, section_column)) == 3 and bool(
+        canvas_marker
+    )

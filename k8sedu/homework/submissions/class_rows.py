@@ -69,7 +69,7 @@ _COUNT = re.compile(
     re.IGNORECASE,
 )
 """Matches the label next to a total number of students."""
-_FEW = re.compile(r"=|\d{1,4}(?!\d)")
+_TOTAL_START = re.compile(r"=|\d{1,4}(?!\d)")
 """Matches the start of a number that may be a total of students or points, or the start of a
 formula for a total.
 """
@@ -128,8 +128,8 @@ def is_count(cells: Sequence[str]) -> bool:
     ... )
     (True, False, False, True)
     """
-    words = [cell for cell in cells if is_sum(cell) or _COUNT.fullmatch(cell)]
-    return bool(words) and all(cell in words or _FEW.match(cell) for cell in cells)
+    labels = [cell for cell in cells if is_sum(cell) or _COUNT.fullmatch(cell)]
+    return bool(labels) and all(cell in labels or _TOTAL_START.match(cell) for cell in cells)
 
 
 def student_in(row: Row, where: str) -> Student:
@@ -144,68 +144,70 @@ def student_in(row: Row, where: str) -> Student:
     participant = PARTICIPANT.fullmatch(row.get("identifier", ""))
     if "account id" in row:
         _expect_id(row["account id"], where)
-        called = _expect_id(account or number or row["account id"], where)
-        others = {"SIS User ID": number, "SIS Login ID": account, "Canvas": row["account id"]}
+        student_id = _expect_id(account or number or row["account id"], where)
+        other_ids = {"SIS User ID": number, "SIS Login ID": account, "Canvas": row["account id"]}
     else:  # Moodle's own number is an id only if grading is anonymous
-        named = (plain_id(row["student"]), number, account, email if "@" in email else "")
-        called = next((name for name in named if name and not PARTICIPANT.fullmatch(name)), "")
-        if not called and participant:
-            called = f"Participant {participant[1]}"
-        called = _expect_id(called, where)
-        others = {
+        candidates = (plain_id(row["student"]), number, account, email if "@" in email else "")
+        student_id = next(
+            (name for name in candidates if name and not PARTICIPANT.fullmatch(name)), ""
+        )
+        if not student_id and participant:
+            student_id = f"Participant {participant[1]}"
+        student_id = _expect_id(student_id, where)
+        other_ids = {
             "number": number,
             "account": account,
             "Moodle": participant[1] if participant else "",
             "Canvas": row["canvas user id"],
         }
-    others["GitHub"] = row.get("github", "").removeprefix("@")
-    known = {name: value for name, value in others.items() if value}
+    other_ids["GitHub"] = row.get("github", "").removeprefix("@")
+    present_ids = {name: value for name, value in other_ids.items() if value}
     # A date in Moodle's status is always that of an extension.
     extension = row["status"] if participant and read_written(row["status"]) else ""
     due = row.get("due", "") or extension or row.get("override", "")  # Moodle's own precedence
     return Student(
-        id=called,
+        id=student_id,
         name=full_name(row),
         email=email,
         due=due,
-        others=known,
+        others=present_ids,
         submitted=row.get("handed in", ""),
         is_draft=bool(participant and DRAFT.match(row["status"])),
     )
 
 
-def _expect_id(called: str, where: str) -> str:
+def _expect_id(student_id: str, where: str) -> str:
     """Raise an error if an id is damaged or missing.
 
     Raises:
         RosterError: a spreadsheet has changed the id, the id is not valid as a file name, or the
             row has no id.
     """
-    if not called:
+    if not student_id:
         raise RosterError(
             f"{where} has no student number, login or email address; each student needs one of"
             " these"
         )
-    if SHORTENED.fullmatch(called):
+    if SHORTENED.fullmatch(student_id):
         raise RosterError(
-            f"{where}: a spreadsheet has shortened a student's number to {called!r}; format that"
+            f"{where}: a spreadsheet has shortened a student's number to {student_id!r}; format that"
             " column as text"
         )
-    if DATE.fullmatch(called):
+    if DATE.fullmatch(student_id):
         raise RosterError(
-            f"{where}: a spreadsheet has converted a student's id to the date {called!r}; format"
+            f"{where}: a spreadsheet has converted a student's id to the date {student_id!r}; format"
             " that column as text"
         )
-    if FAULT.fullmatch(called):
+    if FAULT.fullmatch(student_id):
         raise RosterError(
-            f"{where}: a formula has failed and shows {called!r}, expected a student's number,"
+            f"{where}: a formula has failed and shows {student_id!r}, expected a student's number,"
             " login or email address"
         )
-    if called.startswith("="):
+    if student_id.startswith("="):
         advice = "not its result; open the file in a spreadsheet and save it again"
-        raise RosterError(f"{where}: a student's id is the formula {called[:60]!r}, {advice}")
+        raise RosterError(f"{where}: a student's id is the formula {student_id[:60]!r}, {advice}")
     try:
-        return known_student(called)
+        return known_student(student_id)
     except RosterError as error:
         raise RosterError(f"{where}: {error}") from None
 
@@ -230,21 +232,23 @@ def plain_id(cell: str) -> str:
     ['0012', '20261234', '20261234', '20261234', '2026', '', '0012', '2.02612E+11']
     """
     with_ascii_digits = "".join(str(decimal(letter, letter)) for letter in normalize("NFKC", cell))
-    typed = with_ascii_digits.removeprefix("'").strip()
-    if typed in MISSING:
+    text = with_ascii_digits.removeprefix("'").strip()
+    if text in MISSING:
         return ""
-    typed = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", typed)  # Brightspace writes ids this way
-    if re.fullmatch(r"\d{1,3}([.,'’]\d{3})+", typed) or "\xa0" in cell or "\u202f" in cell:
-        typed = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", typed)  # remove thousands separators
+    text = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", text)  # Brightspace writes ids this way
+    if re.fullmatch(r"\d{1,3}([.,'’]\d{3})+", text) or "\xa0" in cell or "\u202f" in cell:
+        text = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", text)  # remove thousands separators
     # Scientific notation has lost no digit if it has as many decimals as its exponent says.
-    if (short := SHORTENED.fullmatch(typed)) and len(short[1] or "") > int(typed[-2:]):
-        typed = str(int(Decimal(typed.replace(",", "."))))
-    return re.sub(r"^(\d+)[.,]00?$", r"\1", typed)
+    if (shortened := SHORTENED.fullmatch(text)) and len(shortened[1] or "") > int(text[-2:]):
+        text = str(int(Decimal(text.replace(",", "."))))
+    return re.sub(r"^(\d+)[.,]00?$", r"\1", text)
 
 
 def full_name(row: Row) -> str:
     """Return first and last name, in the order that is usual in their language."""
-    name, first, last = (_word(row.get(key, "")) for key in ("name", "first name", "last name"))
+    name, first, last = (
+        _clean_name(row.get(key, "")) for key in ("name", "first name", "last name")
+    )
     if name and first and not last and first not in name:  # Name, Vorname
         last = name
         name = ""
@@ -254,7 +258,7 @@ def full_name(row: Row) -> str:
     return f"{last}{first}" if is_chinese else f"{first} {last}".strip()
 
 
-def _word(cell: str) -> str:
+def _clean_name(cell: str) -> str:
     """Return a name with single spaces and without HTML characters; empty if a formula has
     failed.
     """

@@ -38,7 +38,7 @@ WORDS_MAX = 8
 
 _HAN = "\u3400-\u9fff"
 _WORD = re.compile(rf"[{_HAN}]|[^\W\d_{_HAN}]+(?:\d{{1,3}}(?!\d))?|\d+")
-_USUAL = re.compile(
+_GENERIC_WORD = re.compile(
     r"\(\d{1,2}\)|第?[\d一二三四五六七八九十]{1,2}[次周章班]"
     r"|(?:作业|作業|实验|實驗|报告|练习|习题|最终版?|修改版?|副本|提交|补交)"
     r"(?:\d{1,2}(?!\d)|[一二三四五六七八九十])?"
@@ -84,37 +84,45 @@ class FileNames:
                 self._names[plain_letters(name)].add(student.id)
                 self._names[two_letters(name)].add(student.id)
         self._accounts = {
-            _plain(student.others["GitHub"]): student.id
+            _normalize_name(student.others["GitHub"]): student.id
             for student in listed
             if "GitHub" in student.others
         }
-        plain = set(map(_plain, names))
-        self._shared_words = _in_most([set(_WORD.findall(name)) for name in plain], min_count=2)
-        self._shared_words |= set(_WORD.findall(_plain(assignment)))
-        self._shared_prefixes = _in_most([set(_prefixes(name)) for name in plain], min_count=1)
-        self._classroom_prefixes = self._of_classroom(plain)
+        normalized_names = set(map(_normalize_name, names))
+        self._shared_words = _find_common_texts(
+            [set(_WORD.findall(name)) for name in normalized_names], min_count=2
+        )
+        self._shared_words |= set(_WORD.findall(_normalize_name(assignment)))
+        self._shared_prefixes = _find_common_texts(
+            [set(_list_prefixes(name)) for name in normalized_names], min_count=1
+        )
+        self._classroom_prefixes = self._find_classroom_prefixes(normalized_names)
 
-    def _of_classroom(self, names: set[str]) -> list[str]:
+    def _find_classroom_prefixes(self, names: set[str]) -> list[str]:
         """Return the prefixes after which most names continue with a listed GitHub username."""
-        found = {
+        match_counts = {
             prefix: sum(name.removeprefix(prefix) in self._accounts for name in names)
             for prefix in ("", *self._shared_prefixes)
         }
-        best = max(found.values())
-        if best <= len(names & set(map(_plain, self._students))):  # `collect` has named them
+        best_count = max(match_counts.values())
+        if best_count <= len(
+            names & set(map(_normalize_name, self._students))
+        ):  # `collect` has named them
             return []
-        return [prefix for prefix, count in found.items() if count == best]
+        return [prefix for prefix, count in match_counts.items() if count == best_count]
 
     def endings(self, name: str) -> list[str]:
         """Return the name without each prefix that most names share, the longest ending first."""
-        text = _plain(name)
+        text = _normalize_name(name)
         return [
-            text[len(prefix) :] for prefix in _prefixes(text) if prefix in self._shared_prefixes
+            text[len(prefix) :]
+            for prefix in _list_prefixes(text)
+            if prefix in self._shared_prefixes
         ]
 
     def repository(self, name: str) -> Reading | None:
         """Return the owner of a repository, or None if the name is not from GitHub Classroom."""
-        text = _plain(name)
+        text = _normalize_name(name)
         users = [
             text[len(prefix) :] for prefix in self._classroom_prefixes if text.startswith(prefix)
         ]
@@ -128,27 +136,31 @@ class FileNames:
 
     def read(self, name: str) -> Reading:
         """Return the students whose ids or names are part of a file name."""
-        text = _plain(name)
-        usual = {at for match in _USUAL.finditer(text) for at in range(*match.span())}
+        text = _normalize_name(name)
+        generic_positions = {
+            position for match in _GENERIC_WORD.finditer(text) for position in range(*match.span())
+        }
         words = list(_WORD.finditer(text))
         mentions = [
             mention
-            for mention in _longest(list(self._mentions(text, words)))
-            if not usual.issuperset(range(mention.start, mention.end))
+            for mention in _drop_nested_mentions(list(self._find_mentions(text, words)))
+            if not generic_positions.issuperset(range(mention.start, mention.end))
         ]
         parts = [text[mention.start : mention.end] for mention in mentions]
         if all(part.isdecimal() and len(part) < LONG for part in parts):
             return Reading()
-        agreed = frozenset.intersection(*(mention.students for mention in mentions))
-        if len(agreed) != 1:
-            anyone = frozenset.union(*(mention.students for mention in mentions))
-            return Reading(tuple(sorted(agreed or anyone)))
-        known = usual.union(*(range(mention.start, mention.end) for mention in mentions))
-        rest = [word[0] for word in words if word.start() not in known]
-        (student,) = agreed
-        return self._judged(self._students[student], text, parts, rest)
+        in_all_mentions = frozenset.intersection(*(mention.students for mention in mentions))
+        if len(in_all_mentions) != 1:
+            in_any_mention = frozenset.union(*(mention.students for mention in mentions))
+            return Reading(tuple(sorted(in_all_mentions or in_any_mention)))
+        explained_positions = generic_positions.union(
+            *(range(mention.start, mention.end) for mention in mentions)
+        )
+        other_words = [word[0] for word in words if word.start() not in explained_positions]
+        (student,) = in_all_mentions
+        return self._assess_match(self._students[student], text, parts, other_words)
 
-    def _mentions(self, text: str, words: Sequence[re.Match[str]]) -> Iterator[_Mention]:
+    def _find_mentions(self, text: str, words: Sequence[re.Match[str]]) -> Iterator[_Mention]:
         """Yield each run of consecutive words that is a student's id or name."""
         letters = [plain_letters(word[0]) for word in words]
         for first, word in enumerate(words):
@@ -159,24 +171,29 @@ class FileNames:
                 if students:
                     yield _Mention(word.start(), words[last].end(), frozenset(students))
 
-    def _judged(
-        self, student: Student, text: str, parts: Sequence[str], rest: Sequence[str]
+    def _assess_match(
+        self, student: Student, text: str, parts: Sequence[str], other_words: Sequence[str]
     ) -> Reading:
         """Decide whether the rest of a file name may belong to someone who is not listed."""
-        own = [word for word in rest if word not in self._shared_words]
+        distinctive_words = [word for word in other_words if word not in self._shared_words]
         has_student_number = any(sum(map(str.isdecimal, part)) >= LONG for part in parts)
         if has_student_number:
             # Two or three further Chinese characters may be another person's name.
-            is_name = len(re.findall(f"[{_HAN}]", "".join(own))) in (2, 3)
+            is_name = len(re.findall(f"[{_HAN}]", "".join(distinctive_words))) in (2, 3)
             is_chinese = bool(re.match(f"[{_HAN}]", student.name))
-            is_strange = is_name and is_chinese and len(set(parts)) == 1
-            return Reading((student.id,), is_sure=not is_strange, is_contradicted=is_strange)
+            names_another = is_name and is_chinese and len(set(parts)) == 1
+            return Reading((student.id,), is_sure=not names_another, is_contradicted=names_another)
         # A number that is as long as the student's own may be another student's.
         lengths = {len(key) for key in (student.id, *student.others.values()) if key.isdecimal()}
-        if any(word.isdecimal() and len(word) >= LONG and len(word) in lengths for word in own):
+        if any(
+            word.isdecimal() and len(word) >= LONG and len(word) in lengths
+            for word in distinctive_words
+        ):
             return Reading((student.id,), is_contradicted=True)
-        is_whole = any(self._is_whole_name(part, text, student) for part in parts)
-        return Reading((student.id,), is_whole or all(word.isdecimal() for word in own))
+        has_full_name = any(self._is_whole_name(part, text, student) for part in parts)
+        return Reading(
+            (student.id,), has_full_name or all(word.isdecimal() for word in distinctive_words)
+        )
 
     def _is_whole_name(self, part: str, text: str, student: Student) -> bool:
         """Return True if a part is a full name. A login may be a part of someone else's name, and
@@ -187,35 +204,37 @@ class FileNames:
         return " " in student.name and student.id in self._names.get(plain_letters(part), ())
 
 
-def _plain(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return normalize("NFKC", name).casefold()
 
 
 def _ids_of(student: Student) -> set[str]:
-    """Return a student's numbers, logins and email address, as `_mentions` looks them up."""
-    others = (value for key, value in student.others.items() if key not in ACCOUNTS)
-    ids = (student.id, student.email, student.email.partition("@")[0], *others)
+    """Return a student's numbers, logins and email address, as `_find_mentions` looks them up."""
+    other_ids = (value for key, value in student.others.items() if key not in ACCOUNTS)
+    ids = (student.id, student.email, student.email.partition("@")[0], *other_ids)
     github = student.others.get("GitHub", "")
-    return {without_zeros(key) or _plain(key) for key in (*ids, github) if key}
+    return {without_zeros(key) or _normalize_name(key) for key in (*ids, github) if key}
 
 
-def _prefixes(name: str) -> list[str]:
+def _list_prefixes(name: str) -> list[str]:
     return [name[: match.end()] for match in re.finditer("-", name)]
 
 
-def _in_most(parts: Sequence[set[str]], *, min_count: int) -> set[str]:
+def _find_common_texts(text_sets: Sequence[set[str]], *, min_count: int) -> set[str]:
     """Return the texts that are in more than half of the sets, and in at least `min_count`."""
-    counts = Counter(text for some in parts for text in some)
-    return {text for text, count in counts.items() if count * 2 > len(parts) and count >= min_count}
+    counts = Counter(text for texts in text_sets for text in texts)
+    return {
+        text for text, count in counts.items() if count * 2 > len(text_sets) and count >= min_count
+    }
 
 
-def _longest(mentions: Sequence[_Mention]) -> list[_Mention]:
+def _drop_nested_mentions(mentions: Sequence[_Mention]) -> list[_Mention]:
     """Leave out each mention that is inside another one, as 张三 is in 张三丰."""
     return [
-        one
-        for one in mentions
+        mention
+        for mention in mentions
         if not any(
-            other is not one and other.start <= one.start and one.end <= other.end
+            other is not mention and other.start <= mention.start and mention.end <= other.end
             for other in mentions
         )
     ]

@@ -34,17 +34,17 @@ class Class:
         """Owner → everyone who sent a notebook that was created for this owner."""
         self.accounts: dict[str, set[tuple[str, ...]]] = defaultdict(set)
         """Full name → the Brightspace accounts with this name, which no class list contains."""
-        chosen = []
-        for by, owner in sent:
-            if not by.platform:
-                chosen.append(by.called)
-            if by.platform == "Brightspace":
-                self.accounts[by.called].add(by.names)
+        free_form_names = []
+        for sender, owner in sent:
+            if not sender.platform:
+                free_form_names.append(sender.called)
+            if sender.platform == "Brightspace":
+                self.accounts[sender.called].add(sender.names)
             if _is_named(owner):
-                self.senders[owner.student].add(by._replace(submitted=None, file=""))
+                self.senders[owner.student].add(sender._replace(submitted=None, file=""))
         self.is_listed = bool(students)
         self.people = Directory(students or map(Student, self.senders))
-        self.file_names = FileNames(students, chosen, assignment)
+        self.file_names = FileNames(students, free_form_names, assignment)
         self.groups = {folded(name): members for name, members in (groups or {}).items()}
 
     def student(
@@ -56,121 +56,129 @@ class Class:
         `mates` are the students who handed in the notebook together.
         """
         made_for = self.people.find(owner.student) if _is_named(owner) else None
-        group = self._group(by)
+        group = self._find_group(by)
         if group:
             return file_name(made_for.id if made_for and made_for.id in group else group[0]), ()
-        by = self._without_group_id(by)
-        reading = self._reading(by)
-        sent = self.people.find(reading.students[0]) if reading.is_sure else None
-        if sent and made_for and self._are_together(sent, made_for, mates):
-            return file_name(sent.id), ()
-        if sent is None and made_for is not None and not self._is_doubtful(owner):
-            return file_name(made_for.id), self._renamed(by, owner, reading)
-        sent = sent or self._named_in(by, reading)
-        if sent is None:
-            student_id = "" if self.is_listed else self._unlisted(by)
-            return student_id, _of_another(by.called, owner)
+        by = self._drop_group_id(by)
+        reading = self._interpret_names(by)
+        submitter = self.people.find(reading.students[0]) if reading.is_sure else None
+        if submitter and made_for and self._are_teammates(submitter, made_for, mates):
+            return file_name(submitter.id), ()
+        if submitter is None and made_for is not None and not self._has_several_senders(owner):
+            return file_name(made_for.id), self._note_renamed_file(by, owner, reading)
+        submitter = submitter or self._find_id_in_name(by, reading)
+        if submitter is None:
+            student_id = "" if self.is_listed else self._make_unlisted_id(by)
+            return student_id, _note_other_owner(by.called, owner)
         # An unknown owner is not suspicious: the class list may use different ids for all students.
-        is_own = made_for == sent or (made_for is None and not self._is_doubtful(owner))
-        notes = self._perhaps_a_groups(by, sent)
+        is_own = made_for == submitter or (
+            made_for is None and not self._has_several_senders(owner)
+        )
+        notes = self._note_possible_group(by, submitter)
         if not is_own:
-            notes += _of_another(sent.id, owner)
-        return file_name(sent.id), notes
+            notes += _note_other_owner(submitter.id, owner)
+        return file_name(submitter.id), notes
 
-    def _without_group_id(self, by: Sender) -> Sender:
+    def _drop_group_id(self, sender: Sender) -> Sender:
         """Drop a number that is a participant's only by coincidence. Moodle numbers its groups
         separately, and a group may have been renamed since the class list was saved.
         """
-        if by.platform != "Moodle" or not self.groups:
-            return by
-        numbered = self.people.find(by.names[0])
-        if numbered is None or is_moodle_folder_of(numbered, by.called):
-            return by
-        return by._replace(names=(by.called,))
+        if sender.platform != "Moodle" or not self.groups:
+            return sender
+        participant = self.people.find(sender.names[0])
+        if participant is None or is_moodle_folder_of(participant, sender.called):
+            return sender
+        return sender._replace(names=(sender.called,))
 
-    def _reading(self, by: Sender) -> Reading:
+    def _interpret_names(self, sender: Sender) -> Reading:
         """Return the students whom the sender's names may mean."""
-        if not by.platform and (repository := self.file_names.repository(by.called)):
+        if not sender.platform and (repository := self.file_names.repository(sender.called)):
             return repository
-        matches = [self.people.all_called(name) for name in by.names]
+        matches = [self.people.all_called(name) for name in sender.names]
         # Prefer the first name that matches exactly one student.
-        known = min(filter(None, matches), key=lambda several: len(several) > 1, default=[])
-        reading = Reading(tuple(student.id for student in known), len(known) == 1)
-        if not known and by.platform in ("", "Brightspace"):
-            reading = self.file_names.read(by.called)
-        return reading._replace(is_sure=False) if self._has_namesake(by) else reading
+        best_match = min(filter(None, matches), key=lambda students: len(students) > 1, default=[])
+        reading = Reading(tuple(student.id for student in best_match), len(best_match) == 1)
+        if not best_match and sender.platform in ("", "Brightspace"):
+            reading = self.file_names.read(sender.called)
+        return reading._replace(is_sure=False) if self._has_namesake(sender) else reading
 
-    def _has_namesake(self, by: Sender) -> bool:
-        return len(self.accounts.get(by.called, ())) > 1
+    def _has_namesake(self, sender: Sender) -> bool:
+        return len(self.accounts.get(sender.called, ())) > 1
 
-    def _unlisted(self, by: Sender) -> str:
+    def _make_unlisted_id(self, sender: Sender) -> str:
         """Return the id of a sender in a class without a class list."""
-        return file_name(" ".join(by.names) if self._has_namesake(by) else by.called)
+        return file_name(" ".join(sender.names) if self._has_namesake(sender) else sender.called)
 
-    def _group(self, by: Sender) -> tuple[str, ...]:
+    def _find_group(self, sender: Sender) -> tuple[str, ...]:
         """Return the students of the group after which Canvas, Moodle or GitHub Classroom named a
         file. The end of a name such as `Team_3` looks like an account number.
         """
-        numbered = (
-            f"{by.called}{by.names[0].removeprefix('Canvas ')}"
-            if by.platform == "Canvas"
-            else by.called
+        name_with_number = (
+            f"{sender.called}{sender.names[0].removeprefix('Canvas ')}"
+            if sender.platform == "Canvas"
+            else sender.called
         )
-        is_repository = not by.platform and self.people.find(by.called) is None
-        endings = self.file_names.endings(by.called) if is_repository else ()
-        names = map(folded, (by.called, numbered, *endings))
+        is_repository = not sender.platform and self.people.find(sender.called) is None
+        endings = self.file_names.endings(sender.called) if is_repository else ()
+        names = map(folded, (sender.called, name_with_number, *endings))
         return next((self.groups[name] for name in names if name in self.groups), ())
 
-    def _perhaps_a_groups(self, by: Sender, sent: Student) -> tuple[str, ...]:
+    def _note_possible_group(self, sender: Sender, submitter: Student) -> tuple[str, ...]:
         """Warn if the file may belong to a group. Canvas names such a file after the group, with
         the number of one of its students.
         """
-        is_named = by.platform == "Canvas" and by.called != by.names[0] and bool(sent.name)
-        if not is_named or self.groups or sent in self.people.all_called(by.called):
+        is_named = (
+            sender.platform == "Canvas"
+            and sender.called != sender.names[0]
+            and bool(submitter.name)
+        )
+        if not is_named or self.groups or submitter in self.people.all_called(sender.called):
             return ()
         note = (
-            f"Canvas calls the file {by.called[:60]!r}, which is not {sent.name!r}; if it is a"
+            f"Canvas calls the file {sender.called[:60]!r}, which is not {submitter.name!r}; if it is a"
             " group's, name its students with --groups"
         )
         return (note,)
 
     def twins(self, by: Sender) -> tuple[str, ...]:
         """Return the ids of all students who may be the sender, if the names do not settle it."""
-        reading = self._reading(by)
+        reading = self._interpret_names(by)
         return reading.students if self.is_listed and not reading.is_sure else ()
 
-    def _are_together(self, one: Student, other: Student, mates: Iterable[Sender]) -> bool:
+    def _are_teammates(self, student: Student, other: Student, mates: Iterable[Sender]) -> bool:
         is_mate = any(self.people.find(name) == other for mate in mates for name in mate.names)
         return is_mate or any(
-            one.id in members and other.id in members for members in self.groups.values()
+            student.id in members and other.id in members for members in self.groups.values()
         )
 
-    def _named_in(self, by: Sender, reading: Reading) -> Student | None:
+    def _find_id_in_name(self, sender: Sender, reading: Reading) -> Student | None:
         """Return the only student on the list whose id is a word of this file name, as in
         `ada_second_try`, unless the other words contradict it.
         """
-        if not self.is_listed or len(reading.students) > 1 or self._has_namesake(by):
+        if not self.is_listed or len(reading.students) > 1 or self._has_namesake(sender):
             return None
         # A browser adds (1) to a second download, and `collect` stores that as _1_.
-        words = filter(None, re.split(r"[_\s()]+", re.sub(r"[(_]\d\d?[)_]$", "", by.called)))
+        words = filter(None, re.split(r"[_\s()]+", re.sub(r"[(_]\d\d?[)_]$", "", sender.called)))
         matches = {student.id: student for word in words if (student := self.people.find(word))}
         if len(matches) != 1:
             return None
         (student,) = matches.values()
         # `Ada Byron` is another person than Ada Lovelace, whose login is `ada`.
-        is_person = by.called.istitle() and " " in by.called and bool(student.name)
-        return None if is_person or reading.is_contradicted else student
+        is_full_name = sender.called.istitle() and " " in sender.called and bool(student.name)
+        return None if is_full_name or reading.is_contradicted else student
 
-    def _is_doubtful(self, owner: Owner) -> bool:
+    def _has_several_senders(self, owner: Owner) -> bool:
         """Return True if several people sent the notebook that was created for this student."""
         return len(self.senders[owner.student]) > 1
 
-    def _renamed(self, by: Sender, owner: Owner, reading: Reading) -> tuple[str, ...]:
-        is_called = owner.student.casefold() in by.called.casefold() and len(reading.students) < 2
-        if by.platform or is_called:
+    def _note_renamed_file(self, sender: Sender, owner: Owner, reading: Reading) -> tuple[str, ...]:
+        names_owner = (
+            owner.student.casefold() in sender.called.casefold() and len(reading.students) < 2
+        )
+        if sender.platform or names_owner:
             return ()
         note = (
-            f"the file is called {by.called[:60]!r}; the notebook was made for"
+            f"the file is called {sender.called[:60]!r}; the notebook was made for"
             f" {owner.student[:60]!r}, and is graded as theirs"
         )
         return (note,)
@@ -189,7 +197,7 @@ def _is_named(owner: Owner) -> bool:
     return owner.student not in ("", EVERYONE)
 
 
-def _of_another(student: str, owner: Owner) -> tuple[str, ...]:
+def _note_other_owner(student: str, owner: Owner) -> tuple[str, ...]:
     if not _is_named(owner) or owner.student == student:
         return ()
     name = owner.student[:60]

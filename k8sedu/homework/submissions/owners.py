@@ -48,13 +48,17 @@ def owner_of(notebook: Notebook) -> Owner:
     only the line.
     """
     homework = notebook.homework
-    named, assignment, edition = (
+    metadata_student, assignment, edition = (
         str(homework.get(key) or "") for key in ("student", "name", "edition")
     )
     sources = [cell.source for cell in notebook.cells if cell.purpose == "seed"]
     sources += [cell.source for cell in notebook.cells if cell.source.startswith("STUDENT, SEED")]
-    student, number = next((line for source in sources for line in seed_line(source)), (named, 0))
-    return Owner(student, seed=number, assignment=assignment, edition=edition, named=named)
+    student, number = next(
+        (line for source in sources for line in seed_line(source)), (metadata_student, 0)
+    )
+    return Owner(
+        student, seed=number, assignment=assignment, edition=edition, named=metadata_student
+    )
 
 
 def seed_line(source: str) -> Iterator[tuple[str, int]]:
@@ -86,8 +90,8 @@ def is_one_for_all(owners: Iterable[Owner]) -> bool:
     """Return True if most notebooks were released to the whole class. Notebooks without the line
     are then treated in the same way.
     """
-    named = [owner.student for owner in owners if owner.student]
-    return named.count(EVERYONE) * 2 > len(named)
+    students = [owner.student for owner in owners if owner.student]
+    return students.count(EVERYONE) * 2 > len(students)
 
 
 def is_genuine(owner: Owner, assignment: str, secret: bytes) -> bool:
@@ -104,13 +108,13 @@ def expect_secret(
         SecretError: most of the seeds were generated with a different secret.
     """
     seeded = [owner for owner in owners if owner.seed and owner.assignment in ("", assignment)]
-    strange = [owner for owner in seeded if not is_genuine(owner, assignment, secret)]
-    if len(strange) * 2 > len(seeded):
-        met = (
-            f"{where} did not generate {len(strange)} of {plural(len(seeded), 'notebook')} (such"
-            f" as that of {strange[0].student!r})"
+    mismatched = [owner for owner in seeded if not is_genuine(owner, assignment, secret)]
+    if len(mismatched) * 2 > len(seeded):
+        problem = (
+            f"{where} did not generate {len(mismatched)} of {plural(len(seeded), 'notebook')} (such"
+            f" as that of {mismatched[0].student!r})"
         )
-        raise SecretError(f"{met}; pass the secret file from their release as --secret")
+        raise SecretError(f"{problem}; pass the secret file from their release as --secret")
 
 
 def expect_first_secret(secret: Path, released: Path) -> None:
@@ -126,12 +130,12 @@ def expect_first_secret(secret: Path, released: Path) -> None:
         if (owner := read_owner(path)).seed
     ]
     if seeded and not secret.exists():
-        met = (
+        problem = (
             f"{released} contains notebooks (such as that of {seeded[0].student!r}), but their"
             f" secret {secret} is missing"
         )
         raise SecretError(
-            f"{met}; give its file as --secret: a different secret would generate different"
+            f"{problem}; give its file as --secret: a different secret would generate different"
             " parameters"
         )
     for assignment in sorted({owner.assignment for owner in seeded}):

@@ -80,13 +80,19 @@ def sender(name: str) -> Sender:
     if match := _BRIGHTSPACE.fullmatch(name):
         account = f"Brightspace {match['user']}"
         file = match["file"] or ""
-        return Sender((match["name"], account), "Brightspace", file, submitted=_attempted(match))
+        return Sender(
+            (match["name"], account), "Brightspace", file, submitted=_parse_brightspace_time(match)
+        )
     if match := _BLACKBOARD.fullmatch(name):
         words = match["name"].split("_")
         # A user name may contain an underscore, too, so each ending is a candidate.
         users = tuple("_".join(words[start:]) for start in range(len(words) - 1, 0, -1))
-        when = datetime.strptime(match["when"], "%Y-%m-%d-%H-%M-%S")  # in the platform's time zone
-        return Sender(users or (match["name"],), "Blackboard", match["file"] or "", submitted=when)
+        submitted = datetime.strptime(
+            match["when"], "%Y-%m-%d-%H-%M-%S"
+        )  # in the platform's time zone
+        return Sender(
+            users or (match["name"],), "Blackboard", match["file"] or "", submitted=submitted
+        )
     if match := _MOODLE.fullmatch(name):
         # Students without a group share a group without a number.
         numbers = (f"Moodle {match['user']}",) if match["user"] else ()
@@ -97,7 +103,7 @@ def sender(name: str) -> Sender:
     return Sender((name,))
 
 
-def _attempted(match: re.Match[str]) -> datetime | None:
+def _parse_brightspace_time(match: re.Match[str]) -> datetime | None:
     """Return the local time in a name from Brightspace, which leaves out the colon. The result is
     None if the date is in an unknown format.
     """
@@ -131,25 +137,30 @@ def gradescope(text: str) -> dict[str, tuple[Sender, ...]]:
         return {}
     folders = data.items() if isinstance(data, dict) else ()
     return {
-        str(folder): tuple(_submitters(entry))
+        str(folder): tuple(_read_submitters(entry))
         for folder, entry in folders
         if isinstance(entry, dict)
     }
 
 
-def _submitters(submission: Mapping[str, Any]) -> list[Sender]:
-    listed = submission.get(":submitters") or submission.get("submitters") or ()
-    when = _moment(str(submission.get(":created_at") or submission.get("created_at") or ""))
+def _read_submitters(submission: Mapping[str, Any]) -> list[Sender]:
+    submitters = submission.get(":submitters") or submission.get("submitters") or ()
+    submitted = _parse_ruby_time(
+        str(submission.get(":created_at") or submission.get("created_at") or "")
+    )
     keys = ("sid", "email", "name")
-    people = [
+    names_by_submitter = [
         tuple(str(submitter.get(f":{key}") or submitter.get(key) or "") for key in keys)
-        for submitter in listed
+        for submitter in submitters
         if isinstance(submitter, dict)
     ]
-    return [Sender(tuple(filter(None, names)), "Gradescope", submitted=when) for names in people]
+    return [
+        Sender(tuple(filter(None, names)), "Gradescope", submitted=submitted)
+        for names in names_by_submitter
+    ]
 
 
-def _moment(text: str) -> datetime | None:
+def _parse_ruby_time(text: str) -> datetime | None:
     """Parse a time in Ruby's format, which has nanoseconds, a space, and a time zone."""
     match = re.fullmatch(
         r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)(?:\.\d+)? *(Z|UTC|[+-]\d\d:?\d\d)?", text.strip()

@@ -159,10 +159,10 @@ def submissions(
 def in_folder(folder: Path, *, assignment: str, student: str) -> Submission:
     """Return the submission in a student's own folder."""
     entry = next(
-        _entry(folder, Sender((student,)), None),
+        _read_entry(folder, Sender((student,)), None),
         Entry(folder.name, Sender((student,)), fault=NOTHING),
     )
-    entry, notebook = _chosen(entry, assignment)
+    entry, notebook = _choose_notebook(entry, assignment)
     path, owner, submitted = notebook or Found(None)
     return Submission(
         student,
@@ -188,27 +188,32 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
             f"{folder} is not a folder; pass a folder that has one notebook or subfolder per"
             " student"
         )
-    noted = gradescope(_small_text(folder / METADATA))
-    names = notes.read(folder).sent
+    gradescope_senders = gradescope(_read_small_text(folder / METADATA))
+    platform_names = notes.read(folder).sent
     all_entries = []
     for path in sorted(folder.iterdir()):
         # Canvas removes everything from a name without Latin letters, so it may start with "_".
-        is_sent = not path.name.startswith("_") or bool(sender(_stem(path)).platform)
+        is_sent = not path.name.startswith("_") or bool(sender(_strip_extension(path)).platform)
         if is_sent and not path.name.startswith("."):
-            by = noted.get(path.name) or (sender(normalize("NFC", _stem(path))),)
-            sent = names.get(path.name) or (path.name if by[0].platform else "")
+            senders = gradescope_senders.get(path.name) or (
+                sender(normalize("NFC", _strip_extension(path))),
+            )
+            platform_name = platform_names.get(path.name) or (
+                path.name if senders[0].platform else ""
+            )
             all_entries += [
-                entry._replace(source=path, sent=sent)
-                for owner in by
-                for entry in _entry(path, owner, zone)
+                entry._replace(source=path, sent=platform_name)
+                for submitter in senders
+                for entry in _read_entry(path, submitter, zone)
             ]
-    files = {
+    attempts_with_files = {
         (entry.sender.names, entry.sender.submitted) for entry in all_entries if entry.sender.file
     }
     return [
         entry
         for entry in all_entries
-        if not _is_receipt(entry) or (entry.sender.names, entry.sender.submitted) not in files
+        if not _is_receipt(entry)
+        or (entry.sender.names, entry.sender.submitted) not in attempts_with_files
     ]
 
 
@@ -217,54 +222,62 @@ def _is_receipt(entry: Entry) -> bool:
     return entry.sender.platform == "Blackboard" and not entry.sender.file
 
 
-def _stem(path: Path) -> str:
+def _strip_extension(path: Path) -> str:
     """Return a file name without its extension. A folder has no extension, and a notebook may have
     two.
     """
     if path.is_dir() and path.suffix != ".ipynb":
         return path.name
-    ending = next(
-        (ending for ending in NOTEBOOKS if path.name.lower().endswith(ending)), path.suffix
+    extension = next(
+        (extension for extension in NOTEBOOKS if path.name.lower().endswith(extension)), path.suffix
     )
-    return path.name[: len(path.name) - len(ending)]
+    return path.name[: len(path.name) - len(extension)]
 
 
-def _entry(path: Path, by: Sender, zone: tzinfo | None) -> Iterator[Entry]:
-    name = normalize("NFC", _stem(path))
-    when = placed(by.submitted, zone) if by.submitted else None
+def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[Entry]:
+    name = normalize("NFC", _strip_extension(path))
+    submitted = placed(submitter.submitted, zone) if submitter.submitted else None
     if (_is_notebook(path) or _is_export(path)) and (path.is_symlink() or not path.is_dir()):
-        yield Entry(name, by, (Found(path, read_owner(path), when),))
+        yield Entry(name, submitter, (Found(path, read_owner(path), submitted),))
     elif path.is_symlink():
         yield Entry(
             name,
-            by,
+            submitter,
             fault=f"{path.name} is a symbolic link, expected the student's own folder or notebook",
         )
     elif path.is_dir():
-        paths = list(_inside(path, DEPTH)) or _exports(path)
-        inner = tuple(
-            Found(notebook, read_owner(notebook), when or _stamp(path, notebook, by, zone))
+        paths = list(_find_notebooks(path, DEPTH)) or _find_exports(path)
+        notebooks = tuple(
+            Found(
+                notebook,
+                read_owner(notebook),
+                submitted or _read_nbgrader_time(path, notebook, submitter, zone),
+            )
             for notebook in paths
         )
-        is_late = by.is_late or any((notebook.parent / LATE_NOTE).is_file() for notebook in paths)
+        is_late = submitter.is_late or any(
+            (notebook.parent / LATE_NOTE).is_file() for notebook in paths
+        )
         fault = ""
-        if not inner:
-            fault = f"{path.name} contains {_lying(path)}, expected a notebook (.ipynb)"
-        yield Entry(name, by._replace(is_late=is_late), inner, fault)
+        if not notebooks:
+            fault = f"{path.name} contains {_name_first_files(path)}, expected a notebook (.ipynb)"
+        yield Entry(name, submitter._replace(is_late=is_late), notebooks, fault)
     else:
         from k8sedu.homework.submissions import archives  # rarely needed
 
-        is_packed = archives.is_archive(path)
+        is_archive = archives.is_archive(path)
         advice = (
             "`k8sedu homework collect` unpacks it"
-            if is_packed and archives.opens(path)
+            if is_archive and archives.opens(path)
             else "ask the student for the notebook itself"
         )
         fault = f"{path.name} was submitted, expected a notebook (.ipynb); {advice}"
-        yield Entry(name, by, fault=fault, is_surely_sent=is_packed or bool(by.platform))
+        yield Entry(
+            name, submitter, fault=fault, is_surely_sent=is_archive or bool(submitter.platform)
+        )
 
 
-def _lying(folder: Path) -> str:
+def _name_first_files(folder: Path) -> str:
     """Return the names of the first files in a folder that contains no notebook."""
     names = sorted(path.name for path in folder.rglob("[!.]*") if path.is_file())
     return ", ".join(names[:3]) or "nothing"
@@ -281,38 +294,42 @@ def _is_notebook(path: Path) -> bool:
 
 def _is_export(path: Path) -> bool:
     """Return True if the file is a notebook that was exported as a program."""
-    return path.suffix == ".py" and not path.is_symlink() and is_script(_small_text(path))
+    return path.suffix == ".py" and not path.is_symlink() and is_script(_read_small_text(path))
 
 
-def _exports(place: Path) -> list[Path]:
-    return [path for path in sorted(place.glob("*.py")) if _is_export(path)]
+def _find_exports(folder: Path) -> list[Path]:
+    return [path for path in sorted(folder.glob("*.py")) if _is_export(path)]
 
 
-def _inside(place: Path, depth: int) -> Iterator[Path]:
+def _find_notebooks(folder: Path, depth: int) -> Iterator[Path]:
     """Return the notebooks in a student's folder, the top level first, without the copies that
     Jupyter and macOS create.
     """
-    lying = [
-        path for path in sorted(place.iterdir()) if not path.name.startswith((".", "__MACOSX"))
+    children = [
+        path for path in sorted(folder.iterdir()) if not path.name.startswith((".", "__MACOSX"))
     ]
-    yield from (path for path in lying if _is_notebook(path) and not path.is_dir())
-    for path in lying:
+    yield from (path for path in children if _is_notebook(path) and not path.is_dir())
+    for path in children:
         if depth and path.is_dir() and not path.is_symlink():
-            yield from _inside(path, depth - 1)
+            yield from _find_notebooks(path, depth - 1)
 
 
-def _stamp(entry: Path, notebook: Path, by: Sender, zone: tzinfo | None) -> datetime | None:
+def _read_nbgrader_time(
+    entry: Path, notebook: Path, submitter: Sender, zone: tzinfo | None
+) -> datetime | None:
     """Return the time that nbgrader writes into `ada/raft/`, even if the student had handed in a
     file with that name. Platforms write no such file, and in a repository it is the student's.
     """
-    is_students = bool(by.platform) or (entry / ".git").exists()
+    is_students = bool(submitter.platform) or (entry / ".git").exists()
     is_nbgraders = notebook.parent.parent == entry and not is_students
     return (
-        read_stamp(_small_text(notebook.parent / "timestamp.txt"), zone) if is_nbgraders else None
+        read_stamp(_read_small_text(notebook.parent / "timestamp.txt"), zone)
+        if is_nbgraders
+        else None
     )
 
 
-def _small_text(path: Path) -> str:
+def _read_small_text(path: Path) -> str:
     try:
         return nb.read_bytes(path).decode("utf-8-sig", "replace")
     except (NotebookError, OSError):
@@ -332,8 +349,11 @@ def matched(
     """Return the submissions by student. With a class list, this includes students who did not hand
     in anything. A submission from any student of a group counts for the whole group.
     """
-    sent = sent_by(found, assignment=assignment, students=students, groups=groups)
-    return [_one(student, several, assignment) for student, several in sorted(sent.items())]
+    by_student = sent_by(found, assignment=assignment, students=students, groups=groups)
+    return [
+        _choose_submission(student, attempts, assignment)
+        for student, attempts in sorted(by_student.items())
+    ]
 
 
 def sent_by(
@@ -346,40 +366,40 @@ def sent_by(
     """Return student → everything they sent, including students on the class list who did not send
     anything.
     """
-    sent = [_chosen(entry, assignment) for entry in found]
-    people = Class(
-        ((entry.sender, notebook.owner) for entry, notebook in sent if notebook),
+    with_notebooks = [_choose_notebook(entry, assignment) for entry in found]
+    matcher = Class(
+        ((entry.sender, notebook.owner) for entry, notebook in with_notebooks if notebook),
         students,
         groups or {},
         assignment,
     )
     by_student: dict[str, list[Submission]] = {student.id: [] for student in students}
-    together: dict[str, set[str]] = defaultdict(set)
-    known: dict[tuple[str, ...], str] = {}
-    doubts: dict[str, str] = {}
+    students_by_source: dict[str, set[str]] = defaultdict(set)
+    student_by_names: dict[tuple[str, ...], str] = {}
+    ambiguity_faults: dict[str, str] = {}
     # Notebooks come first, because they identify the student of the text next to them.
-    for entry, notebook in sorted(sent, key=lambda pair: pair[1] is None):
+    for entry, notebook in sorted(with_notebooks, key=lambda pair: pair[1] is None):
         path, owner, submitted = notebook or Found(None)
         mates = (
             [other.sender for other in found if other.source == entry.source]
             if entry.sender.platform == "Gradescope"
             else ()
         )
-        student, remarks = people.student(entry.sender, owner, mates)
+        student, remarks = matcher.student(entry.sender, owner, mates)
         if entry.sender.platform:
-            student = student if notebook else known.get(entry.sender.names, student)
-            known.setdefault(entry.sender.names, student)
+            student = student if notebook else student_by_names.get(entry.sender.names, student)
+            student_by_names.setdefault(entry.sender.names, student)
         if entry.is_surely_sent or (student and students):
             name = student or file_name(entry.sender.called)
             if student:
                 fault = entry.fault
-            elif twins := people.twins(entry.sender):
-                fault = _doubt(name, twins, entry.sender)
-                doubts |= dict.fromkeys(twins, fault)
+            elif candidates := matcher.twins(entry.sender):
+                fault = _explain_ambiguous_sender(name, candidates, entry.sender)
+                ambiguity_faults |= dict.fromkeys(candidates, fault)
             else:
-                fault = _stranger(name, entry.sender, is_grouped=bool(groups))
+                fault = _explain_unlisted_sender(name, entry.sender, is_grouped=bool(groups))
             late = (LATE,) if entry.sender.is_late and submitted is None else ()
-            notes = (*remarks, *late, *_passed_over(entry, notebook, assignment))
+            notes = (*remarks, *late, *_note_ignored_notebooks(entry, notebook, assignment))
             submission = Submission(
                 student=name,
                 path=None if fault else path,
@@ -391,26 +411,26 @@ def sent_by(
                 sent=entry.sent,
             )
             by_student.setdefault(name, []).append(submission)
-            together[str(entry.source)].add(name)
-    for name, fault in doubts.items():  # one of these students may have sent something
+            students_by_source[str(entry.source)].add(name)
+    for name, fault in ambiguity_faults.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
-    joint_senders = [tuple(sorted(names)) for names in together.values()]
+    joint_senders = [tuple(sorted(names)) for names in students_by_source.values()]
     return shared(by_student, [*(groups or {}).values(), *joint_senders])
 
 
-def _doubt(name: str, students: Sequence[str], by: Sender) -> str:
+def _explain_ambiguous_sender(name: str, students: Sequence[str], submitter: Sender) -> str:
     """Return the message for a submission that may belong to any of these students."""
-    has_accounts = by.platform != "Brightspace" and bool(by.platform)
+    has_accounts = submitter.platform != "Brightspace" and bool(submitter.platform)
     template = TWINS if has_accounts else UNSETTLED
     return Remark(template.format(name, " or ".join(students)), Kind.UNKNOWN_SENDER)
 
 
-def _stranger(name: str, by: Sender, *, is_grouped: bool) -> str:
+def _explain_unlisted_sender(name: str, submitter: Sender, *, is_grouped: bool) -> str:
     """Return why no student on the class list has this submission, and what to do."""
     message = STRANGER.format(name)
-    if by.names[0].startswith("Canvas anon_"):
+    if submitter.names[0].startswith("Canvas anon_"):
         message += ANONYMOUS
-    elif by.platform and not is_grouped:
+    elif submitter.platform and not is_grouped:
         message += A_GROUP
     return Remark(message, Kind.UNKNOWN_SENDER)
 
@@ -423,23 +443,23 @@ def shared(
     """
     for members in groups:
         if len(members) > 1:
-            all_sent = {
-                nb.digest_of(_content(submission.path)) or str(submission.source): submission
+            by_digest = {
+                nb.digest_of(_read_content(submission.path)) or str(submission.source): submission
                 for member in members
                 for submission in by_student.get(member, ())
             }
-            mine = [
+            group_submissions = [
                 submission._replace(group=members, sender=submission.sender or submission.student)
-                for submission in all_sent.values()
+                for submission in by_digest.values()
             ]
             by_student |= {
-                student: [submission._replace(student=student) for submission in mine]
+                student: [submission._replace(student=student) for submission in group_submissions]
                 for student in members
             }
     return by_student
 
 
-def _content(path: Path | None) -> bytes:
+def _read_content(path: Path | None) -> bytes:
     try:
         return nb.read_bytes(path) if path else b""
     except (NotebookError, OSError):
@@ -450,16 +470,16 @@ def with_times(
     submissions: Iterable[Submission], students: Iterable[Student], zone: tzinfo | None
 ) -> list[Submission]:
     """Add what only the platform's export knows: missing submission times, and drafts."""
-    listed = {student.id: student for student in students}
+    students_by_id = {student.id: student for student in students}
     timed = []
     for submission in submissions:
-        student = listed.get(submission.student)
+        student = students_by_id.get(submission.student)
         if student is None or submission.path is None:
             timed.append(submission)
             continue
-        when = submission.submitted or read_written(student.submitted, zone)
+        submitted = submission.submitted or read_written(student.submitted, zone)
         remarks = (*submission.remarks, DRAFT) if student.is_draft else submission.remarks
-        timed.append(submission._replace(submitted=when, remarks=remarks))
+        timed.append(submission._replace(submitted=submitted, remarks=remarks))
     return timed
 
 
@@ -468,45 +488,51 @@ def came(submissions: Iterable[Submission], times: Mapping[str, datetime]) -> li
     timed = []
     for submission in submissions:
         members = (submission.student, *submission.group) if submission.path else ()
-        when = next((times[student] for student in members if student in times), None)
+        submitted = next((times[student] for student in members if student in times), None)
         remarks = tuple(
             remark for remark in submission.remarks if kind_of(remark) is not Kind.LATE_WITHOUT_TIME
         )
-        timed.append(submission._replace(submitted=when, remarks=remarks) if when else submission)
+        timed.append(
+            submission._replace(submitted=submitted, remarks=remarks) if submitted else submission
+        )
     return timed
 
 
-def _chosen(entry: Entry, assignment: str) -> tuple[Entry, Found | None]:
+def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, Found | None]:
     """Choose this assignment's notebook in a student's folder by its metadata, by its answers, or
     otherwise by its name.
     """
-    wanted = list(entry.notebooks)
-    if len(wanted) > 1:
-        for is_meant in (_says, _is_begun, _is_called):
+    candidates = list(entry.notebooks)
+    if len(candidates) > 1:
+        for criterion in (_belongs_to, _has_answers, _is_named_after):
             # A criterion that no notebook meets is ignored.
-            wanted = [notebook for notebook in wanted if is_meant(notebook, assignment)] or wanted
-    if len(wanted) < 2:
-        return entry, next(iter(wanted), None)
+            candidates = [
+                notebook for notebook in candidates if criterion(notebook, assignment)
+            ] or candidates
+    if len(candidates) < 2:
+        return entry, next(iter(candidates), None)
     names = (
         notebook.path.relative_to(entry.source) if entry.source else notebook.path.name
-        for notebook in wanted[:3]
+        for notebook in candidates[:3]
         if notebook.path
     )
-    met = f"{entry.name} contains {len(wanted)} notebooks ({', '.join(map(str, names))})"
-    return entry._replace(fault=f"{met}, expected one called {assignment}.ipynb"), None
+    problem = f"{entry.name} contains {len(candidates)} notebooks ({', '.join(map(str, names))})"
+    return entry._replace(fault=f"{problem}, expected one called {assignment}.ipynb"), None
 
 
-def _says(one: Found, assignment: str) -> bool:
-    return one.owner.assignment == assignment
+def _belongs_to(notebook: Found, assignment: str) -> bool:
+    return notebook.owner.assignment == assignment
 
 
-def _is_begun(one: Found, _: str = "") -> bool:
+def _has_answers(notebook: Found, _: str = "") -> bool:
     """Return True if the student has written an answer in the notebook. Some students also hand in
     the empty notebook.
     """
     try:
         answers = (
-            [cell.source for cell in nb.read(one.path).cells if cell.solution] if one.path else []
+            [cell.source for cell in nb.read(notebook.path).cells if cell.solution]
+            if notebook.path
+            else []
         )
     except (NotebookError, OSError):
         return False
@@ -516,21 +542,21 @@ def _is_begun(one: Found, _: str = "") -> bool:
     )
 
 
-def _passed_over(entry: Entry, chosen: Found | None, assignment: str) -> tuple[str, ...]:
+def _note_ignored_notebooks(entry: Entry, chosen: Found | None, assignment: str) -> tuple[str, ...]:
     """Return a note on the student's other notebooks for the same assignment, which do not
     count.
     """
     if chosen is None or len(entry.notebooks) < 2:
         return ()
-    mine = nb.digest_of(_content(chosen.path))
-    others = [
+    chosen_digest = nb.digest_of(_read_content(chosen.path))
+    ignored = [
         notebook
         for notebook in entry.notebooks
-        if _says(notebook, assignment)
-        and nb.digest_of(_content(notebook.path)) != mine
-        and _is_begun(notebook)
+        if _belongs_to(notebook, assignment)
+        and nb.digest_of(_read_content(notebook.path)) != chosen_digest
+        and _has_answers(notebook)
     ]
-    names = ", ".join(notebook.path.name for notebook in others if notebook.path)
+    names = ", ".join(notebook.path.name for notebook in ignored if notebook.path)
     if not names or not chosen.path:
         return ()
     note = (
@@ -540,31 +566,38 @@ def _passed_over(entry: Entry, chosen: Found | None, assignment: str) -> tuple[s
     return (note,)
 
 
-def _is_called(one: Found, assignment: str) -> bool:
-    return one.path is not None and assignment in (_stem(one.path), one.path.parent.name)
+def _is_named_after(notebook: Found, assignment: str) -> bool:
+    return notebook.path is not None and assignment in (
+        _strip_extension(notebook.path),
+        notebook.path.parent.name,
+    )
 
 
-def _one(student: str, several: Sequence[Submission], assignment: str) -> Submission:
+def _choose_submission(student: str, attempts: Sequence[Submission], assignment: str) -> Submission:
     """Choose the submission that counts from everything that one student sent: the assignment, not
     a picture or a draft, and the latest of several attempts.
     """
-    if not several:
+    if not attempts:
         return Submission(student, None, NOTHING)
-    real = [notebook for notebook in several if notebook.path] or several[:1]
-    real = [notebook for notebook in real if notebook.owner.assignment == assignment] or real
-    if len(real) == 1:
-        return real[0]
-    times = [notebook.submitted for notebook in real if notebook.submitted]
-    if len(times) == len(real) and len(set(times)) > 1:
-        latest = [notebook for notebook in real if notebook.submitted == max(times)]
-        last = _one(student, latest, assignment)
+    candidates = [attempt for attempt in attempts if attempt.path] or attempts[:1]
+    candidates = [
+        attempt for attempt in candidates if attempt.owner.assignment == assignment
+    ] or candidates
+    if len(candidates) == 1:
+        return candidates[0]
+    times = [attempt.submitted for attempt in candidates if attempt.submitted]
+    if len(times) == len(candidates) and len(set(times)) > 1:
+        latest = [attempt for attempt in candidates if attempt.submitted == max(times)]
+        last = _choose_submission(student, latest, assignment)
         remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
-    real = [notebook for notebook in real if _is_begun(Found(notebook.path))] or real
-    digests = {nb.digest_of(_content(notebook.path)) for notebook in real}
+    candidates = [
+        attempt for attempt in candidates if _has_answers(Found(attempt.path))
+    ] or candidates
+    digests = {nb.digest_of(_read_content(attempt.path)) for attempt in candidates}
     if len(digests) == 1:  # the same file twice, or only one file with answers
-        return real[0]
-    names = ", ".join(str(notebook.path.name) for notebook in real[:3] if notebook.path)
+        return candidates[0]
+    names = ", ".join(str(attempt.path.name) for attempt in candidates[:3] if attempt.path)
     return Submission(
         student,
         None,

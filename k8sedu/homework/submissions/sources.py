@@ -39,19 +39,19 @@ def own() -> dict[str, Path]:
     folder = home() / "homework"
     archive = home() / "homework.zip"
     if not folder.is_dir() and archive.is_file():
-        folder = _unpacked(archive)
+        folder = _unpack_assignments(archive)
     return {path.stem: path for path in sorted(folder.glob("*.ipynb"))}
 
 
 @lru_cache(maxsize=1)
-def _unpacked(archive: Path) -> Path:
+def _unpack_assignments(archive: Path) -> Path:
     """Unpack the assignments of an installed package into a folder that is deleted when this
     process ends.
     """
     folder = tempfile.TemporaryDirectory(prefix="k8sedu-")
     atexit.register(folder.cleanup)
-    with zipfile.ZipFile(archive) as packed:
-        packed.extractall(folder.name)
+    with zipfile.ZipFile(archive) as zip_file:
+        zip_file.extractall(folder.name)
     return Path(folder.name)
 
 
@@ -64,13 +64,13 @@ def find(name: str, *, language: str = "en") -> Path:
     path = Path(name)
     if path.is_file():
         return path
-    own_path = own().get(name)
-    if own_path is None:
+    built_in_path = own().get(name)
+    if built_in_path is None:
         raise AssignmentError(
             f"{name!r} is neither a file nor an assignment, expected one of"
             f" {', '.join(['a notebook file', *own()])}"
         )
-    return translation(own_path, language)
+    return translation(built_in_path, language)
 
 
 def is_there(name: str) -> bool:
@@ -85,10 +85,10 @@ def in_language(assignment: Assignment, language: str | None) -> Assignment:
     if language in (None, assignment.language) or assignment.name not in own():
         return assignment
     path = find_edition(assignment.name, assignment.edition) or find(assignment.name)
-    other = load(translation(path, str(language)))
-    translated_ids = [question.id for question in other.questions]
+    translated = load(translation(path, str(language)))
+    translated_ids = [question.id for question in translated.questions]
     original_ids = [question.id for question in assignment.questions]
-    return other if translated_ids == original_ids else assignment
+    return translated if translated_ids == original_ids else assignment
 
 
 def find_edition(name: str, edition: str) -> Path | None:
@@ -131,45 +131,51 @@ def of_owners(
     Raises:
         AssignmentError: no such assignment is found.
     """
-    names = list(owners)
-    if not names:
+    all_owners = list(owners)
+    if not all_owners:
         raise AssignmentError(
             "there is no notebook to grade; provide one notebook or folder per student"
         )
-    named = Counter((owner.assignment, owner.edition) for owner in names if owner.assignment)
-    if not named:
+    edition_counts = Counter(
+        (owner.assignment, owner.edition) for owner in all_owners if owner.assignment
+    )
+    if not edition_counts:
         raise AssignmentError(
             "no submission says which assignment it belongs to; give the instructor's notebook as"
             " --assignment"
         )
-    (name, edition), _ = named.most_common(1)[0]
-    known = releases(name)
-    here = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
-    for path in (*known, *here):
+    (name, edition), _ = edition_counts.most_common(1)[0]
+    released = releases(name)
+    local_paths = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
+    for path in (*released, *local_paths):
         if nb.digest_of(beside.read(path, is_instructors=True))[:12] == edition:
             return path
-    if not known:
-        for path in reversed(here):
+    if not released:
+        for path in reversed(local_paths):
             if is_instructors(path):
                 return path
         raise AssignmentError(
             f"most notebooks belong to the assignment {name!r}; give its instructor's notebook as"
             " --assignment"
         )
-    newest = known[:2]  # in English and in Chinese
-    earlier = known[2:]
-    saved = [path for path in here if path == kept]
-    return _alike([*newest, *saved, *earlier], notebooks)
+    newest = released[:2]  # in English and in Chinese
+    earlier = released[2:]
+    saved = [path for path in local_paths if path == kept]
+    return _choose_closest_edition([*newest, *saved, *earlier], notebooks)
 
 
 def releases(name: str) -> list[Path]:
     """Return all releases of one of the course's own assignments, the newest first; none for
     others.
     """
-    return [find(name), find(name, language="zh"), *_earlier(name)] if name in own() else []
+    return (
+        [find(name), find(name, language="zh"), *_list_earlier_editions(name)]
+        if name in own()
+        else []
+    )
 
 
-def _earlier(name: str) -> list[Path]:
+def _list_earlier_editions(name: str) -> list[Path]:
     """Return earlier editions of the assignment, so that a class in the middle of its term is
     graded with the questions that it got.
     """
@@ -190,20 +196,22 @@ def is_instructors(path: Path) -> bool:
         return False
 
 
-def _alike(candidates: Sequence[Path], notebooks: Sequence[Path]) -> Path:
+def _choose_closest_edition(candidates: Sequence[Path], notebooks: Sequence[Path]) -> Path:
     """Return the edition whose questions match most of these notebooks, or the first one if none
     match.
     """
-    given = []
+    sample = []
     for path in notebooks[:LOOKED_AT]:
         with suppress(NotebookError, OSError):
-            given.append(nb.read(path))
-    if not given:
+            sample.append(nb.read(path))
+    if not sample:
         return candidates[0]
     matches: dict[Path, int] = {}
     for path in candidates:
         edition = load(path)
-        matches[path] = sum(reads_alike(edition, notebook) for notebook in given)
-        if matches[path] == len(given):  # no later edition can match more, and each is slow to load
+        matches[path] = sum(reads_alike(edition, notebook) for notebook in sample)
+        if matches[path] == len(
+            sample
+        ):  # no later edition can match more, and each is slow to load
             break
     return max(candidates, key=lambda path: matches.get(path, 0))

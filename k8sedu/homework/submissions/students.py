@@ -33,10 +33,10 @@ ACCOUNTS = ("Canvas", "Moodle", "GitHub")
 number or login, so they are never used as one.
 """
 
-_PLAIN = str.maketrans(
+_PLAIN_SPELLINGS = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "þ": "th", "æ": "ae", "œ": "oe", "ı": "i"}
 )
-_TWO = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
+_TWO_LETTER_SPELLINGS = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
 
 NAME = re.compile(r"[^\W_][\w.@+ -]{0,99}")
 DEVICE = re.compile(r"(?i)(con|prn|aux|nul|com[0-9]|lpt[0-9])(?=\.|$)")
@@ -130,10 +130,10 @@ class Directory:
 
     def __init__(self, students: Iterable[Student]) -> None:
         self._levels: list[dict[str, set[str]]] = [{} for _ in range(5)]
-        """For each level of `_names`: a name → the ids of the students who have it."""
+        """For each level of `_list_names_by_level`: a name → the ids of the students who have it."""
         self._students = {student.id: student for student in students}
         for student in self._students.values():
-            for level, names in enumerate(_names(student)):
+            for level, names in enumerate(_list_names_by_level(student)):
                 for name in filter(None, names):
                     self._levels[level].setdefault(name, set()).add(student.id)
 
@@ -162,25 +162,25 @@ class Directory:
     def all_called(self, name: str) -> list[Student]:
         """Return all students who match a name at the most reliable level that has a match."""
         orders = list(turned(name))
-        asked = (
-            [_same(name)],
+        keys_by_level = (
+            [_normalize_name(name)],
             [without_zeros(name)],
             map(folded, orders),
             map(plain_letters, orders),
             map(two_letters, orders),
         )
-        for known, keys in zip(self._levels, asked, strict=True):
-            matches = set().union(*(known.get(key, ()) for key in keys))
+        for index, keys in zip(self._levels, keys_by_level, strict=True):
+            matches = set().union(*(index.get(key, ()) for key in keys))
             if matches:
                 return [self._students[student] for student in sorted(matches)]
         return []
 
 
-def _same(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return normalize("NFC", name).casefold().strip()
 
 
-def _names(student: Student) -> Iterator[list[str]]:
+def _list_names_by_level(student: Student) -> Iterator[list[str]]:
     """Yield the names at each level: unchanged, numbers without leading zeros, names in any order,
     names without accents, and names with ue for ü.
     """
@@ -194,7 +194,7 @@ def _names(student: Student) -> Iterator[list[str]]:
         student.email,
         *(value for name, value in student.others.items() if name not in ACCOUNTS),
     ]
-    yield [_same(name) for name in (*ids, *accounts) if name]
+    yield [_normalize_name(name) for name in (*ids, *accounts) if name]
     yield [without_zeros(name) for name in ids]
     orders = list(turned(student.name))
     yield [folded(name) for name in (*orders, student.id, student.email.partition("@")[0])]
@@ -229,7 +229,7 @@ def plain_letters(name: str) -> str:
     >>> plain_letters("Søren Żak"), plain_letters("Łukasz")
     ('sorenzak', 'lukasz')
     """
-    decomposed = normalize("NFD", name.casefold().translate(_PLAIN))
+    decomposed = normalize("NFD", name.casefold().translate(_PLAIN_SPELLINGS))
     return folded("".join(letter for letter in decomposed if not combining(letter)))
 
 
@@ -239,7 +239,7 @@ def two_letters(name: str) -> str:
     >>> two_letters("Jürgen Groß") == two_letters("Juergen Gross")
     True
     """
-    return plain_letters(normalize("NFC", name).casefold().translate(_TWO))
+    return plain_letters(normalize("NFC", name).casefold().translate(_TWO_LETTER_SPELLINGS))
 
 
 def with_zeros(students: Iterable[Student], known: Iterable[str]) -> tuple[Student, ...]:
@@ -248,7 +248,9 @@ def with_zeros(students: Iterable[Student], known: Iterable[str]) -> tuple[Stude
     >>> with_zeros([Student("123456", "Zoe")], ["00123456"])[0].id
     '00123456'
     """
-    whole = {
+    padded_ids = {
         without_zeros(name): name for name in known if name.startswith("0") and without_zeros(name)
     }
-    return tuple(student._replace(id=whole.get(student.id, student.id)) for student in students)
+    return tuple(
+        student._replace(id=padded_ids.get(student.id, student.id)) for student in students
+    )

@@ -35,7 +35,7 @@ _TIME = r"(?:,?[ T](?P<hour>\d{1,2})(?P<time>:\d\d(?::\d\d)?)(?: ?(?P<half>[AP])
 _NUMERIC_YEAR_LAST = re.compile(
     rf"(?P<first>\d{{1,2}})(?P<sign>[./])(?P<second>\d{{1,2}})[./](?P<year>\d{{4}}){_TIME}"
 )
-_DAYS = (
+_DATE_PATTERNS = (
     re.compile(
         rf"(?P<year>\d{{4}})(?P<sign>[-/.年])(?P<second>\d{{1,2}})[-/.月](?P<first>\d{{1,2}})日?{_TIME}"
     ),
@@ -126,7 +126,7 @@ def read_stamp(text: str, zone: tzinfo | None = None) -> datetime | None:
         return None
     try:
         moment = datetime.fromisoformat(f"{match[1]}T{match[2]}")
-        return placed(moment, _named(match[3], moment, zone) if match[3] else zone)
+        return placed(moment, _parse_zone(match[3], moment, zone) if match[3] else zone)
     except (ValueError, ZoneError):
         return None
 
@@ -145,15 +145,15 @@ def stamp(moment: datetime) -> str:
     return f"{moment.astimezone(UTC):%Y-%m-%d %H:%M:%S.%f}{' UTC' if is_known else ''}"
 
 
-def _named(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
+def _parse_zone(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
     """Return the time zone at the end of a time: an offset, a name, or the abbreviation of the
     class's own time zone, which others share (CST, IST).
     """
     if offset := _OFFSET.fullmatch(name):
         return datetime.fromisoformat(f"2026-01-01T00:00{offset[1]}:{offset[2]}").tzinfo or UTC
-    own = placed(moment, zone)
-    if own.tzname() == name:
-        return own.tzinfo or UTC
+    class_time = placed(moment, zone)
+    if class_time.tzname() == name:
+        return class_time.tzinfo or UTC
     return zone_of(name)
 
 
@@ -180,31 +180,33 @@ def iso(text: str) -> str:
         minutes = round(float(text) * _MINUTES_PER_DAY)
         moment = _SPREADSHEET_EPOCH + timedelta(days=minutes / _MINUTES_PER_DAY)
         return f"{moment:%Y-%m-%d}" + (f"T{moment:%H:%M}" if "." in text else "")
-    date = next((match for form in _DAYS if (match := form.fullmatch(text.strip()))), None)
+    date = next(
+        (match for pattern in _DATE_PATTERNS if (match := pattern.fullmatch(text.strip()))), None
+    )
     if date is None:
         return text
     year = int(date["year"])
     day = int(date["first"])
-    month = int(date["second"]) if date["second"].isdecimal() else _month(date["second"])
+    month = int(date["second"]) if date["second"].isdecimal() else _parse_month(date["second"])
     # With slashes, the month may come first. Only a number above 12 shows which one is the day.
     if date.re is _NUMERIC_YEAR_LAST and date["sign"] == "/" and day != month:
         if max(day, month) <= 12:
             return text
         month, day = sorted((day, month))
     iso_date = f"{year:04}-{month:02}-{day:02}"
-    return f"{iso_date}T{_hour(date):02}{date['time']}" if date["time"] else iso_date
+    return f"{iso_date}T{_parse_hour(date):02}{date['time']}" if date["time"] else iso_date
 
 
-def _hour(found: re.Match[str]) -> int:
+def _parse_hour(match: re.Match[str]) -> int:
     """Return the hour of a time, which may be in 12-hour format."""
-    hour = int(found["hour"])
-    if not found["half"]:
+    hour = int(match["hour"])
+    if not match["half"]:
         return hour
-    is_afternoon = found["half"].upper().startswith("P")
+    is_afternoon = match["half"].upper().startswith("P")
     return hour % 12 + (12 if is_afternoon else 0)
 
 
-def _month(name: str) -> int:
+def _parse_month(name: str) -> int:
     """Return the number of a month, or 0 if the name is not a month."""
     for number, prefixes in enumerate(_MONTHS, 1):
         if name.lower().startswith(tuple(prefixes.split())):
@@ -237,10 +239,10 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
         year, month, day, hour, minute = map(int, parts.groups())
         if "下午" in text or "晚上" in text:
             hour = hour % 12 + 12
-    elif parts := next((match for form in _WRITTEN if (match := form.search(text))), None):
-        month = _month(parts["month"])
+    elif parts := next((match for pattern in _WRITTEN if (match := pattern.search(text))), None):
+        month = _parse_month(parts["month"])
         day, year, minute = (int(parts[name]) for name in ("day", "year", "minute"))
-        hour = _hour(parts)
+        hour = _parse_hour(parts)
     else:
         return read_stamp(text, zone)
     try:

@@ -28,7 +28,7 @@ _PART = re.compile(r'"([^"]*)"|\\(.)|0')
 """One part of such a format: a quoted text, an escaped character, or a digit."""
 
 
-_BESIDE = re.compile(r"\[[^\]]*\]|_.|\*.|#(?=0)")
+_IGNORED_PARTS = re.compile(r"\[[^\]]*\]|_.|\*.|#(?=0)")
 """Parts of a format that are ignored: colors, languages, spaces of a certain width, and optional
 digits.
 """
@@ -65,34 +65,34 @@ def shown(value: Any, number_format: str = "") -> str:
         return (
             f"{value:.{MOST_DIGITS - 1}E}"
             if abs(value) >= 10**MOST_DIGITS
-            else _formatted(value, number_format)
+            else _apply_number_format(value, number_format)
         )
     return "" if value is None else str(value)
 
 
-def _formatted(number: int, form: str) -> str:
+def _apply_number_format(number: int, number_format: str) -> str:
     """Return a number with the zeros and separators of its format.
 
     >>> (
-    ...     _formatted(1234, "[$-409]00000000"),
-    ...     _formatted(1234, "00000000_);[Red]-00000000"),
-    ...     _formatted(1234, "#,##0"),
+    ...     _apply_number_format(1234, "[$-409]00000000"),
+    ...     _apply_number_format(1234, "00000000_);[Red]-00000000"),
+    ...     _apply_number_format(1234, "#,##0"),
     ... )
     ('00001234', '00001234', '1234')
     """
-    form = _BESIDE.sub("", form.partition(";")[0])
-    places = sum(part[0] == "0" for part in _PART.finditer(form))
-    if not places or number < 0 or not _FORMAT.fullmatch(form):
+    number_format = _IGNORED_PARTS.sub("", number_format.partition(";")[0])
+    zero_count = sum(part[0] == "0" for part in _PART.finditer(number_format))
+    if not zero_count or number < 0 or not _FORMAT.fullmatch(number_format):
         return str(number)
-    digits = str(number).zfill(places)
+    digits = str(number).zfill(zero_count)
     # If there are more digits than zeros in the format, the first zero takes the surplus.
-    more = len(digits) - places + 1
-    signs = iter((digits[:more], *digits[more:]))
+    leading_count = len(digits) - zero_count + 1
+    digit_groups = iter((digits[:leading_count], *digits[leading_count:]))
 
     def fill_in(part: re.Match[str]) -> str:
         if part[0] == "0":
-            return next(signs)
+            return next(digit_groups)
         quoted, escaped = part.groups()
         return quoted or escaped or ""
 
-    return _PART.sub(fill_in, form)
+    return _PART.sub(fill_in, number_format)

@@ -31,25 +31,28 @@ LONGEST = 100
 
 def understood(columns: Sequence[Column], text: str) -> tuple[Column, ...]:
     """Return the columns with the additional names that the header of this text uses for them."""
-    odd = [
+    unknown_cells = [
         cell
-        for cell in dict.fromkeys(_cells(text))
-        if not any(folded(cell) in _called(column) for column in columns)
+        for cell in dict.fromkeys(_list_header_cells(text))
+        if not any(folded(cell) in _fold_names(column) for column in columns)
     ]
-    more = ([cell for cell in odd if _is_meant(cell, _called(column))] for column in columns)
+    aliases_by_column = (
+        [cell for cell in unknown_cells if _is_alias(cell, _fold_names(column))]
+        for column in columns
+    )
     return tuple(
-        column._replace(others=(*column.others, *here))
-        for column, here in zip(columns, more, strict=True)
+        column._replace(others=(*column.others, *aliases))
+        for column, aliases in zip(columns, aliases_by_column, strict=True)
     )
 
 
 @lru_cache(maxsize=256)
-def _called(column: Column) -> frozenset[str]:
+def _fold_names(column: Column) -> frozenset[str]:
     """Return all names of a column, in a form that can be compared."""
     return frozenset(map(folded, (column.name, *column.others)))
 
 
-def _cells(text: str) -> Iterator[str]:
+def _list_header_cells(text: str) -> Iterator[str]:
     """Yield possible column names: the cells of the first lines, for every possible separator."""
     lines = list(islice(text.splitlines(keepends=True), HEADER_LINES))
     for separator in SEPARATORS:
@@ -58,9 +61,12 @@ def _cells(text: str) -> Iterator[str]:
                 yield from (field for field in fields if len(field) <= LONGEST)
 
 
-def _is_meant(cell: str, names: frozenset[str]) -> bool:
+def _is_alias(cell: str, names: frozenset[str]) -> bool:
     """Return True if the cell contains a known name followed by a remark, or two known names."""
     if folded(_REMARK.sub("", cell)) in names:
         return True
-    whole = folded(cell)
-    return any(whole[:at] in names and whole[at:] in names for at in range(1, len(whole)))
+    folded_cell = folded(cell)
+    return any(
+        folded_cell[:split] in names and folded_cell[split:] in names
+        for split in range(1, len(folded_cell))
+    )

@@ -37,9 +37,9 @@ def grids(data: bytes) -> Iterator[Grid]:
             data = archive.read("content.xml")
     document = ET.fromstring(data)
     styles = document.iter(f"{STYLE}style")
-    hidden = {style.get(f"{STYLE}name") for style in styles if _hides_table(style)}
+    hidden_styles = {style.get(f"{STYLE}name") for style in styles if _hides_table(style)}
     for table in document.iter(f"{TABLE}table"):
-        yield _grid(table, is_hidden=table.get(f"{TABLE}style-name") in hidden)
+        yield _read_sheet(table, is_hidden=table.get(f"{TABLE}style-name") in hidden_styles)
 
 
 def _hides_table(style: ET.Element) -> bool:
@@ -52,22 +52,22 @@ def _is_cell(element: ET.Element) -> bool:
     return element.tag.startswith(TABLE) and element.tag.endswith("table-cell")
 
 
-def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
+def _read_sheet(table: ET.Element, *, is_hidden: bool) -> Grid:
     rows: list[list[str]] = []
     hidden_rows: list[int] = []
     merged: list[tuple[int, int, int]] = []
-    most = MOST_CELLS
-    for row in _repeated(table.iter(f"{TABLE}table-row"), "rows"):
-        cells = list(_repeated(filter(_is_cell, row), "columns"))
+    cells_left = MOST_CELLS
+    for row in _expand_repeats(table.iter(f"{TABLE}table-row"), "rows"):
+        cells = list(_expand_repeats(filter(_is_cell, row), "columns"))
         if row.get(f"{TABLE}visibility", "visible") != "visible":
             hidden_rows.append(len(rows))
         for column, cell in enumerate(cells):
             row_span = cell.get(f"{TABLE}number-rows-spanned", "1")
             if row_span != "1" and cell.get(f"{TABLE}number-columns-spanned", "1") == "1":
                 merged.append((len(rows), len(rows) + int(row_span), column))
-        rows.append([_shown(cell) for cell in cells])
-        most -= len(cells) + 1
-        if most < 0:
+        rows.append([_read_cell_text(cell) for cell in cells])
+        cells_left -= len(cells) + 1
+        if cells_left < 0:
             raise ValueError("too many cells")
     return Grid(
         name=table.get(f"{TABLE}name", ""),
@@ -78,28 +78,28 @@ def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
     )
 
 
-def _repeated(elements: Iterable[ET.Element], what: str) -> Iterator[ET.Element]:
+def _expand_repeats(elements: Iterable[ET.Element], axis: str) -> Iterator[ET.Element]:
     """Yield each element as many times as it is repeated, without the empty ones at the end of the
     sheet.
     """
-    waiting: list[tuple[ET.Element, int]] = []
+    pending: list[tuple[ET.Element, int]] = []
     for element in elements:
-        repetitions = int(element.get(f"{TABLE}number-{what}-repeated", "1"))
-        waiting.append((element, min(repetitions, MOST_CELLS)))
+        repetitions = int(element.get(f"{TABLE}number-{axis}-repeated", "1"))
+        pending.append((element, min(repetitions, MOST_CELLS)))
         has_content = any(
             part.tag == f"{TEXT}p" or f"{OFFICE}value" in part.attrib for part in element.iter()
         )
         if has_content:
-            for item, often in waiting:
-                yield from repeat(item, often)
-            waiting = []
+            for item, count in pending:
+                yield from repeat(item, count)
+            pending = []
 
 
-def _shown(cell: ET.Element) -> str:
+def _read_cell_text(cell: ET.Element) -> str:
     """Return the text that a cell shows, with dates in a readable format, and numbers without
     thousands separators.
     """
-    text = "\n".join("".join(_letters(line)) for line in cell.findall(f"{TEXT}p"))
+    text = "\n".join("".join(_iterate_text(line)) for line in cell.findall(f"{TEXT}p"))
     kind = cell.get(f"{OFFICE}value-type", "")
     value = cell.get(f"{OFFICE}value", "")
     if cell.tag == f"{TABLE}covered-table-cell":
@@ -108,20 +108,20 @@ def _shown(cell: ET.Element) -> str:
         return cell.get(f"{OFFICE}date-value", text).removesuffix("T00:00:00").replace("T", " ")
     if kind in ("float", "percentage") and value:
         plain = shown(float(value), "0%" if kind == "percentage" else "")
-        is_the_same = (
+        shows_same_digits = (
             plain.isdecimal()
             and re.sub(r"\D", "", text).lstrip("0") == plain.lstrip("0")
             and not _GROUPED.fullmatch(text)
         )
-        return text if is_the_same else plain
+        return text if shows_same_digits else plain
     return text
 
 
-def _letters(element: ET.Element) -> Iterator[str]:
+def _iterate_text(element: ET.Element) -> Iterator[str]:
     """Return the text of a line, in which one element can represent several spaces."""
     if element.tag == f"{TEXT}s":
         yield " " * min(int(element.get(f"{TEXT}c", "1")), 100)
     yield element.text or ""
     for part in element:
-        yield from _letters(part)
+        yield from _iterate_text(part)
         yield part.tail or ""

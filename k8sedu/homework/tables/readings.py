@@ -48,7 +48,7 @@ _MIXED = re.compile(
     rb"|(?<![\x80-\xff])(?:(?:[\xe0-\xef][\x80-\xbf]{2}){3}|(?:[\xce-\xd1\xd7-\xd9][\x80-\xbf]){5})"
 )
 """Matches a UTF-8 letter within a Latin word, or a word of another script in UTF-8."""
-_TWICE = re.compile("[\x00-\x7f]*[\xc2-\xf4][\x80-\xbf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]")
+_DOUBLE_ENCODED = re.compile("[\x00-\x7f]*[\xc2-\xf4][\x80-\xbf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]")
 """Matches a text whose first non-ASCII letter was saved in UTF-8 but read in Windows' code page."""
 
 
@@ -66,18 +66,20 @@ def fitting(data: bytes, columns: Sequence[Column]) -> list[Reading]:
     """Return the best reading of a table, followed by those that fit about equally well. A reading
     whose header has more known columns always wins.
     """
-    found = {
+    column_counts = {
         reading: columns_found(io.StringIO(data.decode(reading.page)), columns)
         for reading in readings(data)
     }
-    best = [reading for reading, known in found.items() if known == max(found.values())]
+    best = [
+        reading for reading, count in column_counts.items() if count == max(column_counts.values())
+    ]
     return [reading for reading in best if reading.is_close_to(best[0])]
 
 
 def best_page(data: bytes, columns: Sequence[Column]) -> str:
     """Return the code page that fits a table best, or an empty string if none fits."""
-    found = [] if b"\0" in data or is_mixed(data) else fitting(data, columns)
-    return found[0].page if found else ""
+    candidates = [] if b"\0" in data or is_mixed(data) else fitting(data, columns)
+    return candidates[0].page if candidates else ""
 
 
 def differing(one: Reading, other: Reading) -> tuple[str, str]:
@@ -93,7 +95,7 @@ def put_right(text: str) -> str:
     >>> put_right("JÃ¼rgen, çŽ‹å°\x8fæ˜Ž"), put_right("Jürgen, 王小明")
     ('Jürgen, 王小明', 'Jürgen, 王小明')
     """
-    if not _TWICE.match(text):
+    if not _DOUBLE_ENCODED.match(text):
         return text
     try:
         return b"".join(
@@ -139,5 +141,5 @@ def example(text: str) -> str:
     cells = [cell.strip() for cell in re.findall(r'[^\x00-\x1f,;"]+', text) if not cell.isascii()]
     if not cells:
         return ""
-    odd = (cell for cell in cells[:MOST_BY_CHANCE] if oddity(cell))
-    return next(odd, cells[0])[:LONGEST_EXAMPLE]
+    garbled = (cell for cell in cells[:MOST_BY_CHANCE] if oddity(cell))
+    return next(garbled, cells[0])[:LONGEST_EXAMPLE]

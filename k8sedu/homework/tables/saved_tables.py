@@ -91,12 +91,13 @@ def read_saved(path: Path, columns: Sequence[Column]) -> Saved:
         saved = Saved(sheet.text, sheet.notes)
     else:
         saved = _read_text(data, path.name, columns)
-    right = put_right(saved.text)
-    if right == saved.text:
+    repaired = put_right(saved.text)
+    if repaired == saved.text:
         return saved
-    met = f"{path.name} was opened with the wrong encoding and then saved"
+    problem = f"{path.name} was opened with the wrong encoding and then saved"
     return Saved(
-        right, (*saved.notes, f"{met}; words such as {example(right)!r} have been repaired")
+        repaired,
+        (*saved.notes, f"{problem}; words such as {example(repaired)!r} have been repaired"),
     )
 
 
@@ -104,7 +105,7 @@ def as_kept(path: Path) -> bytes:
     """Return the content for a copy of a table that later commands read without `--encoding`."""
     data = path.read_bytes()
     page = "" if _is_workbook(data) else _named_page(data)
-    return _decoded_as(data, page, path.name).encode("utf-8-sig") if page else data
+    return _decode_as(data, page, path.name).encode("utf-8-sig") if page else data
 
 
 def _is_workbook(data: bytes) -> bool:
@@ -112,28 +113,28 @@ def _is_workbook(data: bytes) -> bool:
 
 
 def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
-    for form, description in FOREIGN.items():
-        if form.match(data):
+    for pattern, description in FOREIGN.items():
+        if pattern.match(data):
             raise TextInputError(
                 f"{name} is {description}; open it in a spreadsheet and save it as .xlsx"
             )
     refuse_others(data, name)
     if page := _named_page(data):
-        return Saved(_decoded_as(data, page, name))
+        return Saved(_decode_as(data, page, name))
     try:
         text = decode(data, name)
     except TextInputError as error:
         if NAMED_PAGE.get() or data.startswith(MARKS) or b"\0" in data:
             raise
-        if is_mixed(data) or not (found := _detect(data, name, columns)):
+        if is_mixed(data) or not (candidates := _detect_readings(data, name, columns)):
             raise TextInputError(f"{error}, or {NAME_IT}") from None
-        return _guessed(data, name, found)
+        return _decode_best_guess(data, name, candidates)
     if NAMED_PAGE.get() or encoding_of(data) != "utf-8" or not is_by_chance(text, data):
         return Saved(text)
-    return _reported(data, name, by_chance_page(data))
+    return _decode_with_note(data, name, by_chance_page(data))
 
 
-def _detect(data: bytes, name: str, columns: Sequence[Column]) -> list[Reading]:
+def _detect_readings(data: bytes, name: str, columns: Sequence[Column]) -> list[Reading]:
     try:
         return fitting(data, columns)
     except NoDetectorError:
@@ -153,7 +154,7 @@ def _named_page(data: bytes) -> str:
         return page
 
 
-def _decoded_as(data: bytes, page: str, name: str) -> str:
+def _decode_as(data: bytes, page: str, name: str) -> str:
     try:
         text = data.decode(page)
     except UnicodeError as error:
@@ -165,28 +166,28 @@ def _decoded_as(data: bytes, page: str, name: str) -> str:
     return decode(normalize("NFC", text).encode(), name)
 
 
-def _guessed(data: bytes, name: str, found: Sequence[Reading]) -> Saved:
+def _decode_best_guess(data: bytes, name: str, candidates: Sequence[Reading]) -> Saved:
     """Return a table in the best of its readings, unless another one changes whole names."""
-    best, *others = found
-    for other in others:
-        here, there = differing(best, other)
-        letters = set(filter(str.isalpha, here))
-        if letters and letters.isdisjoint(there):
+    best, *alternatives = candidates
+    for alternative in alternatives:
+        best_word, other_word = differing(best, alternative)
+        letters = set(filter(str.isalpha, best_word))
+        if letters and letters.isdisjoint(other_word):
             raise TextInputError(
                 f"{name} is not in UTF-8, and its encoding is ambiguous: add --encoding {best.page}"
-                f" if it has the word {here!r}, or --encoding {other.page} if it has {there!r}, or"
+                f" if it has the word {best_word!r}, or --encoding {alternative.page} if it has {other_word!r}, or"
                 " save it as “CSV UTF-8”"
             )
-    if not others:
-        return _reported(data, name, best.page)
-    here, there = differing(best, others[0])
-    page = others[0].page
-    doubt = f"; {here!r} could also be {there!r}, in {PAGES.get(page, page)} (--encoding {page})"
-    return _reported(data, name, best.page, doubt)
+    if not alternatives:
+        return _decode_with_note(data, name, best.page)
+    best_word, other_word = differing(best, alternatives[0])
+    page = alternatives[0].page
+    caveat = f"; {best_word!r} could also be {other_word!r}, in {PAGES.get(page, page)} (--encoding {page})"
+    return _decode_with_note(data, name, best.page, caveat)
 
 
-def _reported(data: bytes, name: str, page: str, doubt: str = "") -> Saved:
-    text = _decoded_as(data, page, name)
+def _decode_with_note(data: bytes, name: str, page: str, caveat: str = "") -> Saved:
+    text = _decode_as(data, page, name)
     sample = example(text.partition("\n")[2]) or example(text)  # a name says more than a header
-    met = f"{name} is not in UTF-8 and was read as {PAGES.get(page, page)}, with words such as"
-    return Saved(text, (f"{met} {sample!r}{doubt}; if they look wrong, {OR_NAME_IT}",))
+    guess = f"{name} is not in UTF-8 and was read as {PAGES.get(page, page)}, with words such as"
+    return Saved(text, (f"{guess} {sample!r}{caveat}; if they look wrong, {OR_NAME_IT}",))

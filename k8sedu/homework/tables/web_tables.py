@@ -33,7 +33,7 @@ def grids(data: bytes) -> Iterator[Grid]:
     charset = (
         match[1].decode().lower() if match and encoding_of(data) == "utf-8" else encoding_of(data)
     )
-    reader = _Tables()
+    reader = _TableParser()
     reader.feed(data.decode(page_named(charset)))
     reader.close()
     for number, table in enumerate(reader.tables, 1):
@@ -54,16 +54,18 @@ class _Table:
     def begin_cell(self, columns: int, rows: int) -> None:
         """Begin a cell. Positions covered by a cell from a row above stay empty."""
         row = self.rows[-1]
-        at = len(self.rows) - 1
-        while any(first < at < end and column == len(row) for first, end, column in self.merged):
+        row_index = len(self.rows) - 1
+        while any(
+            first < row_index < end and column == len(row) for first, end, column in self.merged
+        ):
             row.append([])
         if rows > 1:
-            self.merged.append((at, at + rows, len(row)))
+            self.merged.append((row_index, row_index + rows, len(row)))
         row += [[] for _ in range(columns)]
         self.current_cell = row[len(row) - columns]
 
 
-class _Tables(HTMLParser):
+class _TableParser(HTMLParser):
     """Collects the tables of a page, even if it does not close its cells."""
 
     def __init__(self) -> None:

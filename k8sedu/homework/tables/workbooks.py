@@ -58,45 +58,47 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
     Raises:
         TextInputError: no reader is installed, the file is not a workbook, or several sheets match.
     """
-    sheets = _sheets(path)
+    sheets = _read_sheets(path)
     needed = [column for column in columns if column.is_needed]
-    fitting = [sheet for sheet in sheets if _found(sheet, needed) == len(needed)]
-    shown_ones = [sheet for sheet in fitting if not sheet.is_hidden] or fitting
+    matching = [sheet for sheet in sheets if _count_columns(sheet, needed) == len(needed)]
+    visible = [sheet for sheet in matching if not sheet.is_hidden] or matching
     # Of several sheets with the same content, the first one is kept.
-    by_text = {sheet.text: sheet for sheet in reversed(shown_ones)}
-    different = list(reversed(by_text.values()))
+    by_text = {sheet.text: sheet for sheet in reversed(visible)}
+    distinct = list(reversed(by_text.values()))
     if not sheets:
         raise TextInputError(
             f"{path.name} contains no table; a portal may send a page like this if you are not"
             " logged in"
         )
-    if not different:
-        return max(sheets, key=lambda sheet: _found(sheet, columns))
-    best, *others = sorted(different, key=lambda sheet: -_found(sheet, columns))
-    if not others:
+    if not distinct:
+        return max(sheets, key=lambda sheet: _count_columns(sheet, columns))
+    best, *rejected = sorted(distinct, key=lambda sheet: -_count_columns(sheet, columns))
+    if not rejected:
         return best
-    names = ", ".join(repr(sheet.name) for sheet in others)
-    if _found(others[0], columns) == _found(best, columns):
-        met = f"{path.name} has such a table on the sheet {best.name!r} and on {names}"
-        raise TextInputError(f"{met}; hide the others, or save the right one as a separate file")
+    names = ", ".join(repr(sheet.name) for sheet in rejected)
+    if _count_columns(rejected[0], columns) == _count_columns(best, columns):
+        problem = f"{path.name} has such a table on the sheet {best.name!r} and on {names}"
+        raise TextInputError(
+            f"{problem}; hide the others, or save the right one as a separate file"
+        )
     return best._replace(
         notes=(*best.notes, f"{path.name}: the sheet {best.name!r} was read, not {names}")
     )
 
 
-def _found(sheet: Sheet, columns: Sequence[Column]) -> int:
+def _count_columns(sheet: Sheet, columns: Sequence[Column]) -> int:
     return columns_found(io.StringIO(sheet.text), understood(columns, sheet.text))
 
 
-def _sheets(path: Path) -> list[Sheet]:
+def _read_sheets(path: Path) -> list[Sheet]:
     data = path.read_bytes()
     advice = "expected an .xlsx, .ods or .xls; save it as one, or as “CSV UTF-8”"
     try:
-        kind = _other(data)
-        sheets = [] if kind else [_as_sheet(grid, path.name) for grid in _grids(data)]
+        kind = _name_unreadable_kind(data)
+        sheets = [] if kind else [_as_sheet(grid, path.name) for grid in _read_grids(data)]
     except ImportError:
-        reader = f"save it as “CSV UTF-8”, or install its reader: {for_extra('homework')}"
-        raise TextInputError(f"{path.name} is a workbook; {reader}") from None
+        remedy = f"save it as “CSV UTF-8”, or install its reader: {for_extra('homework')}"
+        raise TextInputError(f"{path.name} is a workbook; {remedy}") from None
     except Exception as error:  # the libraries raise many kinds of errors
         raise TextInputError(
             f"{path.name} is not a readable workbook ({type(error).__name__}), {advice}"
@@ -106,7 +108,7 @@ def _sheets(path: Path) -> list[Sheet]:
     return sheets
 
 
-def _other(data: bytes) -> str:
+def _name_unreadable_kind(data: bytes) -> str:
     """Return what kind of file this is if no reader can open it, or an empty string for a
     workbook.
     """
@@ -126,23 +128,23 @@ def _other(data: bytes) -> str:
     return "" if is_workbook else "an archive"
 
 
-def _grids(data: bytes) -> Iterable[Grid]:
+def _read_grids(data: bytes) -> Iterable[Grid]:
     """Return the sheets of any workbook, or the tables of a web page that was saved as one."""
     if PAGE.match(data):
         return web_tables.grids(data)
     if not zipfile.is_zipfile(io.BytesIO(data)):
-        return _of_old_excel(data) if data.startswith(OLDER) else opendocument.grids(data)
+        return _read_xls(data) if data.startswith(OLDER) else opendocument.grids(data)
     with zipfile.ZipFile(io.BytesIO(data)) as archive:
         parts = archive.namelist()
         has_formulas = any(
             b"<f" in archive.read(part) for part in parts if part.startswith("xl/worksheets/")
         )
     if "xl/workbook.xml" in parts:
-        return _of_excel(data, has_formulas=has_formulas)
-    return opendocument.grids(data) if "content.xml" in parts else _of_others(data)
+        return _read_xlsx(data, has_formulas=has_formulas)
+    return opendocument.grids(data) if "content.xml" in parts else _read_xlsb(data)
 
 
-def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
+def _read_xlsx(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
     """Return the sheets of an .xlsx file. If a program wrote its formulas, they have no results
     until a spreadsheet opens the file and saves it.
     """
@@ -151,9 +153,9 @@ def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
 
     book = openpyxl.load_workbook(io.BytesIO(data), data_only=True)
     if not book.worksheets:
-        data = _of_today(data)
+        data = _convert_strict_xlsx(data)
         book = openpyxl.load_workbook(io.BytesIO(data), data_only=True)
-    typed = openpyxl.load_workbook(io.BytesIO(data)) if has_formulas else book
+    formula_book = openpyxl.load_workbook(io.BytesIO(data)) if has_formulas else book
     for sheet in book.worksheets:
         rows = [
             [unescape(shown(cell.value, str(cell.number_format))) for cell in row]
@@ -161,7 +163,10 @@ def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
         ]
         unsolved = ""
         formula_cells = (
-            cell for row in typed[sheet.title].iter_rows() for cell in row if cell.data_type == "f"
+            cell
+            for row in formula_book[sheet.title].iter_rows()
+            for cell in row
+            if cell.data_type == "f"
         )
         for cell in formula_cells:
             if sheet[cell.coordinate].value is None:
@@ -183,7 +188,7 @@ def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
         )
 
 
-def _of_today(data: bytes) -> bytes:
+def _convert_strict_xlsx(data: bytes) -> bytes:
     """Convert a “Strict Open XML Spreadsheet”, which Excel can save, to the usual format, because
     the reader knows only the names of that format.
     """
@@ -195,38 +200,38 @@ def _of_today(data: bytes) -> bytes:
             b"http://schemas.openxmlformats.org/officeDocument/2006/relationships"
         ),
     }
-    written = io.BytesIO()
-    with zipfile.ZipFile(io.BytesIO(data)) as old, zipfile.ZipFile(written, "w") as new:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(data)) as old, zipfile.ZipFile(buffer, "w") as new:
         for part in old.namelist():
             content = old.read(part)
             for strict_name, usual_name in names.items():
                 content = content.replace(strict_name, usual_name)
             new.writestr(part, content)
-    return written.getvalue()
+    return buffer.getvalue()
 
 
-def _of_old_excel(data: bytes) -> Iterator[Grid]:
+def _read_xls(data: bytes) -> Iterator[Grid]:
     """Return the sheets of an .xls file."""
     import xlrd
 
     book = xlrd.open_workbook(file_contents=data, formatting_info=True, logfile=io.StringIO())
     for sheet in book.sheets():
         rows = [
-            [_of_old_cell(cell, book) for cell in sheet.row(number)]
+            [_format_xls_cell(cell, book) for cell in sheet.row(number)]
             for number in range(sheet.nrows)
         ]
         hidden = [number for number, row in sheet.rowinfo_map.items() if row.hidden]
         merged = [
             (first, end, column)
-            for first, end, column, behind in sheet.merged_cells
-            if behind == column + 1
+            for first, end, column, end_column in sheet.merged_cells
+            if end_column == column + 1
         ]
         yield Grid(
             sheet.name, rows, is_hidden=sheet.visibility != 0, hidden_rows=hidden, merged=merged
         )
 
 
-def _of_old_cell(cell: Any, book: Any) -> str:
+def _format_xls_cell(cell: Any, book: Any) -> str:
     import xlrd
 
     if cell.ctype == xlrd.XL_CELL_DATE:
@@ -239,7 +244,7 @@ def _of_old_cell(cell: Any, book: Any) -> str:
     return shown(cell.value, str(book.format_map[format_key].format_str))
 
 
-def _of_others(data: bytes) -> Iterator[Grid]:
+def _read_xlsb(data: bytes) -> Iterator[Grid]:
     """Return the sheets of an .xlsb file, whose reader does not return formats."""
     import python_calamine
 
@@ -256,20 +261,22 @@ def _of_others(data: bytes) -> Iterator[Grid]:
 def _as_sheet(grid: Grid, file: str) -> Sheet:
     rows = [list(row) for row in grid.rows]
     for first, end, column in grid.merged:  # one cell next to several rows applies to each of them
-        for at in range(first + 1, min(end, len(rows))):
-            missing_cells = column + 1 - len(rows[at])
-            rows[at] += [""] * missing_cells
-            rows[at][column] = rows[first][column]
-    hidden = sum(any(rows[number]) for number in grid.hidden_rows if number < len(rows))
+        for index in range(first + 1, min(end, len(rows))):
+            missing_cells = column + 1 - len(rows[index])
+            rows[index] += [""] * missing_cells
+            rows[index][column] = rows[first][column]
+    hidden_count = sum(any(rows[number]) for number in grid.hidden_rows if number < len(rows))
     notes = []
-    if hidden:
-        were = inflected(hidden, "was", "were")
+    if hidden_count:
+        were = inflected(hidden_count, "was", "were")
         notes.append(
-            f"{file}: {plural(hidden, 'hidden row')} of the sheet {grid.name!r} {were} read, too"
+            f"{file}: {plural(hidden_count, 'hidden row')} of the sheet {grid.name!r} {were} read, too"
         )
     if grid.unsolved:
-        met = f"{file}: the formula in {grid.unsolved} of the sheet {grid.name!r} has no result yet"
-        notes.append(f"{met}; open it in a spreadsheet and save it again")
+        problem = (
+            f"{file}: the formula in {grid.unsolved} of the sheet {grid.name!r} has no result yet"
+        )
+        notes.append(f"{problem}; open it in a spreadsheet and save it again")
     text = io.StringIO()
     csv.writer(text, lineterminator="\n").writerows(rows)
     return Sheet(grid.name, text.getvalue(), grid.is_hidden, tuple(notes))

@@ -23,7 +23,7 @@ their leading zeros.
 """
 TEXTS = ("student", "name", "username", "email", "comment", "answer")
 """Columns that contain text, even if it consists only of digits."""
-_UNSHOWN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
+_CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
 """Matches characters that no workbook can contain."""
 _MONTH = r"(?:jan|feb|m[aä]r|apr|ma[yi]|jun|jul|aug|sep|o[ck]t|nov|de[cz])[a-zä]*"
 _NUMBER_OR_DATE = re.compile(
@@ -41,12 +41,12 @@ def write_table(path: Path, text: str, *, is_for_people: bool = False) -> None:
     workbook, which keeps leading zeros.
     """
     if path.suffix.lower() == ".xlsx":
-        write_whole(path, _workbook(text))
+        write_whole(path, _build_workbook(text))
         return
     write_whole(path, f"\ufeff{text}" if is_for_people or not text.isascii() else text)
 
 
-def _workbook(text: str) -> bytes:
+def _build_workbook(text: str) -> bytes:
     """Return the table as an Excel workbook, with numbers as numbers and every other cell as
     text.
     """
@@ -59,20 +59,20 @@ def _workbook(text: str) -> bytes:
     book = openpyxl.Workbook()
     sheet = book.active
     header, *rows = csv.reader(io.StringIO(text))
-    for at, row in enumerate([header, *rows], 1):
+    for row_number, row in enumerate([header, *rows], 1):
         for column, (name, value) in enumerate(zip(header, row, strict=True), 1):
-            cell = sheet.cell(at, column)
-            shown = as_written(value)
-            if _PLAIN_NUMBER.fullmatch(shown) and name not in TEXTS:
-                cell.value = float(shown)
+            cell = sheet.cell(row_number, column)
+            content = as_written(value)
+            if _PLAIN_NUMBER.fullmatch(content) and name not in TEXTS:
+                cell.value = float(content)
             else:
-                cell.value = _UNSHOWN.sub("", shown)
+                cell.value = _CONTROL_CHARACTERS.sub("", content)
                 cell.data_type = "s"
                 cell.number_format = "@"
     sheet.freeze_panes = "A2"
-    written = io.BytesIO()
-    book.save(written)
-    return written.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def set_aside(path: Path, content: str) -> Path | None:

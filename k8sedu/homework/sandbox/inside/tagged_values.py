@@ -34,7 +34,7 @@ def name_of_nan(value: float) -> str:
     return next((name for name, nan in nans.items() if nan is value), "")
 
 
-def _flat(mapping: Any) -> list[Any]:
+def _flatten_items(mapping: Any) -> list[Any]:
     return [part for pair in mapping.items() for part in pair]
 
 
@@ -43,15 +43,15 @@ _PARTS: dict[str, Callable[[Any], Iterable[Any]]] = {
     "builtins.tuple": iter,
     "builtins.set": iter,
     "builtins.frozenset": iter,
-    "builtins.dict": _flat,
+    "builtins.dict": _flatten_items,
     "builtins.complex": lambda value: (value.real, value.imag),
     "builtins.slice": lambda value: (value.start, value.stop, value.step),
     "builtins.ellipsis": lambda _: (),
     "builtins.NotImplementedType": lambda _: (),
     "builtins.bytearray": lambda value: (bytes(value),),
-    "collections.OrderedDict": _flat,
-    "collections.Counter": _flat,
-    "collections.defaultdict": lambda value: (value.default_factory, *_flat(value)),
+    "collections.OrderedDict": _flatten_items,
+    "collections.Counter": _flatten_items,
+    "collections.defaultdict": lambda value: (value.default_factory, *_flatten_items(value)),
     "collections.deque": lambda value: (value.maxlen, *value),
     "fractions.Fraction": lambda value: (value.numerator, value.denominator),
     "decimal.Decimal": lambda value: (str(value),),
@@ -62,7 +62,7 @@ _PARTS: dict[str, Callable[[Any], Iterable[Any]]] = {
     "numpy.matrix": lambda value: (value.A,),
     "pandas.NaTType": lambda _: (),
     "pandas.NAType": lambda _: (),
-    "pandas.Timestamp": lambda value: (value.asm8, _zone(value)),
+    "pandas.Timestamp": lambda value: (value.asm8, _name_time_zone(value)),
     "pandas.Timedelta": lambda value: (value.asm8,),
     "pandas.Interval": lambda value: (value.left, value.right, value.closed),
     "pandas.Period": lambda value: (value.ordinal, value.freqstr),
@@ -104,10 +104,14 @@ class Writer:
             number, _ = self._described[id(value)]
             return ["same", number]
         is_endless = id(value) in self._ancestor_ids or len(self._ancestor_ids) >= DEPTH_MAX
-        found = None if is_endless else parts_of(value)
-        return self._describe_reference(value) if found is None else self._copied(value, *found)
+        tag_and_parts = None if is_endless else parts_of(value)
+        return (
+            self._describe_reference(value)
+            if tag_and_parts is None
+            else self._describe_copy(value, *tag_and_parts)
+        )
 
-    def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
+    def _describe_copy(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
         self._ancestor_ids.add(id(value))
         described = [tag, [self.tagged(part) for part in parts]]
         self._ancestor_ids.remove(id(value))
@@ -141,21 +145,23 @@ class SharingWriter(Writer):
         if type(value) in (list, dict):  # the reader lets these two contain themselves
             self._number_by_id[id(value)] = number
         view = view_of(value)
-        content = self._copied(value, "view", view) if view else self.describe_content(value)
+        content = self._describe_copy(value, "view", view) if view else self.describe_content(value)
         self._number_by_id[id(value)] = number
         return ["new", number, content]
 
     def describe_content(self, container: Any) -> list[Any]:
         """Return the description of a container, even if it has a number."""
         parts = parts_of(container)
-        return self._copied(container, *parts) if parts else self._describe_reference(container)
+        return (
+            self._describe_copy(container, *parts) if parts else self._describe_reference(container)
+        )
 
-    def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
-        shares = self._is_sharing
+    def _describe_copy(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
+        was_sharing = self._is_sharing
         # The parts of an array or a table exist only for this description.
-        self._is_sharing = shares and (type(value) in NESTING or tag == "view")
-        described = super()._copied(value, tag, parts)
-        self._is_sharing = shares
+        self._is_sharing = was_sharing and (type(value) in NESTING or tag == "view")
+        described = super()._describe_copy(value, tag, parts)
+        self._is_sharing = was_sharing
         return described
 
 
@@ -191,10 +197,10 @@ def parts_of(value: Any) -> tuple[str, Iterable[Any]] | None:
     if package == "scipy" and hasattr(kind, "tocoo"):
         cells = value.tocoo()
         return "sparse", (kind.__name__, cells.shape, cells.data, cells.row, cells.col)
-    return _of_numpy(value) if package == "numpy" else _of_pandas(value)
+    return _split_numpy_value(value) if package == "numpy" else _split_pandas_value(value)
 
 
-def _of_numpy(value: Any) -> tuple[str, Iterable[Any]] | None:
+def _split_numpy_value(value: Any) -> tuple[str, Iterable[Any]] | None:
     numpy = sys.modules["numpy"]
     if isinstance(value, numpy.dtype):
         return "dtype", (value.descr if value.names else value.str,)
@@ -206,18 +212,18 @@ def _of_numpy(value: Any) -> tuple[str, Iterable[Any]] | None:
     return "ndarray", (value.dtype, value.shape, content)
 
 
-def _of_pandas(value: Any) -> tuple[str, Iterable[Any]] | None:
+def _split_pandas_value(value: Any) -> tuple[str, Iterable[Any]] | None:
     pandas = sys.modules.get("pandas")
     if pandas is None:
         return None
     kind = type(value)
     if issubclass(kind, pandas.DataFrame):
-        columns = (_column(value.iloc[:, at]) for at in range(value.shape[1]))
+        columns = (_to_array(value.iloc[:, index]) for index in range(value.shape[1]))
         return "DataFrame", (value.index, value.columns, *columns)
     if issubclass(kind, pandas.Series):
-        return "Series", (_column(value), value.index, value.name)
+        return "Series", (_to_array(value), value.index, value.name)
     if issubclass(kind, pandas.Index):
-        return "Index", (_column(value), value.name, getattr(value, "freqstr", None))
+        return "Index", (_to_array(value), value.name, getattr(value, "freqstr", None))
     if issubclass(kind, pandas.api.extensions.ExtensionArray):
         return "ExtensionArray", (str(value.dtype), list(value))
     if issubclass(kind, pandas.api.extensions.ExtensionDtype):
@@ -225,13 +231,13 @@ def _of_pandas(value: Any) -> tuple[str, Iterable[Any]] | None:
     return None
 
 
-def _column(value: Any) -> Any:
+def _to_array(value: Any) -> Any:
     """Return the cells of a Series or an Index as an array of NumPy or of pandas."""
     return value.to_numpy() if isinstance(value.dtype, sys.modules["numpy"].dtype) else value.array
 
 
-def _zone(moment: Any) -> str | None:
-    return None if moment.tz is None else str(moment.tz)
+def _name_time_zone(timestamp: Any) -> str | None:
+    return None if timestamp.tz is None else str(timestamp.tz)
 
 
 def data_of(value: Any) -> Any:

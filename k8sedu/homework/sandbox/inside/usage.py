@@ -31,15 +31,18 @@ def exceeded(proc: int, limits: dict[str, Any], members: Sequence[int] | None = 
     except for bubblewrap's own and the zygote.
     """
     if members is None:
-        members = [process for process in _all(proc) if process not in (1, os.getpid())]
-    stats = {member: stat for member in members if (stat := _stat(str(member), proc))}
+        members = [process for process in _list_processes(proc) if process not in (1, os.getpid())]
+    stats = {member: stat for member in members if (stat := _read_stat_fields(str(member), proc))}
     if len(stats) > PROCESSES_MOST:
         return "processes"
     page_bytes = os.sysconf("SC_PAGESIZE")
     resident = {member: int(stat[PAGES]) * page_bytes for member, stat in stats.items()}
     if sum(resident.values()) > limits["memory_bytes"]:  # the exact figure is slow to read
-        own = (_share(member, proc, size_bytes) for member, size_bytes in resident.items())
-        if sum(own) > limits["memory_bytes"]:
+        proportional_bytes = (
+            _read_proportional_bytes(member, proc, size_bytes)
+            for member, size_bytes in resident.items()
+        )
+        if sum(proportional_bytes) > limits["memory_bytes"]:
             return "memory"
     ticks = sum(int(time) for stat in stats.values() for time in stat[TIMES])
     return "time" if ticks > limits["cpu_s"] * os.sysconf("SC_CLK_TCK") else ""
@@ -48,7 +51,7 @@ def exceeded(proc: int, limits: dict[str, Any], members: Sequence[int] | None = 
 def in_session(proc: int, session: int) -> list[int]:
     """Return the processes of a session."""
     members = []
-    for process in _all(proc):
+    for process in _list_processes(proc):
         with suppress(OSError):  # it may have just exited
             if os.getsid(process) == session:
                 members.append(process)
@@ -57,32 +60,34 @@ def in_session(proc: int, session: int) -> list[int]:
 
 def threads(members: Iterable[int]) -> int:
     """Return the number of threads in these processes."""
-    return sum(int(stat[THREADS]) for member in members if (stat := _stat(f"/proc/{member}")))
+    return sum(
+        int(stat[THREADS]) for member in members if (stat := _read_stat_fields(f"/proc/{member}"))
+    )
 
 
 def tasks_of_machine() -> int:
     """Return the number of threads of all processes."""
-    running_and_total = _read("/proc/loadavg").split()[3]  # such as b"2/512"
+    running_and_total = _read_file("/proc/loadavg").split()[3]  # such as b"2/512"
     return int(running_and_total.partition(b"/")[2])
 
 
-def _all(proc: int) -> list[int]:
+def _list_processes(proc: int) -> list[int]:
     return [int(name) for name in os.listdir(proc) if name.isdigit()]
 
 
-def _stat(folder: str, proc: int | None = None) -> list[bytes]:
+def _read_stat_fields(folder: str, proc: int | None = None) -> list[bytes]:
     """Return the numbers of a process, or none if it has exited."""
     with suppress(OSError):
-        return _read(f"{folder}/stat", proc).rpartition(b")")[2].split()
+        return _read_file(f"{folder}/stat", proc).rpartition(b")")[2].split()
     return []
 
 
-def _share(process: int, proc: int, resident_bytes: int) -> int:
+def _read_proportional_bytes(process: int, proc: int, resident_bytes: int) -> int:
     """Return the memory of a process, in which a page that several share counts in part. Pages of
     files do not count, because their share depends on what else runs on the machine.
     """
     try:
-        shares = SHARES.findall(_read(f"{process}/smaps_rollup", proc))
+        shares = SHARES.findall(_read_file(f"{process}/smaps_rollup", proc))
     except PermissionError:
         return resident_bytes
     except OSError:  # it has just exited
@@ -90,7 +95,7 @@ def _share(process: int, proc: int, resident_bytes: int) -> int:
     return 1024 * sum(map(int, shares)) if shares else resident_bytes
 
 
-def _read(path: str, folder: int | None = None) -> bytes:
+def _read_file(path: str, folder: int | None = None) -> bytes:
     descriptor = os.open(path, os.O_RDONLY, dir_fd=folder)
     try:
         return os.read(descriptor, 4_096)

@@ -69,7 +69,7 @@ CHANGED = "it has changed a given name"
 _BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
 # Bound now, because a student's code may replace them.
 _min = min
-_allow_recursion = sys.setrecursionlimit
+_set_recursion_limit = sys.setrecursionlimit
 _type = type
 _len = len
 _repr = repr
@@ -82,10 +82,10 @@ _write = os.write
 _now_s = time.monotonic
 _spent_s = time.process_time
 _queued_s: Callable[[], float] = run_queue.queued_s
-_packed = marshal.dumps  # three times as fast as JSON
-_unpacked = marshal.loads
+_marshal = marshal.dumps  # three times as fast as JSON
+_unmarshal = marshal.loads
 _setitimer = getattr(signal, "setitimer", lambda *_: None)
-_REAL = getattr(signal, "ITIMER_REAL", 0)
+_ITIMER_REAL = getattr(signal, "ITIMER_REAL", 0)
 
 
 class PlainValueError(K8sEduError, TypeError):
@@ -131,7 +131,7 @@ class _Alarm:
         self._limit_s = seconds
         self._cpu_deadline_s = _spent_s() + USED_RATIO * seconds
         self._clock_deadline_s = _now_s() + self.wait_ratio * seconds
-        _setitimer(_REAL, seconds, min(seconds, RINGS_AGAIN_S))
+        _setitimer(_ITIMER_REAL, seconds, min(seconds, RINGS_AGAIN_S))
 
     def ring(self, _: int, frame: types.FrameType | None) -> None:
         """Interrupt the student's code, but not the functions that run it: an alarm may arrive late
@@ -139,7 +139,7 @@ class _Alarm:
         next alarm.
         """
         if self.is_held or (
-            _spent_s() < self._cpu_deadline_s and self._own_s() < self._clock_deadline_s
+            _spent_s() < self._cpu_deadline_s and self._read_clock_s() < self._clock_deadline_s
         ):
             return
         self.rang = True
@@ -147,7 +147,7 @@ class _Alarm:
         if frame is None or frame.f_code not in _RUNNERS:
             raise KeyboardInterrupt
 
-    def _own_s(self) -> float:
+    def _read_clock_s(self) -> float:
         """Return the clock, which stands still while the code waits for a processor. That starts
         with the first alarm, so that quick calls do not pay for the measurement.
         """
@@ -160,7 +160,7 @@ class _Alarm:
 _alarm = _Alarm()
 
 
-class _States:
+class _NamespaceHistory:
     """The names that a notebook has defined, and their values after certain cells."""
 
     def __init__(
@@ -173,23 +173,25 @@ class _States:
     ) -> None:
         self.names = names
         self.checkpoint_cells = checkpoint_cells
-        self.packed_given = _packed(given)
+        self.packed_given = _marshal(given)
         self.restored_cell = -1
         self.names_after_cell: dict[int, dict[str, Any]] = {}
         self.final_names: dict[str, Any] = {}
         self.restores = restores
-        self.original = self._new()
-        names[GIVEN] = self._new
+        self.original = self._copy_given()
+        names[GIVEN] = self._copy_given
         if not restores:
-            names.update(self._new())
+            names.update(self._copy_given())
 
-    def _new(self) -> dict[str, Any]:
-        return {name: _received(value) for name, value in _unpacked(self.packed_given).items()}
+    def _copy_given(self) -> dict[str, Any]:
+        return {
+            name: _unpack_argument(value) for name, value in _unmarshal(self.packed_given).items()
+        }
 
     def restore_given(self) -> None:
         """Restore the given names, because an experiment may have changed them."""
         if self.restores:
-            self.names.update(self._new())
+            self.names.update(self._copy_given())
 
     def has_changed(self) -> bool:
         """Return True if the notebook has changed the value of a given name."""
@@ -225,23 +227,23 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     """Run a job: the cells with their calls, then the lines from the descriptor `more`, if any.
     Each is a list of further calls, or a request. Each is answered before the next one starts.
     """
-    word = job["word"]
+    token = job["word"]
     lines = list[str]()
 
-    def tell(**found: Any) -> None:
-        lines.append(_dumps({"word": word, **found}) + "\n")
+    def report(**fields: Any) -> None:
+        lines.append(_dumps({"word": token, **fields}) + "\n")
         # Each write wakes the reader, so results wait for the next "start" or "end" line.
-        if found["kind"] in ("start", "end"):
+        if fields["kind"] in ("start", "end"):
             write("".join(lines).encode())
             lines.clear()
 
     _alarm.listen()
-    _allow_recursion(RECURSION_USUAL)
-    sys.setrecursionlimit = lambda depth: _allow_recursion(min(depth, RECURSION_MOST))
+    _set_recursion_limit(RECURSION_USUAL)
+    sys.setrecursionlimit = lambda depth: _set_recursion_limit(min(depth, RECURSION_MOST))
     starts_programs = job["starts_programs"]
     jupyter.prepare(job["files"], job["imports"], starts_programs=starts_programs)
     if starts_programs:
-        write = _only_here(write)
+        write = _guard_against_forks(write)
     module = types.ModuleType("__main__")
     names = vars(module)
     names.update({FIGURES: figures.drawn, JUDGE: jupyter.Judges()}, exit=sys.exit, quit=sys.exit)
@@ -249,16 +251,16 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     figures.keep_shown()
     sys.modules["__main__"] = module
     printing.begin(job["limits"]["output_bytes"])
-    notebook = _Notebook(job, names, tell)
+    notebook = _Notebook(job, names, report)
     if job["needs_ipython"]:
         notebook.shell = ipython.Shell(module, starts_programs=starts_programs)
     notebook.run_cells()
     notebook.run_again()
     notebook.states.finish()
     notebook.make_calls(notebook.waiting)
-    told = _told(more)
-    server = serving.Server(notebook, told, write)
-    for line in told:
+    requests = _read_lines(more)
+    server = serving.Server(notebook, requests, write)
+    for line in requests:
         if line.startswith(b"["):
             notebook.make_calls(dict(enumerate(decoded(line))))
         else:
@@ -270,14 +272,14 @@ def decoded(text: bytes) -> Any:
     return _decode(text.decode())[0]
 
 
-def _only_here(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
+def _guard_against_forks(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
     """Return a function that writes in this process. It ends a copy that a cell has forked, which
     would otherwise run the rest of the notebook a second time.
     """
-    own = os.getpid()
-    current = os.getpid
-    end = os._exit
-    return lambda line: write(line) if current() == own else end(0)
+    worker_pid = os.getpid()
+    current_pid = os.getpid
+    exit_now = os._exit
+    return lambda line: write(line) if current_pid() == worker_pid else exit_now(0)
 
 
 class _Notebook:
@@ -291,7 +293,7 @@ class _Notebook:
         self.report = report
         self.names = names
         restores = job["restores_given"]
-        self.states = _States(names, job["kept"], job["given"], restores=restores)
+        self.states = _NamespaceHistory(names, job["kept"], job["given"], restores=restores)
         self.waiting: dict[int, dict[str, Any]] = dict(enumerate(job["calls"]))
         """The calls that have not returned a value yet."""
         self.shell: ipython.Shell | None = None
@@ -318,8 +320,8 @@ class _Notebook:
         if verb == "plain":
             value, is_labelled = arguments
             call = {"name": "", "arguments": None, "is_labelled": is_labelled}
-            return _call(call, {"": value}, self.limits["call_s"], self.limits["value_bytes"])
-        return self._cell(*arguments) if verb == "cell" else self._call(0, *arguments)
+            return _make_call(call, {"": value}, self.limits["call_s"], self.limits["value_bytes"])
+        return self._run_cell(*arguments) if verb == "cell" else self._make_call(0, *arguments)
 
     def timed(self, action: Callable[[], dict[str, Any]]) -> dict[str, Any]:
         """Return the reply to a test's request, or the limit that the request has exceeded."""
@@ -328,10 +330,10 @@ class _Notebook:
             _alarm.set(seconds)
             return action()
         except BaseException as error:  # a student's code may raise anything
-            _setitimer(_REAL, 0)
-            return {"stopped": _refusal(error, seconds)}
+            _setitimer(_ITIMER_REAL, 0)
+            return {"stopped": _explain_failure(error, seconds)}
         finally:
-            _setitimer(_REAL, 0)
+            _setitimer(_ITIMER_REAL, 0)
 
     def hold(self, *, is_held: bool) -> None:
         """Keep the alarm from interrupting a message, or allow it again."""
@@ -340,17 +342,17 @@ class _Notebook:
     def run_cells(self) -> None:
         """Run all cells from top to bottom, and make each call after the cell in its `after`."""
         for index, cell in enumerate(self.cells):
-            status, says = self._cell(index) if cell["source"] not in EMPTY else ("ok", "")
-            if status == "error" and says.startswith("NameError"):
+            status, message = self._run_cell(index) if cell["source"] not in EMPTY else ("ok", "")
+            if status == "error" and message.startswith("NameError"):
                 self._cells_with_name_errors.append(index)
             else:
-                self.report(kind="cell", index=index, status=status, says=says)
+                self.report(kind="cell", index=index, status=status, says=message)
             self.states.save_checkpoint(index)
             due_calls = [number for number, call in self.waiting.items() if call["after"] == index]
             for number in due_calls:
-                found = self._call(number, self.waiting[number])
-                if found.get("reason") not in ("no name", "error"):
-                    self.report(kind="call", index=number, **found)
+                result = self._make_call(number, self.waiting[number])
+                if result.get("reason") not in ("no name", "error"):
+                    self.report(kind="call", index=number, **result)
                     del self.waiting[number]
 
     def run_again(self) -> None:
@@ -358,17 +360,17 @@ class _Notebook:
         succeeds.
         """
         reports: dict[int, tuple[str, str]] = {}
-        left = self._cells_with_name_errors
-        while left:
-            more = []
-            for index in left:
-                status, says = self._cell(index)
-                reports[index] = (status, says)
-                if says.startswith("NameError"):
-                    more.append(index)
-            left = more if _len(more) < _len(left) else []
-        for index, (status, says) in reports.items():
-            self.report(kind="cell", index=index, status=status, says=says)
+        failing = self._cells_with_name_errors
+        while failing:
+            still_failing = []
+            for index in failing:
+                status, message = self._run_cell(index)
+                reports[index] = (status, message)
+                if message.startswith("NameError"):
+                    still_failing.append(index)
+            failing = still_failing if _len(still_failing) < _len(failing) else []
+        for index, (status, message) in reports.items():
+            self.report(kind="cell", index=index, status=status, says=message)
 
     def make_calls(self, calls: dict[int, dict[str, Any]]) -> None:
         """Make these calls, each with the names as they were after the cell in its `after`. At the
@@ -377,50 +379,52 @@ class _Notebook:
         for index, call in calls.items():
             printing.flush()
             self.states.restore_checkpoint(call["after"])
-            self.report(kind="call", index=index, **self._call(index, call))
+            self.report(kind="call", index=index, **self._make_call(index, call))
         printing.flush()
         self.report(kind="end")
 
-    def _cell(self, index: int) -> tuple[str, str]:
+    def _run_cell(self, index: int) -> tuple[str, str]:
         cell = self.cells[index]
         self.report(kind="start", what="cell", index=index)
         self.states.restore_given()
-        own_s = cell["seconds"] * (PATIENCE_RATIO if self._has_slow_experiment else 1)
-        seconds = _min(own_s or self.limits["cell_s"], self._max_s)
-        status, says = _cell(cell, self.names, seconds, self.shell)
-        if status == "time" and own_s > 0:
+        cell_limit_s = cell["seconds"] * (PATIENCE_RATIO if self._has_slow_experiment else 1)
+        seconds = _min(cell_limit_s or self.limits["cell_s"], self._max_s)
+        status, message = _run_cell(cell, self.names, seconds, self.shell)
+        if status == "time" and cell_limit_s > 0:
             self._has_slow_experiment = True
         if status == "ok" and self.states.has_changed():
             return status, CHANGED
-        return status, says
+        return status, message
 
-    def _call(self, index: int, call: dict[str, Any]) -> dict[str, Any]:
+    def _make_call(self, index: int, call: dict[str, Any]) -> dict[str, Any]:
         self.report(kind="start", what="call", index=index)
         self.states.restore_given()
         seconds = self.limits["call_s"] * (
             PATIENCE_RATIO if call["name"] in self._slow_functions else 1
         )
-        found = _call(call, self.names, _min(seconds, self._max_s), self.limits["value_bytes"])
-        if found.get("reason") == "time" and not self._on_demand_cells:
+        result = _make_call(
+            call, self.names, _min(seconds, self._max_s), self.limits["value_bytes"]
+        )
+        if result.get("reason") == "time" and not self._on_demand_cells:
             self._slow_functions.add(call["name"])
-        return found
+        return result
 
 
-def _told(more: int) -> Iterator[bytes]:
+def _read_lines(descriptor: int) -> Iterator[bytes]:
     """Yield the lines from the trusted side, each as soon as it is complete."""
     parts: list[bytes] = []
-    while more >= 0 and (data := _read(more, 65_536)):
-        *ends, rest = data.split(b"\n")
-        for end in ends:
+    while descriptor >= 0 and (data := _read(descriptor, 65_536)):
+        *line_ends, unfinished = data.split(b"\n")
+        for end in line_ends:
             line = b"".join((*parts, end))
             parts = []
             yield line
-        parts.append(rest)
+        parts.append(unfinished)
     if last := b"".join(parts):
         yield last
 
 
-def _cell(
+def _run_cell(
     cell: dict[str, Any], names: dict[str, Any], seconds: float, shell: ipython.Shell | None
 ) -> tuple[str, str]:
     """Run one cell. Return its status and, after an error, the message with the lines in the
@@ -434,7 +438,7 @@ def _cell(
         else:
             source, code = shell.compiled(source, name, cell["number"])
     except (SyntaxError, ValueError, RecursionError, MemoryError, OverflowError) as error:
-        return "error", _said(error)
+        return "error", _format_error(error)
     try:
         if "import" in source:
             jupyter.find_new_modules()
@@ -442,73 +446,75 @@ def _cell(
         # A program may print something else here than at home, which can cause any error.
         reads_programs = "getoutput(" in source or "subprocess" in source
         skippable = (Exception,) if cell["ran_at_home"] or reads_programs else ENVIRONMENT_ERRORS
-        _exec(code, source, names, skippable)
+        _run_skipping_failures(code, source, names, skippable)
     except BaseException as error:  # a student's code may raise anything
-        _setitimer(_REAL, 0)
+        _setitimer(_ITIMER_REAL, 0)
         if isinstance(error, MemoryError):
             return "memory", "MemoryError"
         if isinstance(error, SystemExit | KeyboardInterrupt):
             if _alarm.rang:
                 return "time", f"longer than {seconds:g} s"
-            return "exited", _said(error)
-        return "error", _said(error) + serving.lines_of(error)
+            return "exited", _format_error(error)
+        return "error", _format_error(error) + serving.lines_of(error)
     finally:
-        _setitimer(_REAL, 0)
+        _setitimer(_ITIMER_REAL, 0)
     return "ok", ""
 
 
-def _exec(
-    code: types.CodeType, source: str, names: dict[str, Any], lacks: tuple[type[Exception], ...]
+def _run_skipping_failures(
+    code: types.CodeType, source: str, names: dict[str, Any], skippable: tuple[type[Exception], ...]
 ) -> None:
-    """Run a cell's code. The errors in `lacks` mean that it lacks something that the student's
+    """Run a cell's code. The errors in `skippable` mean that it lacks something that the student's
     machine had, so only the statements that need it are skipped.
     """
-    first: Exception | None = None
-    absent: set[str] = set()
+    first_error: Exception | None = None
+    unbound: set[str] = set()
     while True:
         try:
             jupyter.run(code, names)
             break
-        except lacks as error:
-            rest = _rest(code.co_filename, source, error, absent)
-            if rest is None:
+        except skippable as error:
+            remaining_code = _compile_remainder(code.co_filename, source, error, unbound)
+            if remaining_code is None:
                 raise
-            first = first or error
-            code = rest
-    if first:
-        raise first
+            first_error = first_error or error
+            code = remaining_code
+    if first_error:
+        raise first_error
 
 
-def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.CodeType | None:
+def _compile_remainder(
+    file: str, source: str, error: Exception, unbound: set[str]
+) -> types.CodeType | None:
     """Return the code after the statement that failed, and add the names that this statement should
-    have bound to `absent`. Return None if it failed because of an undefined name that is not in
-    `absent`.
+    have bound to `unbound`. Return None if it failed because of an undefined name that is not in
+    `unbound`.
     """
     body = ast.parse(source).body
-    at = _failed_at(body, file, error)
-    statement = body[at]
-    rest = body[at + 1 :]
+    index = _find_failed_statement(body, file, error)
+    statement = body[index]
+    remaining = body[index + 1 :]
     if isinstance(statement, ast.Import | ast.ImportFrom):
         prefix = f"{getattr(error, 'name', '')}."
         culprits = (alias for alias in statement.names if f"{alias.name}.".startswith(prefix))
-        lost = next(culprits, statement.names[0])
-        others = [alias for alias in statement.names if alias is not lost]
-        absent.add((lost.asname or lost.name).partition(".")[0])
-        if isinstance(statement, ast.Import) and others:
-            rest.insert(0, ast.copy_location(ast.Import(others), statement))
+        failed_alias = next(culprits, statement.names[0])
+        other_aliases = [alias for alias in statement.names if alias is not failed_alias]
+        unbound.add((failed_alias.asname or failed_alias.name).partition(".")[0])
+        if isinstance(statement, ast.Import) and other_aliases:
+            remaining.insert(0, ast.copy_location(ast.Import(other_aliases), statement))
         else:
-            absent.update(alias.asname or alias.name for alias in others)
-    elif isinstance(error, NameError) and error.name not in absent:
+            unbound.update(alias.asname or alias.name for alias in other_aliases)
+    elif isinstance(error, NameError) and error.name not in unbound:
         return None
-    absent.update(
+    unbound.update(
         node.id
         for node in ast.walk(statement)
         if isinstance(getattr(node, "ctx", None), ast.Store) and hasattr(node, "id")
     )
-    return jupyter.compiled(ast.Module(rest, []), file)
+    return jupyter.compiled(ast.Module(remaining, []), file)
 
 
-def _failed_at(body: list[ast.stmt], file: str, error: Exception) -> int:
+def _find_failed_statement(body: list[ast.stmt], file: str, error: Exception) -> int:
     """Return the index of the statement that raised the error. A line may have several."""
     trace = error.__traceback__
     while trace and trace.tb_frame.f_code.co_filename != file:
@@ -518,11 +524,11 @@ def _failed_at(body: list[ast.stmt], file: str, error: Exception) -> int:
     positions = list(trace.tb_frame.f_code.co_positions())
     line, _, column, _ = positions[trace.tb_lasti // 2]  # an instruction has two bytes
     error_position = (line or 0, column or 0)
-    ends = ((each.end_lineno or 0, each.end_col_offset or 0) for each in body[:-1])
+    ends = ((statement.end_lineno or 0, statement.end_col_offset or 0) for statement in body[:-1])
     return sum(1 for end in ends if end <= error_position)
 
 
-def _call(
+def _make_call(
     call: dict[str, Any], names: dict[str, Any], seconds: float, value_bytes: int
 ) -> dict[str, Any]:
     """Make one call. Return its result as plain values, or the reason why there is none."""
@@ -532,23 +538,23 @@ def _call(
         return {"reason": "no name", "says": name}
     try:
         _alarm.set(seconds)
-        function = names[name]
+        target = names[name]
         if arguments is not None:
-            if not callable(function):
+            if not callable(target):
                 return {"reason": "no function", "says": name}
             if arguments and _type(arguments[0]) is dict and batches.BATCH in arguments[0]:
-                function = batches.call_each(function, _received(arguments[0]), plain)
+                target = batches.call_each(target, _unpack_argument(arguments[0]), plain)
             else:
-                function = function(*map(_received, arguments))
-        if hasattr(_type(function), "__await__"):
-            function = jupyter.wait(function)
-        value = plain(function, is_labelled=call["is_labelled"])
+                target = target(*map(_unpack_argument, arguments))
+        if hasattr(_type(target), "__await__"):
+            target = jupyter.wait(target)
+        value = plain(target, is_labelled=call["is_labelled"])
         text = _dumps(value)
     except BaseException as error:  # a student's code may raise anything
-        _setitimer(_REAL, 0)
-        return _refusal(error, seconds)
+        _setitimer(_ITIMER_REAL, 0)
+        return _explain_failure(error, seconds)
     finally:
-        _setitimer(_REAL, 0)
+        _setitimer(_ITIMER_REAL, 0)
     if _len(text) > value_bytes:
         return {
             "reason": "too large",
@@ -557,18 +563,18 @@ def _call(
     return {"value": value}
 
 
-_RUNNERS = (_cell.__code__, _call.__code__, _Notebook.timed.__code__)
+_RUNNERS = (_run_cell.__code__, _make_call.__code__, _Notebook.timed.__code__)
 """The functions that run a student's code, and handle its interruption."""
 
 
-def _received(value: Any) -> Any:
+def _unpack_argument(value: Any) -> Any:
     """Return an argument or a parameter as it was before it was packed for the sandbox."""
     if _type(value) is dict and "$pickle" in value:
         return import_module("pickle").loads(a2b_base64(value["$pickle"]))
     return value
 
 
-def _refusal(error: BaseException, seconds: float) -> dict[str, Any]:
+def _explain_failure(error: BaseException, seconds: float) -> dict[str, Any]:
     """Return the reason why a call that raised an error has no value."""
     if isinstance(error, PlainValueError):
         return {"reason": "no plain value", "says": error.args[0]}
@@ -577,11 +583,11 @@ def _refusal(error: BaseException, seconds: float) -> dict[str, Any]:
     if isinstance(error, MemoryError | RecursionError):
         return {
             "reason": "memory" if _type(error) is MemoryError else "error",
-            "says": _said(error),
+            "says": _format_error(error),
         }
     if _alarm.rang:
         return {"reason": "time", "says": f"longer than {seconds:g} s"}
-    return {"reason": "error", "says": _said(error) + serving.lines_of(error)}
+    return {"reason": "error", "says": _format_error(error) + serving.lines_of(error)}
 
 
 def plain(value: Any, room: int = DEPTH_MAX, *, is_labelled: bool = False) -> Any:
@@ -618,7 +624,7 @@ def _expect_strings(keys: Iterable[Any]) -> None:
             )
 
 
-def _said(error: BaseException) -> str:
+def _format_error(error: BaseException) -> str:
     """Return an error message in Python's format, even if its own `__str__` fails."""
     try:
         text = str(error)

@@ -83,9 +83,9 @@ def main(descriptor: int, preload: list[str], view: dict[str, Any] | None = None
     )
     stand_ins.install()
     bring(preload)
-    _speak()
-    _rehearse()
-    _share()
+    _open_standard_streams()
+    _warm_up()
+    _freeze_memory()
     with suppress(ConnectionError):  # the grader has exited
         control.send(b"ready")
         while True:
@@ -107,7 +107,7 @@ def bring(names: list[str]) -> None:
             importlib.import_module(name)
 
 
-def _speak() -> None:
+def _open_standard_streams() -> None:
     """Create the output streams for the children, which connect them to their own pipes."""
     sys.stdout = os.fdopen(
         1, "w", buffering=8192, encoding="utf-8", errors="backslashreplace", closefd=False
@@ -118,11 +118,11 @@ def _speak() -> None:
     sys.stdin = os.fdopen(0, encoding="utf-8", closefd=False)
 
 
-def _rehearse() -> None:
+def _warm_up() -> None:
     """Run an empty submission, so that everything Python creates on first use already exists in all
     children.
     """
-    own = sys.modules["__main__"]
+    main_module = sys.modules["__main__"]
     cell = {"id": "", "source": "def answer(number):\n    return [number]\n", "seconds": 0}
     cell["ran_at_home"] = False
     calls = [{"name": "answer", "arguments": [1], "after": 0, "is_labelled": False}]
@@ -144,10 +144,10 @@ def _rehearse() -> None:
     )
     for _ in range(REHEARSALS):
         worker.run(worker.decoded(job.encode()), lambda _: None)
-    sys.modules["__main__"] = own
+    sys.modules["__main__"] = main_module
 
 
-def _share() -> None:
+def _freeze_memory() -> None:
     """Prevent garbage collection from touching this memory, so that it stays shared with the
     children.
     """
@@ -168,9 +168,9 @@ def serve(
         os.close(inherited)
     reason = watch(child, control, limits, walls)
     queued_ms = round(1000 * walls.queued_s(child))
-    _, status, used = os.wait4(child, 0)
+    _, status, resource_usage = os.wait4(child, 0)
     walls.clear()
-    cpu_ms = round((used.ru_utime + used.ru_stime) * 1000)
+    cpu_ms = round((resource_usage.ru_utime + resource_usage.ru_stime) * 1000)
     return f"{os.waitstatus_to_exitcode(status)},{cpu_ms},{queued_ms},{reason}".encode()
 
 
@@ -178,14 +178,14 @@ def watch(child: int, control: socket.socket, limits: dict[str, Any], walls: Wal
     """Wait until the child exits. Kill it if the trusted side requests it ("asked") or if the job
     exceeds a limit, and return the reason.
     """
-    handle = confine.exit_descriptor(child)
+    exit_descriptor = confine.exit_descriptor(child)
     poll = select.poll()
-    for watched in (control.fileno(), handle, walls.listener):
+    for watched in (control.fileno(), exit_descriptor, walls.listener):
         if watched is not None:
             poll.register(watched, select.POLLIN)
     start_s = time.monotonic()
-    end_s = start_s + limits["wall_s"]
-    due_s = start_s + usage.PERIOD_S
+    deadline_s = start_s + limits["wall_s"]
+    next_check_s = start_s + usage.PERIOD_S
     try:
         reason = ""
         while not reason:
@@ -196,39 +196,41 @@ def watch(child: int, control: socket.socket, limits: dict[str, Any], walls: Wal
                 walls.answer()
             if control.fileno() in ready:
                 reason = "asked"
-            elif time.monotonic() >= end_s:
-                end_s = start_s + run_queue.stretched_s(limits["wall_s"], walls.queued_s(child))
-                reason = "time" if time.monotonic() >= end_s else walls.exceeded(limits)
-            elif time.monotonic() >= due_s:
+            elif time.monotonic() >= deadline_s:
+                deadline_s = start_s + run_queue.stretched_s(
+                    limits["wall_s"], walls.queued_s(child)
+                )
+                reason = "time" if time.monotonic() >= deadline_s else walls.exceeded(limits)
+            elif time.monotonic() >= next_check_s:
                 reason = walls.exceeded(limits)
-                due_s = time.monotonic() + usage.PERIOD_S
+                next_check_s = time.monotonic() + usage.PERIOD_S
         os.kill(child, signal.SIGKILL)
         walls.kill()
         return reason
     finally:
-        if handle is not None:
-            os.close(handle)
+        if exit_descriptor is not None:
+            os.close(exit_descriptor)
 
 
 def live(limits: dict[str, Any], descriptors: list[int], control: int, walls: Walls) -> None:
     """Run the child process, which isolates itself, reads the job, runs it and exits. This function
     never returns.
     """
-    code = 1
+    exit_code = 1
     try:
         os.close(control)
-        job, results, output, more = descriptors
+        job, results, output, requests = descriptors
         os.dup2(output, 2)
         os.chdir(walls.folder)
         text = os.read(job, os.fstat(job).st_size)
-        walls.lock_in(limits, text, lambda: _arrange(results, output, more))
+        walls.lock_in(limits, text, lambda: _arrange_descriptors(results, output, requests))
         sys.path.insert(0, "")  # the student's own modules
         worker.run(worker.decoded(text), worker.writer(RESULTS), more=MORE)
-        code = 0
+        exit_code = 0
     except BaseException as error:  # if it left this function, there would be two zygotes
         os.write(2, f"sandbox: {type(error).__name__}: {error}\n".encode())
     finally:
-        os._exit(code)
+        os._exit(exit_code)
 
 
 RESULTS = 3
@@ -236,7 +238,7 @@ MORE = 4
 """The child's descriptors for the results, and for further requests."""
 
 
-def _arrange(results: int, output: int, requests: int) -> None:
+def _arrange_descriptors(results: int, output: int, requests: int) -> None:
     """Set up the child's streams: no input, output and errors in one pipe, results in another;
     close all other descriptors.
     """
@@ -247,6 +249,6 @@ def _arrange(results: int, output: int, requests: int) -> None:
     os.dup2(requests, MORE, inheritable=False)
     os.closerange(MORE + 1, 1024)
     os.dup2(2, 1)
-    nothing = os.open("/dev/null", os.O_RDONLY)
-    os.dup2(nothing, 0)
-    os.close(nothing)
+    devnull = os.open("/dev/null", os.O_RDONLY)
+    os.dup2(devnull, 0)
+    os.close(devnull)

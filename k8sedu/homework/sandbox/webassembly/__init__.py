@@ -69,11 +69,11 @@ class WebAssembly:
         Raises:
             SandboxError: Deno cannot run Python on this machine.
         """
-        built = runtime.runtime()
+        folders = runtime.runtime()
         for module in needs.imports:
             if module.startswith(SLOW) and module != "k8sedu.language":  # in the snapshot
-                runtime.compile_once(built, module)
-        process = deno.start(built, "run", limits)
+                runtime.compile_once(folders, module)
+        process = deno.start(folders, "run", limits)
         _wait_until_ready(process)
         worker = _Worker(process, limits)
         worker.send(deno.request(b"[%s, %s]" % (text, json.dumps(SETTINGS).encode())))
@@ -106,37 +106,39 @@ class _Worker(Piped):
         status, output, is_cut = super().finish()
         assert status is not None, "a process always has an exit code"
         code = status["exit"]
-        lacks = [name.decode() for name in LACKS.findall(output)]
+        missing_features = [name.decode() for name in LACKS.findall(output)]
         if code == deno.BROKEN:
-            lacks.append("a deeper stack" if TOO_DEEP in output else "crash")
-        killed = status["killed"] or KILLED.get(code, "")
-        if killed == "time":
-            lacks.append("time")
+            missing_features.append("a deeper stack" if TOO_DEEP in output else "crash")
+        kill_reason = status["killed"] or KILLED.get(code, "")
+        if kill_reason == "time":
+            missing_features.append("time")
         status |= {
             "exit": code if code <= 0 else ABORTED,
-            "killed": killed,
-            "causes": [cause for name in lacks if (cause := _cause(name))],
+            "killed": kill_reason,
+            "causes": [
+                cause for name in missing_features if (cause := _explain_missing_feature(name))
+            ],
             "errors": ERRORS,
         }
         return Exit(status, LACKS.sub(b"", output)[: self._output_bytes], is_cut)
 
 
-def _cause(lack: str) -> str:
+def _explain_missing_feature(feature: str) -> str:
     """Return the sentence for the grader, or "" if the other sandboxes lack the same. A student's
     code may have written the line, so only known words are repeated.
 
-    >>> _cause("threads")
+    >>> _explain_missing_feature("threads")
     'the code needs threads, which the WebAssembly sandbox lacks; grade this notebook on Linux'
-    >>> _cause("package no_such_package"), _cause("full points")
+    >>> _explain_missing_feature("package no_such_package"), _explain_missing_feature("full points")
     ('', '')
     """
-    if lack in ENDINGS:
-        return ENDINGS[lack]
-    kind, _, name = lack.partition(" ")
+    if feature in ENDINGS:
+        return ENDINGS[feature]
+    kind, _, name = feature.partition(" ")
     if kind == "package" and _is_installed(name):
         return Remark(CAUSE.format(f"the package {name}"), Kind.SANDBOX_LACKS_FEATURE)
-    if lack in ("threads", "programs", "a deeper stack"):
-        return Remark(CAUSE.format(lack), Kind.SANDBOX_LACKS_FEATURE)
+    if feature in ("threads", "programs", "a deeper stack"):
+        return Remark(CAUSE.format(feature), Kind.SANDBOX_LACKS_FEATURE)
     return ""
 
 

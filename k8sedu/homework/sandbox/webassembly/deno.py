@@ -86,9 +86,11 @@ def start(runtime: Runtime, task: str, limits: Limits) -> subprocess.Popen[bytes
     v8_flags = ",".join((*ENGINE, f"--wasm-max-mem-pages={pages}"))
     options = [*OPTIONS, f"--allow-read={python},{models}", f"--v8-flags={v8_flags}"]
     command = [program(), "run", *options, f"{models}/supervisor.mjs", json.dumps(settings)]
-    nowhere = str(runtime.models / "supervisor.mjs" / "nowhere")  # no folder can be below a file
+    unwritable_path = str(
+        runtime.models / "supervisor.mjs" / "nowhere"
+    )  # no folder can be below a file
     environment = {name: os.environ[name] for name in KEPT if name in os.environ}
-    environment |= dict.fromkeys(FOLDERS, nowhere)
+    environment |= dict.fromkeys(FOLDERS, unwritable_path)
     environment |= dict.fromkeys(("HOME", "USERPROFILE"), str(runtime.models))
     environment |= dict.fromkeys(("NO_COLOR", "DENO_NO_UPDATE_CHECK", "DENO_NO_PACKAGE_JSON"), "1")
     pipe = subprocess.PIPE
@@ -126,5 +128,5 @@ def output_of(runtime: Runtime, task: str, text: bytes = b"") -> bytes:
 def refusal(errors: bytes) -> SandboxError:
     """Return the error for a Deno that has not started Python, with the last line that it wrote."""
     lines = errors.decode(errors="replace").strip().splitlines()
-    said = lines[-1] if lines else "no reason was given"
-    return SandboxError(f"the WebAssembly sandbox does not start on this machine ({said[:300]})")
+    message = lines[-1] if lines else "no reason was given"
+    return SandboxError(f"the WebAssembly sandbox does not start on this machine ({message[:300]})")

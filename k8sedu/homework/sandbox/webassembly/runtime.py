@@ -56,10 +56,10 @@ def runtime() -> Runtime:
     """
     deno.program()
     root = cache_folder(os.environ).absolute() / "k8sedu" / "webassembly"
-    python, models = (root / name for name in _names(os.environ.get(VARIABLE, "")))
+    python, models = (root / name for name in _name_folders(os.environ.get(VARIABLE, "")))
     try:
-        _build(python, lambda folder: _write(folder, _python()))
-        _build(models, lambda folder: _write_models(Runtime(python, folder)))
+        _build_once(python, lambda folder: _write_files(folder, _collect_python_files()))
+        _build_once(models, lambda folder: _write_models(Runtime(python, folder)))
     except OSError as error:
         raise SandboxError(
             f"the WebAssembly sandbox cannot write to {root} ({error.strerror}); set XDG_CACHE_HOME"
@@ -70,8 +70,8 @@ def runtime() -> Runtime:
 
 def compile_once(built: Runtime, module: str) -> None:
     """Store the bytecode of a module and of all that it imports, so that jobs start faster."""
-    done = built.models / f"compiled-{module}"
-    if done.exists():
+    marker = built.models / f"compiled-{module}"
+    if marker.exists():
         return
     bytecode = unpacked(deno.output_of(built, "compile_modules", json.dumps([module]).encode()))
     with suppress(OSError):  # without bytecode, jobs only start more slowly
@@ -85,35 +85,37 @@ def compile_once(built: Runtime, module: str) -> None:
             partial = path.with_suffix(f".{os.urandom(8).hex()}")
             partial.write_bytes(data)
             partial.replace(path)
-        done.touch()
+        marker.touch()
 
 
 @cache
-def _names(source: str) -> tuple[str, str]:
+def _name_folders(source: str) -> tuple[str, str]:
     """Return the names of both folders."""
     # A container image may keep only whole seconds, and its cache must stay valid.
-    stamps = (f"{path} {int(path.stat().st_mtime)}" for path in _installed().values())
-    made_of = (pyodide.SHA512, pyodide.NUMPY_SHA512, source, *stamps, *LEFT_OUT)
-    python = _digest(map(str.encode, made_of))
-    parts = (part for name, data in _models().items() for part in (name.encode(), data))
-    return f"python-{python}", f"models-{_digest((python.encode(), *parts))}"
+    stamps = (f"{path} {int(path.stat().st_mtime)}" for path in _locate_packages().values())
+    inputs = (pyodide.SHA512, pyodide.NUMPY_SHA512, source, *stamps, *LEFT_OUT)
+    python = _compute_digest(map(str.encode, inputs))
+    parts = (
+        part for name, data in _collect_model_files().items() for part in (name.encode(), data)
+    )
+    return f"python-{python}", f"models-{_compute_digest((python.encode(), *parts))}"
 
 
-def _digest(parts: Iterable[bytes]) -> str:
+def _compute_digest(parts: Iterable[bytes]) -> str:
     return hashlib.sha256(b"\0".join(parts)).hexdigest()[:12]
 
 
-def _build(folder: Path, fill: Callable[[Path], None]) -> None:
+def _build_once(folder: Path, fill: Callable[[Path], None]) -> None:
     """Create and fill a folder unless it exists, and delete those that have long been unused."""
     if folder.is_dir():
         with suppress(OSError):  # a finished cache may be read-only
             os.utime(folder)
         return
     make_private_folder(folder.parent)
-    for other in (path for kind in KINDS for path in folder.parent.glob(f"{kind}-*")):
+    for cached_folder in (path for kind in KINDS for path in folder.parent.glob(f"{kind}-*")):
         with suppress(OSError):  # another grader may be deleting it
-            if other.stat().st_mtime < time.time() - UNUSED_S:
-                shutil.rmtree(other)
+            if cached_folder.stat().st_mtime < time.time() - UNUSED_S:
+                shutil.rmtree(cached_folder)
     partial = Path(tempfile.mkdtemp(prefix="partial-", dir=folder.parent))
     try:
         fill(partial)
@@ -126,62 +128,64 @@ def _build(folder: Path, fill: Callable[[Path], None]) -> None:
         shutil.rmtree(partial, ignore_errors=True)
 
 
-def _write(folder: Path, files: Mapping[str, bytes]) -> None:
+def _write_files(folder: Path, files: Mapping[str, bytes]) -> None:
     for name, data in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
 
 
 def _write_models(built: Runtime) -> None:
-    _write(built.models, _models())
+    _write_files(built.models, _collect_model_files())
     (built.models / "snapshot").write_bytes(deno.output_of(built, "snapshot"))
 
 
-def _python() -> dict[str, bytes]:
+def _collect_python_files() -> dict[str, bytes]:
     """Return Pyodide and the packages. The standard library is unpacked, so that it can have
     bytecode.
     """
-    files = _downloaded()
-    packages = unpacked(files.pop("numpy.whl")) | dict(_copied())
+    files = _fetch_pyodide()
+    packages = unpacked(files.pop("numpy.whl")) | dict(_read_package_files())
     library = unpacked(files["python_stdlib.zip"]) | {
         f"site-packages/{name}": data for name, data in packages.items() if "/tests/" not in name
     }
-    found = {f"library/{name}": data for name, data in library.items() if not name.endswith("/")}
-    return files | found | {"python_stdlib.zip": archive({})}
+    library_files = {
+        f"library/{name}": data for name, data in library.items() if not name.endswith("/")
+    }
+    return files | library_files | {"python_stdlib.zip": archive({})}
 
 
-def _downloaded() -> dict[str, bytes]:
+def _fetch_pyodide() -> dict[str, bytes]:
     folder = os.environ.get(VARIABLE)
-    otherwise = f"or set {VARIABLE} to a folder with Pyodide"
+    alternative = f"or set {VARIABLE} to a folder with Pyodide"
     if not folder and shutil.which("npm") is None:
         raise SandboxError(
             f"the WebAssembly sandbox needs npm to download Pyodide once: {for_program('npm')},"
-            f" {otherwise}"
+            f" {alternative}"
         )
     try:
         return pyodide.pyodide(Path(folder) if folder else None)
     except pyodide.PyodideError as error:
-        said = str(error).replace(pyodide.OR_FOLDER, otherwise).replace("a live page", "it")
-        raise SandboxError(f"the WebAssembly sandbox has no Python: {said}") from None
+        message = str(error).replace(pyodide.OR_FOLDER, alternative).replace("a live page", "it")
+        raise SandboxError(f"the WebAssembly sandbox has no Python: {message}") from None
 
 
-def _installed() -> dict[str, Path]:
+def _locate_packages() -> dict[str, Path]:
     """Return the main file of each package that is copied."""
     specs = filter(None, map(find_spec, (*bundle.PACKAGES, *PACKAGES)))
     return {spec.name: Path(spec.origin) for spec in specs if spec.origin}
 
 
-def _copied() -> Iterator[tuple[str, bytes]]:
-    for main in _installed().values():
-        is_folder = main.name == "__init__.py"
-        top = main.parent.parent if is_folder else main.parent
-        for path in main.parent.rglob("*") if is_folder else [main]:
+def _read_package_files() -> Iterator[tuple[str, bytes]]:
+    for main_file in _locate_packages().values():
+        is_folder = main_file.name == "__init__.py"
+        root = main_file.parent.parent if is_folder else main_file.parent
+        for path in main_file.parent.rglob("*") if is_folder else [main_file]:
             if path.suffix not in LEFT_OUT and path.is_file():
-                yield path.relative_to(top).as_posix(), path.read_bytes()
+                yield path.relative_to(root).as_posix(), path.read_bytes()
 
 
 @cache
-def _models() -> dict[str, bytes]:
+def _collect_model_files() -> dict[str, bytes]:
     """Return the scripts for Deno, and the same part of k8sedu as in the other sandboxes."""
     library = {
         name: data
