@@ -237,7 +237,7 @@ class _Pool(Executor):
         """The ends of an unused pipe. The workers see it close when this process dies."""
         self._threads: list[threading.Thread] = []
         self._lock = threading.Lock()
-        self._serving = 0
+        self._live_workers = 0
 
     def begin(self, workers: int, *, forks: bool) -> None:
         """Start the pool. If this fails, raise an error with the reason."""
@@ -262,7 +262,9 @@ class _Pool(Executor):
         gc.freeze()
         for _ in range(workers):
             ours, theirs = context.Pipe()
-            inherited = [pipe for _, pipe in self._workers] + [ours, held] if forks else []
+            # A fork inherits the parent's end of every pipe, and has to close them.
+            parent_ends = [pipe for _, pipe in self._workers] + [ours, held]
+            inherited = parent_ends if forks else []
             process = context.Process(target=_work, args=(theirs, lifeline, inherited), daemon=True)
             process.start()
             theirs.close()
@@ -272,7 +274,7 @@ class _Pool(Executor):
             self._threads.append(
                 threading.Thread(target=self._serve, args=(process, pipe), daemon=True)
             )
-            self._serving += 1
+            self._live_workers += 1
         for thread in self._threads:
             thread.start()
 
@@ -280,7 +282,7 @@ class _Pool(Executor):
         """Add a call to the queue, and return its future result."""
         future = _Answer()
         with self._lock:
-            if not self._serving:
+            if not self._live_workers:
                 raise BrokenProcessPool(_LOST)
             self._calls.put(_Call(future, (fn, args, kwargs)))
         return future
@@ -322,22 +324,20 @@ class _Pool(Executor):
         """
         with pipe:
             for call in iter(self._calls.get, None):
-                if call.future.set_running_or_notify_cancel() and not _answered(
-                    call, process, pipe
-                ):
+                is_wanted = call.future.set_running_or_notify_cancel()
+                if is_wanted and not _answered(call, process, pipe):
                     break
         with self._lock:
-            self._serving -= 1
-        if not self._serving:
+            self._live_workers -= 1
+        if not self._live_workers:
             self._drop()
 
     def _drop(self) -> None:
         """Cancel the waiting calls, because no worker is left."""
         with contextlib.suppress(queue.Empty):
             while True:
-                if (
-                    call := self._calls.get_nowait()
-                ) and call.future.set_running_or_notify_cancel():
+                call = self._calls.get_nowait()
+                if call and call.future.set_running_or_notify_cancel():
                     call.future.set_exception(BrokenProcessPool(_LOST))
 
 

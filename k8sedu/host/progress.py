@@ -74,7 +74,8 @@ class Task:
         if not self.total:
             return UNMEASURED.in_().format(what=self.what, time=timing)
         done = min(self.done(), self.total)
-        digits = int(self.total < 10 and isinstance(done + self.total, float))
+        has_fractions = isinstance(done + self.total, float)
+        digits = 1 if self.total < 10 and has_fractions else 0
         count = f"{done:,.{digits}f}/{self.total:,.{digits}f} {self.unit}"
         share = done / self.total
         return MEASURED.in_().format(what=self.what, share=share, count=count, time=timing)

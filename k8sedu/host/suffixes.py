@@ -17,7 +17,9 @@ VIDEOS = "avi m4v mkv mov mp4 mpeg mpg ogv webm wmv"
 DOCUMENTS = "doc docx epub htm html ipynb md odp odt pdf ppsx ppt pptx rtf tex xhtml"
 DATA = "csv json jsonl npy npz ods parquet pickle pkl toml tsv xls xlsx xml yaml yml"
 ARCHIVES = "7z bz2 gz rar tar tgz xz zip zst"
-KNOWN = frozenset(f".{it}" for it in f"{PICTURES} {VIDEOS} {DOCUMENTS} {DATA} {ARCHIVES}".split())
+KNOWN = frozenset(
+    f".{name}" for name in f"{PICTURES} {VIDEOS} {DOCUMENTS} {DATA} {ARCHIVES}".split()
+)
 """The suffixes that name a format."""
 
 

@@ -25,7 +25,7 @@ class ThreadTimer:
         self._clock = clock
         self._ring = ring
         self._due_s = 0.0
-        self._again_s = 0.0
+        self._interval_s = 0.0
         self._is_set = threading.Event()
         self._lock = threading.Lock()
         threading.Thread(target=self._watch, name="k8sedu-timer", daemon=True).start()
@@ -34,13 +34,13 @@ class ThreadTimer:
         """Set the timer, or stop it with 0, and return its earlier setting, as `setitimer` does."""
         with self._lock:
             left_s = max(self._due_s - self._clock(), LOOK_S) if self._is_set.is_set() else 0
-            earlier = left_s, self._again_s
+            earlier = left_s, self._interval_s
             self._start(seconds, again_s)
         return earlier
 
     def _start(self, seconds: float, again_s: float) -> None:
         self._due_s = self._clock() + seconds
-        self._again_s = again_s
+        self._interval_s = again_s
         if seconds:
             self._is_set.set()
         else:
@@ -51,7 +51,7 @@ class ThreadTimer:
             time.sleep(LOOK_S)
             with self._lock:
                 if self._is_set.is_set() and self._clock() >= self._due_s:
-                    self._start(self._again_s, self._again_s)
+                    self._start(self._interval_s, self._interval_s)
                     self._ring()
 
 

@@ -105,7 +105,8 @@ def unknown_in(document: dict[str, Any], cls: type[ApiObject]) -> list[Unknown]:
     """Return the fields that the API, or the schema of a custom resource, does not have."""
     if not cls.SCHEMA:
         return unknown_fields(document)
-    return [Unknown(path, "") for path in pruned(document, cls.SCHEMA)[1]]
+    _, unknown_paths = pruned(document, cls.SCHEMA)
+    return [Unknown(path, "") for path in unknown_paths]
 
 
 def without(document: dict[str, Any], unknown: list[Unknown]) -> dict[str, Any]:

@@ -103,6 +103,7 @@ def _assume_present(value: Any, kinds: frozenset[str]) -> None:
 
 
 def _strip(document: dict[str, Any]) -> dict[str, Any]:
+    """Return a document without the fields that a cluster has added."""
     kind = document["kind"]
     metadata = {key: value for key, value in document["metadata"].items() if key in OWN_METADATA}
     notes = metadata.get("annotations", {}).items()

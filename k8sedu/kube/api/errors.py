@@ -67,7 +67,9 @@ class ApiError(K8sEduError):
     def __init__(
         self, message: str, *, details: dict[str, Any] | None = None, continue_: str = ""
     ) -> None:
-        self.message, self.details, self.continue_ = message, details or {}, continue_
+        self.message = message
+        self.details = details or {}
+        self.continue_ = continue_
         self.why = message
         """The message without the prefixes that name the object or the command."""
         super().__init__(message)
@@ -90,6 +92,7 @@ class ApiError(K8sEduError):
 
 
 def _again(cls: type[ApiError], message: str, details: dict[str, Any], continue_: str) -> ApiError:
+    """Rebuild a pickled error. Pickles refer to this function by its name."""
     return cls(message, details=details, continue_=continue_)
 
 
@@ -157,7 +160,7 @@ class AlreadyExistsError(ApiError, ValueError):
         """Return the error for an object. The name of an object stays in use until its deletion is
         complete.
         """
-        why = "object is being deleted: " * is_leaving
+        why = "object is being deleted: " if is_leaving else ""
         return cls(
             f'{why}{qualified(kind)} "{name}" already exists', details=details_of(kind, name)
         )
@@ -260,7 +263,8 @@ class InvalidError(ApiError, ValueError):
             for problem in problems
         ]
         details = {"name": name, "group": group, "kind": kind, "causes": causes}
-        named = f"{kind}.{group} " if group else f"{kind} " if kind else ""
+        qualified_kind = f"{kind}.{group}" if group else kind
+        named = f"{qualified_kind} " if qualified_kind else ""
         error = cls(
             f'{named}"{name}" is invalid: {message}',
             details={part: value for part, value in details.items() if value},
@@ -289,7 +293,9 @@ def invalid(field: str, met: object, why: str) -> Problem:
     >>> invalid("spec.replicas", -1, "must be greater than or equal to 0").sentence
     'spec.replicas: Invalid value: -1: must be greater than or equal to 0'
     """
-    message = f"Invalid value: {_quoted(met)}{f': {why}' * bool(why)}"
+    message = f"Invalid value: {_quoted(met)}"
+    if why:
+        message += f": {why}"
     return Problem(field, message, value=met if isinstance(met, str) else "")
 
 
@@ -332,9 +338,10 @@ def go_text(value: Any) -> str:
     'map[spec:map[paused:true replicas:two]]'
     """
     if isinstance(value, Mapping):
-        return f"map[{' '.join(f'{name}:{go_text(value[name])}' for name in sorted(value))}]"
+        entries = (f"{name}:{go_text(value[name])}" for name in sorted(value))
+        return f"map[{' '.join(entries)}]"
     if isinstance(value, list | tuple):
         return f"[{' '.join(map(go_text, value))}]"
-    return (
-        str(value).lower() if isinstance(value, bool) else "<nil>" if value is None else str(value)
-    )
+    if isinstance(value, bool):
+        return str(value).lower()
+    return "<nil>" if value is None else str(value)

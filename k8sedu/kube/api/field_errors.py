@@ -59,16 +59,16 @@ def nearest(name: str, known: Mapping[str, Any] | list[str]) -> str:
     of all known names.
     """
     close = [candidate for candidate in known if _alike(name, candidate)]
-    return (
-        f"did you mean {close[0]!r}?"
-        if close
-        else f"expected one of {', '.join(candidate for candidate in known if candidate != 'extra')}"
-    )
+    if close:
+        return f"did you mean {close[0]!r}?"
+    listed = ", ".join(candidate for candidate in known if candidate != "extra")
+    return f"expected one of {listed}"
 
 
 def _shown(met: object) -> str:
     if isinstance(met, str):
-        return f'"{met if len(met) <= 60 else met[:59] + "…"}"'
+        shortened = met if len(met) <= 60 else met[:59] + "…"
+        return f'"{shortened}"'
     if isinstance(met, bool) or met is None:
         return {True: "true", False: "false", None: "null"}[met]
     if isinstance(met, Mapping):
@@ -85,7 +85,12 @@ def _alike(name: str, other: str) -> bool:
         return True
     if abs(len(first) - len(two)) > 1 or min(len(first), len(two)) < 4:
         return False
-    return any(
-        first[:place] + first[place + 1 :] in {two, two[:place] + two[place + 1 :]}
-        for place in range(len(first))
-    ) or any(two[:place] + two[place + 1 :] == first for place in range(len(two)))
+    for index in range(len(first)):
+        # The first name has an extra letter here, or a different one.
+        if _drop_letter(first, index) in {two, _drop_letter(two, index)}:
+            return True
+    return any(_drop_letter(two, index) == first for index in range(len(two)))
+
+
+def _drop_letter(word: str, index: int) -> str:
+    return word[:index] + word[index + 1 :]

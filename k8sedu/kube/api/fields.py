@@ -193,6 +193,7 @@ class Value:
         theirs = other.__dict__
         if mine == theirs:
             return True
+        # A field that only one side has set may still equal the other side's default.
         return mine.keys() != theirs.keys() and all(
             getattr(self, name) == getattr(other, name) for name in mine.keys() | theirs.keys()
         )
@@ -265,7 +266,7 @@ def fields_of(cls: type[Value]) -> Mapping[str, str]:
 @cache
 def _said_by_default(cls: type[Value]) -> dict[str, Any]:
     """Return the defaults of a class that are not empty, as Python name → value."""
-    return {name: value for name in fields_of(cls) for value in [getattr(cls, name)] if value}
+    return {name: value for name in fields_of(cls) if (value := getattr(cls, name))}
 
 
 def defaults_of(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
@@ -354,18 +355,17 @@ def _object(cls: type[Value]) -> Reader:
         for wire, value in found.items():
             if value is None:
                 continue
-            if wire in parts:
-                name, kind, read_part = parts[wire]
-                given[name] = (
-                    value
-                    if type(value) is kind
-                    else read_part(value, f"{path}.{wire}" if path else wire)
-                )
-            else:
+            if wire not in parts:
                 extra[wire] = freeze(value)
+                continue
+            name, kind, read_part = parts[wire]
+            if type(value) is kind:
+                given[name] = value
+            else:
+                given[name] = read_part(value, f"{path}.{wire}" if path else wire)
         if extra:
             given["extra"] = Frozen(extra)
-        if _Accepted.number == accepted:
+        if _Accepted.number == accepted:  # no unchecked object was found at any depth
             _mark_parsed(made, True)  # noqa: FBT003 (a descriptor takes no keywords)
         return made
 

@@ -91,11 +91,9 @@ def _writer(held: str) -> Callable[[Any], Any]:
         return _writer(held[1:])
     if held.startswith("[]"):
         item = _writer(held[2:])
-        return (
-            _as_it_is
-            if item is _as_it_is
-            else lambda value: [item(item_value) for item_value in value]
-        )
+        if item is _as_it_is:
+            return _as_it_is
+        return lambda value: [item(item_value) for item_value in value]
     known = by_word(held)
     if not known:
         return _as_it_is
@@ -125,7 +123,8 @@ def _zero(held: str) -> Any:
     """Return what Go writes for an unset field; the fields of a struct are added later."""
     if by_word(held):
         return {}
-    return ZERO.get(held, None if held[0] in "*[" or is_struct(held) else "")
+    is_null = held[0] in "*[" or is_struct(held)  # "*" starts a pointer, and "[" a slice
+    return ZERO.get(held, None if is_null else "")
 
 
 ZERO: Mapping[str, Any] = {"bool": False, "int32": 0, "int64": 0, "intstr.IntOrString": 0}
@@ -142,11 +141,10 @@ def without_zeros(found: Any, held: str) -> Any:
     """
     held = held.lstrip("*")
     if isinstance(found, list):
-        return (
-            [without_zeros(item_value, held[2:]) for item_value in found]
-            if is_struct(held[2:])
-            else found
-        )
+        item_type = held[2:]  # without "[]"
+        if not is_struct(item_type):
+            return found
+        return [without_zeros(item, item_type) for item in found]
     known = by_word(held) if isinstance(found, dict) else {}
     if not known:
         return found
@@ -164,14 +162,9 @@ def _pod_status(status: Document, generation: int) -> Document:
     pruned = dict(status)
     if "conditions" in status:
         pruned["conditions"] = [
-            {
-                **(
-                    {}
-                    if condition["type"] == "PodScheduled"
-                    else {"observedGeneration": generation}
-                ),
-                **condition,
-            }
+            dict(condition)
+            if condition["type"] == "PodScheduled"
+            else {"observedGeneration": generation, **condition}
             for condition in status["conditions"]
         ]
     for name in ("containerStatuses", "initContainerStatuses"):
@@ -180,7 +173,9 @@ def _pod_status(status: Document, generation: int) -> Document:
                 {**container_status, "image": qualified(container_status["image"])}
                 for container_status in status[name]
             ]
-    return pruned | ({"observedGeneration": generation} if "startTime" in status else {})
+    if "startTime" in status:
+        pruned["observedGeneration"] = generation
+    return pruned
 
 
 def _with_resources(status: Document, spec: Document) -> Document:
@@ -199,18 +194,15 @@ def _with_resources(status: Document, spec: Document) -> Document:
         or any("Resize" in condition["type"] for condition in status.get("conditions") or ())
     ):
         return status
-    return status | {
-        "containerStatuses": [
-            {
-                **container,
-                "allocatedResources": sizes[container["name"]].get("requests") or {},
-                "resources": sizes[container["name"]],
-            }
-            if container["name"] in sizes and container.get("state", {}).get("running")
-            else container
-            for container in known
-        ]
-    }
+    updated = []
+    for container in known:
+        resources = sizes.get(container["name"])
+        if resources and container.get("state", {}).get("running"):
+            allocated = resources.get("requests") or {}
+            updated.append({**container, "allocatedResources": allocated, "resources": resources})
+        else:
+            updated.append(container)
+    return status | {"containerStatuses": updated}
 
 
 def qualified(image: str) -> str:
@@ -219,9 +211,12 @@ def qualified(image: str) -> str:
     >>> qualified("nginx:1.27"), qualified("shop/web"), qualified("registry.k8s.io/pause:3.10")
     ('docker.io/library/nginx:1.27', 'docker.io/shop/web:latest', 'registry.k8s.io/pause:3.10')
     """
+    if not image:
+        return image
     first, slash, _ = image.partition("/")
-    if image and not set(image.rpartition("/")[2]) & set(":@"):
+    name = image.rpartition("/")[2]
+    if ":" not in name and "@" not in name:
         image += ":latest"
-    if not image or (slash and ("." in first or ":" in first or first == "localhost")):
+    if slash and ("." in first or ":" in first or first == "localhost"):  # it names a registry
         return image
     return f"docker.io/{image}" if slash else f"docker.io/library/{image}"

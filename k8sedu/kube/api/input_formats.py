@@ -176,13 +176,14 @@ def recognised_document(found: Any) -> str:
     """
     if not isinstance(found, Mapping):
         return ""
-    if sentence := KINDS.get(str(found.get("kind"))) or (
-        str(found.get("apiVersion")).startswith("kind.x-k8s.io/") and PROGRAM
-    ):
+    if sentence := KINDS.get(str(found.get("kind"))):
         return sentence
-    for keys, description in KEYS if "kind" not in found else ():
-        if keys <= found.keys():
-            return description
+    if str(found.get("apiVersion")).startswith("kind.x-k8s.io/"):
+        return PROGRAM
+    if "kind" not in found:
+        for keys, description in KEYS:
+            if keys <= found.keys():
+                return description
     for wanted in ("apiVersion", "kind"):
         if not found.get(wanted):
             spelt = nearest(wanted, [str(name) for name in found if name != wanted], cutoff=0.8)

@@ -23,8 +23,7 @@ from k8sedu.kube.api.resources import listed
 
 KINDS: dict[tuple[str, str], type[ApiObject]] = {
     (kind.API_VERSION, kind.KIND): kind
-    for name in objects.__all__
-    for kind in [getattr(objects, name)]
+    for kind in (getattr(objects, name) for name in objects.__all__)
     if isinstance(kind, type) and issubclass(kind, ApiObject) and kind.KIND
 }
 """(apiVersion, kind) → the class of the kind."""
@@ -50,9 +49,9 @@ version.
 """
 
 SCALABLE = tuple(
-    KINDS[place]
-    for place, line in listed().items()
-    if "scale" in line.subresources and place in KINDS
+    KINDS[version_and_kind]
+    for version_and_kind, line in listed().items()
+    if "scale" in line.subresources and version_and_kind in KINDS
 )
 """Kinds with the subresource `scale`, which has the number of replicas and the selector for the
 Pods.

@@ -65,6 +65,7 @@ ErrorT = TypeVar("ErrorT", bound=ManifestError)
 
 
 def _again(source: str, line: int, problem: str, path: str) -> ManifestError:
+    """Rebuild a pickled error. Pickles refer to this function by its name."""
     return ManifestError(source, line, problem, path=path)
 
 
@@ -121,7 +122,9 @@ class Found(NamedTuple):
         version = self.document["apiVersion"]
         kind = self.document["kind"]
         problem = recognised_document(self.document) or why_not_served(version, kind, release)
-        return self.fault("apiVersion" if is_kind(kind) else "kind", problem) if problem else None
+        if not problem:
+            return None
+        return self.fault("apiVersion" if is_kind(kind) else "kind", problem)
 
     def faults(
         self, release: int | None = None, *, is_strict: bool = True
@@ -219,37 +222,32 @@ def explained(text: str, error: YamlError) -> tuple[int, str]:
     """
     if known := recognised(text):
         return known
-    line, description = (
-        slip(text, error.line) if error.problem.startswith("not valid YAML") else None
-    ) or (
-        error.line,
-        "",
-    )
-    return line, f"not valid YAML: {description}" if description else in_plain_words(error.problem)
+    is_syntax_error = error.problem.startswith("not valid YAML")
+    typo = slip(text, error.line) if is_syntax_error else None
+    line, description = typo or (error.line, "")
+    if description:
+        return line, f"not valid YAML: {description}"
+    return line, in_plain_words(error.problem)
 
 
-def _parts(text: str, source: str, twice: list[YamlError] | None) -> Iterator[Part]:
+def _parts(text: str, source: str, duplicate_keys: list[YamlError] | None) -> Iterator[Part]:
     if text.count("\n---") > MOST_OBJECTS:
         raise _too_many(source)
     is_json = text.lstrip().startswith("{") and TEMPLATE.match(text.lstrip()) is None
-    for whole in _json_or_yaml(text, source, twice) if is_json else documents(text, twice):
-        if any(
-            isinstance(items, list) and len(items) > MOST_OBJECTS
-            for items in (whole.value, *_items(whole.value))
-        ):
+    for whole in (
+        _json_or_yaml(text, source, duplicate_keys) if is_json else documents(text, duplicate_keys)
+    ):
+        items = whole.value.get("items") if isinstance(whole.value, Mapping) else whole.value
+        if isinstance(items, list) and len(items) > MOST_OBJECTS:
             raise _too_many(source)
         yield from _unpacked(Part(whole.value, "", whole))
-
-
-def _items(value: Any) -> tuple[Any, ...]:
-    return (value.get("items"),) if isinstance(value, Mapping) else ()
 
 
 def _too_many(source: str) -> ManifestError:
     return ManifestError(source, 1, f"more than {MOST_OBJECTS:,} objects, which is the limit")
 
 
-def _json_or_yaml(text: str, source: str, twice: list[YamlError] | None) -> list[Document]:
+def _json_or_yaml(text: str, source: str, duplicate_keys: list[YamlError] | None) -> list[Document]:
     """Return the documents in input that begins with a brace: {kind: Pod} is not JSON, but valid
     YAML.
     """
@@ -259,7 +257,7 @@ def _json_or_yaml(text: str, source: str, twice: list[YamlError] | None) -> list
         if len(text) > LONGEST_BY_HAND:
             raise
         try:
-            return list(documents(text, twice))
+            return list(documents(text, duplicate_keys))
         except YamlError:
             raise no_json from None
 
@@ -277,14 +275,8 @@ def _unpacked(part: Part) -> Iterator[Part]:
     ):
         is_exported = _is_exported(value)
         for place, item in enumerate(value["items"]):
-            yield from _unpacked(
-                Part(
-                    _with_kind(item, value),
-                    f"{part.path}.items[{place}]".lstrip("."),
-                    part.whole,
-                    is_exported,
-                )
-            )
+            path = f"{part.path}.items[{place}]".lstrip(".")
+            yield from _unpacked(Part(_with_kind(item, value), path, part.whole, is_exported))
     else:
         yield part
 
@@ -344,10 +336,10 @@ def _read(part: Part, text: str, source: str) -> Found:
         if error.path in {"", "apiVersion", "kind"}:
             if problem := recognised_document(part.value):
                 raise ManifestError(source, part.line(), problem) from None
-            if known := recognised(text) or (
-                slip(text, part.line()) if isinstance(part.value, str) else None
-            ):
+            if known := recognised(text):
                 raise ManifestError(source, *known) from None
+            if isinstance(part.value, str) and (typo := slip(text, part.line())):
+                raise ManifestError(source, *typo) from None
         raise ManifestError(source, part.line(error.path), str(error), path=error.path) from None
 
 
@@ -364,13 +356,10 @@ def _strict(found: Found) -> ApiObject:
 def together(faults: Sequence[ErrorT]) -> ErrorT:
     """Combine several errors into one, with a line for each."""
     first, *others = faults
-    return (
-        type(first)(
-            first.source, first.line, "\n".join([first.problem, *map(str, others)]), path=first.path
-        )
-        if others
-        else first
-    )
+    if not others:
+        return first
+    problems = "\n".join([first.problem, *map(str, others)])
+    return type(first)(first.source, first.line, problems, path=first.path)
 
 
 def refuse_unknown(found: Value, path: str = "") -> None:

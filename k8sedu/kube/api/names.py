@@ -22,6 +22,7 @@ LETTERS = "bcdfghjklmnpqrstvwxz2456789"
 easily confused.
 """
 LONGEST = 63 - 5
+"""The longest prefix of a generated name: a DNS label, without the five random characters."""
 
 _LABEL_SAYS = (
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must"
@@ -89,16 +90,18 @@ def port_problems(name: str) -> list[str]:
     >>> port_problems("http"), port_problems("my-very-long-port-name")
     ([], ['must be no more than 15 characters'])
     """
-    rules = {
-        "must be no more than 15 characters": len(name) > 15,
-        "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)": not re.fullmatch(
-            "[-a-z0-9]+", name
-        ),
-        "must contain at least one letter (a-z)": not re.search("[a-z]", name),
-        "must not contain consecutive hyphens": "--" in name,
-        "must not begin or end with a hyphen": name.startswith("-") or name.endswith("-"),
-    }
-    return [says for says, is_broken in rules.items() if is_broken]
+    problems = []
+    if len(name) > 15:
+        problems.append("must be no more than 15 characters")
+    if not re.fullmatch("[-a-z0-9]+", name):
+        problems.append("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)")
+    if not re.search("[a-z]", name):
+        problems.append("must contain at least one letter (a-z)")
+    if "--" in name:
+        problems.append("must not contain consecutive hyphens")
+    if name.startswith("-") or name.endswith("-"):
+        problems.append("must not begin or end with a hyphen")
+    return problems
 
 
 @lru_cache(maxsize=4096)  # cached, because labels, selectors and Pods contain the same values

@@ -142,6 +142,7 @@ def _at(document: Any, words: list[str]) -> Any:
 
 
 def _place(holder: Any, word: str, words: list[str]) -> Any:
+    """Return the existing key or index that one segment of a path names."""
     if isinstance(holder, Mapping) and word in holder:
         return word
     if (
@@ -170,9 +171,10 @@ def _add_at(document: Any, path: str, value: Any) -> Any:
     def change(holder: Any, word: str) -> Any:
         if isinstance(holder, Mapping):
             return {**holder, word: value}
-        if not isinstance(holder, list) or not (
-            word == "-" or (word.isdigit() and int(word) <= len(holder))
-        ):
+        if not isinstance(holder, list):
+            raise _missing(path)
+        is_in_range = word == "-" or (word.isdigit() and int(word) <= len(holder))  # "-" appends
+        if not is_in_range:
             raise _missing(path)
         place = len(holder) if word == "-" else int(word)
         return [*holder[:place], value, *holder[place:]]
@@ -204,6 +206,7 @@ def _replace(document: Any, step: Mapping[str, Any]) -> Any:
 
 def _test(document: Any, step: Mapping[str, Any]) -> Any:
     value = _at(document, _words(step.get("path")))
+    # In Python, True equals 1; in JSON, it does not.
     if value != step.get("value") or isinstance(value, bool) != isinstance(step.get("value"), bool):
         raise InvalidError(
             "the server rejected our request due to an error in our request: testing path"
@@ -299,6 +302,7 @@ def _mapping(document: Any, patch: Mapping[str, Any], holder: str) -> Any:
     merged = dict(document) if isinstance(document, Mapping) else {}
     if "$retainKeys" in patch:
         merged = {name: value for name, value in merged.items() if name in patch["$retainKeys"]}
+    # The directives for the order come last, because they apply to the merged lists.
     for name, value in sorted(patch.items(), key=lambda field: field[0].startswith(ORDER)):
         _lay(merged, name, value, holder)
     return merged
@@ -335,7 +339,8 @@ def _in_order(items: list[Any], wanted: list[Any], before: list[Any], key: str |
             and others[0] in before
             and before.index(others[0]) < before.index(ours[0])
         )
-        ordered.append((others if stood_first else ours).pop(0))
+        source = others if stood_first else ours
+        ordered.append(source.pop(0))
     return [named[key] for key in (*ordered, *ours, *others)]
 
 

@@ -126,13 +126,10 @@ def _plus(one: Mapping[str, Quantity], other: Mapping[str, Quantity]) -> Amounts
 
 
 def _larger(one: Mapping[str, Quantity], other: Mapping[str, Quantity]) -> Amounts:
-    return {
-        **one,
-        **{
-            name: max(one[name], amount) if name in one else amount
-            for name, amount in other.items()
-        },
-    }
+    maxima = dict(one)
+    for name, amount in other.items():
+        maxima[name] = max(one[name], amount) if name in one else amount
+    return maxima
 
 
 def qos_class(spec: PodSpec) -> Literal["Guaranteed", "Burstable", "BestEffort"]:

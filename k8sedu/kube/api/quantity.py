@@ -156,7 +156,7 @@ def parse(text: str) -> Quantity:
     whole = int(digits + fraction or "0") * NANO
     numerator = whole * base ** max(power, 0)
     denominator = 10 ** len(fraction) * base ** max(-power, 0)
-    nano = -(-numerator // denominator)
+    nano = -(-numerator // denominator)  # rounded up
     if form == "BinarySI":
         nano = min(nano, MOST * NANO)
         form = "DecimalSI" if 0 < nano < NANO else form
@@ -226,6 +226,7 @@ def _decimal(nano: int, *, exponent_form: bool) -> str:
     while nano % 10 == 0:
         nano = nano // 10
         power = power + 1
+    # Units exist only for every third power of ten.
     nano = nano * 10 ** (power % 3)
     power = power - power % 3
     if power in DECIMAL_SUFFIX and not exponent_form:

@@ -72,7 +72,7 @@ class Reader:
         self.warnings: list[str] = []
         self.custom: Counter[str] = Counter()
         """Number of custom resources by kind."""
-        self._names = Random(0)
+        self._name_rng = Random(0)
 
     def read(self, name: str, text: str, *, is_wanted: bool = True) -> Iterator[Found]:
         """Yield the objects in the text of a manifest, with their places.
@@ -161,7 +161,7 @@ class Reader:
             self.warnings.append(str(found.fault("status", problem)))
             return item.evolve(status=item.status.evolve(capacity=WITH_DISK, allocatable=WITH_DISK))
         if is_wanted and meta.generate_name and not meta.name:
-            name = generated(meta.generate_name, self._names)
+            name = generated(meta.generate_name, self._name_rng)
             return item.evolve(metadata=meta.evolve(name=name))
         return item
 

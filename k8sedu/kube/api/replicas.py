@@ -46,5 +46,7 @@ def _wanted(found: ApiObject) -> int | None:
         return found.spec.replicas
     if isinstance(found, Job | CronJob):
         spec = found.spec if isinstance(found, Job) else found.spec.job_template.spec
-        return min(filter(None, (spec.parallelism, spec.completions))) if spec.parallelism else 0
+        if not spec.parallelism:
+            return 0
+        return min(spec.parallelism, spec.completions or spec.parallelism)
     return None

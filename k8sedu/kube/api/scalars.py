@@ -65,7 +65,7 @@ QUANTITY = 'a quantity such as "250m", "2" or "1Gi"'
 
 def read_time(found: Any, path: str) -> str:
     """Parse a time in the API's format."""
-    if time := isinstance(found, str) and _time(found):
+    if isinstance(found, str) and (time := _time(found)):
         return time
     raise FieldError(path, found, 'a time such as "2026-01-31T12:00:00Z"')
 

@@ -70,11 +70,8 @@ class Selector(NamedTuple):
 
     def matches(self, labels: Mapping[str, str]) -> bool:
         """Return whether the selector matches these labels."""
-        for (
-            key,
-            test,
-            values,
-        ) in self.requirements:  # a plain loop, since this runs millions of times
+        # A plain loop, since this runs millions of times.
+        for key, test, values in self.requirements:
             if not TESTS[test](labels.get(key), values):
                 return False
         return not self.selects_nothing
@@ -88,6 +85,8 @@ NOTHING = Selector(selects_nothing=True)
 
 
 def _compared(sign: int) -> Callable[[str | None, tuple[str, ...]], bool]:
+    """Return the test for `Gt` if the sign is 1, or for `Lt` if it is -1."""
+
     def test(label: str | None, values: tuple[str, ...]) -> bool:
         number = _whole(label or "")
         return number is not None and (number - int(values[0])) * sign > 0
@@ -96,11 +95,10 @@ def _compared(sign: int) -> Callable[[str | None, tuple[str, ...]], bool]:
 
 
 def _whole(text: str) -> int | None:
-    return (
-        int(text)
-        if re.fullmatch(r"[+-]?[0-9]{1,19}", text) and -(2**63) <= int(text) < 2**63
-        else None
-    )
+    if not re.fullmatch(r"[+-]?[0-9]{1,19}", text):
+        return None
+    number = int(text)
+    return number if -(2**63) <= number < 2**63 else None
 
 
 TESTS: dict[str, Callable[[str | None, tuple[str, ...]], bool]] = {
@@ -130,11 +128,10 @@ def requirement(key: str, operator: str, values: tuple[str, ...] = ()) -> Requir
         raise SelectorError(
             f"the operator of {key!r} is {operator!r}, expected one of {', '.join(TESTS)}"
         )
-    problem = qualified_name_problem(key) or _values_problem(
-        name, values, single=operator in EQUALITY
-    )
-    problem = problem or next(
-        (problem for value in values for problem in [label_value_problem(value)] if problem), ""
+    problem = (
+        qualified_name_problem(key)
+        or _values_problem(name, values, single=operator in EQUALITY)
+        or next(filter(None, map(label_value_problem, values)), "")
     )
     if problem:
         raise SelectorError(f"the condition on {key!r}: {problem}")
@@ -145,11 +142,9 @@ def _values_problem(operator: str, values: tuple[str, ...], *, single: bool) -> 
     if operator in {"Exists", "DoesNotExist"}:
         return f"expected no values for {operator}, got {', '.join(values)}" if values else ""
     if operator in {"Gt", "Lt"}:
-        return (
-            ""
-            if len(values) == 1 and _whole(values[0]) is not None
-            else f"expected one whole number for {operator}, got {list(values)}"
-        )
+        if len(values) == 1 and _whole(values[0]) is not None:
+            return ""
+        return f"expected one whole number for {operator}, got {list(values)}"
     if single and len(values) != 1:
         return f"expected exactly one value, got {len(values)}"
     return "" if values else f"expected at least one value for {operator}"
@@ -233,10 +228,12 @@ def parse(text: str) -> Selector:
         if not tokens.next:
             break
         tokens.take(
-            ",", expected="a comma or the end", told="found '{0}', expected: ',' or 'end of string'"
+            ",",
+            expected="a comma or the end",
+            server_message="found '{0}', expected: ',' or 'end of string'",
         )
         if not tokens.next:
-            raise tokens.refusal(
+            raise tokens.make_error(
                 "a condition after the comma", "found '{0}', expected: identifier after ','"
             )
     return Selector(tuple(requirements))
@@ -247,47 +244,51 @@ class _Tokens:
 
     def __init__(self, text: str) -> None:
         self.text = text
-        self._left: Iterator[re.Match[str]] = _TOKEN.finditer(text.rstrip())
-        self.next = self.is_word = ""
+        self._remaining: Iterator[re.Match[str]] = _TOKEN.finditer(text.rstrip())
+        self.next = ""
+        self.is_word = False
+        """True if the next token is a key or a value, and not an operator."""
         self.advance()
 
     def advance(self) -> str:
         taken = self.next
-        token = next(self._left, None)
+        token = next(self._remaining, None)
         self.next = (token[1] or token[2]) if token else ""
-        self.is_word = token[2] or "" if token else ""
+        self.is_word = token is not None and token[2] is not None
         return taken
 
-    def take(self, sign: str, *, expected: str, told: str) -> None:
+    def take(self, sign: str, *, expected: str, server_message: str) -> None:
         if self.next != sign or self.is_word:
-            raise self.refusal(expected, told)
+            raise self.make_error(expected, server_message)
         self.advance()
 
-    def word(self, expected: str) -> str:
+    def take_word(self, expected: str) -> str:
         if not self.is_word:
-            raise self.refusal(expected, f"{UNREADABLE} found '{{0}}', expected: identifier")
+            raise self.make_error(expected, f"{UNREADABLE} found '{{0}}', expected: identifier")
         return self.advance()
 
-    def refusal(self, expected: str, told: str) -> SelectorError:
-        met = repr(self.next) if self.next else "its end"
+    def make_error(self, expected: str, server_message: str) -> SelectorError:
+        actual = repr(self.next) if self.next else "its end"
         return SelectorError(
-            f"the selector {self.text!r} has {met} where {expected} is expected",
-            told.format(self.next),
+            f"the selector {self.text!r} has {actual} where {expected} is expected",
+            server_message.format(self.next),
         )
 
 
 def _requirement(tokens: _Tokens) -> Requirement:
     if tokens.next == "!":
         tokens.advance()
-        return requirement(tokens.word("a label"), "DoesNotExist")
-    key = tokens.word("a label")
+        return requirement(tokens.take_word("a label"), "DoesNotExist")
+    key = tokens.take_word("a label")
     if tokens.next in {"", ","}:
         return requirement(key, "Exists")
     sign = tokens.advance()
     if sign in EQUALITY:
         return requirement(key, sign, (tokens.advance() if tokens.is_word else "",))
     if sign in {">", "<"}:
-        return requirement(key, "Gt" if sign == ">" else "Lt", (tokens.word("a whole number"),))
+        return requirement(
+            key, "Gt" if sign == ">" else "Lt", (tokens.take_word("a whole number"),)
+        )
     if sign in _SET_WORDS:
         return requirement(key, _SET_WORDS[sign], _values(tokens))
     why = (
@@ -300,7 +301,7 @@ def _requirement(tokens: _Tokens) -> Requirement:
 
 
 def _values(tokens: _Tokens) -> tuple[str, ...]:
-    tokens.take("(", expected="(", told=f"{UNREADABLE} found '{{0}}' expected: '('")
+    tokens.take("(", expected="(", server_message=f"{UNREADABLE} found '{{0}}' expected: '('")
     values = [tokens.advance() if tokens.is_word else ""]
     while tokens.next == ",":
         tokens.advance()
@@ -308,7 +309,7 @@ def _values(tokens: _Tokens) -> tuple[str, ...]:
     tokens.take(
         ")",
         expected="a comma or )",
-        told=f"{UNREADABLE} found '{{0}}', expected: ',', ')' or identifier",
+        server_message=f"{UNREADABLE} found '{{0}}', expected: ',', ')' or identifier",
     )
     return tuple(sorted(set(values)))
 
@@ -357,4 +358,6 @@ def _field(part: str, text: str) -> FieldCondition:
             " field!=value"
         )
         raise SelectorError(why, f"invalid selector: '{text}'; can't understand '{part}'")
-    return FieldCondition(match[1].strip(), re.sub(r"\\(.)", r"\1", match[3]), match[2] != "!=")
+    path, operator, escaped_value = match.groups()
+    value = re.sub(r"\\(.)", r"\1", escaped_value)
+    return FieldCondition(path.strip(), value, equal=operator != "!=")

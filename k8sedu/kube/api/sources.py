@@ -100,7 +100,7 @@ def shorten_path(name: str) -> str:
 
 
 def _read_folder(
-    folder: Path, warn: Callable[[str], object], most_bytes: int
+    folder: Path, warn: Callable[[str], object], max_bytes: int
 ) -> Iterator[tuple[str, str]]:
     files = sorted(
         file for file in folder.rglob("*") if file.suffix.lower() in SUFFIXES and file.is_file()
@@ -119,7 +119,7 @@ def _read_folder(
             continue
         if file.stem == "kustomization":
             warn(f"skipped {file}; to apply it, use the output of: kubectl kustomize {file.parent}")
-        elif MANIFEST.search(text := read_text(file, most_bytes=most_bytes)):
+        elif MANIFEST.search(text := read_text(file, most_bytes=max_bytes)):
             if CONTENT.search(text):
                 yield str(file), text
         elif CONTENT.search(text):

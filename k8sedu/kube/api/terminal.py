@@ -44,7 +44,8 @@ def without_chatter(text: str) -> str:
     lines = 0
     start = 0
     while start < len(text):
-        end = text.find("\n", start) + 1 or len(text)
+        newline = text.find("\n", start)
+        end = len(text) if newline < 0 else newline + 1
         line = text[start:end].strip()
         if line and CHATTER.match(line) is None:
             break

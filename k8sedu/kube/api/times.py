@@ -22,6 +22,11 @@ TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(Z
 OTHERWISE = re.compile(
     r"(\d{4}-\d\d-\d\d)[ tT]+(\d\d:\d\d:\d\d(?:\.\d{1,9})?) ?(?:([zZ]|UTC)|([+-]\d\d):?(\d\d))?"
 )
+"""Matches a time as other programs write it, such as `2026-03-01 09:15:02 +0800`."""
+
+_DAYS_PER_ERA = 146_097
+_DAYS_BEFORE_1970 = 719_468
+"""The days from 0000-03-01, on which the first era begins, to 1970-01-01."""
 
 
 class TimeError(K8sEduError, ValueError):
@@ -42,7 +47,9 @@ def respelled(text: str) -> str:
     match = OTHERWISE.fullmatch(text)
     if match is None:
         return ""
-    return f"{match[1]}T{match[2]}{f'{match[4]}:{match[5]}' if match[4] else 'Z'}"
+    day, clock, _, offset_hours, offset_minutes = match.groups()
+    zone = f"{offset_hours}:{offset_minutes}" if offset_hours else "Z"
+    return f"{day}T{clock}{zone}"
 
 
 def to_text(now_ms: int) -> str:
@@ -76,6 +83,11 @@ def as_date_form(form: str, now_ms: int) -> str:
     """
     day, _, clock = to_text(now_ms).removesuffix("Z").partition("T")
     parts = dict(zip("YmdHMS", (*day.split("-"), *clock.split(":")), strict=True))
+    weekday = DAYS[now_ms // 86_400_000 % 7]
+    month_name = MONTHS[int(parts["m"]) - 1]
+    padded_day = f"{int(parts['d']):2}"
+    unix_seconds = str((UNIX_MS + now_ms) // 1000)
+    nanoseconds = f"{now_ms % 1000:03}000000"
     known = {
         **parts,
         "F": day,
@@ -83,13 +95,13 @@ def as_date_form(form: str, now_ms: int) -> str:
         "R": clock[:5],
         "Z": "UTC",
         "z": "+0000",
-        "a": DAYS[now_ms // 86_400_000 % 7],
-        "b": MONTHS[int(parts["m"]) - 1],
-        "e": f"{int(parts['d']):2}",
+        "a": weekday,
+        "b": month_name,
+        "e": padded_day,
         "n": "\n",
         "%": "%",
-        "s": str((UNIX_MS + now_ms) // 1000),
-        "N": f"{now_ms % 1000:03}000000",
+        "s": unix_seconds,
+        "N": nanoseconds,
     }
     return re.sub("%(.)", lambda found: known.get(found[1], found[0]), form)
 
@@ -101,7 +113,13 @@ def _second_text(seconds: int) -> str:
     """
     days, rest = divmod(seconds, 86_400)
     year, month, day = _date(days)
-    return f"{year:04}-{month:02}-{day:02}T{rest // 3600:02}:{rest // 60 % 60:02}:{rest % 60:02}Z"
+    return f"{year:04}-{month:02}-{day:02}T{_format_clock(rest)}Z"
+
+
+def _format_clock(second_of_day: int) -> str:
+    minutes, second = divmod(second_of_day, 60)
+    hour, minute = divmod(minutes, 60)
+    return f"{hour:02}:{minute:02}:{second:02}"
 
 
 def date_of(now_ms: int) -> tuple[int, int, int]:
@@ -132,10 +150,11 @@ def duration_text(ms: int) -> str:
         return f"{ms}ms"
     minutes, rest = divmod(ms, 60_000)
     hours, minutes = divmod(minutes, 60)
-    seconds = f"{rest // 1000}{f'.{rest % 1000:03}'.rstrip('0') if rest % 1000 else ''}s"
-    return (
-        f"{hours}h{minutes}m{seconds}" if hours else f"{minutes}m{seconds}" if minutes else seconds
-    )
+    fraction = f".{rest % 1000:03}".rstrip("0") if rest % 1000 else ""
+    seconds = f"{rest // 1000}{fraction}s"
+    if hours:
+        return f"{hours}h{minutes}m{seconds}"
+    return f"{minutes}m{seconds}" if minutes else seconds
 
 
 DURATION = re.compile(r"(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?)s)?(?:(\d+(?:\.\d+)?)ms)?")
@@ -172,7 +191,9 @@ def to_ms(text: str) -> int:
     match = TIME.fullmatch(text)
     if match is None:
         raise TimeError(f'"{text}" is not a valid time (for example "{EPOCH}")')
-    return (_seconds(text) - _EPOCH_S) * 1000 + int((match[7] or "0").ljust(9, "0")[:3])
+    fraction = match[7] or "0"
+    milliseconds = int(fraction.ljust(3, "0")[:3])
+    return (_seconds(text) - _EPOCH_S) * 1000 + milliseconds
 
 
 def to_letter(text: str) -> str:
@@ -183,8 +204,7 @@ def to_letter(text: str) -> str:
     """
     seconds = _seconds(text)
     year, month, day = _date(seconds // 86_400)
-    rest = seconds % 86_400
-    clock = f"{rest // 3600:02}:{rest // 60 % 60:02}:{rest % 60:02}"
+    clock = _format_clock(seconds % 86_400)
     return f"{DAYS[seconds // 86_400 % 7]}, {day:02} {MONTHS[month - 1]} {year:04} {clock} +0000"
 
 
@@ -232,32 +252,49 @@ def _seconds(text: str) -> int:
     assert match is not None
     year, month, day, hour, minute, second = (int(part) for part in match.groups()[:6])
     zone = match[8]
-    offset = (
-        0
-        if zone == "Z"
-        else (int(zone[1:3]) * 60 + int(zone[4:])) * (-60 if zone[0] == "+" else 60)
-    )
-    return _days(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second + offset
+    local_s = _days(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second
+    if zone == "Z":
+        return local_s
+    offset_s = int(zone[1:3]) * 3600 + int(zone[4:]) * 60  # such as +08:00
+    return local_s - offset_s if zone[0] == "+" else local_s + offset_s
 
 
 def _days(year: int, month: int, day: int) -> int:
     """Return the days since 1970-01-01. The year starts in March here, so that the leap day is its
     last day.
     """
-    year -= month <= 2
-    era, of_era = divmod(year, 400)
-    of_year = (153 * ((month + 9) % 12) + 2) // 5 + day - 1
-    return era * 146_097 + of_era * 365 + of_era // 4 - of_era // 100 + of_year - 719_468
+    if month <= 2:
+        year -= 1
+    era, year_of_era = divmod(year, 400)
+    months_since_march = (month + 9) % 12
+    day_of_year = _count_days_in_months(months_since_march) + day - 1
+    day_of_era = _count_days_in_years(year_of_era) + day_of_year
+    return era * _DAYS_PER_ERA + day_of_era - _DAYS_BEFORE_1970
+
+
+def _count_days_in_months(months_since_march: int) -> int:
+    """From March on, the lengths of the months repeat every 5 months, or 153 days."""
+    return (153 * months_since_march + 2) // 5
+
+
+def _count_days_in_years(years_of_era: int) -> int:
+    return 365 * years_of_era + years_of_era // 4 - years_of_era // 100
 
 
 @lru_cache(maxsize=64)  # few entries, since a run lasts only a few days
 def _date(days: int) -> tuple[int, int, int]:
-    era, of_era = divmod(days + 719_468, 146_097)
-    year = (of_era - of_era // 1460 + of_era // 36_524 - of_era // 146_096) // 365
-    of_year = of_era - (365 * year + year // 4 - year // 100)
-    shifted = (5 * of_year + 2) // 153
-    month = shifted + 3 if shifted < 10 else shifted - 9
-    return year + era * 400 + (month <= 2), month, of_year - (153 * shifted + 2) // 5 + 1
+    """Return the year, month and day that is this many days after 1970-01-01."""
+    era, day_of_era = divmod(days + _DAYS_BEFORE_1970, _DAYS_PER_ERA)
+    # One leap day every 4 years, none every 100 years, but one at the end of the era.
+    leap_days = day_of_era // 1460 - day_of_era // 36_524 + day_of_era // 146_096
+    year_of_era = (day_of_era - leap_days) // 365
+    day_of_year = day_of_era - _count_days_in_years(year_of_era)
+    months_since_march = (5 * day_of_year + 2) // 153
+    day = day_of_year - _count_days_in_months(months_since_march) + 1
+    year = era * 400 + year_of_era
+    if months_since_march < 10:
+        return year, months_since_march + 3, day
+    return year + 1, months_since_march - 9, day  # January or February
 
 
 _EPOCH_S = _seconds(EPOCH)
