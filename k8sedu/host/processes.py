@@ -63,7 +63,7 @@ Given = TypeVar("Given")
 `concurrent.futures.Executor`.
 """
 
-_LOST = "a worker process died unexpectedly: it was killed, or there was not enough memory"
+_WORKER_DIED = "a worker process died unexpectedly: it was killed, or there was not enough memory"
 
 
 class PoolError(K8sEduError, RuntimeError):
@@ -85,15 +85,15 @@ def pool(workers: int, *, fork: bool = False) -> Iterator[Executor]:
         PoolError: the user's process limit is reached.
     """
     WORKERS.check("the number of workers", workers)
-    made = _Pool()
+    executor = _Pool()
     try:
-        with undisturbed(), _packages_first():
-            made.begin(workers, forks=fork and can_fork())
-        yield made
-        made.shutdown()
+        with undisturbed(), _use_safe_path():
+            executor.begin(workers, forks=fork and can_fork())
+        yield executor
+        executor.shutdown()
     except BaseException:
         with undisturbed():
-            made.give_up()
+            executor.give_up()
         raise
 
 
@@ -134,9 +134,9 @@ def pack(value: object) -> bytes:
                 return marshal.loads, (marshal.dumps(part),)
             return super().reducer_override(part)
 
-    packed = BytesIO()
-    Packer(packed).dump(value)
-    return packed.getvalue()
+    buffer = BytesIO()
+    Packer(buffer).dump(value)
+    return buffer.getvalue()
 
 
 def visit_parts(value: object, visit: Callable[[object], None]) -> None:
@@ -153,25 +153,25 @@ def visit_parts(value: object, visit: Callable[[object], None]) -> None:
 
 def end_all() -> None:
     """Kill all workers of this process now."""
-    _end(multiprocessing.active_children())
+    _terminate_workers(multiprocessing.active_children())
 
 
-def _end(processes: Iterable[BaseProcess]) -> None:
+def _terminate_workers(processes: Iterable[BaseProcess]) -> None:
     """Let worker processes clean up for a short time, then kill them."""
-    started = list(processes)
-    for process in started:
+    workers = list(processes)
+    for process in workers:
         process.terminate()
-    last = time.monotonic() + GRACE_S
-    for process in started:
-        process.join(max(0.0, last - time.monotonic()))
-    for process in started:
+    deadline_s = time.monotonic() + GRACE_S
+    for process in workers:
+        process.join(max(0.0, deadline_s - time.monotonic()))
+    for process in workers:
         if process.pid and process.is_alive():
             kill_process(process.pid)  # loky's processes lack `kill`
         process.join()
 
 
 @contextmanager
-def _packages_first() -> Iterator[None]:
+def _use_safe_path() -> Iterator[None]:
     """Make new Python processes find the standard modules first, not a `random.py` in the current
     folder.
     """
@@ -202,28 +202,28 @@ def _loky_context() -> Any:
 # -- parent process --------------------------------------------------------------------------------
 
 
-class _Answer(Future[Any]):
+class _InterruptibleFuture(Future[Any]):
     """A future result. Waiting for it is interrupted regularly, so that Ctrl-C works."""
 
     def result(self, timeout: float | None = None) -> Any:
         """Return the value or raise the error."""
-        self._await(timeout)
+        self._wait_until_done(timeout)
         return super().result(0)
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         """Return the error, or None."""
-        self._await(timeout)
+        self._wait_until_done(timeout)
         return super().exception(0)
 
-    def _await(self, timeout: float | None) -> None:
-        last = math.inf if timeout is None else time.monotonic() + timeout
-        while not self.done() and (left := last - time.monotonic()) > 0:
+    def _wait_until_done(self, timeout: float | None) -> None:
+        deadline_s = math.inf if timeout is None else time.monotonic() + timeout
+        while not self.done() and (remaining_s := deadline_s - time.monotonic()) > 0:
             with contextlib.suppress(TimeoutError, CancelledError):
-                super().exception(min(left, GLANCE_S))
+                super().exception(min(remaining_s, GLANCE_S))
 
 
 class _Call(NamedTuple):
-    future: _Answer
+    future: _InterruptibleFuture
     work: tuple[Callable[..., Any], tuple[Any, ...], dict[str, Any]]
 
 
@@ -246,9 +246,9 @@ class _Pool(Executor):
         except (BlockingIOError, RuntimeError) as error:
             if isinstance(error, RuntimeError) and "new thread" not in str(error):
                 raise
-            met = f"cannot start {workers} processes ({error})"
+            problem = f"cannot start {workers} processes ({error})"
             raise PoolError(
-                f"{met}; close other programs, or raise the user's limit: ulimit -u 4096"
+                f"{problem}; close other programs, or raise the user's limit: ulimit -u 4096"
             ) from None
 
     def start(self, workers: int, *, forks: bool) -> None:
@@ -256,41 +256,43 @@ class _Pool(Executor):
         lock that is never released.
         """
         context: Any = multiprocessing.get_context("fork") if forks else _loky_context()
-        lifeline, held = context.Pipe(duplex=False)
-        self._lifeline += (lifeline, held)
+        lifeline, lifeline_writer = context.Pipe(duplex=False)
+        self._lifeline += (lifeline, lifeline_writer)
         # garbage collection in the copies would modify the shared memory
         gc.freeze()
         for _ in range(workers):
-            ours, theirs = context.Pipe()
+            parent_end, worker_end = context.Pipe()
             # A fork inherits the parent's end of every pipe, and has to close them.
-            parent_ends = [pipe for _, pipe in self._workers] + [ours, held]
+            parent_ends = [pipe for _, pipe in self._workers] + [parent_end, lifeline_writer]
             inherited = parent_ends if forks else []
-            process = context.Process(target=_work, args=(theirs, lifeline, inherited), daemon=True)
+            process = context.Process(
+                target=_run_worker, args=(worker_end, lifeline, inherited), daemon=True
+            )
             process.start()
-            theirs.close()
-            self._workers.append((process, ours))
+            worker_end.close()
+            self._workers.append((process, parent_end))
         gc.unfreeze()
         for process, pipe in self._workers:
             self._threads.append(
-                threading.Thread(target=self._serve, args=(process, pipe), daemon=True)
+                threading.Thread(target=self._feed_worker, args=(process, pipe), daemon=True)
             )
             self._live_workers += 1
         for thread in self._threads:
             thread.start()
 
-    def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> _Answer:
+    def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> _InterruptibleFuture:
         """Add a call to the queue, and return its future result."""
-        future = _Answer()
+        future = _InterruptibleFuture()
         with self._lock:
             if not self._live_workers:
-                raise BrokenProcessPool(_LOST)
+                raise BrokenProcessPool(_WORKER_DIED)
             self._calls.put(_Call(future, (fn, args, kwargs)))
         return future
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:  # noqa: FBT001, FBT002 (as in concurrent.futures)
         """Stop accepting calls, and wait for the results of the submitted ones."""
         if cancel_futures:
-            self._drop()
+            self._fail_queued_calls()
         for _ in self._threads:
             self._calls.put(None)
         if wait:
@@ -298,15 +300,15 @@ class _Pool(Executor):
                 while thread.is_alive():
                     thread.join(GLANCE_S)
             with undisturbed():
-                self._forget()
+                self._release_resources()
 
     def give_up(self) -> None:
         """Kill the workers now."""
-        self._drop()
-        _end(process for process, _ in self._workers)
+        self._fail_queued_calls()
+        _terminate_workers(process for process, _ in self._workers)
         self.shutdown()
 
-    def _forget(self) -> None:
+    def _release_resources(self) -> None:
         """Release the resources of the processes now. During garbage collection, a Ctrl-C in a
         callback would be lost.
         """
@@ -318,30 +320,30 @@ class _Pool(Executor):
         while self._lifeline:
             self._lifeline.pop().close()
 
-    def _serve(self, process: BaseProcess, pipe: Connection) -> None:
+    def _feed_worker(self, process: BaseProcess, pipe: Connection) -> None:
         """Send one worker one call after the other, in a thread. A worker exits when its pipe is
         closed.
         """
         with pipe:
             for call in iter(self._calls.get, None):
                 is_wanted = call.future.set_running_or_notify_cancel()
-                if is_wanted and not _answered(call, process, pipe):
+                if is_wanted and not _run_in_worker(call, process, pipe):
                     break
         with self._lock:
             self._live_workers -= 1
         if not self._live_workers:
-            self._drop()
+            self._fail_queued_calls()
 
-    def _drop(self) -> None:
+    def _fail_queued_calls(self) -> None:
         """Cancel the waiting calls, because no worker is left."""
         with contextlib.suppress(queue.Empty):
             while True:
                 call = self._calls.get_nowait()
                 if call and call.future.set_running_or_notify_cancel():
-                    call.future.set_exception(BrokenProcessPool(_LOST))
+                    call.future.set_exception(BrokenProcessPool(_WORKER_DIED))
 
 
-def _answered(call: _Call, process: BaseProcess, pipe: Connection) -> bool:
+def _run_in_worker(call: _Call, process: BaseProcess, pipe: Connection) -> bool:
     """Run a call in a worker. Return False if the worker has died."""
     try:
         pipe.send_bytes(pack(call.work))
@@ -350,7 +352,7 @@ def _answered(call: _Call, process: BaseProcess, pipe: Connection) -> bool:
             raise EOFError
         succeeded, answer = pipe.recv()
     except (EOFError, OSError):
-        call.future.set_exception(BrokenProcessPool(_LOST))
+        call.future.set_exception(BrokenProcessPool(_WORKER_DIED))
         return False
     except Exception as error:  # a pickle error belongs to the call that caused it
         call.future.set_exception(error)
@@ -369,24 +371,24 @@ class _Ended(BaseException):
     """Raised in a worker when the parent process wants it to exit."""
 
 
-def _work(pipe: Connection, lifeline: Connection, inherited: list[Connection]) -> None:
+def _run_worker(pipe: Connection, lifeline: Connection, inherited: list[Connection]) -> None:
     """The main function of a worker."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     block_ctrl_c(is_blocked=False)  # a program started here may enable Ctrl-C again
-    for other in inherited:
-        other.close()  # so that the worker notices a closed pipe
+    for parent_end in inherited:
+        parent_end.close()  # so that the worker notices a closed pipe
     if numpy_random := sys.modules.get("numpy.random"):
         numpy_random.seed()  # unlike Python's own generator, NumPy's is not reseeded after a fork
-    threading.Thread(target=_end_with_starter, args=(lifeline,), daemon=True).start()
+    threading.Thread(target=_exit_with_parent, args=(lifeline,), daemon=True).start()
     try:
         signal.signal(signal.SIGTERM, _raise_ended)
-        while _make_a_call(pipe):
+        while _serve_one_call(pipe):
             pass
     except _Ended:
         pass
 
 
-def _end_with_starter(lifeline: Connection) -> None:
+def _exit_with_parent(lifeline: Connection) -> None:
     wait([lifeline])
     os._exit(1)
 
@@ -396,13 +398,13 @@ def _raise_ended(*_: object) -> None:
     raise _Ended
 
 
-def _make_a_call(pipe: Connection) -> bool:
+def _serve_one_call(pipe: Connection) -> bool:
     """Receive a call and send back the answer. Return False if there are no more calls."""
     try:
         message = pipe.recv_bytes()
     except (EOFError, OSError):
         return False
-    answer = _answer(message)
+    answer = _execute_call(message)
     try:
         pipe.send_bytes(pack(answer))
     except OSError:
@@ -412,7 +414,7 @@ def _make_a_call(pipe: Connection) -> bool:
     return True
 
 
-def _answer(message: bytes) -> tuple[bool, Any]:
+def _execute_call(message: bytes) -> tuple[bool, Any]:
     try:
         function, args, kwargs = pickle.loads(message)
         return True, function(*args, **kwargs)

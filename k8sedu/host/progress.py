@@ -69,7 +69,9 @@ class Task:
 
     def line(self, *, elapsed_s: float, left_s: float | None = None) -> str:
         """Return the line that describes this task."""
-        times = [_rough(seconds) for seconds in (elapsed_s, left_s) if seconds is not None]
+        times = [
+            _format_duration(seconds) for seconds in (elapsed_s, left_s) if seconds is not None
+        ]
         timing = (ELAPSED if left_s is None else ELAPSED_AND_LEFT).in_().format(*times)
         if not self.total:
             return UNMEASURED.in_().format(what=self.what, time=timing)
@@ -94,7 +96,7 @@ def task(work: Task, *, wanted: bool | None = None) -> Iterator[None]:
         yield
         return
     work.is_hidden = wanted is False
-    screen = None if _tasks or work.is_hidden else _screen(is_wanted=bool(wanted))
+    screen = None if _tasks or work.is_hidden else _choose_screen(is_wanted=bool(wanted))
     _tasks.append(work)
     try:
         if screen is None:
@@ -103,7 +105,7 @@ def task(work: Task, *, wanted: bool | None = None) -> Iterator[None]:
             with _Painter(screen, is_immediate=bool(wanted)).painting():
                 yield
     finally:
-        _tasks[:] = [other for other in _tasks if other is not work]
+        _tasks[:] = [running for running in _tasks if running is not work]
 
 
 @contextmanager
@@ -143,13 +145,13 @@ def collected(
     wanted: bool | None = None,
 ) -> list[ItemT]:
     """Return the items of a slow iterator, and show how many are complete."""
-    found: list[ItemT] = []
-    with task(Task(in_language(what), total, in_language(unit), found.__len__), wanted=wanted):
-        found.extend(items)
-    return found
+    results: list[ItemT] = []
+    with task(Task(in_language(what), total, in_language(unit), results.__len__), wanted=wanted):
+        results.extend(items)
+    return results
 
 
-def _rough(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     if seconds < 100:
         return f"{seconds:.0f} s"
     return f"{seconds / 60:.0f} min" if seconds < 6_000 else f"{seconds / 3_600:.0f} h"
@@ -179,9 +181,11 @@ class _Painter:
 
     @contextmanager
     def painting(self) -> Iterator[None]:
-        thread = threading.Thread(target=self._paint, name="k8sedu progress", daemon=True)
+        thread = threading.Thread(
+            target=self._redraw_until_ended, name="k8sedu progress", daemon=True
+        )
         if self.is_immediate:
-            self._draw(self._line())
+            self._draw_line(self._describe_progress())
         with suppress(RuntimeError):  # a sandbox may allow no threads
             thread.start()
         try:
@@ -191,22 +195,22 @@ class _Painter:
             if thread.is_alive():
                 thread.join()
             if self.has_drawn:
-                self._draw("")
+                self._draw_line("")
 
-    def _paint(self) -> None:
+    def _redraw_until_ended(self) -> None:
         due_s = self.begun_s + (self.screen.every_s if self.is_immediate else AFTER_S)
         while not self.ended.wait(REDRAW_S):
-            line = self._line()
+            line = self._describe_progress()
             if line and time.monotonic() >= due_s and not _has_other_bar():
-                self._draw(line)
+                self._draw_line(line)
                 due_s = time.monotonic() + self.screen.every_s
 
-    def _draw(self, line: str) -> None:
+    def _draw_line(self, line: str) -> None:
         self.has_drawn = True
         with suppress(OSError, ValueError):  # a closed stream must not end the work
             self.screen.draw(escaped(line))
 
-    def _line(self) -> str:
+    def _describe_progress(self) -> str:
         """Describe the outermost task that knows its total, or else the innermost task."""
         tasks = _tasks[:]
         if not tasks or any(work.is_hidden for work in tasks):
@@ -218,10 +222,10 @@ class _Painter:
             self.first_look = (work, now_s, done)
         # what was complete at the first look may have come from a cache, so it sets no pace
         _, first_s, first_done = self.first_look
-        left_s = None
+        remaining_s = None
         if first_done < done < work.total:
-            left_s = max(1, (work.total - done) * (now_s - first_s) / (done - first_done))
-        return work.line(elapsed_s=now_s - self.begun_s, left_s=left_s)
+            remaining_s = max(1, (work.total - done) * (now_s - first_s) / (done - first_done))
+        return work.line(elapsed_s=now_s - self.begun_s, left_s=remaining_s)
 
 
 def _has_other_bar() -> bool:
@@ -230,7 +234,7 @@ def _has_other_bar() -> bool:
     return bool(getattr(bar, "_instances", None))
 
 
-def _screen(*, is_wanted: bool) -> _Screen | None:
+def _choose_screen(*, is_wanted: bool) -> _Screen | None:
     """Return where to draw, or None if nobody is looking."""
     processes = sys.modules.get("multiprocessing")
     is_worker = processes is not None and processes.parent_process() is not None
@@ -252,23 +256,23 @@ class _Terminal:
 
     def draw(self, line: str) -> None:
         # a line that wraps cannot be redrawn, and a Chinese character takes two columns
-        columns = _columns() - 1
-        while _width(line) > columns > 0:
+        columns = _count_terminal_columns() - 1
+        while _measure_width(line) > columns > 0:
             line = line[:-1]
         # spaces, not an escape code, which an older Windows console would print
         sys.stderr.write(f"\r{' ' * self.width}\r{line}")
         sys.stderr.flush()
-        self.width = _width(line)
+        self.width = _measure_width(line)
 
 
-def _columns() -> int:
+def _count_terminal_columns() -> int:
     try:
         return os.get_terminal_size(sys.stderr.fileno()).columns or 80
     except OSError:
         return 80
 
 
-def _width(line: str) -> int:
+def _measure_width(line: str) -> int:
     return sum(1 if letter.isascii() else 2 for letter in line)
 
 

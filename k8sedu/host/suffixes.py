@@ -50,6 +50,6 @@ def refusal(what: str, path: str | os.PathLike[str], suffixes: Sequence[str]) ->
     >>> refusal("a chart", "terms.gif", (".svg", ".png"))
     "cannot save a chart as 'terms.gif', expected a name that ends with .svg or .png"
     """
-    *others, last = suffixes
-    listed = f"{', '.join(others)} or {last}" if others else last
-    return f"cannot save {what} as {Path(path).name!r}, expected a name that ends with {listed}"
+    *all_but_last, last = suffixes
+    choices = f"{', '.join(all_but_last)} or {last}" if all_but_last else last
+    return f"cannot save {what} as {Path(path).name!r}, expected a name that ends with {choices}"

@@ -28,30 +28,30 @@ class ThreadTimer:
         self._interval_s = 0.0
         self._is_set = threading.Event()
         self._lock = threading.Lock()
-        threading.Thread(target=self._watch, name="k8sedu-timer", daemon=True).start()
+        threading.Thread(target=self._watch_clock, name="k8sedu-timer", daemon=True).start()
 
     def set(self, _which: int, seconds: float, again_s: float = 0) -> tuple[float, float]:
         """Set the timer, or stop it with 0, and return its earlier setting, as `setitimer` does."""
         with self._lock:
-            left_s = max(self._due_s - self._clock(), LOOK_S) if self._is_set.is_set() else 0
-            earlier = left_s, self._interval_s
-            self._start(seconds, again_s)
-        return earlier
+            remaining_s = max(self._due_s - self._clock(), LOOK_S) if self._is_set.is_set() else 0
+            previous_setting = remaining_s, self._interval_s
+            self._schedule_ring(seconds, again_s)
+        return previous_setting
 
-    def _start(self, seconds: float, again_s: float) -> None:
+    def _schedule_ring(self, seconds: float, interval_s: float) -> None:
         self._due_s = self._clock() + seconds
-        self._interval_s = again_s
+        self._interval_s = interval_s
         if seconds:
             self._is_set.set()
         else:
             self._is_set.clear()
 
-    def _watch(self) -> None:
+    def _watch_clock(self) -> None:
         while self._is_set.wait():
             time.sleep(LOOK_S)
             with self._lock:
                 if self._is_set.is_set() and self._clock() >= self._due_s:
-                    self._start(self._interval_s, self._interval_s)
+                    self._schedule_ring(self._interval_s, self._interval_s)
                     self._ring()
 
 

@@ -50,10 +50,10 @@ def server_context(certificate: str, key: str, authority: str) -> ssl.SSLContext
     context.verify_mode = ssl.CERT_OPTIONAL
     context.load_verify_locations(cadata=authority)
     with tempfile.TemporaryDirectory(prefix="k8sedu-") as folder:  # ssl reads keys from files only
-        place = Path(folder) / "server.pem"
-        place.touch(mode=0o600)
-        place.write_text(certificate + key, encoding="utf-8")
-        context.load_cert_chain(place)
+        pem_file = Path(folder) / "server.pem"
+        pem_file.touch(mode=0o600)
+        pem_file.write_text(certificate + key, encoding="utf-8")
+        context.load_cert_chain(pem_file)
     return context
 
 
@@ -92,24 +92,24 @@ def forward(
         identify: called with the forwarded connection and the name in the client's certificate,
             and again with None before that connection is closed.
     """
-    received = ssl.MemoryBIO()
-    sending = ssl.MemoryBIO()
-    tls = context.wrap_bio(received, sending, server_side=True)
+    incoming = ssl.MemoryBIO()
+    outgoing = ssl.MemoryBIO()
+    tls = context.wrap_bio(incoming, outgoing, server_side=True)
     with suppress(OSError):
         connection.settimeout(None)
-        while not _shakes_hands(tls, connection, received, sending):
+        while not _advance_handshake(tls, connection, incoming, outgoing):
             pass
-        with socket.create_connection(address) as inner:
-            link = inner.getsockname(), inner.getpeername()
-            identify(link, _owner(tls.getpeercert()))
+        with socket.create_connection(address) as backend:
+            link = backend.getsockname(), backend.getpeername()
+            identify(link, _read_subject(tls.getpeercert()))
             try:
-                _carry(tls, connection, inner, (received, sending))
+                _relay_traffic(tls, connection, backend, (incoming, outgoing))
             finally:
                 identify(link, None)  # any other program can get this port next
 
 
-def _shakes_hands(
-    tls: ssl.SSLObject, connection: socket.socket, received: ssl.MemoryBIO, sending: ssl.MemoryBIO
+def _advance_handshake(
+    tls: ssl.SSLObject, connection: socket.socket, incoming: ssl.MemoryBIO, outgoing: ssl.MemoryBIO
 ) -> bool:
     """Take the next step of the handshake. Return whether it is complete."""
     try:
@@ -118,45 +118,45 @@ def _shakes_hands(
     except ssl.SSLWantReadError:
         is_done = False
     finally:
-        connection.sendall(sending.read())
+        connection.sendall(outgoing.read())
     if not is_done:
         data = connection.recv(PIECE_BYTES)
         if not data:
             raise ConnectionError
-        received.write(data)
+        incoming.write(data)
     return is_done
 
 
-def _owner(certificate: Any) -> Owner:
+def _read_subject(certificate: Any) -> Owner:
     names = (certificate or {}).get("subject", ())
     return tuple((name, value) for part in names for name, value in part)
 
 
-def _carry(
+def _relay_traffic(
     tls: ssl.SSLObject,
     connection: socket.socket,
-    inner: socket.socket,
+    backend: socket.socket,
     buffers: tuple[ssl.MemoryBIO, ssl.MemoryBIO],
 ) -> None:
-    received, sending = buffers
+    incoming, outgoing = buffers
     while True:
         with suppress(ssl.SSLWantReadError):
             while data := tls.read(PIECE_BYTES):
-                inner.sendall(data)
+                backend.sendall(data)
             return  # the client has ended the connection
-        connection.sendall(sending.read())
-        readable, _, _ = select.select((connection, inner), (), ())
+        connection.sendall(outgoing.read())
+        readable, _, _ = select.select((connection, backend), (), ())
         if connection in readable:
             data = connection.recv(PIECE_BYTES)
             if not data:
                 return
-            received.write(data)
-        if inner in readable:
-            data = inner.recv(PIECE_BYTES)
+            incoming.write(data)
+        if backend in readable:
+            data = backend.recv(PIECE_BYTES)
             if not data:
                 with suppress(ssl.SSLError):
                     tls.unwrap()
-                connection.sendall(sending.read())
+                connection.sendall(outgoing.read())
                 return
             tls.write(data)
-            connection.sendall(sending.read())
+            connection.sendall(outgoing.read())

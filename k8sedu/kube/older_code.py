@@ -44,8 +44,8 @@ POD_PARTS = {"ephemeralcontainers": "ephemeralcontainers", "resize": "resize"}
 
 def as_written(document: dict[str, Any], kind: str) -> dict[str, Any]:
     """Return a document as clients receive it, in its own version or else in that of its kind."""
-    usual = next((version for version, name in KINDS if name == kind), "")
-    return go_form.as_written(document, document.get("apiVersion", usual), kind)
+    default_version = next((version for version, name in KINDS if name == kind), "")
+    return go_form.as_written(document, document.get("apiVersion", default_version), kind)
 
 
 def ended(text: str) -> str:
@@ -92,8 +92,10 @@ class Changes(Write):
         *,
         guard: Callable[[dict[str, Any]], None] = lambda _: None,
     ) -> None:
-        asked = ApiRequest(verb_of(request, place), place, None, request.query)
-        super().__init__(server, RestApi(server).with_body(request, asked), now_ms, guard=guard)
+        api_request = ApiRequest(verb_of(request, place), place, None, request.query)
+        super().__init__(
+            server, RestApi(server).with_body(request, api_request), now_ms, guard=guard
+        )
 
 
 def checked(document: Any, resource: Resource, request: Request) -> tuple[Any, list[str]]:

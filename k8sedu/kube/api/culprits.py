@@ -40,8 +40,8 @@ def find_unmet(selector: LabelSelector | None, labels: Mapping[str, str]) -> dic
     """
     if selector is None:
         return {}
-    wanted = selector.match_labels
-    unmet = {f"matchLabels.{key}": key for key in wanted if labels.get(key) != wanted[key]}
+    required = selector.match_labels
+    unmet = {f"matchLabels.{key}": key for key in required if labels.get(key) != required[key]}
     for index, expression in enumerate(selector.match_expressions):
         if not selectors.of(LabelSelector(match_expressions=(expression,))).matches(labels):
             part = "values[0]" if expression.values and expression.key in labels else "key"

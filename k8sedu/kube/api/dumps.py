@@ -65,25 +65,32 @@ def reduce_dump(objects: Sequence[ApiObject]) -> Iterator[ApiObject | None]:
     is not from a server stays the same.
     """
     present = {(item.kind, item.namespace, item.name) for item in objects}
-    has_own = any(item.namespace not in {"", *SYSTEM_NAMESPACES} for item in objects)
+    has_user_objects = any(item.namespace not in {"", *SYSTEM_NAMESPACES} for item in objects)
 
     def is_generated(item: ApiObject) -> bool:
         owner = item.controller
         if owner is None:
             return item.kind == "Endpoints" and ("Service", item.namespace, item.name) in present
         # `kubectl get deployments,pods` leaves out the ReplicaSets in between.
-        stem = owner.name.rpartition("-")[0] if owner.kind == "ReplicaSet" else ""
-        owners = {(owner.kind, item.namespace, owner.name), ("Deployment", item.namespace, stem)}
+        deployment_name = owner.name.rpartition("-")[0] if owner.kind == "ReplicaSet" else ""
+        owners = {
+            (owner.kind, item.namespace, owner.name),
+            ("Deployment", item.namespace, deployment_name),
+        }
         return not present.isdisjoint(owners)
 
     for item in objects:
         is_system = item.kind in RECORDS or (item.kind, item.name) in BUILT_IN
         if not is_exported(item):
             yield item
-        elif is_system or is_generated(item) or (has_own and item.namespace in SYSTEM_NAMESPACES):
+        elif (
+            is_system
+            or is_generated(item)
+            or (has_user_objects and item.namespace in SYSTEM_NAMESPACES)
+        ):
             yield None
         else:
-            document = _strip(plain(item))
+            document = _strip_server_fields(plain(item))
             _assume_present(document.get("spec"), NEEDED - {kind for kind, _, _ in present})
             yield type(item).of(document)
 
@@ -91,23 +98,25 @@ def reduce_dump(objects: Sequence[ApiObject]) -> Iterator[ApiObject | None]:
 def _assume_present(value: Any, kinds: frozenset[str]) -> None:
     """Let a Pod start without the kinds that were not exported."""
     if isinstance(value, list):
-        for each in value:
-            _assume_present(each, kinds)
+        for child in value:
+            _assume_present(child, kinds)
     elif isinstance(value, dict):
         if CLAIM in kinds and value.pop("persistentVolumeClaim", None):
             value["emptyDir"] = {}
-        for key, each in value.items():
-            if REFERENCES.get(key) in kinds and isinstance(each, dict):
-                each["optional"] = True
-            _assume_present(each, kinds)
+        for key, child in value.items():
+            if REFERENCES.get(key) in kinds and isinstance(child, dict):
+                child["optional"] = True
+            _assume_present(child, kinds)
 
 
-def _strip(document: dict[str, Any]) -> dict[str, Any]:
+def _strip_server_fields(document: dict[str, Any]) -> dict[str, Any]:
     """Return a document without the fields that a cluster has added."""
     kind = document["kind"]
     metadata = {key: value for key, value in document["metadata"].items() if key in OWN_METADATA}
-    notes = metadata.get("annotations", {}).items()
-    metadata["annotations"] = {key: text for key, text in notes if not key.startswith(SERVER_NOTES)}
+    annotation_items = metadata.get("annotations", {}).items()
+    metadata["annotations"] = {
+        key: text for key, text in annotation_items if not key.startswith(SERVER_NOTES)
+    }
     if kind != "Node":  # a node's size is in its status
         document.pop("status", None)
     spec = document.get("spec", {})
@@ -123,5 +132,7 @@ def _strip(document: dict[str, Any]) -> dict[str, Any]:
         # The token's volume needs a ConfigMap that dumps seldom have.
         for holder in (spec, *spec.get("containers", ()), *spec.get("initContainers", ())):
             for key in sorted(holder.keys() & {"volumes", "volumeMounts"}):
-                holder[key] = [each for each in holder[key] if not each["name"].startswith(TOKEN)]
+                holder[key] = [
+                    entry for entry in holder[key] if not entry["name"].startswith(TOKEN)
+                ]
     return {**document, "metadata": metadata}

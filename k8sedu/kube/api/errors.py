@@ -160,9 +160,9 @@ class AlreadyExistsError(ApiError, ValueError):
         """Return the error for an object. The name of an object stays in use until its deletion is
         complete.
         """
-        why = "object is being deleted: " if is_leaving else ""
+        prefix = "object is being deleted: " if is_leaving else ""
         return cls(
-            f'{why}{qualified(kind)} "{name}" already exists', details=details_of(kind, name)
+            f'{prefix}{qualified(kind)} "{name}" already exists', details=details_of(kind, name)
         )
 
 
@@ -264,9 +264,9 @@ class InvalidError(ApiError, ValueError):
         ]
         details = {"name": name, "group": group, "kind": kind, "causes": causes}
         qualified_kind = f"{kind}.{group}" if group else kind
-        named = f"{qualified_kind} " if qualified_kind else ""
+        prefix = f"{qualified_kind} " if qualified_kind else ""
         error = cls(
-            f'{named}"{name}" is invalid: {message}',
+            f'{prefix}"{name}" is invalid: {message}',
             details={part: value for part, value in details.items() if value},
         )
         error.problems = tuple(problems)
@@ -293,7 +293,7 @@ def invalid(field: str, met: object, why: str) -> Problem:
     >>> invalid("spec.replicas", -1, "must be greater than or equal to 0").sentence
     'spec.replicas: Invalid value: -1: must be greater than or equal to 0'
     """
-    message = f"Invalid value: {_quoted(met)}"
+    message = f"Invalid value: {_quote_value(met)}"
     if why:
         message += f": {why}"
     return Problem(field, message, value=met if isinstance(met, str) else "")
@@ -311,7 +311,7 @@ def not_found(field: str, met: str) -> Problem:
 
 def duplicate(field: str, met: str | int) -> Problem:
     """Return the problem for a duplicate value."""
-    return Problem(field, f"Duplicate value: {_quoted(met)}", "FieldValueDuplicate")
+    return Problem(field, f"Duplicate value: {_quote_value(met)}", "FieldValueDuplicate")
 
 
 def unsupported(field: str, met: object, allowed: tuple[str, ...]) -> Problem:
@@ -319,16 +319,16 @@ def unsupported(field: str, met: object, allowed: tuple[str, ...]) -> Problem:
     names = ", ".join(f'"{value}"' for value in allowed if value)
     return Problem(
         field,
-        f"Unsupported value: {_quoted(met)}: supported values: {names}",
+        f"Unsupported value: {_quote_value(met)}: supported values: {names}",
         "FieldValueNotSupported",
     )
 
 
-def _quoted(met: object) -> str:
+def _quote_value(value: object) -> str:
     """Return a value as the server writes it in messages: strings in quotes, with Unicode
     characters unchanged.
     """
-    return json.dumps(met, default=str, ensure_ascii=False, separators=(",", ":"))
+    return json.dumps(value, default=str, ensure_ascii=False, separators=(",", ":"))
 
 
 def go_text(value: Any) -> str:

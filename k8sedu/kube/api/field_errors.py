@@ -24,7 +24,7 @@ class FieldError(K8sEduError, ValueError):
         self.path = path
         self.met = met
         self.expected = expected
-        super().__init__(f"{path or 'the object'} is {_shown(met)}, expected {expected}")
+        super().__init__(f"{path or 'the object'} is {_describe_value(met)}, expected {expected}")
 
     def __reduce__(self) -> tuple[Any, ...]:
         return FieldError, (self.path, self.met, self.expected)
@@ -58,38 +58,38 @@ def nearest(name: str, known: Mapping[str, Any] | list[str]) -> str:
     """Return the last part of an error message: the known name that was probably meant, or a list
     of all known names.
     """
-    close = [candidate for candidate in known if _alike(name, candidate)]
-    if close:
-        return f"did you mean {close[0]!r}?"
-    listed = ", ".join(candidate for candidate in known if candidate != "extra")
-    return f"expected one of {listed}"
+    similar = [candidate for candidate in known if _differ_by_typo(name, candidate)]
+    if similar:
+        return f"did you mean {similar[0]!r}?"
+    choices = ", ".join(candidate for candidate in known if candidate != "extra")
+    return f"expected one of {choices}"
 
 
-def _shown(met: object) -> str:
-    if isinstance(met, str):
-        shortened = met if len(met) <= 60 else met[:59] + "…"
+def _describe_value(value: object) -> str:
+    if isinstance(value, str):
+        shortened = value if len(value) <= 60 else value[:59] + "…"
         return f'"{shortened}"'
-    if isinstance(met, bool) or met is None:
-        return {True: "true", False: "false", None: "null"}[met]
-    if isinstance(met, Mapping):
+    if isinstance(value, bool) or value is None:
+        return {True: "true", False: "false", None: "null"}[value]
+    if isinstance(value, Mapping):
         return "a mapping"
-    return "a list" if isinstance(met, list | tuple) else str(met)
+    return "a list" if isinstance(value, list | tuple) else str(value)
 
 
-def _alike(name: str, other: str) -> bool:
+def _differ_by_typo(name: str, candidate: str) -> bool:
     """Return whether two names differ only by a typo: the order or case of their letters, or one
     letter.
     """
-    first, two = (re.sub("_", "", word).lower() for word in (name, other))
-    if sorted(first) == sorted(two):
+    first, second = (re.sub("_", "", word).lower() for word in (name, candidate))
+    if sorted(first) == sorted(second):
         return True
-    if abs(len(first) - len(two)) > 1 or min(len(first), len(two)) < 4:
+    if abs(len(first) - len(second)) > 1 or min(len(first), len(second)) < 4:
         return False
     for index in range(len(first)):
         # The first name has an extra letter here, or a different one.
-        if _drop_letter(first, index) in {two, _drop_letter(two, index)}:
+        if _drop_letter(first, index) in {second, _drop_letter(second, index)}:
             return True
-    return any(_drop_letter(two, index) == first for index in range(len(two)))
+    return any(_drop_letter(second, index) == first for index in range(len(second)))
 
 
 def _drop_letter(word: str, index: int) -> str:

@@ -111,19 +111,19 @@ class Value:
     # are known to be valid
 
     def __init__(self, **given: Any) -> None:
-        self._take(given)
+        self._set_fields(given)
 
-    def _take(self, given: dict[str, Any]) -> None:
+    def _set_fields(self, values: dict[str, Any]) -> None:
         fields = _FIELDS[type(self)]
-        own = self.__dict__
-        if "kind" not in own and self.KIND:
-            own.update(api_version=self.API_VERSION, kind=self.KIND)
-        for name, value in given.items():
+        attributes = self.__dict__
+        if "kind" not in attributes and self.KIND:
+            attributes.update(api_version=self.API_VERSION, kind=self.KIND)
+        for name, value in values.items():
             if name not in fields:
                 raise TypeError(
                     f"{type(self).__name__} has no field {name!r}; {nearest(name, fields)}"
                 )
-            own[name] = value if isinstance(value, _IMMUTABLE) else freeze(value)
+            attributes[name] = value if isinstance(value, _IMMUTABLE) else freeze(value)
 
     @classmethod
     def of(cls, document: Mapping[str, Any], path: str = "") -> Self:
@@ -133,51 +133,51 @@ class Value:
             FieldError: the value of a field has the wrong type or form.
         """
         kind: Any = cls
-        made: Self = reader(kind)(document, path)
-        return made
+        parsed: Self = reader(kind)(document, path)
+        return parsed
 
     def document(self) -> dict[str, Any]:
         """Return the document of this value: plain dictionaries and lists with the API's field
         names.
         """
         kind: Any = type(self)
-        given = self.__dict__
-        written = {}
-        for name, wire in _written(kind, tuple(given)):
-            value = given[name]
+        attributes = self.__dict__
+        document = {}
+        for name, wire in _order_fields(kind, tuple(attributes)):
+            value = attributes[name]
             # Most fields are strings, and the call would cost more than the copy.
-            written[wire] = value if type(value) is str else plain(value)
-        if "extra" in given:
-            written.update({name: plain(value) for name, value in given["extra"].items()})
-        return written
+            document[wire] = value if type(value) is str else plain(value)
+        if "extra" in attributes:
+            document.update({name: plain(value) for name, value in attributes["extra"].items()})
+        return document
 
     def evolve(self, **changes: Any) -> Self:
         """Return a new value with these fields changed; the rest is shared."""
-        made = object.__new__(type(self))
-        made.__dict__.update(self.__dict__)
-        made._take(changes)
-        return made
+        copy = object.__new__(type(self))
+        copy.__dict__.update(self.__dict__)
+        copy._set_fields(changes)
+        return copy
 
     def replace(self, name: str, value: str | Value) -> Self:
         """Return a new value with one field changed, like `evolve`, but faster, because the field
         is not checked: it must exist.
         """
         cls = type(self)
-        made = object.__new__(cls)
-        own = made.__dict__
-        own.update(self.__dict__)
-        if cls.KIND and "kind" not in own:
-            own.update(api_version=cls.API_VERSION, kind=cls.KIND)
-        own[name] = value
-        return made
+        copy = object.__new__(cls)
+        attributes = copy.__dict__
+        attributes.update(self.__dict__)
+        if cls.KIND and "kind" not in attributes:
+            attributes.update(api_version=cls.API_VERSION, kind=cls.KIND)
+        attributes[name] = value
+        return copy
 
     def without(self, *names: str) -> Self:
         """Return a new value without these fields, as if they had never been set."""
-        made = object.__new__(type(self))
-        made.__dict__.update(
+        copy = object.__new__(type(self))
+        copy.__dict__.update(
             {name: value for name, value in self.__dict__.items() if name not in names}
         )
-        return made
+        return copy
 
     def gives(self, name: str) -> bool:
         """Return whether this field was set. `labels: {}` sets it, a missing `labels` does not."""
@@ -189,27 +189,27 @@ class Value:
     def __eq__(self, other: object) -> bool:
         if type(self) is not type(other):
             return NotImplemented
-        mine = self.__dict__
-        theirs = other.__dict__
-        if mine == theirs:
+        left = self.__dict__
+        right = other.__dict__
+        if left == right:
             return True
         # A field that only one side has set may still equal the other side's default.
-        return mine.keys() != theirs.keys() and all(
-            getattr(self, name) == getattr(other, name) for name in mine.keys() | theirs.keys()
+        return left.keys() != right.keys() and all(
+            getattr(self, name) == getattr(other, name) for name in left.keys() | right.keys()
         )
 
     def __hash__(self) -> int:
         kind: Any = type(self)
-        fields = _said_by_default(kind) | self.__dict__
+        fields = _find_nonempty_defaults(kind) | self.__dict__
         return hash(frozenset([field for field in fields.items() if field[1]]))
 
     def __repr__(self) -> str:
-        given = (
+        arguments = (
             f"{name}={self.__dict__[name]!r}"
             for name in fields_of(type(self))
             if name in self.__dict__
         )
-        return f"{type(self).__name__}({', '.join(given)})"
+        return f"{type(self).__name__}({', '.join(arguments)})"
 
     def __setattr__(self, name: str, value: object) -> NoReturn:
         raise TypeError(
@@ -238,8 +238,10 @@ def wire_name(name: str) -> str:
     >>> [wire_name(name) for name in ("node_name", "cluster_ip", "host_ips", "ip", "from_")]
     ['nodeName', 'clusterIP', 'hostIPs', 'ip', 'from']
     """
-    first, *rest = name.rstrip("_").split("_")
-    return first + "".join(SPELLED.get(word.capitalize(), word.capitalize()) for word in rest)
+    first, *later_words = name.rstrip("_").split("_")
+    return first + "".join(
+        SPELLED.get(word.capitalize(), word.capitalize()) for word in later_words
+    )
 
 
 class _Fields(dict[type[Value], Mapping[str, str]]):
@@ -264,7 +266,7 @@ def fields_of(cls: type[Value]) -> Mapping[str, str]:
 
 
 @cache
-def _said_by_default(cls: type[Value]) -> dict[str, Any]:
+def _find_nonempty_defaults(cls: type[Value]) -> dict[str, Any]:
     """Return the defaults of a class that are not empty, as Python name → value."""
     return {name: value for name in fields_of(cls) if (value := getattr(cls, name))}
 
@@ -281,11 +283,11 @@ def defaults_of(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
     (('protocol', 'TCP'), ('isOpen', False))
     """
     kind: Any = cls
-    return _defaults(kind)
+    return _compute_defaults(kind)
 
 
 @cache
-def _defaults(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
+def _compute_defaults(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
     hints = get_type_hints(cls, include_extras=True)
     defaults = ((name, wire, getattr(cls, name)) for name, wire in fields_of(cls).items() if wire)
     return tuple(
@@ -304,23 +306,25 @@ def reader(annotation: Any) -> Reader:
     origin = get_origin(annotation)
     arguments = get_args(annotation)
     if origin in {Union, types.UnionType}:
-        return _union([argument for argument in arguments if argument is not type(None)])
+        return _make_union_reader(
+            [argument for argument in arguments if argument is not type(None)]
+        )
     if origin is Annotated:
         return read_time
     if origin is Literal:
-        return _choice(arguments)
+        return _make_choice_reader(arguments)
     if origin is tuple:
-        return _list(arguments[0])
+        return _make_list_reader(arguments[0])
     if origin is not None and issubclass(origin, Mapping):
-        return _mapping(arguments[1])
+        return _make_mapping_reader(arguments[1])
     if isinstance(annotation, type) and issubclass(annotation, Value):
-        return _object(annotation)
+        return _make_object_reader(annotation)
     if annotation is Any:
-        return lambda found, _: freeze(plain(found))
+        return lambda data, _: freeze(plain(data))
     return SCALARS[annotation]
 
 
-class _Accepted:
+class _UncheckedObjects:
     """Counts the objects that parsers accepted unchanged, without knowing whether all their fields
     are valid.
     """
@@ -328,97 +332,99 @@ class _Accepted:
     number = 0
 
 
-def _accepted(found: Value) -> Value:
-    if not hasattr(found, "is_parsed"):
-        _Accepted.number += 1
-    return found
+def _accept_unchanged(value: Value) -> Value:
+    if not hasattr(value, "is_parsed"):
+        _UncheckedObjects.number += 1
+    return value
 
 
 _mark_parsed: Any = vars(Value)["is_parsed"].__set__
 
 
-def _object(cls: type[Value]) -> Reader:
+def _make_object_reader(cls: type[Value]) -> Reader:
     parts: dict[str, tuple[str, type | None, Reader]] | None = None
 
-    def read(found: Any, path: str) -> Value:
+    def read(data: Any, path: str) -> Value:
         nonlocal parts
-        if type(found) is cls:
-            return _accepted(found)
-        accepted = _Accepted.number
-        if type(found) is not dict and not isinstance(found, Mapping):
-            raise FieldError(path, found, f"a mapping with the fields of a {cls.__name__}")
+        if type(data) is cls:
+            return _accept_unchanged(data)
+        unchecked_before = _UncheckedObjects.number
+        if type(data) is not dict and not isinstance(data, Mapping):
+            raise FieldError(path, data, f"a mapping with the fields of a {cls.__name__}")
         if parts is None:
-            parts = _parts_of(cls)
-        made = object.__new__(cls)
-        given = made.__dict__
+            parts = _list_field_readers(cls)
+        instance = object.__new__(cls)
+        attributes = instance.__dict__
         extra: dict[str, Any] = {}
-        for wire, value in found.items():
+        for wire, value in data.items():
             if value is None:
                 continue
             if wire not in parts:
                 extra[wire] = freeze(value)
                 continue
-            name, kind, read_part = parts[wire]
-            if type(value) is kind:
-                given[name] = value
+            name, plain_type, read_part = parts[wire]
+            if type(value) is plain_type:
+                attributes[name] = value
             else:
-                given[name] = read_part(value, f"{path}.{wire}" if path else wire)
+                attributes[name] = read_part(value, f"{path}.{wire}" if path else wire)
         if extra:
-            given["extra"] = Frozen(extra)
-        if _Accepted.number == accepted:  # no unchecked object was found at any depth
-            _mark_parsed(made, True)  # noqa: FBT003 (a descriptor takes no keywords)
-        return made
+            attributes["extra"] = Frozen(extra)
+        if (
+            _UncheckedObjects.number == unchecked_before
+        ):  # no unchecked object was found at any depth
+            _mark_parsed(instance, True)  # noqa: FBT003 (a descriptor takes no keywords)
+        return instance
 
-    return _once(read) if cls.RECURS else read
+    return _cache_reader(read) if cls.RECURS else read
 
 
-def _parts_of(cls: type[Value]) -> dict[str, tuple[str, type | None, Reader]]:
+def _list_field_readers(cls: type[Value]) -> dict[str, tuple[str, type | None, Reader]]:
     """Return JSON name → Python name, type and parser of each field. Call this only after all
     classes exist, since a class may contain itself.
     """
     hints = get_type_hints(cls, include_extras=True)
     return {
-        wire: (name, _itself(hints[name]), reader(hints[name]))
+        wire: (name, _find_plain_type(hints[name]), reader(hints[name]))
         for name, wire in fields_of(cls).items()
         if wire
     }
 
 
-def _list(annotation: Any) -> Reader:
+def _make_list_reader(annotation: Any) -> Reader:
     read_item = reader(annotation)
-    kind = _itself(annotation)
+    kind = _find_plain_type(annotation)
 
-    def read(found: Any, path: str) -> Any:
-        if type(found) is not list and not isinstance(found, tuple | list):
-            raise FieldError(path, found, "a list")
-        if {kind}.issuperset(map(type, found)):
-            return tuple(found)
-        return tuple([read_item(value, f"{path}[{place}]") for place, value in enumerate(found)])
+    def read(data: Any, path: str) -> Any:
+        if type(data) is not list and not isinstance(data, tuple | list):
+            raise FieldError(path, data, "a list")
+        if {kind}.issuperset(map(type, data)):
+            return tuple(data)
+        return tuple([read_item(value, f"{path}[{index}]") for index, value in enumerate(data)])
 
     return read
 
 
-def _mapping(annotation: Any) -> Reader:
+def _make_mapping_reader(annotation: Any) -> Reader:
     read_item = reader(annotation)
-    kind = _itself(annotation)
+    kind = _find_plain_type(annotation)
 
-    def read(found: Any, path: str) -> Any:
-        if type(found) is not dict and not isinstance(found, Mapping):
-            raise FieldError(path, found, "a mapping")
-        if {kind}.issuperset(map(type, found.values())) and {str}.issuperset(map(type, found)):
-            return Frozen(found)
+    def read(data: Any, path: str) -> Any:
+        if type(data) is not dict and not isinstance(data, Mapping):
+            raise FieldError(path, data, "a mapping")
+        if {kind}.issuperset(map(type, data.values())) and {str}.issuperset(map(type, data)):
+            return Frozen(data)
         return Frozen(
             {
                 str(key): read_item(value, f"{path}.{key}")
-                for key, value in found.items()
+                for key, value in data.items()
                 if value is not None
             }
         )
 
-    return _once(read) if annotation is Quantity else read
+    return _cache_reader(read) if annotation is Quantity else read
 
 
-def _itself(annotation: Any) -> type | None:
+def _find_plain_type(annotation: Any) -> type | None:
     """Return the type if its values need no conversion, otherwise None. Most fields are plain
     strings, and a function call for each would be slow.
     """
@@ -426,7 +432,7 @@ def _itself(annotation: Any) -> type | None:
     return kinds[0] if len(kinds) == 1 and kinds[0] in {str, int, bool} else None
 
 
-def _once(read: Reader) -> Reader:
+def _cache_reader(read: Reader) -> Reader:
     """Return a parser that parses equal values only once and shares the result, because a thousand
     nodes can have the same images. Values are equal if their serialized bytes are.
     """
@@ -435,41 +441,41 @@ def _once(read: Reader) -> Reader:
     def read_bytes(part: bytes) -> Any:
         return read(marshal.loads(part), "")
 
-    def read_once(found: Any, path: str) -> Any:
-        if isinstance(found, Value):
-            return read(found, path)
+    def read_once(data: Any, path: str) -> Any:
+        if isinstance(data, Value):
+            return read(data, path)
         try:
-            return read_bytes(marshal.dumps(found, 2))
+            return read_bytes(marshal.dumps(data, 2))
         except ValueError:  # invalid, so the error needs the path; or not plain data
-            return read(found, path)
+            return read(data, path)
 
     return read_once
 
 
-def _union(arguments: list[Any]) -> Reader:
+def _make_union_reader(arguments: list[Any]) -> Reader:
     if len(arguments) == 1:
         return reader(arguments[0])
     kinds = tuple(arguments)
 
-    def read(found: Any, path: str) -> Any:
-        if type(found) not in kinds:
-            raise FieldError(path, found, " or ".join(EXPECTED[kind] for kind in kinds))
-        return found
+    def read(data: Any, path: str) -> Any:
+        if type(data) not in kinds:
+            raise FieldError(path, data, " or ".join(EXPECTED[kind] for kind in kinds))
+        return data
 
     return read
 
 
-def _choice(allowed: tuple[Any, ...]) -> Reader:
-    def read(found: Any, path: str) -> Any:
-        if found not in allowed or isinstance(found, bool):
-            close = [choice for choice in allowed if str(choice).lower() == str(found).lower()]
+def _make_choice_reader(allowed: tuple[Any, ...]) -> Reader:
+    def read(data: Any, path: str) -> Any:
+        if data not in allowed or isinstance(data, bool):
+            similar = [choice for choice in allowed if str(choice).lower() == str(data).lower()]
             expected = (
-                f"{close[0]} (case-sensitive)"
-                if close
+                f"{similar[0]} (case-sensitive)"
+                if similar
                 else f"one of {', '.join(choice for choice in allowed if choice)}"
             )
-            raise ChoiceError(path, found, expected, allowed)
-        return found
+            raise ChoiceError(path, data, expected, allowed)
+        return data
 
     return read
 
@@ -478,14 +484,14 @@ def _choice(allowed: tuple[Any, ...]) -> Reader:
 
 
 @lru_cache(maxsize=4096)
-def _written(cls: Hashable, given: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
+def _order_fields(cls: Hashable, names: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
     """Return the fields that were set, in the order of the class, with their JSON names. The result
     is cached, because most objects of a class set the same ones.
     """
     return tuple(
         (name, wire)
         for name, wire in _FIELDS[cast("type[Value]", cls)].items()
-        if name in given and wire
+        if name in names and wire
     )
 
 
@@ -496,11 +502,13 @@ def shallow(value: Value | Quantity) -> Any:
     if isinstance(value, Quantity):
         return str(value)
     kind: Any = type(value)
-    given = value.__dict__
-    written = {}
-    for name, wire in _written(kind, tuple(given)):  # a comprehension is slower in Python 3.11
-        written[wire] = given[name]
-    return {**written, **given["extra"]} if "extra" in given else written
+    values = value.__dict__
+    document = {}
+    for name, wire in _order_fields(
+        kind, tuple(values)
+    ):  # a comprehension is slower in Python 3.11
+        document[wire] = values[name]
+    return {**document, **values["extra"]} if "extra" in values else document
 
 
 def quoted(value: Value) -> dict[str, Any]:
@@ -556,9 +564,11 @@ def has_same_document(ours: Any, theirs: Any) -> bool:
         if type(ours) is tuple:
             return len(ours) == len(theirs) and all(map(has_same_document, ours, theirs))
         if isinstance(ours, Value) and vars(ours).keys() == vars(theirs).keys():
-            own = vars(ours)
-            other = vars(theirs)
-            return all(has_same_document(part, other[name]) for name, part in own.items())
+            our_parts = vars(ours)
+            their_parts = vars(theirs)
+            return all(
+                has_same_document(part, their_parts[name]) for name, part in our_parts.items()
+            )
     return bool(plain(ours) == plain(theirs))
 
 

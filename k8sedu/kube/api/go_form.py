@@ -48,83 +48,83 @@ def as_written(document: Document, version: str, kind: str) -> Document:
         return {name: part for name, part in document.items() if part or name != "subsets"}
     if kind == "EndpointSlice":
         return document | {name: document.get(name) or None for name in ("endpoints", "ports")}
-    parts = by_word(type_of(version, kind))
-    if "status" not in parts:
+    fields = by_word(type_of(version, kind))
+    if "status" not in fields:
         return document
-    status = _writer(parts["status"].type)(document.get("status") or {})
+    status = _make_writer(fields["status"].type)(document.get("status") or {})
     if kind == "Pod" and "status" in document:
-        status = _pod_status(status, document.get("metadata", {}).get("generation", 1))
-        status = _with_resources(status, document.get("spec") or {})
-    made = {**document, "status": status}
-    if "spec" in document and "spec" in parts:
-        made["spec"] = _kept(document["spec"], parts["spec"].type)
-    return made
+        status = _complete_pod_status(status, document.get("metadata", {}).get("generation", 1))
+        status = _add_container_resources(status, document.get("spec") or {})
+    result = {**document, "status": status}
+    if "spec" in document and "spec" in fields:
+        result["spec"] = _omit_empty_fields(document["spec"], fields["spec"].type)
+    return result
 
 
 @cache
-def _omitted(held: str) -> tuple[frozenset[str], frozenset[str]]:
+def _list_omitted_fields(go_type: str) -> tuple[frozenset[str], frozenset[str]]:
     """Return two sets of fields of a type: those omitted when null, and those omitted when zero."""
-    known = by_word(held).items()
+    fields = by_word(go_type).items()
     return (
-        frozenset(name for name, field in known if field.omits_null),
-        frozenset(name for name, field in known if field.omits_zero),
+        frozenset(name for name, field in fields if field.omits_null),
+        frozenset(name for name, field in fields if field.omits_zero),
     )
 
 
-def _kept(value: Document, held: str) -> Document:
+def _omit_empty_fields(value: Document, go_type: str) -> Document:
     """Return a mapping without the empty fields that Go omits."""
-    null, zero = _omitted(held)
-    gone = [
+    omitted_if_null, omitted_if_zero = _list_omitted_fields(go_type)
+    omitted = [
         name
         for name, part in value.items()
-        if not part and name in (null if part is None else zero)
+        if not part and name in (omitted_if_null if part is None else omitted_if_zero)
     ]
-    return {name: part for name, part in value.items() if name not in gone} if gone else value
+    return {name: part for name, part in value.items() if name not in omitted} if omitted else value
 
 
 @cache
-def _writer(held: str) -> Callable[[Any], Any]:
+def _make_writer(go_type: str) -> Callable[[Any], Any]:
     """Return a function that writes a value of a Go type: it adds the empty fields that Go writes
     and removes the others. It is cached for each type, since every response uses it.
     """
-    if held.startswith("*"):
-        return _writer(held[1:])
-    if held.startswith("[]"):
-        item = _writer(held[2:])
-        if item is _as_it_is:
-            return _as_it_is
-        return lambda value: [item(item_value) for item_value in value]
-    known = by_word(held)
-    if not known:
-        return _as_it_is
-    always = {
-        name: _zero(field.type)
-        for name, field in known.items()
+    if go_type.startswith("*"):
+        return _make_writer(go_type[1:])
+    if go_type.startswith("[]"):
+        write_item = _make_writer(go_type[2:])
+        if write_item is _write_unchanged:
+            return _write_unchanged
+        return lambda value: [write_item(element) for element in value]
+    fields = by_word(go_type)
+    if not fields:
+        return _write_unchanged
+    zero_values = {
+        name: _make_zero_value(field.type)
+        for name, field in fields.items()
         if field.is_kept or is_struct(field.type)
     }
-    writers = ((name, _writer(field.type)) for name, field in known.items())
-    inside = [(name, write) for name, write in writers if write is not _as_it_is]
+    writers = ((name, _make_writer(field.type)) for name, field in fields.items())
+    nested_writers = [(name, write) for name, write in writers if write is not _write_unchanged]
 
     def write(value: Document) -> Document:
-        made = _kept({**always, **value}, held)
-        for name, write_part in inside:
-            if made.get(name) is not None:
-                made[name] = write_part(made[name])
-        return made
+        result = _omit_empty_fields({**zero_values, **value}, go_type)
+        for name, write_part in nested_writers:
+            if result.get(name) is not None:
+                result[name] = write_part(result[name])
+        return result
 
     return write
 
 
-def _as_it_is(value: Any) -> Any:
+def _write_unchanged(value: Any) -> Any:
     return value
 
 
-def _zero(held: str) -> Any:
+def _make_zero_value(go_type: str) -> Any:
     """Return what Go writes for an unset field; the fields of a struct are added later."""
-    if by_word(held):
+    if by_word(go_type):
         return {}
-    is_null = held[0] in "*[" or is_struct(held)  # "*" starts a pointer, and "[" a slice
-    return ZERO.get(held, None if is_null else "")
+    is_null = go_type[0] in "*[" or is_struct(go_type)  # "*" starts a pointer, and "[" a slice
+    return ZERO.get(go_type, None if is_null else "")
 
 
 ZERO: Mapping[str, Any] = {"bool": False, "int32": 0, "int64": 0, "intstr.IntOrString": 0}
@@ -145,23 +145,23 @@ def without_zeros(found: Any, held: str) -> Any:
         if not is_struct(item_type):
             return found
         return [without_zeros(item, item_type) for item in found]
-    known = by_word(held) if isinstance(found, dict) else {}
-    if not known:
+    fields = by_word(held) if isinstance(found, dict) else {}
+    if not fields:
         return found
     return {
-        name: without_zeros(part, known[name].type) if name in known else part
-        for name, part in _kept(found, held).items()
+        name: without_zeros(part, fields[name].type) if name in fields else part
+        for name, part in _omit_empty_fields(found, held).items()
         if part is not None
     }
 
 
-def _pod_status(status: Document, generation: int) -> Document:
+def _complete_pod_status(status: Document, generation: int) -> Document:
     """Return the status of a Pod: each condition gets its `observedGeneration`, and each image its
     registry.
     """
-    pruned = dict(status)
+    completed = dict(status)
     if "conditions" in status:
-        pruned["conditions"] = [
+        completed["conditions"] = [
             dict(condition)
             if condition["type"] == "PodScheduled"
             else {"observedGeneration": generation, **condition}
@@ -169,34 +169,34 @@ def _pod_status(status: Document, generation: int) -> Document:
         ]
     for name in ("containerStatuses", "initContainerStatuses"):
         if name in status:
-            pruned[name] = [
+            completed[name] = [
                 {**container_status, "image": qualified(container_status["image"])}
                 for container_status in status[name]
             ]
     if "startTime" in status:
-        pruned["observedGeneration"] = generation
-    return pruned
+        completed["observedGeneration"] = generation
+    return completed
 
 
-def _with_resources(status: Document, spec: Document) -> Document:
+def _add_container_resources(status: Document, spec: Document) -> Document:
     """Add the resources of running containers to the status. They are copied from the spec, unless
     the Pod is being resized.
     """
-    sizes = {
+    resources_by_name = {
         container["name"]: container["resources"]
         for container in spec.get("containers") or ()
         if container.get("resources")
     }
-    known = status.get("containerStatuses")
+    container_statuses = status.get("containerStatuses")
     if (
-        not sizes
-        or not known
+        not resources_by_name
+        or not container_statuses
         or any("Resize" in condition["type"] for condition in status.get("conditions") or ())
     ):
         return status
     updated = []
-    for container in known:
-        resources = sizes.get(container["name"])
+    for container in container_statuses:
+        resources = resources_by_name.get(container["name"])
         if resources and container.get("state", {}).get("running"):
             allocated = resources.get("requests") or {}
             updated.append({**container, "allocatedResources": allocated, "resources": resources})

@@ -122,10 +122,10 @@ class Kinds:
         Raises:
             UnknownKindError: the server does not serve this kind.
         """
-        found = self.of(version, name) if version else self.resource(name)
-        if found is None:
+        cls = self.of(version, name) if version else self.resource(name)
+        if cls is None:
             raise UnknownKindError(f"the cluster has no kind {name!r} in version {version}")
-        return found
+        return cls
 
     def read(self, document: Mapping[str, Any]) -> ApiObject:
         """Parse a document into an object of its kind, as `read` does."""
@@ -186,7 +186,7 @@ def read(document: Mapping[str, Any] | ApiObject) -> ApiObject:
     if not isinstance(document, Mapping):
         raise FieldError("", document, "an object: a mapping with apiVersion, kind and metadata")
     document = converted(document)
-    version, kind = (_said(document, name) for name in ("apiVersion", "kind"))
+    version, kind = (_require_string(document, name) for name in ("apiVersion", "kind"))
     return (KINDS.get((version, kind)) or ALIKE.get((version, kind)) or ApiObject).of(document)
 
 
@@ -196,7 +196,7 @@ def converted(document: Mapping[str, Any]) -> Mapping[str, Any]:
     return convert(document) if convert is not None else document
 
 
-def _said(document: Mapping[str, Any], name: str) -> str:
+def _require_string(document: Mapping[str, Any], name: str) -> str:
     text = document.get(name)
     if not isinstance(text, str) or not text:
         example = "v1" if name == "apiVersion" else "Pod"

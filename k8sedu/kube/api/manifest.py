@@ -81,9 +81,11 @@ class Part(NamedTuple):
 
     def line(self, path: str = "") -> int:
         """Return the line of a field of the object."""
-        whole = f"{self.path}.{path}".strip(".") if not path.startswith("[") else self.path + path
+        full_path = (
+            f"{self.path}.{path}".strip(".") if not path.startswith("[") else self.path + path
+        )
         try:
-            return line_of(self.whole.node, whole)
+            return line_of(self.whole.node, full_path)
         except YamlError:
             return 1
 
@@ -133,14 +135,14 @@ class Found(NamedTuple):
         `is_strict` is set, the errors for unknown fields begin like those of strict decoding.
         """
         prefix = "strict decoding error: " if is_strict else ""
-        wrong: list[ManifestError] = []
+        invalid: list[ManifestError] = []
         unknown: list[ManifestError] = []
         for problem in examined(self.document, release):
             if isinstance(problem, Unknown):
                 unknown.append(self.fault(problem.path, prefix + problem.sentence))
             else:
-                wrong.append(self.fault(problem.path, str(problem)))
-        return wrong, unknown
+                invalid.append(self.fault(problem.path, str(problem)))
+        return invalid, unknown
 
 
 def load(text: str, source: str = "the manifest", *, strict: bool = False) -> tuple[ApiObject, ...]:
@@ -164,7 +166,7 @@ def load(text: str, source: str = "the manifest", *, strict: bool = False) -> tu
     """
     with collector_asleep():
         return tuple(
-            _strict(document) if strict else document.object for document in read(text, source)
+            _check_strictly(entry) if strict else entry.object for entry in read(text, source)
         )
 
 
@@ -191,13 +193,13 @@ def read(
     text = without_chatter(text.lstrip("\ufeff"))
     for part in parts(text, source, twice=twice):
         try:
-            documents = _read(part, text, source)
+            entry = _parse_part(part, text, source)
         except ManifestError as error:
             if faulty is None:
                 raise
             faulty.append(error)
         else:
-            yield documents
+            yield entry
 
 
 def parts(
@@ -211,7 +213,7 @@ def parts(
     """
     text = without_chatter(text.lstrip("\ufeff"))
     try:
-        yield from _parts(text, source, twice)
+        yield from _split_into_parts(text, source, twice)
     except YamlError as error:
         raise ManifestError(source, *explained(text, error)) from None
 
@@ -220,8 +222,8 @@ def explained(text: str, error: YamlError) -> tuple[int, str]:
     """Return the line and the cause of a YAML error: the text has a different format, or contains a
     character that looks like another one.
     """
-    if known := recognised(text):
-        return known
+    if other_format := recognised(text):
+        return other_format
     is_syntax_error = error.problem.startswith("not valid YAML")
     typo = slip(text, error.line) if is_syntax_error else None
     line, description = typo or (error.line, "")
@@ -230,53 +232,63 @@ def explained(text: str, error: YamlError) -> tuple[int, str]:
     return line, in_plain_words(error.problem)
 
 
-def _parts(text: str, source: str, duplicate_keys: list[YamlError] | None) -> Iterator[Part]:
+def _split_into_parts(
+    text: str, source: str, duplicate_keys: list[YamlError] | None
+) -> Iterator[Part]:
     if text.count("\n---") > MOST_OBJECTS:
-        raise _too_many(source)
+        raise _make_limit_error(source)
     is_json = text.lstrip().startswith("{") and TEMPLATE.match(text.lstrip()) is None
-    for whole in (
-        _json_or_yaml(text, source, duplicate_keys) if is_json else documents(text, duplicate_keys)
+    for document in (
+        _parse_json_or_yaml(text, source, duplicate_keys)
+        if is_json
+        else documents(text, duplicate_keys)
     ):
-        items = whole.value.get("items") if isinstance(whole.value, Mapping) else whole.value
+        items = (
+            document.value.get("items") if isinstance(document.value, Mapping) else document.value
+        )
         if isinstance(items, list) and len(items) > MOST_OBJECTS:
-            raise _too_many(source)
-        yield from _unpacked(Part(whole.value, "", whole))
+            raise _make_limit_error(source)
+        yield from _flatten_lists(Part(document.value, "", document))
 
 
-def _too_many(source: str) -> ManifestError:
+def _make_limit_error(source: str) -> ManifestError:
     return ManifestError(source, 1, f"more than {MOST_OBJECTS:,} objects, which is the limit")
 
 
-def _json_or_yaml(text: str, source: str, duplicate_keys: list[YamlError] | None) -> list[Document]:
+def _parse_json_or_yaml(
+    text: str, source: str, duplicate_keys: list[YamlError] | None
+) -> list[Document]:
     """Return the documents in input that begins with a brace: {kind: Pod} is not JSON, but valid
     YAML.
     """
     try:
-        return list(_json_documents(text, source))
-    except ManifestError as no_json:
+        return list(_parse_json_documents(text, source))
+    except ManifestError as json_error:
         if len(text) > LONGEST_BY_HAND:
             raise
         try:
             return list(documents(text, duplicate_keys))
         except YamlError:
-            raise no_json from None
+            raise json_error from None
 
 
-def _unpacked(part: Part) -> Iterator[Part]:
+def _flatten_lists(part: Part) -> Iterator[Part]:
     """Yield the objects in a list of kind `List`; yield any other object itself."""
     value = part.value
     if isinstance(value, list):
-        for place, item in enumerate(value):
-            yield from _unpacked(Part(item, f"[{place}]", part.whole))
+        for index, item in enumerate(value):
+            yield from _flatten_lists(Part(item, f"[{index}]", part.whole))
     elif (
         isinstance(value, Mapping)
         and str(value.get("kind", "")).endswith("List")
         and isinstance(value.get("items"), list)
     ):
         is_exported = _is_exported(value)
-        for place, item in enumerate(value["items"]):
-            path = f"{part.path}.items[{place}]".lstrip(".")
-            yield from _unpacked(Part(_with_kind(item, value), path, part.whole, is_exported))
+        for index, item in enumerate(value["items"]):
+            path = f"{part.path}.items[{index}]".lstrip(".")
+            yield from _flatten_lists(
+                Part(_add_item_kind(item, value), path, part.whole, is_exported)
+            )
     else:
         yield part
 
@@ -291,30 +303,30 @@ def _is_exported(value: Any) -> bool:
     )
 
 
-def _with_kind(item: Any, holder: Mapping[str, Any]) -> Any:
+def _add_item_kind(item: Any, list_document: Mapping[str, Any]) -> Any:
     """Return an item of a list with its kind: the items of a PodList omit theirs."""
-    if not isinstance(item, Mapping) or "kind" in item or holder["kind"] == "List":
+    if not isinstance(item, Mapping) or "kind" in item or list_document["kind"] == "List":
         return item
     return {
-        "apiVersion": holder.get("apiVersion"),
-        "kind": holder["kind"].removesuffix("List"),
+        "apiVersion": list_document.get("apiVersion"),
+        "kind": list_document["kind"].removesuffix("List"),
         **item,
     }
 
 
-def _json_documents(text: str, source: str) -> Iterator[Document]:
+def _parse_json_documents(text: str, source: str) -> Iterator[Document]:
     """Yield one or several JSON values. Their lines are found as in YAML, of which JSON is nearly a
     subset.
     """
     decoder = json.JSONDecoder()
     end = 0
     line = 0
-    counted = 0
+    counted_until = 0
     as_yaml = text.replace("\t", " ")
     try:
         while (start := _BLANK.match(text, end).end()) < len(text):  # type: ignore[union-attr]  # it always matches
-            line = line + text.count("\n", counted, start)
-            counted = start
+            line = line + text.count("\n", counted_until, start)
+            counted_until = start
             value, end = decoder.raw_decode(text, start)
             # this check is too slow for long text from a program, for which only Python's own limit
             # applies
@@ -327,7 +339,7 @@ def _json_documents(text: str, source: str) -> Iterator[Document]:
         raise ManifestError(source, line + 1, TOO_DEEP) from None
 
 
-def _read(part: Part, text: str, source: str) -> Found:
+def _parse_part(part: Part, text: str, source: str) -> Found:
     try:
         return Found(kinds.read(part.value), part, source)
     except RecursionError:
@@ -336,29 +348,29 @@ def _read(part: Part, text: str, source: str) -> Found:
         if error.path in {"", "apiVersion", "kind"}:
             if problem := recognised_document(part.value):
                 raise ManifestError(source, part.line(), problem) from None
-            if known := recognised(text):
-                raise ManifestError(source, *known) from None
+            if other_format := recognised(text):
+                raise ManifestError(source, *other_format) from None
             if isinstance(part.value, str) and (typo := slip(text, part.line())):
                 raise ManifestError(source, *typo) from None
         raise ManifestError(source, part.line(error.path), str(error), path=error.path) from None
 
 
-def _strict(found: Found) -> ApiObject:
+def _check_strictly(entry: Found) -> ApiObject:
     """Return the object if the API knows its kind and all of its fields."""
-    if error := found.not_served():
+    if error := entry.not_served():
         raise error
-    wrong, unknown = found.faults()
-    if wrong or unknown:
-        raise together(wrong or unknown)
-    return found.object
+    invalid, unknown = entry.faults()
+    if invalid or unknown:
+        raise together(invalid or unknown)
+    return entry.object
 
 
 def together(faults: Sequence[ErrorT]) -> ErrorT:
     """Combine several errors into one, with a line for each."""
-    first, *others = faults
-    if not others:
+    first, *further = faults
+    if not further:
         return first
-    problems = "\n".join([first.problem, *map(str, others)])
+    problems = "\n".join([first.problem, *map(str, further)])
     return type(first)(first.source, first.line, problems, path=first.path)
 
 
@@ -374,28 +386,30 @@ def unknown_in(found: Value, lacks: Collection[str] = (), path: str = "") -> Ite
     """
     if isinstance(found, ApiObject) and not found.KIND:
         yield FieldError("kind", found.kind, f"a known kind of {found.api_version}")
-    known = fields_of(type(found))
-    also = [name for name in found.ALSO if name not in lacks]
-    names = [wire for wire in (*known.values(), *also) if wire]
-    for strange in found.extra:
-        if strange not in also:
+    fields = fields_of(type(found))
+    unmodeled = [name for name in found.ALSO if name not in lacks]
+    names = [wire for wire in (*fields.values(), *unmodeled) if wire]
+    for extra_name in found.extra:
+        if extra_name not in unmodeled:
             yield UnknownFieldError(
-                f"{path}.{strange}" if path else strange,
+                f"{path}.{extra_name}" if path else extra_name,
                 type(found).__name__,
-                nearest(strange, names),
+                nearest(extra_name, names),
             )
-    for name, wire in known.items():
-        for where, inner in _inside(getattr(found, name), f"{path}.{wire}" if path else wire):
-            yield from unknown_in(inner, path=where)
+    for name, wire in fields.items():
+        for child_path, child in _list_child_values(
+            getattr(found, name), f"{path}.{wire}" if path else wire
+        ):
+            yield from unknown_in(child, path=child_path)
 
 
-def _inside(value: Any, path: str) -> Iterator[tuple[str, Value]]:
+def _list_child_values(value: Any, path: str) -> Iterator[tuple[str, Value]]:
     if isinstance(value, Value):
         yield path, value
     elif isinstance(value, tuple):
         yield from (
-            (f"{path}[{place}]", item)
-            for place, item in enumerate(value)
+            (f"{path}[{index}]", item)
+            for index, item in enumerate(value)
             if isinstance(item, Value)
         )
 
@@ -422,9 +436,9 @@ def to_yaml(*found: ApiObject) -> str:
 
 def to_json(*found: ApiObject) -> str:
     """Return the objects as `kubectl get -o json` prints them; several are wrapped in a `List`."""
-    shown = (
+    document = (
         plain(found[0])
         if len(found) == 1
         else {"apiVersion": "v1", "items": plain(found), "kind": "List"}
     )
-    return json.dumps(shown, indent=4, sort_keys=True, ensure_ascii=False) + "\n"
+    return json.dumps(document, indent=4, sort_keys=True, ensure_ascii=False) + "\n"

@@ -41,17 +41,17 @@ def memoized(function: Callable[[ValueT, *More], Answer]) -> Callable[[ValueT, *
     """
 
     @wraps(function)
-    def ask(value: Any, *more: *More) -> Answer:
-        question = (function, more)
+    def wrapper(value: Any, *arguments: *More) -> Answer:
+        key = (function, arguments)
         try:
-            known: Answer = value.answers[question]
+            cached: Answer = value.answers[key]
         except AttributeError:  # no result is stored yet
             object.__setattr__(value, "answers", {})
         except KeyError:
             pass
         else:
-            return known
-        answer = value.answers[question] = function(value, *more)
+            return cached
+        answer = value.answers[key] = function(value, *arguments)
         return answer
 
-    return ask
+    return wrapper

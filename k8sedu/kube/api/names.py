@@ -24,27 +24,27 @@ easily confused.
 LONGEST = 63 - 5
 """The longest prefix of a generated name: a DNS label, without the five random characters."""
 
-_LABEL_SAYS = (
+_LABEL_MESSAGE = (
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must"
     " start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for"
     " validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
 )
-_SUBDOMAIN_SAYS = (
+_SUBDOMAIN_MESSAGE = (
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.',"
     " and must start and end with an alphanumeric character (e.g. 'example.com', regex used for"
     " validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"
 )
-_SERVICE_SAYS = (
+_SERVICE_MESSAGE = (
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an"
     " alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123',"
     " regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')"
 )
-_VALUE_SAYS = (
+_VALUE_MESSAGE = (
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.',"
     " and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or"
     " '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')"
 )
-_QUALIFIED_SAYS = (
+_QUALIFIED_MESSAGE = (
     "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an"
     " alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for"
     " validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')"
@@ -58,17 +58,17 @@ def label_problem(name: str) -> str:
     ('', 'must be no more than 63 characters', 'must not contain dots')
     """
     has_dots = SUBDOMAIN.fullmatch(name) is not None
-    return _problem(name, LABEL, 63, "must not contain dots" if has_dots else _LABEL_SAYS)
+    return _find_problem(name, LABEL, 63, "must not contain dots" if has_dots else _LABEL_MESSAGE)
 
 
 def subdomain_problem(name: str) -> str:
     """Return what is wrong with the name of an object of most kinds."""
-    return _problem(name, SUBDOMAIN, 253, _SUBDOMAIN_SAYS)
+    return _find_problem(name, SUBDOMAIN, 253, _SUBDOMAIN_MESSAGE)
 
 
 def service_problem(name: str) -> str:
     """Return what is wrong with the name of a Service: a DNS label that begins with a letter."""
-    return _problem(name, SERVICE, 63, _SERVICE_SAYS)
+    return _find_problem(name, SERVICE, 63, _SERVICE_MESSAGE)
 
 
 def segment_problem(name: str) -> str:
@@ -111,7 +111,7 @@ def label_value_problem(value: str) -> str:
     >>> label_value_problem("a b")[:60]
     'a valid label must be an empty string or consist of alphanum'
     """
-    return _problem(value, VALUE, 63, _VALUE_SAYS)
+    return _find_problem(value, VALUE, 63, _VALUE_MESSAGE)
 
 
 @lru_cache(maxsize=4096)
@@ -132,14 +132,16 @@ def qualified_name_problem(name: str) -> str:
         )
     if slash and subdomain_problem(prefix):
         return f"prefix part {subdomain_problem(prefix)}"
-    problem = _problem(last, QUALIFIED, 63, _QUALIFIED_SAYS) if last else "must be non-empty"
+    problem = (
+        _find_problem(last, QUALIFIED, 63, _QUALIFIED_MESSAGE) if last else "must be non-empty"
+    )
     return f"name part {problem}" if problem else ""
 
 
-def _problem(text: str, form: re.Pattern[str], most: int, says: str) -> str:
-    if len(text) > most:
-        return f"must be no more than {most} characters"
-    return "" if form.fullmatch(text) else says
+def _find_problem(text: str, pattern: re.Pattern[str], max_length: int, message: str) -> str:
+    if len(text) > max_length:
+        return f"must be no more than {max_length} characters"
+    return "" if pattern.fullmatch(text) else message
 
 
 def generated(prefix: str, rng: Random) -> str:

@@ -64,8 +64,8 @@ def no_mapping(patch: Any) -> str:
     >>> no_mapping([])
     'json: cannot unmarshal array into Go value of type map[string]interface {}'
     """
-    met = {list: "array", str: "string", bool: "bool"}.get(type(patch), "number")
-    return f"json: cannot unmarshal {met} into Go value of type map[string]interface {{}}"
+    json_type = {list: "array", str: "string", bool: "bool"}.get(type(patch), "number")
+    return f"json: cannot unmarshal {json_type} into Go value of type map[string]interface {{}}"
 
 
 # -- JSON patch ------------------------------------------------------------------------------------
@@ -89,13 +89,13 @@ def json_patch(document: Any, steps: Any) -> Any:
         BadRequestError: the patch is not a list of operations.
     """
     if not isinstance(steps, list | tuple) or not all(isinstance(step, Mapping) for step in steps):
-        met = (
+        json_type = (
             "object"
             if isinstance(steps, Mapping)
             else type(steps).__name__.replace("str", "string")
         )
         raise BadRequestError(
-            f"error decoding patch: json: cannot unmarshal {met} into Go value of type"
+            f"error decoding patch: json: cannot unmarshal {json_type} into Go value of type"
             " []handlers.jsonPatchOp"
         )
     copied_bytes = 0
@@ -110,7 +110,7 @@ def json_patch(document: Any, steps: Any) -> Any:
                 f"the server rejected our request due to an error in our request: {why}"
             )
         if step["op"] == "copy":  # each copy of the whole document doubles its size
-            copied_bytes += len(repr(_at(document, _words(step.get("from")))))
+            copied_bytes += len(repr(_look_up(document, _split_pointer(step.get("from")))))
             if copied_bytes > MOST_COPIED_BYTES:
                 raise BadRequestError(
                     f"the JSON patch copies more than {MOST_COPIED_BYTES} bytes, which is the limit"
@@ -119,93 +119,95 @@ def json_patch(document: Any, steps: Any) -> Any:
     return document
 
 
-def _words(pointer: object) -> list[str]:
+def _split_pointer(pointer: object) -> list[str]:
     if not isinstance(pointer, str) or (pointer and not pointer.startswith("/")):
         raise BadRequestError(
             f"the JSON patch has the path {pointer!r}, expected one such as /spec/replicas"
         )
-    return [word.replace("~1", "/").replace("~0", "~") for word in pointer.split("/")[1:]]
+    return [segment.replace("~1", "/").replace("~0", "~") for segment in pointer.split("/")[1:]]
 
 
-def _missing(path: str) -> InvalidError:
+def _make_missing_path_error(path: str) -> InvalidError:
     return InvalidError(
         "the server rejected our request due to an error in our request: there is nothing at"
         f" {path!r}"
     )
 
 
-def _at(document: Any, words: list[str]) -> Any:
-    for depth, word in enumerate(words):
-        place = _place(document, word, words[: depth + 1])
-        document = document[place]
+def _look_up(document: Any, segments: list[str]) -> Any:
+    for depth, segment in enumerate(segments):
+        key = _resolve_segment(document, segment, segments[: depth + 1])
+        document = document[key]
     return document
 
 
-def _place(holder: Any, word: str, words: list[str]) -> Any:
+def _resolve_segment(parent: Any, segment: str, segments: list[str]) -> Any:
     """Return the existing key or index that one segment of a path names."""
-    if isinstance(holder, Mapping) and word in holder:
-        return word
+    if isinstance(parent, Mapping) and segment in parent:
+        return segment
     if (
-        isinstance(holder, list)
-        and re.fullmatch(r"0|[1-9][0-9]*", word)
-        and int(word) < len(holder)
+        isinstance(parent, list)
+        and re.fullmatch(r"0|[1-9][0-9]*", segment)
+        and int(segment) < len(parent)
     ):
-        return int(word)
-    raise _missing("/" + "/".join(words))
+        return int(segment)
+    raise _make_missing_path_error("/" + "/".join(segments))
 
 
-def _changed(document: Any, words: list[str], change: Callable[[Any, str], Any]) -> Any:
+def _change_at(document: Any, segments: list[str], change: Callable[[Any, str], Any]) -> Any:
     """Return a copy of the document with a change at one path. Everything else is shared with the
     original.
     """
-    if len(words) == 1:
-        return change(document, words[0])
-    place = _place(document, words[0], words[:1])
-    inner = _changed(document[place], words[1:], change)
+    if len(segments) == 1:
+        return change(document, segments[0])
+    key = _resolve_segment(document, segments[0], segments[:1])
+    child = _change_at(document[key], segments[1:], change)
     if isinstance(document, list):
-        return [*document[:place], inner, *document[place + 1 :]]
-    return {**document, place: inner}
+        return [*document[:key], child, *document[key + 1 :]]
+    return {**document, key: child}
 
 
 def _add_at(document: Any, path: str, value: Any) -> Any:
-    def change(holder: Any, word: str) -> Any:
-        if isinstance(holder, Mapping):
-            return {**holder, word: value}
-        if not isinstance(holder, list):
-            raise _missing(path)
-        is_in_range = word == "-" or (word.isdigit() and int(word) <= len(holder))  # "-" appends
+    def change(parent: Any, segment: str) -> Any:
+        if isinstance(parent, Mapping):
+            return {**parent, segment: value}
+        if not isinstance(parent, list):
+            raise _make_missing_path_error(path)
+        is_in_range = segment == "-" or (
+            segment.isdigit() and int(segment) <= len(parent)
+        )  # "-" appends
         if not is_in_range:
-            raise _missing(path)
-        place = len(holder) if word == "-" else int(word)
-        return [*holder[:place], value, *holder[place:]]
+            raise _make_missing_path_error(path)
+        index = len(parent) if segment == "-" else int(segment)
+        return [*parent[:index], value, *parent[index:]]
 
-    words = _words(path)
-    return _changed(document, words, change) if words else value
+    segments = _split_pointer(path)
+    return _change_at(document, segments, change) if segments else value
 
 
 def _remove_at(document: Any, path: str) -> Any:
-    def change(holder: Any, word: str) -> Any:
-        place = _place(holder, word, _words(path))
-        if isinstance(holder, list):
-            return [*holder[:place], *holder[place + 1 :]]
-        return {name: value for name, value in holder.items() if name != place}
+    def change(parent: Any, segment: str) -> Any:
+        key = _resolve_segment(parent, segment, _split_pointer(path))
+        if isinstance(parent, list):
+            return [*parent[:key], *parent[key + 1 :]]
+        return {name: value for name, value in parent.items() if name != key}
 
-    return _changed(document, _words(path), change)
-
-
-def _replace(document: Any, step: Mapping[str, Any]) -> Any:
-    def change(holder: Any, word: str) -> Any:
-        if isinstance(holder, Mapping):  # the library of the API server adds a missing field
-            return {**holder, word: step.get("value")}
-        place = _place(holder, word, _words(step["path"]))
-        return [*holder[:place], step.get("value"), *holder[place + 1 :]]
-
-    words = _words(step.get("path"))
-    return _changed(document, words, change) if words else step.get("value")
+    return _change_at(document, _split_pointer(path), change)
 
 
-def _test(document: Any, step: Mapping[str, Any]) -> Any:
-    value = _at(document, _words(step.get("path")))
+def _apply_replace(document: Any, step: Mapping[str, Any]) -> Any:
+    def change(parent: Any, segment: str) -> Any:
+        if isinstance(parent, Mapping):  # the library of the API server adds a missing field
+            return {**parent, segment: step.get("value")}
+        index = _resolve_segment(parent, segment, _split_pointer(step["path"]))
+        return [*parent[:index], step.get("value"), *parent[index + 1 :]]
+
+    segments = _split_pointer(step.get("path"))
+    return _change_at(document, segments, change) if segments else step.get("value")
+
+
+def _apply_test(document: Any, step: Mapping[str, Any]) -> Any:
+    value = _look_up(document, _split_pointer(step.get("path")))
     # In Python, True equals 1; in JSON, it does not.
     if value != step.get("value") or isinstance(value, bool) != isinstance(step.get("value"), bool):
         raise InvalidError(
@@ -215,20 +217,20 @@ def _test(document: Any, step: Mapping[str, Any]) -> Any:
     return document
 
 
-def _move(document: Any, step: Mapping[str, Any]) -> Any:
-    value = _at(document, _words(step.get("from")))
+def _apply_move(document: Any, step: Mapping[str, Any]) -> Any:
+    value = _look_up(document, _split_pointer(step.get("from")))
     return _add_at(_remove_at(document, step["from"]), step.get("path", ""), value)
 
 
 STEPS: dict[str, Callable[[Any, Mapping[str, Any]], Any]] = {
     "add": lambda document, step: _add_at(document, step.get("path", ""), step.get("value")),
     "remove": lambda document, step: _remove_at(document, step.get("path", "")),
-    "replace": _replace,
-    "move": _move,
+    "replace": _apply_replace,
+    "move": _apply_move,
     "copy": lambda document, step: _add_at(
-        document, step.get("path", ""), _at(document, _words(step.get("from")))
+        document, step.get("path", ""), _look_up(document, _split_pointer(step.get("from")))
     ),
-    "test": _test,
+    "test": _apply_test,
 }
 
 # -- strategic merge patch -------------------------------------------------------------------------
@@ -286,10 +288,10 @@ def strategic(document: Any, patch: Any) -> Any:
     """
     if not isinstance(patch, Mapping):
         raise BadRequestError(no_mapping(patch))
-    return _mapping(document, patch, "")
+    return _merge_mapping(document, patch, "")
 
 
-def _mapping(document: Any, patch: Mapping[str, Any], holder: str) -> Any:
+def _merge_mapping(document: Any, patch: Mapping[str, Any], parent_name: str) -> Any:
     directive = patch.get("$patch")
     if directive == "replace":
         return {name: value for name, value in patch.items() if name != "$patch"}
@@ -304,60 +306,64 @@ def _mapping(document: Any, patch: Mapping[str, Any], holder: str) -> Any:
         merged = {name: value for name, value in merged.items() if name in patch["$retainKeys"]}
     # The directives for the order come last, because they apply to the merged lists.
     for name, value in sorted(patch.items(), key=lambda field: field[0].startswith(ORDER)):
-        _lay(merged, name, value, holder)
+        _merge_field(merged, name, value, parent_name)
     return merged
 
 
-def _put_in_order(merged: Document, name: str, order: list[Any], holder: str) -> None:
+def _apply_order_directive(merged: Document, name: str, order: list[Any], parent_name: str) -> None:
     """Sort a merged list by the order in the patch, if the patch has one."""
     if name in merged:
-        key = merge_key(name, holder)
-        merged[name] = _in_order(merged[name], _keys(order, key), _keys(merged[name], key), key)
+        key = merge_key(name, parent_name)
+        merged[name] = _order_items(
+            merged[name], _list_keys(order, key), _list_keys(merged[name], key), key
+        )
 
 
-def _keys(items: list[Any], key: str | None) -> list[Any]:
+def _list_keys(items: list[Any], key: str | None) -> list[Any]:
     return [item.get(key) if isinstance(item, Mapping) else item for item in items]
 
 
-def _in_order(items: list[Any], wanted: list[Any], before: list[Any], key: str | None) -> list[Any]:
+def _order_items(
+    items: list[Any], patch_order: list[Any], old_order: list[Any], key: str | None
+) -> list[Any]:
     """Return items in the order of a patch. An item that the patch does not mention stays before
     the items that it preceded in the old list.
 
     >>> (
-    ...     _in_order(["a", "b", "new"], ["new"], ["a", "b"], None),
-    ...     _in_order(["a", "b", "c"], ["c", "b"], ["a", "b", "c"], None),
+    ...     _order_items(["a", "b", "new"], ["new"], ["a", "b"], None),
+    ...     _order_items(["a", "b", "c"], ["c", "b"], ["a", "b", "c"], None),
     ... )
     (['new', 'a', 'b'], ['a', 'c', 'b'])
     """
-    named = dict(zip(_keys(items, key), items, strict=True))
-    ours = [key for key in dict.fromkeys(wanted) if key in named]
-    others = [key for key in named if key not in wanted]
+    items_by_key = dict(zip(_list_keys(items, key), items, strict=True))
+    mentioned = [key for key in dict.fromkeys(patch_order) if key in items_by_key]
+    unmentioned = [key for key in items_by_key if key not in patch_order]
     ordered = []
-    while ours and others:
-        stood_first = (
-            ours[0] in before
-            and others[0] in before
-            and before.index(others[0]) < before.index(ours[0])
+    while mentioned and unmentioned:
+        is_unmentioned_first = (
+            mentioned[0] in old_order
+            and unmentioned[0] in old_order
+            and old_order.index(unmentioned[0]) < old_order.index(mentioned[0])
         )
-        source = others if stood_first else ours
+        source = unmentioned if is_unmentioned_first else mentioned
         ordered.append(source.pop(0))
-    return [named[key] for key in (*ordered, *ours, *others)]
+    return [items_by_key[key] for key in (*ordered, *mentioned, *unmentioned)]
 
 
-def _lay(merged: Document, name: str, value: Any, holder: str) -> None:
+def _merge_field(merged: Document, name: str, value: Any, parent_name: str) -> None:
     if name.startswith("$deleteFromPrimitiveList/"):
         target = name.partition("/")[2]
         merged[target] = [item for item in merged.get(target, []) if item not in value]
     elif name.startswith(ORDER):
-        _put_in_order(merged, name.removeprefix(ORDER), value, holder)
+        _apply_order_directive(merged, name.removeprefix(ORDER), value, parent_name)
     elif name.startswith("$"):
         return
     elif value is None:
         merged.pop(name, None)
     elif isinstance(value, Mapping):
-        merged[name] = _mapping(merged.get(name), value, name)
+        merged[name] = _merge_mapping(merged.get(name), value, name)
     elif isinstance(value, list | tuple):
-        merged[name] = _list(merged.get(name) or [], list(value), name, holder)
+        merged[name] = _merge_list(merged.get(name) or [], list(value), name, parent_name)
     else:
         merged[name] = value
 
@@ -376,34 +382,34 @@ def merge_key(name: str, holder: str) -> str | None:
     return PORTS.get(holder) if name == "ports" else MERGE_KEYS.get(name)
 
 
-def _list(found: list[Any], patch: list[Any], name: str, holder: str) -> list[Any]:
+def _merge_list(current: list[Any], patch: list[Any], name: str, parent_name: str) -> list[Any]:
     if name in UNIONS:
-        both = [*found, *(item for item in patch if item not in found)]
-        return _in_order(both, patch, found, None)
-    key = merge_key(name, holder)
+        union = [*current, *(item for item in patch if item not in current)]
+        return _order_items(union, patch, current, None)
+    key = merge_key(name, parent_name)
     if key is None:
         return patch
     if any(isinstance(item, Mapping) and item.get("$patch") == "replace" for item in patch):
         return [item for item in patch if "$patch" not in item]
-    merged = list(found)
+    merged = list(current)
     for item in patch:
         if not isinstance(item, Mapping) or key not in item:
             raise MergeKeyError(f"map: {go_text(item)} does not contain declared merge key: {key}")
-        _lay_item(merged, item, key, name)
-    return _in_order(merged, _keys(patch, key), _keys(found, key), key)
+        _merge_item(merged, item, key, name)
+    return _order_items(merged, _list_keys(patch, key), _list_keys(current, key), key)
 
 
-def _lay_item(merged: list[Any], item: Mapping[str, Any], key: str, name: str) -> None:
-    place = next(
+def _merge_item(merged: list[Any], item: Mapping[str, Any], key: str, name: str) -> None:
+    index = next(
         (number for number, existing in enumerate(merged) if existing.get(key) == item[key]), None
     )
     if item.get("$patch") == "delete":
-        if place is not None:
-            del merged[place]
-    elif place is None:
-        merged.append(_mapping({}, item, name))
+        if index is not None:
+            del merged[index]
+    elif index is None:
+        merged.append(_merge_mapping({}, item, name))
     else:
-        merged[place] = _mapping(merged[place], item, name)
+        merged[index] = _merge_mapping(merged[index], item, name)
 
 
 PATCHES: dict[str, Callable[[Any, Any], Any]] = {

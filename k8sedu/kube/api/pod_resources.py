@@ -34,12 +34,12 @@ def pod_requests(pod: Pod | PodSpec) -> Amounts:
     {'cpu': Quantity('2')}
     """
     spec = pod.spec if isinstance(pod, Pod) else pod
-    asked = container_requests(spec)
+    requests = container_requests(spec)
     if spec.resources is not None:
-        asked.update(
+        requests.update(
             {name: amount for name, amount in spec.resources.requests.items() if is_pod_level(name)}
         )
-    return _plus(asked, spec.overhead)
+    return _add_amounts(requests, spec.overhead)
 
 
 def pod_limits(spec: PodSpec) -> Amounts:
@@ -61,33 +61,35 @@ def pod_limits(spec: PodSpec) -> Amounts:
         limits.update(
             {name: amount for name, amount in spec.resources.limits.items() if is_pod_level(name)}
         )
-    return _plus(limits, {name: amount for name, amount in spec.overhead.items() if name in limits})
+    return _add_amounts(
+        limits, {name: amount for name, amount in spec.overhead.items() if name in limits}
+    )
 
 
 def container_requests(spec: PodSpec) -> Amounts:
     """Return the requests of all containers together, without pod-level requests and overhead."""
-    return _together(spec, "requests")
+    return _aggregate_containers(spec, "requests")
 
 
 def container_limits(spec: PodSpec) -> Amounts:
     """Return the limits of all containers together, without pod-level limits and overhead."""
-    return _together(spec, "limits")
+    return _aggregate_containers(spec, "limits")
 
 
-def _together(spec: PodSpec, part: Literal["requests", "limits"]) -> Amounts:
+def _aggregate_containers(spec: PodSpec, part: Literal["requests", "limits"]) -> Amounts:
     running = total(getattr(container.resources, part) for container in spec.containers)
     sidecars: Amounts = {}
-    worst: Amounts = {}
+    init_peak: Amounts = {}
     for container in spec.init_containers:
-        own = getattr(container.resources, part)
+        amounts = getattr(container.resources, part)
         if is_sidecar(container):
-            running = _plus(running, own)
-            sidecars = _plus(sidecars, own)
-            moment: Mapping[str, Quantity] = sidecars
+            running = _add_amounts(running, amounts)
+            sidecars = _add_amounts(sidecars, amounts)
+            concurrent: Mapping[str, Quantity] = sidecars
         else:
-            moment = _plus(sidecars, own)
-        worst = _larger(worst, moment)
-    return _larger(running, worst)
+            concurrent = _add_amounts(sidecars, amounts)
+        init_peak = _take_maxima(init_peak, concurrent)
+    return _take_maxima(running, init_peak)
 
 
 def is_sidecar(container: Container) -> bool:
@@ -115,20 +117,20 @@ def whole(amounts: Mapping[str, Quantity]) -> dict[str, int]:
 
 def total(parts: Iterable[Mapping[str, Quantity]]) -> Amounts:
     """Return the sum of the amounts for each resource."""
-    added: Amounts = {}
+    sums: Amounts = {}
     for part in parts:
-        added = _plus(added, part)
-    return added
+        sums = _add_amounts(sums, part)
+    return sums
 
 
-def _plus(one: Mapping[str, Quantity], other: Mapping[str, Quantity]) -> Amounts:
-    return {**one, **{name: one.get(name, ZERO) + amount for name, amount in other.items()}}
+def _add_amounts(first: Mapping[str, Quantity], second: Mapping[str, Quantity]) -> Amounts:
+    return {**first, **{name: first.get(name, ZERO) + amount for name, amount in second.items()}}
 
 
-def _larger(one: Mapping[str, Quantity], other: Mapping[str, Quantity]) -> Amounts:
-    maxima = dict(one)
-    for name, amount in other.items():
-        maxima[name] = max(one[name], amount) if name in one else amount
+def _take_maxima(first: Mapping[str, Quantity], second: Mapping[str, Quantity]) -> Amounts:
+    maxima = dict(first)
+    for name, amount in second.items():
+        maxima[name] = max(first[name], amount) if name in first else amount
     return maxima
 
 
@@ -144,23 +146,23 @@ def qos_class(spec: PodSpec) -> Literal["Guaranteed", "Burstable", "BestEffort"]
     containers = [container.resources for container in (*spec.containers, *spec.init_containers)]
     if spec.resources is not None and (spec.resources.requests or spec.resources.limits):
         containers = [spec.resources]
-    asked = {
+    specified = {
         (part, name)
         for container in containers
         for part in ("requests", "limits")
         for name, amount in getattr(container, part).items()
         if name in {"cpu", "memory"} and amount
     }
-    if not asked:
+    if not specified:
         return "BestEffort"
     return (
         "Guaranteed" if all(_is_guaranteed(container) for container in containers) else "Burstable"
     )
 
 
-def _is_guaranteed(found: ResourceRequirements) -> bool:
+def _is_guaranteed(resources: ResourceRequirements) -> bool:
     return all(
-        found.limits.get(name)
-        and found.requests.get(name, found.limits[name]) == found.limits[name]
+        resources.limits.get(name)
+        and resources.requests.get(name, resources.limits[name]) == resources.limits[name]
         for name in ("cpu", "memory")
     )

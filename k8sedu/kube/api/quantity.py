@@ -76,25 +76,25 @@ class Quantity:
     @classmethod
     def of_nano(cls, nano: int, format: Format = "DecimalSI") -> Quantity:  # noqa: A002 (the name that Kubernetes gave it)
         """Return the quantity for a number of nano-units."""
-        made = object.__new__(cls)
+        quantity = object.__new__(cls)
         for name, value in (("nano", nano), ("format", format), ("_text", "")):
-            object.__setattr__(made, name, value)
-        return made
+            object.__setattr__(quantity, name, value)
+        return quantity
 
     @property
     def value(self) -> int:
         """The amount in whole units, rounded away from zero: bytes of memory, Pods, devices."""
-        return _away_from_zero(self.nano, NANO)
+        return _divide_away_from_zero(self.nano, NANO)
 
     @property
     def milli_value(self) -> int:
         """The amount in thousandths, rounded away from zero: millicores."""
-        return _away_from_zero(self.nano, NANO // 1000)
+        return _divide_away_from_zero(self.nano, NANO // 1000)
 
     def round_up(self, scale: int) -> Quantity:
         """Round away from zero to a power of ten: `scale=-3` keeps thousandths."""
         step = 10 ** (scale + 9)
-        return Quantity.of_nano(_away_from_zero(self.nano, step) * step, self.format)
+        return Quantity.of_nano(_divide_away_from_zero(self.nano, step) * step, self.format)
 
     def __add__(self, other: Quantity) -> Quantity:
         return Quantity.of_nano(self.nano + other.nano, self.format if self.nano else other.format)
@@ -152,9 +152,9 @@ def parse(text: str) -> Quantity:
         QuantityError: the text is not a number, has an unknown unit, or an exponent that is too
             large.
     """
-    sign, digits, fraction, base, power, form = _take_apart(text)
-    whole = int(digits + fraction or "0") * NANO
-    numerator = whole * base ** max(power, 0)
+    sign, digits, fraction, base, power, form = _split_quantity(text)
+    scaled_digits = int(digits + fraction or "0") * NANO
+    numerator = scaled_digits * base ** max(power, 0)
     denominator = 10 ** len(fraction) * base ** max(-power, 0)
     nano = -(-numerator // denominator)  # rounded up
     if form == "BinarySI":
@@ -163,10 +163,10 @@ def parse(text: str) -> Quantity:
     return Quantity.of_nano(sign * nano, form)
 
 
-def _take_apart(text: str) -> _Parts:
+def _split_quantity(text: str) -> _Parts:
     match = _FORM.fullmatch(text)
     if match is None or not text:
-        raise _refusal(text)
+        raise _make_syntax_error(text)
     sign, digits, fraction, suffix = match.groups(default="")
     parts = _Parts(
         sign=-1 if sign == "-" else 1,
@@ -181,7 +181,7 @@ def _take_apart(text: str) -> _Parts:
     if suffix in BINARY:
         return parts._replace(base=2, power=BINARY[suffix], format="BinarySI")
     if _EXPONENT.fullmatch(suffix) is None:
-        raise _refusal(text)
+        raise _make_syntax_error(text)
     power = int(suffix[1:])
     if abs(power) > EXPONENTS:
         raise QuantityError(
@@ -190,7 +190,7 @@ def _take_apart(text: str) -> _Parts:
     return parts._replace(power=power, format="DecimalExponent")
 
 
-def _refusal(text: str) -> QuantityError:
+def _make_syntax_error(text: str) -> QuantityError:
     return QuantityError(
         f"{text!r} is not a quantity, expected a number with one of the units n, u, m, k, M, G, T,"
         " P, E, Ki, …, Ei"
@@ -211,17 +211,17 @@ def canonical(nano: int, form: Format) -> str:
     if not nano:
         return "0"
     if form == "BinarySI":
-        units, rest = divmod(nano, NANO)
+        units, fraction = divmod(nano, NANO)
         power = 0
-        while not rest and abs(units) >= 1024 and units % 1024 == 0:
+        while not fraction and abs(units) >= 1024 and units % 1024 == 0:
             units = units // 1024
             power = power + 10
-        if not rest and abs(nano) >= 1024 * NANO and (not power or power in BINARY_SUFFIX):
+        if not fraction and abs(nano) >= 1024 * NANO and (not power or power in BINARY_SUFFIX):
             return f"{units}{BINARY_SUFFIX.get(power, '')}"
-    return _decimal(nano, exponent_form=form == "DecimalExponent")
+    return _format_decimal(nano, exponent_form=form == "DecimalExponent")
 
 
-def _decimal(nano: int, *, exponent_form: bool) -> str:
+def _format_decimal(nano: int, *, exponent_form: bool) -> str:
     power = -9
     while nano % 10 == 0:
         nano = nano // 10
@@ -234,5 +234,5 @@ def _decimal(nano: int, *, exponent_form: bool) -> str:
     return f"{nano}e{power}" if power else str(nano)
 
 
-def _away_from_zero(nano: int, step: int) -> int:
+def _divide_away_from_zero(nano: int, step: int) -> int:
     return -(-nano // step) if nano > 0 else nano // step

@@ -82,75 +82,75 @@ class Reader:
             text: YAML or JSON.
             is_wanted: True for objects to create, False for a dump of an existing cluster.
         """
-        twice: list[YamlError] = []
-        faulty: list[ManifestError] = []
+        duplicate_keys: list[YamlError] = []
+        object_errors: list[ManifestError] = []
         count = 0
-        before = len(self.faults)
+        earlier_fault_count = len(self.faults)
         try:
-            for found in manifest.read(text, name, twice=twice, faulty=faulty):
-                self.faults += faulty  # so that all errors follow the order of the file
-                faulty.clear()
+            for entry in manifest.read(text, name, twice=duplicate_keys, faulty=object_errors):
+                self.faults += object_errors  # so that all errors follow the order of the file
+                object_errors.clear()
                 count += 1
-                self._check(found, is_wanted=is_wanted)
-                yield found._replace(object=self._complete(found, is_wanted=is_wanted))
+                self._validate_object(entry, is_wanted=is_wanted)
+                yield entry._replace(object=self._fill_in_defaults(entry, is_wanted=is_wanted))
         except ManifestError as error:
-            faulty.append(error)
-        self.faults += faulty
+            object_errors.append(error)
+        self.faults += object_errors
         if self.validate != "ignore":
             self.warnings += [
                 f"{name}, line {error.line}: {error.problem}; the last one is used, as in kubectl"
-                for error in twice
+                for error in duplicate_keys
             ]
-        if not count and len(self.faults) == before:
+        if not count and len(self.faults) == earlier_fault_count:
             self.faults.append(
                 ObjectsError(f"{name} contains no objects; provide a manifest in YAML or JSON")
             )
 
     def objects(self, name: str, text: str, *, is_wanted: bool = True) -> Iterator[ApiObject]:
         """Yield only the objects of `read`."""
-        return (found.object for found in self.read(name, text, is_wanted=is_wanted))
+        return (entry.object for entry in self.read(name, text, is_wanted=is_wanted))
 
     def report(self) -> None:
         """Issue Python's warnings, and raise an error if a file is invalid."""
-        if errors := [each for each in self.faults if isinstance(each, ManifestError)]:
+        if errors := [fault for fault in self.faults if isinstance(fault, ManifestError)]:
             raise manifest.together(errors)
         if self.faults:
             raise self.faults[0]
         for sentence in self.warnings:
             warn(sentence)
 
-    def _check(self, found: Found, *, is_wanted: bool) -> None:
+    def _validate_object(self, entry: Found, *, is_wanted: bool) -> None:
         """Validate an object against the API, unless an API server has already done so."""
-        item = found.object
+        item = entry.object
         if not is_wanted and item.KIND and not item.name:
             problem = f"a {item.kind} in the cluster has no metadata.name"
-            self.faults.append(found.fault("metadata", problem))
-        if found.is_exported and not is_wanted:
+            self.faults.append(entry.fault("metadata", problem))
+        if entry.is_exported and not is_wanted:
             return
-        is_fatal = is_wanted and not self.is_lenient and not found.is_exported
-        if missing := found.not_served(self.release):
-            self._add([missing], is_fatal=is_fatal)
+        is_fatal = is_wanted and not self.is_lenient and not entry.is_exported
+        if not_served := entry.not_served(self.release):
+            self._record_errors([not_served], is_fatal=is_fatal)
             return
-        if not found.is_exported:
+        if not entry.is_exported:
             is_strict = is_fatal and self.validate == "strict"
-            wrong, unknown = found.faults(self.release, is_strict=is_strict)
-            self._add(wrong, is_fatal=is_fatal)
+            invalid, unknown = entry.faults(self.release, is_strict=is_strict)
+            self._record_errors(invalid, is_fatal=is_fatal)
             if self.validate != "ignore":
-                self._add(unknown, is_fatal=is_strict)
-        if is_wanted and found.is_custom:
+                self._record_errors(unknown, is_fatal=is_strict)
+        if is_wanted and entry.is_custom:
             self.custom[f"{item.kind} ({item.api_version})"] += 1
 
-    def _add(self, errors: list[ManifestError], *, is_fatal: bool) -> None:
+    def _record_errors(self, errors: list[ManifestError], *, is_fatal: bool) -> None:
         if is_fatal:
             self.faults += errors
         else:
             self.warnings += map(str, errors)
 
-    def _complete(self, found: Found, *, is_wanted: bool) -> ApiObject:
+    def _fill_in_defaults(self, entry: Found, *, is_wanted: bool) -> ApiObject:
         """Add what a cluster would: a kubelet reports a node's size, and the API server generates a
         name. That name is the same in every run.
         """
-        item = found.object
+        item = entry.object
         meta = item.metadata
         if (
             self.schedules
@@ -158,7 +158,7 @@ class Reader:
             and not (item.status.allocatable or item.status.capacity)
         ):
             problem = f"the Node {item.name} has no capacity, so 4 CPUs and 8 GiB are assumed"
-            self.warnings.append(str(found.fault("status", problem)))
+            self.warnings.append(str(entry.fault("status", problem)))
             return item.evolve(status=item.status.evolve(capacity=WITH_DISK, allocatable=WITH_DISK))
         if is_wanted and meta.generate_name and not meta.name:
             name = generated(meta.generate_name, self._name_rng)

@@ -32,20 +32,22 @@ def check_replicas(objects: Iterable[ApiObject]) -> None:
         LimitError: the workloads ask for too many Pods.
     """
     total = 0
-    for found in objects:
-        if wanted := _wanted(found):
-            REPLICAS.check(f"the number of Pods of the {found.KIND} {found.name!r}", wanted)
+    for workload in objects:
+        if pod_count := _count_desired_pods(workload):
+            REPLICAS.check(
+                f"the number of Pods of the {workload.KIND} {workload.name!r}", pod_count
+            )
             # in a dump of a cluster, the owner of a ReplicaSet has already counted its Pods
-            total += 0 if found.metadata.owner_references else max(wanted, 0)
+            total += 0 if workload.metadata.owner_references else max(pod_count, 0)
     PODS.check("the number of Pods of all workloads", total)
 
 
-def _wanted(found: ApiObject) -> int | None:
+def _count_desired_pods(workload: ApiObject) -> int | None:
     """Return how many Pods of a workload run at the same time."""
-    if isinstance(found, Deployment | ReplicaSet | ReplicationController | StatefulSet):
-        return found.spec.replicas
-    if isinstance(found, Job | CronJob):
-        spec = found.spec if isinstance(found, Job) else found.spec.job_template.spec
+    if isinstance(workload, Deployment | ReplicaSet | ReplicationController | StatefulSet):
+        return workload.spec.replicas
+    if isinstance(workload, Job | CronJob):
+        spec = workload.spec if isinstance(workload, Job) else workload.spec.job_template.spec
         if not spec.parallelism:
             return 0
         return min(spec.parallelism, spec.completions or spec.parallelism)

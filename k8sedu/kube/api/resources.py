@@ -57,15 +57,14 @@ def listed() -> Mapping[tuple[str, str], Line]:
     kinds.
     """
     text = (Path(__file__).parent / "resources.txt").read_text(encoding="utf-8")
-    lines = [_line(line) for line in text.splitlines() if line and line[0] != "#"]
+    lines = [_parse_line(line) for line in text.splitlines() if line and line[0] != "#"]
     return {(line.version, line.kind): line for line in lines}
 
 
-def _line(text: str) -> Line:
-    version, plural, kind, scope, *lists, prefix, habits = text.split()
+def _parse_line(text: str) -> Line:
+    version, plural, kind, scope, *lists, prefix, flags = text.split()
     short, categories, verbs, subresources = (
-        () if resources_list == "-" else tuple(resources_list.split(","))
-        for resources_list in lists
+        () if column == "-" else tuple(column.split(",")) for column in lists
     )
     return Line(
         version,
@@ -77,6 +76,6 @@ def _line(text: str) -> Line:
         verbs=VERBS if verbs == ("*",) else verbs,
         subresources=subresources,
         prefix=plural if prefix == "-" else prefix,
-        has_generation="generation" in habits,
-        is_returned="returned" in habits,
+        has_generation="generation" in flags,
+        is_returned="returned" in flags,
     )

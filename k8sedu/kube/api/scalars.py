@@ -25,39 +25,39 @@ EXPECTED = {
 }
 
 
-def _scalar(kind: type) -> Reader:
-    def read(found: Any, path: str) -> Any:
-        if type(found) is not kind:
-            raise FieldError(path, found, EXPECTED[kind])
-        return found
+def _make_scalar_reader(kind: type) -> Reader:
+    def read(value: Any, path: str) -> Any:
+        if type(value) is not kind:
+            raise FieldError(path, value, EXPECTED[kind])
+        return value
 
     return read
 
 
-def _read_string(found: Any, path: str) -> Any:
-    if type(found) is str:
-        return found
+def _read_string(value: Any, path: str) -> Any:
+    if type(value) is str:
+        return value
     owner, _, name = path.rpartition(".")
     if name in {"matchLabels", "matchExpressions"}:
-        raise FieldError(path, found, f"a string, since {owner} is a map of labels")
-    raise FieldError(path, found, EXPECTED[str] if isinstance(found, int | float) else "a string")
+        raise FieldError(path, value, f"a string, since {owner} is a map of labels")
+    raise FieldError(path, value, EXPECTED[str] if isinstance(value, int | float) else "a string")
 
 
-def _read_float(found: Any, path: str) -> float:
-    if isinstance(found, bool) or not isinstance(found, int | float):
-        raise FieldError(path, found, EXPECTED[float])
-    return found
+def _read_float(value: Any, path: str) -> float:
+    if isinstance(value, bool) or not isinstance(value, int | float):
+        raise FieldError(path, value, EXPECTED[float])
+    return value
 
 
-def _read_quantity(found: Any, path: str) -> Quantity:
-    if isinstance(found, Quantity):
-        return found
-    if isinstance(found, bool) or not isinstance(found, str | int | float):
-        raise FieldError(path, found, QUANTITY)
+def _read_quantity(value: Any, path: str) -> Quantity:
+    if isinstance(value, Quantity):
+        return value
+    if isinstance(value, bool) or not isinstance(value, str | int | float):
+        raise FieldError(path, value, QUANTITY)
     try:
-        return Quantity(str(found))
+        return Quantity(str(value))
     except QuantityError:
-        raise FieldError(path, found, QUANTITY) from None
+        raise FieldError(path, value, QUANTITY) from None
 
 
 QUANTITY = 'a quantity such as "250m", "2" or "1Gi"'
@@ -65,13 +65,13 @@ QUANTITY = 'a quantity such as "250m", "2" or "1Gi"'
 
 def read_time(found: Any, path: str) -> str:
     """Parse a time in the API's format."""
-    if isinstance(found, str) and (time := _time(found)):
+    if isinstance(found, str) and (time := _normalize_time(found)):
         return time
     raise FieldError(path, found, 'a time such as "2026-01-31T12:00:00Z"')
 
 
 @lru_cache(maxsize=1024)
-def _time(text: str) -> str:
+def _normalize_time(text: str) -> str:
     """Return a time in the API's format, or "" if it is not valid. Results are cached, since many
     objects have the same timestamp.
     """
@@ -80,8 +80,8 @@ def _time(text: str) -> str:
 
 SCALARS: dict[Any, Reader] = {
     str: _read_string,
-    int: _scalar(int),
-    bool: _scalar(bool),
+    int: _make_scalar_reader(int),
+    bool: _make_scalar_reader(bool),
     float: _read_float,
     Quantity: _read_quantity,
 }

@@ -77,24 +77,24 @@ class Selector(NamedTuple):
         return not self.selects_nothing
 
     def __str__(self) -> str:
-        return ",".join(map(_shown, sorted(self.requirements)))
+        return ",".join(map(_format_requirement, sorted(self.requirements)))
 
 
 EVERYTHING = Selector()
 NOTHING = Selector(selects_nothing=True)
 
 
-def _compared(sign: int) -> Callable[[str | None, tuple[str, ...]], bool]:
+def _make_comparison(sign: int) -> Callable[[str | None, tuple[str, ...]], bool]:
     """Return the test for `Gt` if the sign is 1, or for `Lt` if it is -1."""
 
     def test(label: str | None, values: tuple[str, ...]) -> bool:
-        number = _whole(label or "")
+        number = _parse_int64(label or "")
         return number is not None and (number - int(values[0])) * sign > 0
 
     return test
 
 
-def _whole(text: str) -> int | None:
+def _parse_int64(text: str) -> int | None:
     if not re.fullmatch(r"[+-]?[0-9]{1,19}", text):
         return None
     number = int(text)
@@ -106,8 +106,8 @@ TESTS: dict[str, Callable[[str | None, tuple[str, ...]], bool]] = {
     "NotIn": lambda label, values: label is None or label not in values,
     "Exists": (lambda label, values: label is not None),  # noqa: ARG005 (all tests have the same signature)
     "DoesNotExist": (lambda label, values: label is None),  # noqa: ARG005 (all tests have the same signature)
-    "Gt": _compared(1),
-    "Lt": _compared(-1),
+    "Gt": _make_comparison(1),
+    "Lt": _make_comparison(-1),
 }
 """Operator → function that checks a label's value (None if the label is missing) against the values
 of the condition.
@@ -142,7 +142,7 @@ def _values_problem(operator: str, values: tuple[str, ...], *, single: bool) -> 
     if operator in {"Exists", "DoesNotExist"}:
         return f"expected no values for {operator}, got {', '.join(values)}" if values else ""
     if operator in {"Gt", "Lt"}:
-        if len(values) == 1 and _whole(values[0]) is not None:
+        if len(values) == 1 and _parse_int64(values[0]) is not None:
             return ""
         return f"expected one whole number for {operator}, got {list(values)}"
     if single and len(values) != 1:
@@ -161,7 +161,7 @@ def of(selector: LabelSelector | None) -> Selector:
     if selector is None:
         return NOTHING
     equal = [requirement(key, "In", (value,)) for key, value in selector.match_labels.items()]
-    return Selector((*equal, *map(_expression, selector.match_expressions)))
+    return Selector((*equal, *map(_convert_expression, selector.match_expressions)))
 
 
 def in_go(selector: LabelSelector | None) -> str:
@@ -203,8 +203,8 @@ def node_requirement(found: NodeSelectorRequirement) -> Requirement:
     return requirement(found.key, found.operator, found.values)
 
 
-def _expression(found: LabelSelectorRequirement) -> Requirement:
-    return requirement(found.key, found.operator, found.values)
+def _convert_expression(expression: LabelSelectorRequirement) -> Requirement:
+    return requirement(expression.key, expression.operator, expression.values)
 
 
 # -- selectors on the command line -----------------------------------------------------------------
@@ -224,7 +224,7 @@ def parse(text: str) -> Selector:
     tokens = _Tokens(text)
     requirements: list[Requirement] = []
     while tokens.next:
-        requirements.append(_requirement(tokens))
+        requirements.append(_parse_requirement(tokens))
         if not tokens.next:
             break
         tokens.take(
@@ -251,11 +251,11 @@ class _Tokens:
         self.advance()
 
     def advance(self) -> str:
-        taken = self.next
+        current = self.next
         token = next(self._remaining, None)
         self.next = (token[1] or token[2]) if token else ""
         self.is_word = token is not None and token[2] is not None
-        return taken
+        return current
 
     def take(self, sign: str, *, expected: str, server_message: str) -> None:
         if self.next != sign or self.is_word:
@@ -275,7 +275,7 @@ class _Tokens:
         )
 
 
-def _requirement(tokens: _Tokens) -> Requirement:
+def _parse_requirement(tokens: _Tokens) -> Requirement:
     if tokens.next == "!":
         tokens.advance()
         return requirement(tokens.take_word("a label"), "DoesNotExist")
@@ -290,17 +290,18 @@ def _requirement(tokens: _Tokens) -> Requirement:
             key, "Gt" if sign == ">" else "Lt", (tokens.take_word("a whole number"),)
         )
     if sign in _SET_WORDS:
-        return requirement(key, _SET_WORDS[sign], _values(tokens))
-    why = (
+        return requirement(key, _SET_WORDS[sign], _parse_values(tokens))
+    message = (
         f"the selector {tokens.text!r} has {sign!r} after {key!r}, expected one of =, ==, !=, >, <,"
         " in, notin"
     )
     raise SelectorError(
-        why, f"unable to parse requirement: found '{sign}', expected: in, notin, =, ==, !=, gt, lt"
+        message,
+        f"unable to parse requirement: found '{sign}', expected: in, notin, =, ==, !=, gt, lt",
     )
 
 
-def _values(tokens: _Tokens) -> tuple[str, ...]:
+def _parse_values(tokens: _Tokens) -> tuple[str, ...]:
     tokens.take("(", expected="(", server_message=f"{UNREADABLE} found '{{0}}' expected: '('")
     values = [tokens.advance() if tokens.is_word else ""]
     while tokens.next == ",":
@@ -314,8 +315,8 @@ def _values(tokens: _Tokens) -> tuple[str, ...]:
     return tuple(sorted(set(values)))
 
 
-def _shown(found: Requirement) -> str:
-    key, operator, values = found
+def _format_requirement(condition: Requirement) -> str:
+    key, operator, values = condition
     if operator in {"Exists", "DoesNotExist"}:
         return key if operator == "Exists" else f"!{key}"
     if operator in {"Gt", "Lt"}:
@@ -347,17 +348,17 @@ def parse_fields(text: str) -> tuple[FieldCondition, ...]:
     Raises:
         SelectorError: a condition has neither = nor !=.
     """
-    return tuple(_field(part, text) for part in re.split(r"(?<!\\),", text) if part)
+    return tuple(_parse_field_condition(part, text) for part in re.split(r"(?<!\\),", text) if part)
 
 
-def _field(part: str, text: str) -> FieldCondition:
+def _parse_field_condition(part: str, text: str) -> FieldCondition:
     match = re.fullmatch(r"((?:[^=!\\]|\\.)+)(==|=|!=)((?:[^=\\]|\\.)*)", part)
     if match is None:
-        why = (
+        message = (
             f"the field selector {text!r} has {part!r}, expected field=value, field==value or"
             " field!=value"
         )
-        raise SelectorError(why, f"invalid selector: '{text}'; can't understand '{part}'")
+        raise SelectorError(message, f"invalid selector: '{text}'; can't understand '{part}'")
     path, operator, escaped_value = match.groups()
     value = re.sub(r"\\(.)", r"\1", escaped_value)
     return FieldCondition(path.strip(), value, equal=operator != "!=")

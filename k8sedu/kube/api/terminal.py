@@ -41,7 +41,7 @@ def without_chatter(text: str) -> str:
     """
     if "\x1b" in text:
         text = COLOURS.sub("", text)
-    lines = 0
+    skipped_lines = 0
     start = 0
     while start < len(text):
         newline = text.find("\n", start)
@@ -49,9 +49,9 @@ def without_chatter(text: str) -> str:
         line = text[start:end].strip()
         if line and CHATTER.match(line) is None:
             break
-        lines = lines + 1
+        skipped_lines = skipped_lines + 1
         start = end
     if text[:start].strip():
-        text = "\n" * lines + text[start:]
-    last = text[-LONGEST_PROMPT:].rstrip().rpartition("\n")[2]
-    return text[: text.rindex(last)] if last and PROMPT.fullmatch(last) else text
+        text = "\n" * skipped_lines + text[start:]
+    last_line = text[-LONGEST_PROMPT:].rstrip().rpartition("\n")[2]
+    return text[: text.rindex(last_line)] if last_line and PROMPT.fullmatch(last_line) else text

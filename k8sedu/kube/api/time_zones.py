@@ -77,10 +77,10 @@ def time_zones() -> frozenset[str]:
     >>> "Asia/Shanghai" in time_zones(), "europe/berlin" in time_zones(), "CET" in time_zones()
     (True, False, True)
     """
-    return frozenset(_names())
+    return frozenset(_parse_table())
 
 
-def _names() -> Iterator[str]:
+def _parse_table() -> Iterator[str]:
     region = ""
     for word in TABLE.split():
         if word.endswith(":"):

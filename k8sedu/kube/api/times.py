@@ -58,7 +58,7 @@ def to_text(now_ms: int) -> str:
     >>> to_text(0), to_text(61_999), to_text(59 * 86_400_000)
     ('2026-01-01T00:00:00Z', '2026-01-01T00:01:01Z', '2026-03-01T00:00:00Z')
     """
-    return _second_text(_EPOCH_S + now_ms // 1000)
+    return _format_unix_seconds(_EPOCH_S + now_ms // 1000)
 
 
 DAYS = ("Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed")
@@ -88,7 +88,7 @@ def as_date_form(form: str, now_ms: int) -> str:
     padded_day = f"{int(parts['d']):2}"
     unix_seconds = str((UNIX_MS + now_ms) // 1000)
     nanoseconds = f"{now_ms % 1000:03}000000"
-    known = {
+    text_by_letter = {
         **parts,
         "F": day,
         "T": clock,
@@ -103,17 +103,17 @@ def as_date_form(form: str, now_ms: int) -> str:
         "s": unix_seconds,
         "N": nanoseconds,
     }
-    return re.sub("%(.)", lambda found: known.get(found[1], found[0]), form)
+    return re.sub("%(.)", lambda match: text_by_letter.get(match[1], match[0]), form)
 
 
 @lru_cache(maxsize=64)
-def _second_text(seconds: int) -> str:
+def _format_unix_seconds(seconds: int) -> str:
     """Return the text of a time in seconds. It is cached, because many events happen in the same
     second.
     """
-    days, rest = divmod(seconds, 86_400)
-    year, month, day = _date(days)
-    return f"{year:04}-{month:02}-{day:02}T{_format_clock(rest)}Z"
+    days, second_of_day = divmod(seconds, 86_400)
+    year, month, day = _days_to_date(days)
+    return f"{year:04}-{month:02}-{day:02}T{_format_clock(second_of_day)}Z"
 
 
 def _format_clock(second_of_day: int) -> str:
@@ -128,7 +128,7 @@ def date_of(now_ms: int) -> tuple[int, int, int]:
     >>> date_of(0), date_of(59 * 86_400_000)
     ((2026, 1, 1), (2026, 3, 1))
     """
-    return _date((_EPOCH_S + now_ms // 1000) // 86_400)
+    return _days_to_date((_EPOCH_S + now_ms // 1000) // 86_400)
 
 
 def to_micro_text(now_ms: int) -> str:
@@ -148,10 +148,10 @@ def duration_text(ms: int) -> str:
     """
     if 0 < ms < 1000:
         return f"{ms}ms"
-    minutes, rest = divmod(ms, 60_000)
+    minutes, remainder_ms = divmod(ms, 60_000)
     hours, minutes = divmod(minutes, 60)
-    fraction = f".{rest % 1000:03}".rstrip("0") if rest % 1000 else ""
-    seconds = f"{rest // 1000}{fraction}s"
+    fraction = f".{remainder_ms % 1000:03}".rstrip("0") if remainder_ms % 1000 else ""
+    seconds = f"{remainder_ms // 1000}{fraction}s"
     if hours:
         return f"{hours}h{minutes}m{seconds}"
     return f"{minutes}m{seconds}" if minutes else seconds
@@ -174,8 +174,8 @@ def duration_ms(text: str) -> int:
         if text.strip() == "0":
             return 0
         raise TimeError(f'"{text}" is not a valid duration (for example "1m30s")')
-    hours, minutes, seconds, rest = (float(part or 0) for part in match.groups())
-    return round(3_600_000 * hours + 60_000 * minutes + 1000 * seconds + rest)
+    hours, minutes, seconds, milliseconds = (float(part or 0) for part in match.groups())
+    return round(3_600_000 * hours + 60_000 * minutes + 1000 * seconds + milliseconds)
 
 
 @lru_cache(maxsize=256)  # controllers read the same times in each sync
@@ -193,7 +193,7 @@ def to_ms(text: str) -> int:
         raise TimeError(f'"{text}" is not a valid time (for example "{EPOCH}")')
     fraction = match[7] or "0"
     milliseconds = int(fraction.ljust(3, "0")[:3])
-    return (_seconds(text) - _EPOCH_S) * 1000 + milliseconds
+    return (_to_unix_seconds(text) - _EPOCH_S) * 1000 + milliseconds
 
 
 def to_letter(text: str) -> str:
@@ -202,8 +202,8 @@ def to_letter(text: str) -> str:
     >>> to_letter("2026-01-01T00:00:07Z")
     'Thu, 01 Jan 2026 00:00:07 +0000'
     """
-    seconds = _seconds(text)
-    year, month, day = _date(seconds // 86_400)
+    seconds = _to_unix_seconds(text)
+    year, month, day = _days_to_date(seconds // 86_400)
     clock = _format_clock(seconds % 86_400)
     return f"{DAYS[seconds // 86_400 % 7]}, {day:02} {MONTHS[month - 1]} {year:04} {clock} +0000"
 
@@ -223,10 +223,12 @@ def age(since_ms: int) -> str:
     seconds = int(since_ms / 1000)
     if seconds < 120:
         return "<invalid>" if seconds < -1 else f"{max(seconds, 0)}s"
-    for most, unit, parts, name, rest in AGES:
-        if seconds < most:
-            whole, left = divmod(seconds // rest, unit // rest)
-            return f"{whole}{name}" + (f"{left}{parts}" if left and parts else "")
+    for limit_s, unit_s, small_suffix, suffix, small_unit_s in AGES:
+        if seconds < limit_s:
+            units, small_units = divmod(seconds // small_unit_s, unit_s // small_unit_s)
+            return f"{units}{suffix}" + (
+                f"{small_units}{small_suffix}" if small_units and small_suffix else ""
+            )
     raise AssertionError("unreachable: the last row of AGES has no upper limit")
 
 
@@ -247,19 +249,19 @@ the length of the smaller unit in seconds.
 
 
 @lru_cache(maxsize=4096)
-def _seconds(text: str) -> int:
+def _to_unix_seconds(text: str) -> int:
     match = TIME.fullmatch(text)
     assert match is not None
     year, month, day, hour, minute, second = (int(part) for part in match.groups()[:6])
     zone = match[8]
-    local_s = _days(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second
+    local_s = _date_to_days(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second
     if zone == "Z":
         return local_s
     offset_s = int(zone[1:3]) * 3600 + int(zone[4:]) * 60  # such as +08:00
     return local_s - offset_s if zone[0] == "+" else local_s + offset_s
 
 
-def _days(year: int, month: int, day: int) -> int:
+def _date_to_days(year: int, month: int, day: int) -> int:
     """Return the days since 1970-01-01. The year starts in March here, so that the leap day is its
     last day.
     """
@@ -282,7 +284,7 @@ def _count_days_in_years(years_of_era: int) -> int:
 
 
 @lru_cache(maxsize=64)  # few entries, since a run lasts only a few days
-def _date(days: int) -> tuple[int, int, int]:
+def _days_to_date(days: int) -> tuple[int, int, int]:
     """Return the year, month and day that is this many days after 1970-01-01."""
     era, day_of_era = divmod(days + _DAYS_BEFORE_1970, _DAYS_PER_ERA)
     # One leap day every 4 years, none every 100 years, but one at the end of the era.
@@ -297,6 +299,6 @@ def _date(days: int) -> tuple[int, int, int]:
     return year + 1, months_since_march - 9, day  # January or February
 
 
-_EPOCH_S = _seconds(EPOCH)
+_EPOCH_S = _to_unix_seconds(EPOCH)
 UNIX_MS = 1000 * _EPOCH_S
 """The start of a simulation in Unix time, in milliseconds."""
