@@ -109,15 +109,16 @@ class LineLimit:
     def resume(self) -> None:
         """Continue to count."""
         if self._is_on:
-            sys.settrace(self._count_line)
+            sys.settrace(self._watch)
 
-    def _count_line(self, frame: FrameType, event: str, _argument: Any) -> Any:
+    def _watch(self, frame: FrameType, event: str, _argument: Any) -> Any:
+        """Count one line. This is the trace function."""
         if event == "call" and _JUMP_TO_ITSELF in frame.f_code.co_code:
             frame.f_trace_opcodes = True  # Python 3.11 reports no lines for `while True: pass`
         self._lines_left -= 1
         if self._lines_left < 0:
             raise EndlessLoopError(self._max_lines)
-        return self._count_line
+        return self._watch
 
 
 @contextmanager

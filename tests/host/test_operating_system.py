@@ -92,7 +92,7 @@ def test_a_pipe_of_windows_is_read_only_when_it_has_bytes(monkeypatch: pytest.Mo
         return (13 if len(unread) >= 3 else 0, 0)
 
     fake = types.SimpleNamespace(PeekNamedPipe=peek, get_osfhandle=int)
-    monkeypatch.setattr(system, "_module", lambda name: fake)
+    monkeypatch.setattr(system, "_import_if_available", lambda name: fake)
     monkeypatch.setattr(system, "is_windows", lambda: True)
     assert typed(monkeypatch, keyboard) == ["members"]
     assert unread[:3] == [1, 1, 1]

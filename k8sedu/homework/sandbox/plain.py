@@ -109,8 +109,8 @@ class Plain:
 
 
 def _adopt_orphans() -> set[int]:
-    """Become the parent of processes whose own parent exits, so that `_list_detached_children` finds these
-    processes. Return the children that already exist.
+    """Become the parent of processes whose own parent exits, so that `_list_detached_children`
+    finds them. Return the children that already exist.
     """
     if PROCESSES.is_dir():
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)

@@ -25,7 +25,6 @@ from typing import Any, NamedTuple
 from unicodedata import normalize
 
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.exported import is_script
 from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions import notes
@@ -40,7 +39,15 @@ from k8sedu.homework.submissions.students import (
     known_student,
     with_zeros,
 )
-from k8sedu.homework.submissions.times import placed, read_stamp, read_written
+from k8sedu.homework.submissions.submitted_files import (
+    find_exports,
+    is_export,
+    name_first_files,
+    read_content,
+    read_nbgrader_time,
+    read_small_text,
+)
+from k8sedu.homework.submissions.times import placed, read_written
 
 __all__ = [
     "EVERYONE",
@@ -188,7 +195,7 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
             f"{folder} is not a folder; pass a folder that has one notebook or subfolder per"
             " student"
         )
-    gradescope_senders = gradescope(_read_small_text(folder / METADATA))
+    gradescope_senders = gradescope(read_small_text(folder / METADATA))
     platform_names = notes.read(folder).sent
     all_entries = []
     for path in sorted(folder.iterdir()):
@@ -237,7 +244,7 @@ def _strip_extension(path: Path) -> str:
 def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[Entry]:
     name = normalize("NFC", _strip_extension(path))
     submitted = placed(submitter.submitted, zone) if submitter.submitted else None
-    if (_is_notebook(path) or _is_export(path)) and (path.is_symlink() or not path.is_dir()):
+    if (_is_notebook(path) or is_export(path)) and (path.is_symlink() or not path.is_dir()):
         yield Entry(name, submitter, (Found(path, read_owner(path), submitted),))
     elif path.is_symlink():
         yield Entry(
@@ -246,12 +253,12 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
             fault=f"{path.name} is a symbolic link, expected the student's own folder or notebook",
         )
     elif path.is_dir():
-        paths = list(_find_notebooks(path, DEPTH)) or _find_exports(path)
+        paths = list(_find_notebooks(path, DEPTH)) or find_exports(path)
         notebooks = tuple(
             Found(
                 notebook,
                 read_owner(notebook),
-                submitted or _read_nbgrader_time(path, notebook, submitter, zone),
+                submitted or read_nbgrader_time(path, notebook, submitter, zone),
             )
             for notebook in paths
         )
@@ -260,7 +267,7 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
         )
         fault = ""
         if not notebooks:
-            fault = f"{path.name} contains {_name_first_files(path)}, expected a notebook (.ipynb)"
+            fault = f"{path.name} contains {name_first_files(path)}, expected a notebook (.ipynb)"
         yield Entry(name, submitter._replace(is_late=is_late), notebooks, fault)
     else:
         from k8sedu.homework.submissions import archives  # rarely needed
@@ -277,12 +284,6 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
         )
 
 
-def _name_first_files(folder: Path) -> str:
-    """Return the names of the first files in a folder that contains no notebook."""
-    names = sorted(path.name for path in folder.rglob("[!.]*") if path.is_file())
-    return ", ".join(names[:3]) or "nothing"
-
-
 def owners(found: Iterable[Entry]) -> list[Owner]:
     """Return the owners named in the notebooks of a folder."""
     return [notebook.owner for entry in found for notebook in entry.notebooks]
@@ -290,15 +291,6 @@ def owners(found: Iterable[Entry]) -> list[Owner]:
 
 def _is_notebook(path: Path) -> bool:
     return path.name.lower().endswith(NOTEBOOKS)
-
-
-def _is_export(path: Path) -> bool:
-    """Return True if the file is a notebook that was exported as a program."""
-    return path.suffix == ".py" and not path.is_symlink() and is_script(_read_small_text(path))
-
-
-def _find_exports(folder: Path) -> list[Path]:
-    return [path for path in sorted(folder.glob("*.py")) if _is_export(path)]
 
 
 def _find_notebooks(folder: Path, depth: int) -> Iterator[Path]:
@@ -312,28 +304,6 @@ def _find_notebooks(folder: Path, depth: int) -> Iterator[Path]:
     for path in children:
         if depth and path.is_dir() and not path.is_symlink():
             yield from _find_notebooks(path, depth - 1)
-
-
-def _read_nbgrader_time(
-    entry: Path, notebook: Path, submitter: Sender, zone: tzinfo | None
-) -> datetime | None:
-    """Return the time that nbgrader writes into `ada/raft/`, even if the student had handed in a
-    file with that name. Platforms write no such file, and in a repository it is the student's.
-    """
-    is_students = bool(submitter.platform) or (entry / ".git").exists()
-    is_nbgraders = notebook.parent.parent == entry and not is_students
-    return (
-        read_stamp(_read_small_text(notebook.parent / "timestamp.txt"), zone)
-        if is_nbgraders
-        else None
-    )
-
-
-def _read_small_text(path: Path) -> str:
-    try:
-        return nb.read_bytes(path).decode("utf-8-sig", "replace")
-    except (NotebookError, OSError):
-        return ""
 
 
 # -- the students ----------------------------------------------------------------------------------
@@ -444,7 +414,7 @@ def shared(
     for members in groups:
         if len(members) > 1:
             by_digest = {
-                nb.digest_of(_read_content(submission.path)) or str(submission.source): submission
+                nb.digest_of(read_content(submission.path)) or str(submission.source): submission
                 for member in members
                 for submission in by_student.get(member, ())
             }
@@ -457,13 +427,6 @@ def shared(
                 for student in members
             }
     return by_student
-
-
-def _read_content(path: Path | None) -> bytes:
-    try:
-        return nb.read_bytes(path) if path else b""
-    except (NotebookError, OSError):
-        return b""
 
 
 def with_times(
@@ -548,12 +511,12 @@ def _note_ignored_notebooks(entry: Entry, chosen: Found | None, assignment: str)
     """
     if chosen is None or len(entry.notebooks) < 2:
         return ()
-    chosen_digest = nb.digest_of(_read_content(chosen.path))
+    chosen_digest = nb.digest_of(read_content(chosen.path))
     ignored = [
         notebook
         for notebook in entry.notebooks
         if _belongs_to(notebook, assignment)
-        and nb.digest_of(_read_content(notebook.path)) != chosen_digest
+        and nb.digest_of(read_content(notebook.path)) != chosen_digest
         and _has_answers(notebook)
     ]
     names = ", ".join(notebook.path.name for notebook in ignored if notebook.path)
@@ -594,7 +557,7 @@ def _choose_submission(student: str, attempts: Sequence[Submission], assignment:
     candidates = [
         attempt for attempt in candidates if _has_answers(Found(attempt.path))
     ] or candidates
-    digests = {nb.digest_of(_read_content(attempt.path)) for attempt in candidates}
+    digests = {nb.digest_of(read_content(attempt.path)) for attempt in candidates}
     if len(digests) == 1:  # the same file twice, or only one file with answers
         return candidates[0]
     names = ", ".join(str(attempt.path.name) for attempt in candidates[:3] if attempt.path)

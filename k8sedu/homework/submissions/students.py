@@ -130,7 +130,7 @@ class Directory:
 
     def __init__(self, students: Iterable[Student]) -> None:
         self._levels: list[dict[str, set[str]]] = [{} for _ in range(5)]
-        """For each level of `_list_names_by_level`: a name → the ids of the students who have it."""
+        """For each level of `_list_names_by_level`: a name → the ids of its students."""
         self._students = {student.id: student for student in students}
         for student in self._students.values():
             for level, names in enumerate(_list_names_by_level(student)):

@@ -356,6 +356,7 @@ def _make_object_reader(cls: type[Value]) -> Reader:
         instance = object.__new__(cls)
         attributes = instance.__dict__
         extra: dict[str, Any] = {}
+        dot = "." if path else ""
         for wire, value in data.items():
             if value is None:
                 continue
@@ -363,15 +364,12 @@ def _make_object_reader(cls: type[Value]) -> Reader:
                 extra[wire] = freeze(value)
                 continue
             name, plain_type, read_part = parts[wire]
-            if type(value) is plain_type:
-                attributes[name] = value
-            else:
-                attributes[name] = read_part(value, f"{path}.{wire}" if path else wire)
+            attributes[name] = (
+                value if type(value) is plain_type else read_part(value, f"{path}{dot}{wire}")
+            )
         if extra:
             attributes["extra"] = Frozen(extra)
-        if (
-            _UncheckedObjects.number == unchecked_before
-        ):  # no unchecked object was found at any depth
+        if _UncheckedObjects.number == unchecked_before:  # none was found at any depth
             _mark_parsed(instance, True)  # noqa: FBT003 (a descriptor takes no keywords)
         return instance
 

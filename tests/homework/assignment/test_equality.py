@@ -249,7 +249,7 @@ def test_functions_get_the_same_arguments_when_they_are_graded() -> None:
     for argument in ARGUMENTS:
         call = json.loads(json.dumps({"name": "kind", "arguments": [sent(argument)]}))
         names = {"kind": lambda got: f"{type(got).__name__} {got!r}"}
-        found = worker._call(call | {"is_labelled": False}, names, 1, 10_000)
+        found = worker._make_call(call | {"is_labelled": False}, names, 1, 10_000)
         assert found["value"] == f"{type(argument).__name__} {argument!r}"
     assert (
         repr(Answer("mean")(RAIN, (1, 2), np.array([3])))

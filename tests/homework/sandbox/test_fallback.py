@@ -28,8 +28,9 @@ from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox.inside import seccomp as s
 
 def without_call(number):
-    code = s._step(s.LOAD_WORD, s.NUMBER_AT) + s._step(s.JUMP_EQUAL, number, no=1)
-    code += s._step(s.RETURN, s.NOT_KNOWN) + s._step(s.RETURN, s.ALLOW)
+    code = s._encode_instruction(s.LOAD_WORD, s.NUMBER_AT)
+    code += s._encode_instruction(s.JUMP_EQUAL, number, no=1)
+    code += s._encode_instruction(s.RETURN, s.NOT_KNOWN) + s._encode_instruction(s.RETURN, s.ALLOW)
     return ctypes.byref(s._Program(4, code))
 """
 NO_LANDLOCK = "s.install(without_call(444))"

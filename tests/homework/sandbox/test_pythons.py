@@ -109,7 +109,7 @@ def test_a_python_in_the_way_moves(monkeypatch: pytest.MonkeyPatch, prefix: str)
     """The sandbox has its own /tmp and /scratch, so such a Python is somewhere else inside."""
     monkeypatch.setattr(sys, "base_prefix", prefix)
     monkeypatch.setattr(sys, "executable", f"{prefix}/bin/python")
-    monkeypatch.setattr(bubblewrap, "_view", bubblewrap._view.__wrapped__)
+    monkeypatch.setattr(bubblewrap, "_plan_file_system", bubblewrap._plan_file_system.__wrapped__)
     words = bubblewrap.command(3)
     assert words[words.index("--") + 1] == "/python/bin/python"
     assert words.count(prefix) == 1
@@ -119,7 +119,7 @@ def test_a_python_in_the_way_moves(monkeypatch: pytest.MonkeyPatch, prefix: str)
 def test_a_moved_python_works(monkeypatch: pytest.MonkeyPatch) -> None:
     """It finds its libraries and packages, and the protection is the same."""
     monkeypatch.setattr(bubblewrap, "RESERVED", (str(Path(sys.base_prefix).resolve()),))
-    monkeypatch.setattr(bubblewrap, "_view", bubblewrap._view.__wrapped__)
+    monkeypatch.setattr(bubblewrap, "_plan_file_system", bubblewrap._plan_file_system.__wrapped__)
     cells = (Cell("q", PROBE), Cell("where", "where = sys.prefix"))
     job = Job(cells, (Call("found"), Call("where")), given={"checkout": str(ROOT)})
     cage = Cage(preload=())
@@ -137,7 +137,7 @@ def test_other_conda_environments_are_hidden(
         (tmp_path / name).mkdir()
     monkeypatch.setattr(sys, "base_prefix", str(tmp_path))
     monkeypatch.setattr(bubblewrap, "RESERVED", ())
-    monkeypatch.setattr(bubblewrap, "_view", bubblewrap._view.__wrapped__)
+    monkeypatch.setattr(bubblewrap, "_plan_file_system", bubblewrap._plan_file_system.__wrapped__)
     assert f"--tmpfs {tmp_path.resolve()}/envs" in " ".join(bubblewrap.command(3))
 
 

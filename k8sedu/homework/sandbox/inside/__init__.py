@@ -2,7 +2,7 @@
 no others.
 
 1. `worker`: runs cells and calls, and writes plain values; `patience` and `run_queue` adjust its
-   time limits
+   time limits, and `partial_cells` continues a cell after a failed statement
 2. `jupyter`: what Jupyter adds to plain Python; `ipython` has the real magics and shell commands
 3. `confine`: gives up all privileges before the worker runs: namespaces, capabilities, limits
 4. `seccomp`: the list of system calls that the kernel rejects

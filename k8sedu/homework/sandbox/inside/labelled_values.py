@@ -225,7 +225,7 @@ def _label_array_or_table(value: Any) -> Any:
                 "values": columns,
             }
         }
-    # NumPy converts dates ("M") and durations ("m") in nanoseconds to integers, so use microseconds.
+    # In nanoseconds, `tolist` would turn dates ("M") and durations ("m") into integers.
     unit = {"M": "M8[us]", "m": "m8[us]"}.get(getattr(value.dtype, "kind", ""))
     is_numpy = type(value).__module__.startswith("numpy")
     if unit and is_numpy:

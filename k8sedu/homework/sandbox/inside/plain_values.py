@@ -59,9 +59,8 @@ def usual(value: Any) -> Any:
         return {name: getattr(value, name) for name in value.__dataclass_fields__}
     if isinstance(value, set | frozenset):
         return _sort_items(value)
-    if isinstance(value, Iterable) and not isinstance(value, bytes | bytearray | type):
-        return list(islice(value, ITEMS_MAX))
-    return value
+    has_items = isinstance(value, Iterable) and not isinstance(value, bytes | bytearray | type)
+    return list(islice(value, ITEMS_MAX)) if has_items else value
 
 
 def _convert_table(table: Any) -> Any:

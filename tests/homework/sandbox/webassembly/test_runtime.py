@@ -40,7 +40,7 @@ def test_only_unused_folders_are_deleted(tmp_path: Path) -> None:
         (tmp_path / name).mkdir()
         os.utime(tmp_path / name, (0, 0))
     for name in ("python-now", "models-now"):
-        runtime._build(tmp_path / name, lambda _: None)
+        runtime._build_once(tmp_path / name, lambda _: None)
     assert sorted(path.name for path in tmp_path.iterdir()) == ["models-now", "python-now"]
 
 
