@@ -79,13 +79,13 @@ def read(text: bytes, job: Job, word: str) -> Reply:
     )
 
 
-def _parse_line(line: bytes, job: Job, token: str) -> tuple[str, int, Any]:
+def _parse_line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
     """Read one line: its type, its cell or call, and its content."""
     try:
         data = _DECODER.decode(line.decode("utf-8"))
     except (ValueError, RecursionError):
         raise StrangeLineError from None
-    if type(data) is not dict or data.get("word") != token:
+    if type(data) is not dict or data.get("word") != word:
         raise StrangeLineError
     if data.get("kind") == "end":
         return "end", 0, None

@@ -227,11 +227,11 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     """Run a job: the cells with their calls, then the lines from the descriptor `more`, if any.
     Each is a list of further calls, or a request. Each is answered before the next one starts.
     """
-    token = job["word"]
+    word = job["word"]
     lines = list[str]()
 
     def report(**fields: Any) -> None:
-        lines.append(_dumps({"word": token, **fields}) + "\n")
+        lines.append(_dumps({"word": word, **fields}) + "\n")
         # Each write wakes the reader, so results wait for the next "start" or "end" line.
         if fields["kind"] in ("start", "end"):
             write("".join(lines).encode())
