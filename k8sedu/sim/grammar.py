@@ -139,6 +139,7 @@ def parse_time(word: str, *, unit_us: int = 1_000) -> int:
     """
     _check_digits(word)
     match = TIME.fullmatch(word)
+    # A time such as 0:00:01 has hours (group 1), and must not also have a unit (group 5).
     if match is not None and not (match[1] and match[5]):
         hours, minutes, whole, decimals, unit = match.groups(default="")
         unit_us = _UNITS_US.get("s" if hours else unit.lower(), unit_us)
@@ -148,7 +149,9 @@ def parse_time(word: str, *, unit_us: int = 1_000) -> int:
         # So many decimals come from a computed float, such as 0.1 + 0.2, which is rounded.
         if not remainder or len(decimals) > _EXACT_DECIMALS:
             minutes_us = (int(hours or 0) * 60 + int(minutes or 0)) * _UNITS_US["m"]
-            return minutes_us + time_us + (2 * remainder >= scale)
+            if 2 * remainder >= scale:
+                time_us += 1
+            return minutes_us + time_us
     raise FaultError(
         f"the time is {word!r}, expected 0 or more milliseconds with at most three decimals, or a"
         " unit as in 20s, 1.5s, 2m"

@@ -192,7 +192,7 @@ class Wire:
         )
         for cause, links in self._cuts.items():
             kept = {link for link in links if node not in link}
-            # A block of one direction is no side that the node could join.
+            # A link that is blocked in only one direction does not separate two sides.
             beyond = [to for sender, to in kept if sender == host and (to, host) in kept]
             kept.update(link for to in beyond for link in ((node, to), (to, node)))
             self._cuts[cause] = frozenset(kept)

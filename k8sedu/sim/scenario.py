@@ -173,7 +173,7 @@ def check_size(text: str, where: str) -> None:
     """
     if len(text) > SCENARIO_SIZE.most * MIB:
         raise SCENARIO_SIZE.error(f"{where} has {len(text):,} characters")
-    lines = text.count("\n") + (not text.endswith("\n"))
+    lines = text.removesuffix("\n").count("\n") + 1
     if lines > LINES.most:
         raise LINES.error(f"{where} has {lines:,} lines")
 
@@ -214,10 +214,11 @@ def _store_parameter(settings: dict[str, Any], line: str) -> None:
         group = "duration_ms"
         value = _format_duration_ms(value)
     table = settings.setdefault(group, {}) if member else settings
-    if not isinstance(table, dict) or (member or group) in table:
+    name = member or group
+    if not isinstance(table, dict) or name in table:
         raise ScenarioError(f"{key!r} appears twice")
-    table[member or group] = _parse_title(value) if group == "title" else _parse_value(value)
-    check_numbers(**{key: table[member or group]})
+    table[name] = _parse_title(value) if group == "title" else _parse_value(value)
+    check_numbers(**{key: table[name]})
 
 
 def _format_duration_ms(text: str) -> str:

@@ -46,7 +46,8 @@ class Client(Node):
 
     def on_answer(self, _server: str, number: int, value: Any) -> None:
         """Take the first answer to the current request, and ignore all others."""
-        if number == self.number <= len(self._requests) and not re.search(_NOT_LEADER, repr(value)):
+        is_current = number == self.number <= len(self._requests)
+        if is_current and not re.search(_NOT_LEADER, repr(value)):
             self.returned(value)
             self.cancel_timer("retry")
             self.start()

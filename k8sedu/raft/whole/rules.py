@@ -67,7 +67,7 @@ def _watch(world: World, *, has_log: bool) -> None:
     if "states" not in past:
         past["layout"] = layout_of(world.nodes[names[0]], has_log=has_log)
         past["states"] = dict.fromkeys(names, NEW)
-        past["committed"] = 0, ()
+        past["committed"] = 0, ()  # the term of the latest commit, and all committed entries
     known = past["states"]
     past["changes"] = []
     for name in names:
@@ -127,12 +127,12 @@ def votes_are_final(world: World) -> None:
             assert is_for_leader, _changed_vote(name, votes[name], new)
 
 
-def _changed_vote(name: str, first: str, new: State) -> Words:
+def _changed_vote(name: str, first_vote: str, new: State) -> Words:
     return say(
         "{name} voted for {first} in term {term}, and now its voted_for is {second}",
         "{name} 在任期 {term} 投票给了 {first}，现在它的 voted_for 却是 {second}",
         name=name,
-        first=first,
+        first=first_vote,
         term=new.current_term,
         second=new.voted_for,
     )
@@ -185,8 +185,9 @@ def votes_need_a_current_log(world: World) -> None:
         elif new.voted_for and (term, new.voted_for) != (old.current_term, old.voted_for):
             candidacy = world.past.get(("candidacy", term, new.voted_for))
             if candidacy and world.past.get(("leader", term)) != new.voted_for:
-                assert candidacy[0] >= _last(new.log), _compared(
-                    Words("votes for", "投票给了"), name, new.voted_for, candidacy[0], new
+                candidate_end, _ = candidacy
+                assert candidate_end >= _last(new.log), _compared(
+                    Words("votes for", "投票给了"), name, new.voted_for, candidate_end, new
                 )
 
 
@@ -201,7 +202,10 @@ def newer_logs_get_votes(world: World) -> None:
             sender = event.message.sender
             last, label = world.past.get(("candidacy", new.current_term, sender), ((0, 0), None))
             # The message asks for a vote if the sender sent it when it became a candidate.
-            assert label != event.message.cause or last[0] <= _last(new.log)[0], _compared(
+            is_vote_request = label == event.message.cause
+            candidate_last_term, _ = last
+            voter_last_term, _ = _last(new.log)
+            assert not is_vote_request or candidate_last_term <= voter_last_term, _compared(
                 Words("refuses", "拒绝了"), name, sender, last, new
             )
 
@@ -215,7 +219,9 @@ def _label(world: World) -> int | None:
     return event.label if event else None
 
 
-def _compared(verb: Words, name: str, candidate: str, last: tuple[int, int], own: State) -> Words:
+def _compared(
+    verb: Words, name: str, candidate: str, candidate_end: tuple[int, int], voter: State
+) -> Words:
     return say(
         "{name}, whose log ends at index {own[1]} in term {own[0]}, {verb} {candidate}, whose log"
         " ends at index {last[1]} in term {last[0]}",
@@ -224,8 +230,8 @@ def _compared(verb: Words, name: str, candidate: str, last: tuple[int, int], own
         name=name,
         verb=verb,
         candidate=candidate,
-        own=_last(own.log),
-        last=last,
+        own=_last(voter.log),
+        last=candidate_end,
     )
 
 
@@ -238,7 +244,9 @@ def log_matching(world: World) -> None:
         seen = world.past.setdefault("entries", {})
         for at in range(_shared(old.log, new.log), len(new.log)):
             term, command = new.log[at]
-            own = command, new.log[at - 1][0] if at else 0
+            # By induction, it is enough to compare the command and the previous entry's term.
+            previous_term = new.log[at - 1][0] if at else 0
+            own = command, previous_term
             first, theirs = seen.setdefault((at, term), (name, own))
             assert theirs == own, say(
                 "{name} has an entry of term {term} at index {index}, but its log up to there"
@@ -269,16 +277,16 @@ def state_machine_safety(world: World) -> None:
             world.past["committed"] = max(term, new.current_term), own
 
 
-def _replaced(name: str, own: Log, known: Log) -> Words:
-    at = _shared(own, known)
+def _replaced(name: str, prefix: Log, committed: Log) -> Words:
+    at = _shared(prefix, committed)
     return say(
         "{name} counts its entry {index} of term {own} as committed, but a different entry of term"
         " {known} was already committed there",
         "{name} 认为自己任期 {own} 的条目 {index} 已提交，但该位置早已提交了任期 {known} 的另一个条目",
         name=name,
         index=at + 1,
-        own=own[at][0],
-        known=known[at][0],
+        own=prefix[at][0],
+        known=committed[at][0],
     )
 
 
@@ -359,7 +367,9 @@ def _shared(one: Log, other: Log) -> int:
 
 
 def _last(log: Log) -> tuple[int, int]:
-    return log[-1][0] if log else 0, len(log)
+    """Return the last term and the last index, in the order in which Raft compares logs."""
+    last_term = log[-1][0] if log else 0
+    return last_term, len(log)
 
 
 # -- clients ---------------------------------------------------------------------------------------
@@ -466,18 +476,17 @@ def one_leader_stays(world: World) -> None:
     roles = [state.role for state in up.values()]
     terms = {state.current_term for state in up.values()}
     is_settled = roles.count("leader") == 1 and "candidate" not in roles and len(terms) == 1
-    assert is_settled, _roles(tuple((name, *state[:2]) for name, state in up.items()))
+    assert is_settled, _roles(
+        tuple((name, state.current_term, state.role) for name, state in up.items())
+    )
 
 
 @lru_cache(maxsize=256)  # an election takes many steps
 def _roles(servers: tuple[tuple[Any, ...], ...]) -> Words:
-    chinese = {"follower": "跟随者", "candidate": "候选人", "leader": "领导者"}
-    return Words(
-        ", ".join(f"{name} is a {role} in term {term}" for name, term, role in servers),
-        "，".join(
-            f"{name} 是任期 {term} 的{chinese.get(role, role)}" for name, term, role in servers
-        ),
-    )
+    roles_zh = {"follower": "跟随者", "candidate": "候选人", "leader": "领导者"}
+    english = (f"{name} is a {role} in term {term}" for name, term, role in servers)
+    chinese = (f"{name} 是任期 {term} 的{roles_zh.get(role, role)}" for name, term, role in servers)
+    return Words(", ".join(english), "，".join(chinese))
 
 
 @in_chinese("跟随者会得知领导者提交了哪些条目。")
@@ -537,5 +546,6 @@ def sketch(world: World) -> tuple[Any, ...]:
 
 
 def _pattern(log: Log, terms: list[int]) -> list[tuple[int, int]]:
+    """Return the rank of each term in the log, with its number of entries, capped at 2."""
     stretches = groupby(term for term, _ in log)
     return [(terms.index(term), min(len(list(same)), 2)) for term, same in stretches]

@@ -111,12 +111,14 @@ def group(server: type[Node], stage: str | Stage = "store", *, size: int = 3) ->
     names = [f"n{number}" for number in range(1, size + 1)]
     create: Any = server
     nodes = {name: create([peer for peer in names if peer != name]) for name in names}
+    clients = {name: Client(names, requests) for name, requests in chosen.requests.items()}
+    largest_minority = (size - 1) // 2
     return System(
-        nodes | {name: Client(names, requests) for name, requests in chosen.requests.items()},
+        nodes | clients,
         always=chosen.always,
         eventually=chosen.eventually,
         may_crash=names,
-        may_stay_down=(size - 1) // 2,
+        may_stay_down=largest_minority,
         restarts=chosen.restarts,
         sketch=rules.sketch if chosen.requests else None,
     )

@@ -252,8 +252,8 @@ def _similar(name: str, own: Sequence[str]) -> str:
 
     others = {one.lower().replace("_", ""): one for one in own if one not in MEANINGS}
     close = get_close_matches(name.replace("_", ""), others, n=1, cutoff=0.8)
-    known = [one for one in OTHER_NAMES[name] if one in own]
-    return others[close[0]] if close else "".join(known[:1])
+    synonyms = (synonym for synonym in OTHER_NAMES[name] if synonym in own)
+    return others[close[0]] if close else next(synonyms, "")
 
 
 def _wrong_value(name: str, value: Any, meaning: Words | None = None) -> CodeError:

@@ -216,6 +216,7 @@ def _restarts_a_timer_for_nothing(found: Counterexample) -> bool:
     before = found.events[:-1]
     beginning = replace(found, events=(*before, *run.calm_events[:CALM_EVENTS]))
     states: dict[str, State] = {}
+    # The steps that start the nodes get negative numbers, so that step 0 is the first event.
     for number, step in enumerate(beginning.replay().steps, -len(run.nodes)):
         if step.node not in found.system.may_crash:
             continue

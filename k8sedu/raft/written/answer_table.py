@@ -26,6 +26,7 @@ from k8sedu.raft.written.server import (
     Decision,
     Situation,
     VoteRequest,
+    count_common_entries,
 )
 from k8sedu.raft.written.situations import situations
 
@@ -65,13 +66,13 @@ def _plain(situation: Situation, decision: Decision) -> list[Any]:
     entries and the commit index. A new entry is its place among the entries of the request and the
     old log, or its term in a list if it is from elsewhere.
     """
-    old = situation[0].log
+    state, _ = situation
+    old = state.log
     new = decision.log
-    pairs = enumerate(zip(old, new, strict=False))
-    kept = next((at for at, pair in pairs if pair[0] != pair[1]), min(len(old), len(new)))
+    kept = count_common_entries(old, new)
     known = _known(situation)
     added = [known.index(entry) if entry in known else [entry.term] for entry in new[kept:]]
-    vote = [] if decision.voted_for == situation[0].voted_for else [decision.voted_for]
+    vote = [] if decision.voted_for == state.voted_for else [decision.voted_for]
     return [decision.accepts, vote, len(old) - kept, added, decision.commit_index]
 
 
@@ -103,7 +104,7 @@ def read(table: Any, kind: type) -> list[tuple[Situation, Decision]]:
 
 def _decision(situation: Situation, *plain: Any) -> Decision:
     accepts, vote, deleted, added, commit_index = plain
-    state = situation[0]
+    state, _ = situation
     voted_for = vote[0] if vote else state.voted_for
     if type(accepts) is not bool or not isinstance(voted_for, str | None):
         raise TypeError

@@ -16,7 +16,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, redirect_stdout
 from functools import partial
-from inspect import unwrap
+from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR, unwrap
 from io import StringIO
 from traceback import walk_tb
 from types import FrameType, FunctionType
@@ -64,11 +64,11 @@ class _StepLimit(LineLimit):
 
     def __init__(self, function: Any) -> None:
         super().__init__(LINES_MAX, allows_debugger=False)
-        self._names = getattr(_source(function), "__globals__", None)
+        self._student_globals = getattr(_source(function), "__globals__", None)
 
     def _watch(self, frame: FrameType, event: str, argument: Any) -> Any:
         if event == "call":
-            if frame.f_globals is not self._names:
+            if frame.f_globals is not self._student_globals:
                 return None
             frame.f_trace_opcodes = True
         return super()._watch(frame, event, argument)
@@ -174,12 +174,11 @@ class Functions:
             reply = limit.call(partial(function, values, arguments))
             return as_server(values, state, request, self._first), reply
         server = Server(state)
-        del server.log[: 1 - self._first]
+        del server.log[: 1 - self._first]  # removes the placeholder if indexes count from 0
         reply = limit.call(partial(function, server, shown))
         # The list is the receiver's own copy, so a function may use it up.
-        if any(
-            entry not in getattr(request, "entries", ()) for entry in getattr(shown, "entries", ())
-        ):
+        sent_entries = getattr(request, "entries", ())
+        if any(entry not in sent_entries for entry in getattr(shown, "entries", ())):
             raise _changes_request(NAMES[kind])
         return server, reply
 
@@ -219,7 +218,7 @@ def _checked(function: Any, name: str) -> Callable[[Server, Any], Any]:
             f"是 {function!r}，应为带 server 和 request 两个参数的函数。",
         )
     code = getattr(function, "__code__", None)
-    if code is not None and code.co_flags & 0x2A0:
+    if code is not None and code.co_flags & (CO_GENERATOR | CO_COROUTINE | CO_ASYNC_GENERATOR):
         raise _wrong(
             name,
             "contains yield or async; it must return True or False.",
@@ -256,24 +255,32 @@ def _stopped(name: str, function: Any, error: BaseException) -> CodeError:
         )
     owner = getattr(error, "obj", None)
     missing = getattr(error, "name", "")
+    # These are Python's messages for an assignment to a read-only field.
     if "set attribute" in str(error) or "has no setter" in str(error):
         return _changes_request(name)
     place = _place(function, error)
     if isinstance(error, AttributeError) and isinstance(
         owner, Server | VoteRequest | AppendRequest
     ):
-        what = "server" if isinstance(owner, Server) else "request"
-        known = Server.__slots__ if isinstance(owner, Server) else owner._fields
-        similar = nearest(str(missing), known)
-        return _wrong(
-            name,
-            f"uses {what}.{missing} in {place.en}, which does not exist."
-            + (f" Did you mean {what}.{similar}?" if similar else f" It has {', '.join(known)}."),
-            f"在{place.zh}用到了不存在的 {what}.{missing}。"
-            + (f"是不是想写 {what}.{similar}？" if similar else f"可用的有 {'、'.join(known)}。"),
-        )
-    reason = f"{type(error).__name__}{f': {error}' if str(error) else ''}"
+        return _make_attribute_error(name, owner, str(missing), place)
+    reason = type(error).__name__
+    if str(error):
+        reason += f": {error}"
     return _wrong(name, f"fails in {place.en} with {reason}.", f"在{place.zh}出错停止：{reason}。")
+
+
+def _make_attribute_error(
+    name: str, owner: Server | Request, missing: str, location: Words
+) -> CodeError:
+    argument = "server" if isinstance(owner, Server) else "request"
+    fields = Server.__slots__ if isinstance(owner, Server) else owner._fields
+    if similar := nearest(missing, fields):
+        advice = Words(f"Did you mean {argument}.{similar}?", f"是不是想写 {argument}.{similar}？")
+    else:
+        advice = Words(f"It has {', '.join(fields)}.", f"可用的有 {'、'.join(fields)}。")
+    english = f"uses {argument}.{missing} in {location.en}, which does not exist. {advice.en}"
+    chinese = f"在{location.zh}用到了不存在的 {argument}.{missing}。{advice.zh}"
+    return _wrong(name, english, chinese)
 
 
 def _own_lines(function: Any, error: BaseException) -> list[int]:
@@ -290,11 +297,11 @@ def _place(function: Any, error: BaseException) -> Words:
     lines = _own_lines(function, error)
     if not lines:
         return Words("its code", "它的代码里")
-    text = linecache.getline(_file(function), lines[-1]).strip()
-    return Words(
-        f"line {lines[-1]}{f' (`{text}`)' if text else ''}",
-        f"第 {lines[-1]} 行{f'（`{text}`）' if text else ''}",
-    )
+    number = lines[-1]
+    text = linecache.getline(_file(function), number).strip()
+    if not text:
+        return Words(f"line {number}", f"第 {number} 行")
+    return Words(f"line {number} (`{text}`)", f"第 {number} 行（`{text}`）")
 
 
 def _changes_request(name: str) -> CodeError:

@@ -158,7 +158,9 @@ def _examined(
     if wrong is None:
         # These runs can still change the verdict, so they must not depend on the seed.
         found = play(functions, promises, schedules=schedules, seed=0)
-        return found if found.mistake else _compared(functions, promises) or found
+        if found.mistake:
+            return found
+        return _compared(functions, promises) or found
     # On a damaged log, the function or the model may fail; that is not the mistake to report.
     with suppress(CodeError, LookupError, AssertionError):
         found = _usual(functions) or play(functions, promises, schedules=schedules, seed=seed)

@@ -47,13 +47,7 @@ class FailedCall(NamedTuple):
     @property
     def arguments(self) -> tuple[tuple[str, str], ...]:
         """The name and the fields of each argument."""
-        return tuple(
-            (name, ", ".join(f"{field}={_shown(value)}" for field, value in fields.items()))
-            for name, fields in (
-                ("server", self.state._asdict()),
-                ("request", self.request._asdict()),
-            )
-        )
+        return ("server", _format_fields(self.state)), ("request", _format_fields(self.request))
 
     @property
     def legend(self) -> str:
@@ -77,14 +71,17 @@ class FailedCall(NamedTuple):
     def __str__(self) -> str:
         table = (self.columns, *self.rows)
         widths = [max(map(_width, column)) for column in zip(*table, strict=True)]
-        lines = (
-            "  ".join(
-                text + " " * (width - _width(text)) for text, width in zip(row, widths, strict=True)
-            ).rstrip()
-            for row in table
-        )
+        lines = ("  ".join(map(_pad_cell, row, widths)).rstrip() for row in table)
         arguments = (f"  {name + ':':8} {fields}" for name, fields in self.arguments)
         return "\n".join((self.head, *arguments, "", *lines, self.legend)).rstrip()
+
+
+def _format_fields(argument: State | Request) -> str:
+    return ", ".join(f"{field}={_shown(value)}" for field, value in argument._asdict().items())
+
+
+def _pad_cell(text: str, width: int) -> str:
+    return text + " " * (width - _width(text))
 
 
 def _shown(value: Any) -> str:
@@ -97,4 +94,4 @@ def _shown(value: Any) -> str:
 
 def _width(text: str) -> int:
     """Return the columns that a text takes in a terminal, two for each Chinese character."""
-    return sum(1 + ("\u4e00" <= letter <= "\u9fff") for letter in text)
+    return sum(2 if "\u4e00" <= letter <= "\u9fff" else 1 for letter in text)

@@ -9,8 +9,6 @@ Source: raft.pdf Figure 2, "Receiver implementation" of both RPCs.
 
 from __future__ import annotations
 
-from itertools import zip_longest
-
 from k8sedu.language import Words
 from k8sedu.raft.written.server import (
     AppendRequest,
@@ -19,6 +17,7 @@ from k8sedu.raft.written.server import (
     Server,
     State,
     VoteRequest,
+    count_common_entries,
 )
 
 RULES = {
@@ -76,7 +75,8 @@ def answer(server: Server, request: Request) -> bool:
         commit_index=server.commit_index,
     )
     decision = decide(state, request)
-    server.voted_for, server.commit_index = decision.voted_for, decision.commit_index
+    server.voted_for = decision.voted_for
+    server.commit_index = decision.commit_index
     server.log[1:] = decision.log
     return decision.accepts
 
@@ -172,23 +172,29 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
             f" {decision.voted_for}.",
             f"**{name} 拒绝投票，却改了 voted_for：**从 {state.voted_for} 变成 {decision.voted_for}。",
         )
-    reasons = {
-        "stale term": Words(
+    reason = _explain_vote_refusal(why, state, request)
+    return Words(
+        f"**{name} votes for {candidate} in term {term},** {reason.en}",
+        f"**{name} 在任期 {term} 投给 {candidate}，**{reason.zh}",
+    )
+
+
+def _explain_vote_refusal(cause: str, state: State, request: VoteRequest) -> Words:
+    """Return the clause that says why the server should have refused its vote."""
+    candidate = request.candidate_id
+    if cause == "stale term":
+        return Words(
             f"although {candidate} is still in the old term {request.term}.",
             f"而 {candidate} 请求的是旧的任期 {request.term}。",
-        ),
-        "voted for another": Words(
+        )
+    if cause == "voted for another":
+        return Words(
             f"although it has already voted for {state.voted_for}.",
             f"而它已经投给了 {state.voted_for}。",
-        ),
-        "log is behind": Words(
-            f"although {candidate}’s log is older than its own.",
-            f"而 {candidate} 的 log 比它自己的旧。",
-        ),
-    }
+        )
     return Words(
-        f"**{name} votes for {candidate} in term {term},** {reasons[why].en}",
-        f"**{name} 在任期 {term} 投给 {candidate}，**{reasons[why].zh}",
+        f"although {candidate}’s log is older than its own.",
+        f"而 {candidate} 的 log 比它自己的旧。",
     )
 
 
@@ -196,31 +202,37 @@ def _wrong_reply(state: State, request: AppendRequest) -> Words:
     name = state.name
     leader = request.leader_id
     index = request.prev_log_index
-    what = Words("entries", "条目") if request.entries else Words("a heartbeat", "心跳")
-    why = refusal(state, request)
-    if not why:
-        return Words(
-            f"**{name} refuses {what.en} from {leader},** although its log matches up to index"
-            f" {index}.",
-            f"**{name} 拒绝了 {leader} 的{what.zh}，**其实到索引 {index} 为止两边一致。",
+    payload = Words("entries", "条目") if request.entries else Words("a heartbeat", "心跳")
+    if cause := refusal(state, request):
+        reason = _explain_append_refusal(cause, request)
+        english = f"**{name} accepts {payload.en} from {leader},** {reason.en}"
+        chinese = f"**{name} 接受了 {leader} 的{payload.zh}，**{reason.zh}"
+    else:
+        english = (
+            f"**{name} refuses {payload.en} from {leader},** although its log matches up to index"
+            f" {index}."
         )
-    reasons = {
-        "stale term": Words(
+        chinese = f"**{name} 拒绝了 {leader} 的{payload.zh}，**其实到索引 {index} 为止两边一致。"
+    return Words(english, chinese)
+
+
+def _explain_append_refusal(cause: str, request: AppendRequest) -> Words:
+    """Return the clause that says why the server should have refused the entries."""
+    leader = request.leader_id
+    index = request.prev_log_index
+    if cause == "stale term":
+        return Words(
             f"although {leader} is the leader of the old term {request.term}.",
             f"而 {leader} 只是旧的任期 {request.term} 的领导者。",
-        ),
-        "entry is missing": Words(
+        )
+    if cause == "entry is missing":
+        return Words(
             f"although the preceding entry, at index {index}, is not in its log.",
             f"而它的 log 里并没有前一个条目（索引 {index}）。",
-        ),
-        "entry is different": Words(
-            f"although its own entry at index {index} is of a different term.",
-            f"而它自己在索引 {index} 的条目属于另一个任期。",
-        ),
-    }
+        )
     return Words(
-        f"**{name} accepts {what.en} from {leader},** {reasons[why].en}",
-        f"**{name} 接受了 {leader} 的{what.zh}，**{reasons[why].zh}",
+        f"although its own entry at index {index} is of a different term.",
+        f"而它自己在索引 {index} 的条目属于另一个任期。",
     )
 
 
@@ -277,8 +289,9 @@ def _wrong_commit(state: State, request: AppendRequest, decision: Decision) -> W
 
 def _wrong_log(state: State, request: AppendRequest, decision: Decision, right: Decision) -> Words:
     name = state.name
-    pairs = enumerate(zip_longest(decision.log, right.log), 1)
-    place, (own, wanted) = next((index, pair) for index, pair in pairs if pair[0] != pair[1])
+    place = count_common_entries(decision.log, right.log) + 1
+    own = decision.log[place - 1] if place <= len(decision.log) else None
+    wanted = right.log[place - 1] if place <= len(right.log) else None
     was = state.log[place - 1] if place <= len(state.log) else None
     if own is None and wanted == was:
         return Words(

@@ -19,7 +19,13 @@ from k8sedu.raft.drivers.host import Answer, Host
 from k8sedu.raft.written import figure_2
 from k8sedu.raft.written.calling import Functions
 from k8sedu.raft.written.failed_call import FailedCall
-from k8sedu.raft.written.server import AppendRequest, Decision, State, request_of
+from k8sedu.raft.written.server import (
+    AppendRequest,
+    Decision,
+    State,
+    count_common_entries,
+    request_of,
+)
 
 
 class Review:
@@ -120,10 +126,7 @@ class WrittenNode(Node):
     def _store(self, old: tuple[Any, ...], decision: Decision) -> None:
         new = decision.log
         if new != old:
-            same = next(
-                (at for at, pair in enumerate(zip(old, new, strict=False)) if pair[0] != pair[1]),
-                min(len(old), len(new)),
-            )
+            same = count_common_entries(old, new)
             if same == len(old):
                 self.log.extend(new[same:])
             else:
@@ -179,7 +182,8 @@ class WrittenHost(Host):
             rules=self.rules,
             generator=self.generator,
         )
-        node.functions, node.review = self.functions, self.review
+        node.functions = self.functions
+        node.review = self.review
         return node
 
     def carry_out(self, ready: Ready) -> list[Answer]:

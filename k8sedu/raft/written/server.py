@@ -7,7 +7,7 @@ Source: raft.pdf Figure 2.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from k8sedu.raft.algorithm.messages import Entry, Message
@@ -76,6 +76,14 @@ Situation = tuple[State, Request]
 def known_entries(entries: Iterable[Entry]) -> dict[tuple[int, int], Entry]:
     """Return the entries by their index and term, which identify an entry."""
     return {(entry.index, entry.term): entry for entry in entries}
+
+
+def count_common_entries(log: Sequence[Entry], other_log: Sequence[Entry]) -> int:
+    """Return the length of the common prefix of two logs."""
+    for position, (entry, other_entry) in enumerate(zip(log, other_log, strict=False)):
+        if entry != other_entry:
+            return position
+    return min(len(log), len(other_log))
 
 
 class Decision(NamedTuple):

@@ -83,10 +83,9 @@ def _size(situation: Situation) -> tuple[int, int]:
 def _of_runs(kind: type) -> list[Situation]:
     table = Table()
     host = partial(WrittenHost, functions=table)
-    Search(seed=SEED, invariants=(), flavours=FLAVOURS[kind], make_host=host).first_in(
-        range(SCHEDULES)
-    )
-    return [situation for situation in table.answers if type(situation[1]) is kind]
+    search = Search(seed=SEED, invariants=(), flavours=FLAVOURS[kind], make_host=host)
+    search.first_in(range(SCHEDULES))  # without invariants, this plays all runs and fills the table
+    return [(state, request) for state, request in table.answers if type(request) is kind]
 
 
 # -- logs ------------------------------------------------------------------------------------------
@@ -111,7 +110,7 @@ def _can_coexist(one: Terms, other: Terms) -> bool:
 
 
 def _shared(one: Terms, other: Terms) -> int:
-    """Return the length of the common prefix."""
+    """Return the length of the common prefix. Logs that can coexist never agree again after it."""
     return sum(mine == theirs for mine, theirs in zip(one, other, strict=False))
 
 
@@ -122,11 +121,15 @@ def _long_logs(random: Random) -> tuple[Terms, Terms]:
     # Python 3.15 shares the integers up to 1024, so only larger terms expose a comparison by `is`.
     first = random.choice((1, 5, 95, 9_995))
     shared = sorted(first + random.randrange(3) for _ in range(random.randrange(9)))
-    tails = [
-        sorted(first + 3 + side + 2 * random.randrange(3) for _ in range(random.randrange(5)))
-        for side in random.choice(((0, 1), (1, 0)))
-    ]
-    return (*shared, *tails[0]), (*shared, *tails[1])
+    offset, other_offset = random.choice(((0, 1), (1, 0)))
+    tail = _draw_tail(random, first + 3 + offset)
+    other_tail = _draw_tail(random, first + 3 + other_offset)
+    return (*shared, *tail), (*shared, *other_tail)
+
+
+def _draw_tail(random: Random, lowest_term: int) -> list[int]:
+    """Return up to four terms with the parity of the lowest one."""
+    return sorted(lowest_term + 2 * random.randrange(3) for _ in range(random.randrange(5)))
 
 
 # -- RequestVote -----------------------------------------------------------------------------------
@@ -145,7 +148,7 @@ def _long_votes() -> Iterator[Situation]:
 
 
 def _votes(own: Terms, other: Terms, votes: Sequence[str | None]) -> Iterator[Situation]:
-    """Yield the situations in which n1, whose log is `other`, asks n2 for its vote."""
+    """Yield the situations in which the candidate n1 asks n2 for its vote."""
     last_term = max(other, default=0)
     newest = max((*own, last_term + 1))
     for term, voted_for in product((newest, newest + 1), votes):
@@ -201,9 +204,10 @@ def _long_appends() -> Iterator[Situation]:
         other += (term,) * random.randrange(3)
         for before in (random.randint(0, shared), shared, random.randint(0, len(other))):
             request = _request(term, other, before, random.randint(before, len(other)))
+            terms_ahead = random.choice((0, 0, 0, 0, 0, 0, 1, 2))
             state = State(
                 name="n2",
-                current_term=term + random.choice((0, 0, 0, 0, 0, 0, 1, 2)),
+                current_term=term + terms_ahead,
                 voted_for=random.choice((None, "n1", "n2", "n3")),
                 log=_entries(own),
                 commit_index=random.randint(0, shared),
@@ -212,12 +216,12 @@ def _long_appends() -> Iterator[Situation]:
 
 
 def _request(term: int, log: Terms, before: int, end: int) -> AppendRequest:
-    """Return the message with which n1 sends the entries after index `before`, up to `end`."""
+    """Return the message with which n1 sends the entries after `prev_index`, up to `end`."""
     return AppendRequest(
         term,
         leader_id="n1",
         prev_log_index=before,
-        prev_log_term=(0, *log)[before],
+        prev_log_term=log[before - 1] if before else 0,
         entries=_entries(log)[before:end],
         leader_commit=0,
     )

@@ -1,4 +1,7 @@
-"""Captions of membership changes, client requests and reads."""
+"""Captions of membership changes, client requests and reads.
+
+In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
+"""
 
 from __future__ import annotations
 
@@ -76,8 +79,8 @@ def refuse_change(m: Moment) -> Words:
     )
 
 
-def _why_refused(why: str) -> Words:
-    return _REFUSED_CHANGES.get(why, Words(why, why))
+def _why_refused(reason: str) -> Words:
+    return _REFUSED_CHANGES.get(reason, Words(reason, reason))
 
 
 _REFUSED_CHANGES = {
@@ -142,6 +145,7 @@ def explain_rejection(m: Moment) -> Words:
     if m.get("why") == "no follower":
         return Words("there is no follower", "目前没有跟随者")
     busy = values_of(BUSY, str(m.get("why", "")))
+    # The trace stores the reason as text, so the server and its status come from the template.
     if busy is None and m.get("why") not in (None, "no leader"):
         return both(m.get("why"))
     if busy is None:
@@ -174,7 +178,8 @@ def receive_client_request(m: Moment) -> Words:
             c=client,
             whom=advice,
         )
-    if wanted.endswith("?") and m.node["role"] != "leader":
+    is_read = wanted.endswith("?")
+    if is_read and m.node["role"] != "leader":
         return say(
             "**{n} asks the leader {l} for its commit index:** it answers {r} once it has applied"
             " everything up to that index.",
@@ -183,7 +188,7 @@ def receive_client_request(m: Moment) -> Words:
             l=m.node["leader"] or "?",
             r=wanted,
         )
-    if wanted.endswith("?") and m.get("lease"):
+    if is_read and m.get("lease"):
         return say(
             "**{n} answers {r} from memory:** it has a lease, since a majority confirmed a"
             " heartbeat within the election timeout.",
@@ -191,7 +196,7 @@ def receive_client_request(m: Moment) -> Words:
             n=m.actor,
             r=wanted,
         )
-    if wanted.endswith("?") and _answers_at_once(m):
+    if is_read and _answers_at_once(m):
         return say(
             "**{n} answers {r} from memory** without checking that it is still the leader: that"
             " rule is switched off.",
@@ -199,7 +204,7 @@ def receive_client_request(m: Moment) -> Words:
             n=m.actor,
             r=wanted,
         )
-    if wanted.endswith("?"):
+    if is_read:
         return say(
             "**{n} must not answer {r} from memory yet:** one round of heartbeats must confirm that"
             " it is still the leader.",
@@ -236,24 +241,24 @@ def client_reply(m: Moment) -> Words:
     """Explain that a client receives its answer."""
     wanted = command(str(m.get("command", "")))
     answer = m.get("answer", "")
-    if wanted.endswith("?"):
-        confirms = "reads_confirm_leadership" not in m.past.off
+    is_read = wanted.endswith("?")
+    if is_read:
+        if "reads_confirm_leadership" in m.past.off:
+            freshness = Words(
+                "The server did not confirm that it still leads, so the value could be stale.",
+                "服务器没有确认自己仍是领导者，所以这可能是旧值。",
+            )
+        else:
+            freshness = Words(
+                "A leader answers only if it is sure that it still leads.",
+                "领导者确信自己仍在任才会回复。",
+            )
         return say(
             "**{c} receives its answer:** {k} is{a}. {why}",
             "**{c} 得到回复：**{k} 的值是{a}。{why}",
-            why=(
-                Words(
-                    "A leader answers only if it is sure that it still leads.",
-                    "领导者确信自己仍在任才会回复。",
-                )
-                if confirms
-                else Words(
-                    "The server did not confirm that it still leads, so the value could be stale.",
-                    "服务器没有确认自己仍是领导者，所以这可能是旧值。",
-                )
-            ),
+            why=freshness,
             c=m.actor,
-            k=wanted[:-1],
+            k=wanted.removesuffix("?"),
             a=f" {answer}" if answer else Words(" not set yet", "空（还没有写过）"),
         )
     return say(

@@ -1,5 +1,7 @@
 """Captions of replication and snapshots: why entries were stored, rejected, committed or
 dropped.
+
+In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
 
 from __future__ import annotations
@@ -7,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from k8sedu.language import Words, plural, say, sentences
+from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.frames import NodeFrame
 from k8sedu.raft.views.moment import (
@@ -21,7 +24,14 @@ from k8sedu.raft.views.moment import (
 from k8sedu.raft.views.words import command
 
 LONGEST = 110
-"""The most letters of a caption; a longer one leaves out what is applied."""
+"""The maximum length of a commit's caption; a longer one omits the applied commands."""
+
+
+def term_at(node: NodeFrame, index: int) -> int | None:
+    """Return the term of a server's log entry, or None if the log has no entry at this index."""
+    row = entry_at(node, index)
+    return None if row is None else Entry(*row).term
+
 
 # -- on the follower ---------------------------------------------------------------------------
 
@@ -29,7 +39,7 @@ LONGEST = 110
 def receive_append_entries(m: Moment) -> Words:
     """Explain that a follower stores entries, because the entry before them matches."""
     sent = sent_entries(m.message)
-    (index, term) = log_position(m.message)
+    index, term = log_position(m.message)
     sender = m.get("sender") or (m.message["sender"] if m.message else m.node["leader"])
     if m.node["disk_busy_until_us"] is not None:
         return _writes_to_disk(m)
@@ -42,7 +52,9 @@ def receive_append_entries(m: Moment) -> Words:
             s=sender,
             i=index,
         )
-    if sent[-1][0] <= last_entry(m.old)[0] and last_entry(m.old) == last_entry(m.node):
+    last_sent_index, _ = sent[-1]
+    last_stored_index, _ = last_entry(m.old)
+    if last_sent_index <= last_stored_index and last_entry(m.old) == last_entry(m.node):
         return say(
             "**{n} already has these entries:** storing them again changes nothing, so it just"
             " confirms.",
@@ -70,8 +82,7 @@ def _what_is_before(old: NodeFrame, index: int, term: int) -> Words:
             "the log begins here, so no earlier entry can be missing.",
             "日志就从这里开始，前面不会缺什么。",
         )
-    own = entry_at(old, index)
-    if index > old["snapshot_index"] and (own is None or own[0] != term):
+    if index > old["snapshot_index"] and term_at(old, index) != term:
         return say(
             "the entry before them, index {i} of term {t}, is not in its log, but the check is"
             " switched off.",
@@ -88,8 +99,8 @@ def _what_is_before(old: NodeFrame, index: int, term: int) -> Words:
 
 
 def _span(sent: list[tuple[int, int]]) -> Words:
-    first = sent[0][0]
-    last = sent[-1][0]
+    first, _ = sent[0]
+    last, _ = sent[-1]
     return (
         say(" at index {a}", "（索引 {a}）", a=first)
         if first == last
@@ -111,13 +122,12 @@ def refuse_entries(m: Moment) -> Words:
     """Explain why a follower rejects entries, and its hint for the leader."""
     index, term = log_position(m.message)
     index = index or m.get("index", 0)
-    last = last_entry(m.node)[0]
-    own = entry_at(m.node, index)
-    why = (
-        say("its log ends at index {l}.", "自己的日志到索引 {l} 就结束了。", l=last)
-        if own is None
-        else say("its entry there has term {t}.", "自己在那里的条目属于任期 {t}。", t=own[0])
-    )
+    last_index, _ = last_entry(m.node)
+    stored_term = term_at(m.node, index)
+    if stored_term is None:
+        why = say("its log ends at index {l}.", "自己的日志到索引 {l} 就结束了。", l=last_index)
+    else:
+        why = say("its entry there has term {t}.", "自己在那里的条目属于任期 {t}。", t=stored_term)
     return say(
         "**{n} rejects the entries:** they follow index {i} of term {t}, but {why} Hint:"
         " try index {h}.",
@@ -134,23 +144,6 @@ def refuse_entries(m: Moment) -> Words:
 def truncate(m: Moment) -> Words:
     """Explain that a follower drops entries that conflict with the leader's."""
     cut = m.get("entries", 0)
-    lost = [
-        row
-        for row in m.old["log"]
-        if entry_at(m.node, row[1]) is None or entry_at(m.node, row[1])[0] != row[0]
-    ]
-    first = lost[0] if lost else None
-    where = (
-        say(
-            " its entry at index {i} had term {t}, the leader’s has term {other}.",
-            "它在索引 {i} 的条目属于任期 {t}，而领导者的属于任期 {other}。",
-            i=first[1],
-            t=first[0],
-            other=(entry_at(m.node, first[1]) or (m.node["term"],))[0],
-        )
-        if first is not None
-        else Words(" its log conflicts with the leader’s.", "它的日志与领导者的冲突。")
-    )
     fate = Words("They were never committed.", "这些条目从未提交。")
     if cut == 1:
         fate = Words("It was never committed.", "该条目从未提交。")
@@ -160,9 +153,24 @@ def truncate(m: Moment) -> Words:
         n=m.actor,
         cut=plural(cut, "entry", "entries"),
         number=cut,
-        where=where,
+        where=_describe_first_conflict(m),
         fate=fate,
     )
+
+
+def _describe_first_conflict(m: Moment) -> Words:
+    """Describe the first entry that the step replaced or removed."""
+    for old_term, index, _, _ in m.old["log"]:
+        new_term = term_at(m.node, index)
+        if new_term != old_term:
+            return say(
+                " its entry at index {i} had term {t}, the leader’s has term {other}.",
+                "它在索引 {i} 的条目属于任期 {t}，而领导者的属于任期 {other}。",
+                i=index,
+                t=old_term,
+                other=m.node["term"] if new_term is None else new_term,
+            )
+    return Words(" its log conflicts with the leader’s.", "它的日志与领导者的冲突。")
 
 
 def refuse_stale(m: Moment) -> Words:
@@ -245,14 +253,14 @@ def _count(leader: NodeFrame, index: int) -> Words:
             s=size,
             n=need,
         )
-    row = entry_at(leader, index)
-    if row is not None and row[0] != leader["term"]:
+    entry_term = term_at(leader, index)
+    if entry_term is not None and entry_term != leader["term"]:
         return say(
             "{h} of {s} confirm, but it is from the old term {t} and must wait",
             "{s} 个中有 {h} 个已确认，但任期 {t} 的旧条目要随领导者自己任期的条目一起提交",
             h=have,
             s=size,
-            t=row[0],
+            t=entry_term,
         )
     return say("{h} of {s} have confirmed", "{s} 个中有 {h} 个已确认", h=have, s=size)
 
@@ -296,8 +304,8 @@ def committed(m: Moment) -> Words:
             n=m.actor,
             i=index,
         )
-    row = entry_at(m.node, index)
-    if row is not None and row[0] != m.node["term"]:
+    entry_term = term_at(m.node, index)
+    if entry_term is not None and entry_term != m.node["term"]:
         return say(
             "**Index {i} is committed too early:** it has term {was}, but {n} leads term {t}."
             " Figure 8’s rule is switched off.",
@@ -305,7 +313,7 @@ def committed(m: Moment) -> Words:
             " 的规则被关闭了。",
             n=m.actor,
             i=index,
-            was=row[0],
+            was=entry_term,
             t=m.node["term"],
         )
     return say(
@@ -362,13 +370,15 @@ def _stored(group: NodeFrame, have: int) -> Words:
 def _effect(m: Moment) -> Words:
     """Describe the effect of applying the newly committed entries."""
     rows = [
-        row for row in m.node["log"] if m.old["commit_index"] < row[1] <= m.node["last_applied"]
+        (kind, data)
+        for _, index, kind, data in m.node["log"]
+        if m.old["commit_index"] < index <= m.node["last_applied"]
     ]
-    commands = [command(row[3]) for row in rows if row[2] == "normal" and row[3]]
+    commands = [command(data) for kind, data in rows if kind == "normal" and data]
     if commands:
         shown = ", ".join(commands[:3]) + (" …" if len(commands) > 3 else "")
         return say("{n} applies {c}.", "{n} 执行 {c}。", n=m.actor, c=shown)
-    if any(row[2] == "change" for row in rows):
+    if any(kind == "change" for kind, _ in rows):
         return Words("The membership change takes effect.", "成员变更生效。")
     return Words("The entry is empty.", "空条目不需要执行。") if rows else Words("", "")
 

@@ -2,7 +2,7 @@
 
 The decorator of each function contains two captions, one for the film and one for a slide; the
 function returns the values to insert. It returns None if the missing rule makes no difference in
-this step.
+this step. In a moment `m`, `m.old` and `m.node` are the actor's state before and after the step.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from k8sedu.raft.views.moment import (
     log_position,
     sent_entries,
 )
+from k8sedu.raft.views.narration.log_captions import term_at
 from k8sedu.raft.views.words import command
 
 # -- the log ---------------------------------------------------------------------------------------
@@ -39,11 +40,11 @@ from k8sedu.raft.views.words import command
 def stores_unchecked(m: Moment) -> Facts | None:
     """Explain that a follower stores entries although the one before them is different."""
     index, term = log_position(m.message)
-    own = entry_at(m.old, index)
     sent = content(m.message).entries
-    if not sent or not index or index <= m.old["snapshot_index"] or (own and own[0] == term):
+    if not sent or not index or index <= m.old["snapshot_index"] or term_at(m.old, index) == term:
         return None
-    place = min(sent[0].index, last_entry(m.old)[0] + 1)
+    last_index, _ = last_entry(m.old)
+    place = min(sent[0].index, last_index + 1)
     if place == sent[0].index:
         why = say(
             "The entry before it, index {i} of term {t}, is not in its log.",
@@ -62,7 +63,7 @@ def stores_unchecked(m: Moment) -> Facts | None:
 
 def what(data: str) -> Words:
     """Name an entry by its command."""
-    return Words(*[command(data)] * 2) if data else Words("an empty entry", "一个空条目")
+    return Words(command(data), command(data)) if data else Words("an empty entry", "一个空条目")
 
 
 @explained(
@@ -79,15 +80,11 @@ def what(data: str) -> Words:
 )
 def keeps_conflict(m: Moment) -> Facts | None:
     """Explain that a follower keeps an entry that conflicts with the leader's."""
-    wrong = [
-        (index, term, row[0])
-        for index, term in sent_entries(m.message)
-        if (row := entry_at(m.node, index)) is not None and row[0] != term
-    ]
-    if not wrong:
-        return None
-    index, theirs, own = wrong[0]
-    return {"i": index, "own": own, "theirs": theirs}
+    for index, leader_term in sent_entries(m.message):
+        follower_term = term_at(m.node, index)
+        if follower_term is not None and follower_term != leader_term:
+            return {"i": index, "own": follower_term, "theirs": leader_term}
+    return None
 
 
 @explained(
@@ -127,13 +124,13 @@ def commits_unchecked(m: Moment) -> Facts | None:
     """Explain that a follower commits an entry that the leader does not have."""
     leader = leader_of(m.after)
     index = m.get("index", 0)
-    own = entry_at(m.node, index)
+    own = term_at(m.node, index)
     if leader is None or m.get("by") == "majority" or own is None:
         return None
-    theirs = entry_at(leader, index)
-    if theirs is None or theirs[0] == own[0]:
+    theirs = term_at(leader, index)
+    if theirs is None or theirs == own:
         return None
-    return {"i": index, "own": own[0], "theirs": theirs[0]}
+    return {"i": index, "own": own, "theirs": theirs}
 
 
 @explained(
@@ -151,9 +148,12 @@ def commits_unchecked(m: Moment) -> Facts | None:
 def commits_old_entry(m: Moment) -> Facts | None:
     """Explain that a leader commits an entry of an earlier term by counting."""
     row = entry_at(m.node, m.get("index", 0))
-    if m.get("by") != "majority" or row is None or row[0] == m.node["term"]:
+    if m.get("by") != "majority" or row is None:
         return None
-    return {"i": row[1], "was": row[0], "t": m.node["term"]}
+    entry_term, index, _, _ = row
+    if entry_term == m.node["term"]:
+        return None
+    return {"i": index, "was": entry_term, "t": m.node["term"]}
 
 
 @explained(
@@ -173,10 +173,11 @@ def commits_without_majority(m: Moment) -> Facts | None:
     if m.get("by") != "majority" or row is None:
         return None
     voters = m.old["voters"] or m.node["voters"]
-    holders = [name for name in voters if entry_at(m.server(name), row[1]) == row]
+    _, index, _, _ = row
+    holders = [name for name in voters if entry_at(m.server(name), index) == row]
     if 2 * len(holders) > len(voters):
         return None
-    return {"i": row[1], "size": len(voters), "who": joined(holders), "h": len(holders)}
+    return {"i": index, "size": len(voters), "who": joined(holders), "h": len(holders)}
 
 
 # -- members ---------------------------------------------------------------------------------------
@@ -195,10 +196,14 @@ def commits_without_majority(m: Moment) -> Facts | None:
 )
 def changes_too_soon(m: Moment) -> Facts | None:
     """Explain that a leader proposes a change before the previous one is applied."""
-    waiting = [row for row in m.old["log"] if row[2] == "change" and row[1] > m.old["last_applied"]]
+    waiting = [
+        data
+        for _, index, kind, data in m.old["log"]
+        if kind == "change" and index > m.old["last_applied"]
+    ]
     if not waiting:
         return None
-    return {"change": m.get("change", "?"), "first": waiting[-1][3]}
+    return {"change": m.get("change", "?"), "first": waiting[-1]}
 
 
 @explained(
@@ -319,12 +324,13 @@ def executes_twice(m: Moment) -> Facts | None:
     """Explain that a repeated request takes effect a second time."""
     if m.old["last_applied"] >= m.node["last_applied"]:
         return None
-    done = [row[3] for row in m.node["log"] if row[1] <= m.node["last_applied"] and ":" in row[3]]
-    new = [
-        row[3]
-        for row in m.node["log"]
-        if m.old["last_applied"] < row[1] <= m.node["last_applied"] and done.count(row[3]) > 1
+    applied = [
+        (index, data) for _, index, _, data in m.node["log"] if index <= m.node["last_applied"]
     ]
-    if not new:
-        return None
-    return {"r": command(new[0]), "c": new[0].partition(":")[0]}
+    # The data of a client's request begins with the client's name and a colon.
+    requests = [data for _, data in applied if ":" in data]
+    for index, data in applied:
+        if index > m.old["last_applied"] and requests.count(data) > 1:
+            client, _, _ = data.partition(":")
+            return {"r": command(data), "c": client}
+    return None

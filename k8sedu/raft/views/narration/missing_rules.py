@@ -68,6 +68,7 @@ WITHOUT = {
 """Rule → what the servers do without it, in about five words."""
 
 Writes = tuple[tuple[str, ...], Callable[[Moment], Matters | None]]
+"""Kinds of steps, and the function that returns their captions."""
 APPENDS = ("receive_append_entries",)
 REPLIES = ("receive_request_vote_reply", "receive_append_entries_reply")
 MAJORITY: Writes = (("commit",), entries.commits_without_majority)

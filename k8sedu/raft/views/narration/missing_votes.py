@@ -2,13 +2,14 @@
 
 The decorator of each function contains two captions, one for the film and one for a slide; the
 function returns the values to insert. It returns None if the missing rule makes no difference in
-this step.
+this step. In a moment `m`, `m.old` and `m.node` are the actor's state before and after the step.
 """
 
 from __future__ import annotations
 
 from k8sedu.language import Words, say
 from k8sedu.raft.views.moment import Facts, Moment, content, explained, last_entry, log_position
+from k8sedu.raft.views.narration.vote_captions import is_log_behind
 from k8sedu.raft.views.words import ROLE_NAMES
 
 # -- state lost in a crash -------------------------------------------------------------------------
@@ -64,7 +65,8 @@ def forgot_vote(m: Moment) -> Facts | None:
 )
 def loses_term(m: Moment) -> Facts | None:
     """Explain that a crash erases the term."""
-    if m.old["term"] == last_entry(m.old)[1]:
+    _, last_term = last_entry(m.old)
+    if m.old["term"] == last_term:
         return None  # its log still contains the term
     return {}
 
@@ -176,7 +178,7 @@ def votes_for_old_log(m: Moment) -> Facts | None:
     """Explain that a server votes for a candidate that lacks entries."""
     theirs = log_position(m.message)
     own = last_entry(m.old)
-    if m.get("pre") or theirs[::-1] >= own[::-1]:
+    if m.get("pre") or not is_log_behind(theirs, own):
         return None
     return {"c": m.get("to"), "theirs": end(theirs), "own": end(own)}
 

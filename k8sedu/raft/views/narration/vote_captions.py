@@ -1,4 +1,7 @@
-"""Captions of elections and leadership transfers."""
+"""Captions of elections and leadership transfers.
+
+In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
+"""
 
 from __future__ import annotations
 
@@ -135,7 +138,7 @@ def grant_vote(m: Moment) -> Words:
             n=m.actor,
             c=candidate,
         )
-    if message is not None and _breaks_a_rule(m, theirs, own):
+    if message is not None and (is_log_behind(theirs, own) or _voted_otherwise(m)):
         return _granted_against_rules(m, theirs, own)
     if message is not None and m.old["voted_for"] == candidate and m.old["term"] == m.node["term"]:
         return say(
@@ -156,15 +159,20 @@ def grant_vote(m: Moment) -> Words:
     )
 
 
-def _breaks_a_rule(m: Moment, theirs: tuple[int, int], own: tuple[int, int]) -> bool:
-    return theirs[::-1] < own[::-1] or _voted_otherwise(m)
+def is_log_behind(candidate_end: tuple[int, int], voter_end: tuple[int, int]) -> bool:
+    """Return whether the candidate's log is less up to date than the voter's (§5.4.1)."""
+    candidate_index, candidate_term = candidate_end
+    voter_index, voter_term = voter_end
+    return (candidate_term, candidate_index) < (voter_term, voter_index)
 
 
 def _voted_otherwise(m: Moment) -> bool:
     return m.old["term"] == m.node["term"] and m.old["voted_for"] not in (None, m.get("to"))
 
 
-def _granted_against_rules(m: Moment, theirs: tuple[int, int], own: tuple[int, int]) -> Words:
+def _granted_against_rules(
+    m: Moment, candidate_end: tuple[int, int], voter_end: tuple[int, int]
+) -> Words:
     """Describe a vote that is only possible because a rule is switched off."""
     if _voted_otherwise(m):
         return say(
@@ -181,8 +189,8 @@ def _granted_against_rules(m: Moment, theirs: tuple[int, int], own: tuple[int, i
         "**{n} 投票给 {c}，尽管 {c} 的日志（{theirs}）比自己的（{own}）旧：**禁止这样做的规则被关闭了。",
         n=m.actor,
         c=m.get("to"),
-        theirs=log_end(*theirs),
-        own=log_end(*own),
+        theirs=log_end(*candidate_end),
+        own=log_end(*voter_end),
     )
 
 
@@ -301,7 +309,9 @@ def receive_vote_reply(m: Moment) -> Words:
             n=m.actor,
             role=ROLE_NAMES[node["role"]],
         )
-    if m.step.kind.startswith("receive_pre") == (node["role"] == "candidate"):
+    is_pre_vote = m.step.kind.startswith("receive_pre")
+    expects_pre_vote = node["role"] == "pre_candidate"
+    if is_pre_vote != expects_pre_vote:
         return say(
             "**{v}’s reply is ignored:** it belongs to the other round of this election.",
             "**{v} 的回复作废：**它属于这次选举的另一轮。",
@@ -326,8 +336,10 @@ def become_leader(m: Moment) -> Words:
     """Explain why a candidate wins the election."""
     node = m.node
     old = m.old
-    last = node["log"][-1] if node["log"] else None
-    wrote = last is not None and last[2] == "no_op" and last[0] == node["term"]
+    wrote = False
+    if node["log"]:
+        last_term, _, last_kind, _ = node["log"][-1]
+        wrote = last_kind == "no_op" and last_term == node["term"]
     after = (
         say(" It appends an empty entry.", "它追加一个空条目。")
         if wrote

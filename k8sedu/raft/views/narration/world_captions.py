@@ -1,5 +1,7 @@
 """Captions of faults in servers, disks, clocks and the network, and of their consequences for the
 group.
+
+In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
 
 from __future__ import annotations
@@ -23,18 +25,7 @@ def start(m: Moment) -> Words:
     """Explain that the run starts without a leader, and which rules are switched off."""
     size = len(configuration(m.after)["voters"])
     if m.past.off:
-        return say(
-            "**{start}, with {rules} switched off:** {instead}.",
-            "**{size} 台服务器启动，有{rules}被关闭：**{instead}。",
-            size=size,
-            start=plural(size, "server starts", "servers start"),
-            rules=(
-                Words("one rule of Raft", "一条 Raft 规则")
-                if len(m.past.off) == 1
-                else say("{k} rules of Raft", " {k} 条 Raft 规则", k=len(m.past.off))
-            ),
-            instead=instead(m.past),
-        )
+        return _explain_start_without_rules(size, m.past)
     if leader := leader_of(m.after):
         return say(
             "**{n} leads term {t} at the start:** its heartbeats will reveal which followers need"
@@ -63,6 +54,21 @@ def start(m: Moment) -> Words:
         "**{size} 台服务器启动：**还没有领导者。每台服务器随机等待一段时间，"
         "谁的定时器先到期，谁就请求投票。",
         size=size,
+    )
+
+
+def _explain_start_without_rules(size: int, past: Past) -> Words:
+    if len(past.off) == 1:
+        rules = Words("one rule of Raft", "一条 Raft 规则")
+    else:
+        rules = say("{k} rules of Raft", " {k} 条 Raft 规则", k=len(past.off))
+    return say(
+        "**{start}, with {rules} switched off:** {instead}.",
+        "**{size} 台服务器启动，有{rules}被关闭：**{instead}。",
+        size=size,
+        start=plural(size, "server starts", "servers start"),
+        rules=rules,
+        instead=instead(past),
     )
 
 
@@ -105,32 +111,34 @@ def violation(m: Moment) -> Words:
     """Describe the violation of an invariant."""
     name = str(m.get("invariant", ""))
     promise = INVARIANTS[name].says.zh.rstrip("。") if name in INVARIANTS else "这个不变式"
-    wrong = m.get("mistake")
-    if wrong:  # in a function that a student wrote
+    title = name.replace("_", " ").capitalize()
+    message = in_both(str(m.get("message", "")))
+    if student_mistake := m.get("mistake"):
         return say(
             "**{name} is violated:** {message} The reason: {en}",
             "**违反了 {name}：**{message}原因：{zh}",
-            name=name.replace("_", " ").capitalize(),
-            message=in_both(str(m.get("message", ""))),
-            en=wrong[0].replace("**", ""),
-            zh=wrong[1].replace("**", ""),
+            name=title,
+            message=message,
+            en=student_mistake[0].replace("**", ""),
+            zh=student_mistake[1].replace("**", ""),
         )
-    missing = [RULES[rule].says for rule in m.past.off]
     return say(
         "**{name} is violated:** {message}{missing}",
         "**违反了 {name}（{promise}）：**{message}{missing}",
-        name=name.replace("_", " ").capitalize() or "An invariant",
+        name=title or "An invariant",
         promise=promise,
-        message=in_both(str(m.get("message", ""))),
-        missing=(
-            Words(
-                f" The missing rule: {' '.join(rule.en for rule in missing)}",
-                f"缺少的规则：{''.join(rule.zh for rule in missing)}",
-            )
-            if missing
-            else Words("", "")
-        ),
+        message=message,
+        missing=_quote_missing_rules(m.past),
     )
+
+
+def _quote_missing_rules(past: Past) -> Words:
+    rules = [RULES[rule].says for rule in past.off]
+    if not rules:
+        return Words("", "")
+    english = " ".join(rule.en for rule in rules)
+    chinese = "".join(rule.zh for rule in rules)
+    return Words(f" The missing rule: {english}", f"缺少的规则：{chinese}")
 
 
 def mistake(m: Moment) -> Words:
@@ -172,18 +180,17 @@ def writes_lost(m: Moment) -> Words:
 
 def _kept(past: Past) -> Words:
     """Name what is on the disk of a server."""
-    kept = [
-        words
-        for rule, words in (
-            ("term_persistence", Words("term", "任期")),
-            ("vote_persistence", Words("vote", "投票")),
-            ("log_persistence", Words("log", "日志")),
-        )
-        if rule not in past.off
-    ]
-    names = joined(words.en for words in kept).en
-    chinese = "、".join(words.zh for words in kept[:-1]) + ("和" if kept[:-1] else "") + kept[-1].zh
-    return Words(names, chinese)
+    names_by_rule = {
+        "term_persistence": Words("term", "任期"),
+        "vote_persistence": Words("vote", "投票"),
+        "log_persistence": Words("log", "日志"),
+    }
+    names = [name for rule, name in names_by_rule.items() if rule not in past.off]
+    english = joined(name.en for name in names).en
+    chinese = names[-1].zh
+    if len(names) > 1:
+        chinese = "、".join(name.zh for name in names[:-1]) + "和" + chinese
+    return Words(english, chinese)
 
 
 def _rest(m: Moment) -> Words:
@@ -401,11 +408,11 @@ _TUNED: dict[str, Callable[[float], Words]] = {
 def message_lost(m: Moment) -> Words:
     """Explain that a message is lost."""
     message = m.message
-    kind = MESSAGE_WORDS.get(
-        str(m.get("message_kind") or (message["kind"] if message else "")), Words("message", "消息")
-    )
+    kind_name = m.get("message_kind") or (message["kind"] if message else "")
+    kind = MESSAGE_WORDS.get(str(kind_name), Words("message", "消息"))
     sender = m.get("sender") or (message["sender"] if message else "?")
-    why = _LOSSES.get(str(m.get("why")), Words(str(m.get("why", "?")), str(m.get("why", "?"))))
+    cause = str(m.get("why", "?"))
+    why = _LOSSES.get(cause, Words(cause, cause))
     return say(
         "**Lost: {kind} from {a} to {b},** {why}. The sender is not told.",
         "**丢失：{a} 发给 {b} 的 {kind}，**{why}。发送方不会得到通知。",

@@ -36,6 +36,9 @@ WIDE_RADIUS = 70.0
 """The radius of the pre-candidate, whose name is longer."""
 LETTERS = 16.5
 LINE_HEIGHT = 19.0
+_ARROW_HEAD_LENGTH = 12
+
+_Point: TypeAlias = tuple[float, float]
 
 
 Paper: TypeAlias = Literal["auto", "light", "dark"]
@@ -146,7 +149,9 @@ def role_diagram(
     """
     roles = [role for role in ROLES if pre_vote or role != "pre_candidate"]
     pairs = dict.fromkeys(
-        transition[:2] for transition in TRANSITIONS if {*transition[:2]} <= {*roles}
+        (source, target)
+        for source, target, *_ in TRANSITIONS
+        if source in roles and target in roles
     )
     shapes = [shape for source, target in pairs for shape in _arrow(source, target)]
     shapes += [shape for role in roles for shape in _role(role)]
@@ -171,7 +176,9 @@ def role_diagram(
 
 
 def _role(role: str) -> Iterator[Shape]:
-    (x, y), words, looks = PLACES[role], ROLE_WORDS[role], LOOKS[role]
+    x, y = PLACES[role]
+    words = ROLE_WORDS[role]
+    looks = LOOKS[role]
     yield Circle(
         f"role/{role}", x, y, _radius_at((x, y)), label=words, **{"fill": "paper", **looks}
     )
@@ -212,11 +219,10 @@ def _arrow(source: str, target: str) -> Iterator[Shape]:
     """Draw one arrow and its label; several events with the same source and target share it."""
     route = ROUTES.get((source, target), Route())
     events = [transition.label for transition in TRANSITIONS if transition[:2] == (source, target)]
-    d, (x, y) = (
-        _loop(PLACES[source], route)
-        if source == target
-        else _bow(PLACES[source], PLACES[target], route)
-    )
+    if source == target:
+        d, (x, y) = _loop(PLACES[source], route)
+    else:
+        d, (x, y) = _bow(PLACES[source], PLACES[target], route)
     role = "muted" if "pre_candidate" in (source, target) else "ink"
     english = "; ".join(words.en for words in events)
     chinese = "；".join(words.zh for words in events)
@@ -237,52 +243,60 @@ def _arrow(source: str, target: str) -> Iterator[Shape]:
         )
 
 
-def _lines(words: Words, room: float) -> list[Words]:
+def _lines(words: Words, width: float) -> list[Words]:
     """Wrap a label so that it fits between two roles, in both languages."""
     return [
         Words(*pair)
         for pair in zip_longest(
-            wrap(words.en, room, LETTERS), wrap(words.zh, room, LETTERS), fillvalue=""
+            wrap(words.en, width, LETTERS), wrap(words.zh, width, LETTERS), fillvalue=""
         )
     ]
 
 
-def _bow(
-    start: tuple[float, float], end: tuple[float, float], route: Route
-) -> tuple[str, tuple[float, float]]:
+def _bow(start: _Point, end: _Point, route: Route) -> tuple[str, _Point]:
     """Return the path of an arrow between two circles, and its middle."""
-    (x1, y1) = start
-    (x2, y2) = end
+    x1, y1 = start
+    x2, y2 = end
     length = math.hypot(x2 - x1, y2 - y1)
-    left = (y2 - y1) / length, (x1 - x2) / length
-    middle = (x1 + x2) / 2 + route.bow * left[0], (y1 + y2) / 2 + route.bow * left[1]
-    bend = middle[0] + route.bow * left[0], middle[1] + route.bow * left[1]
-    a = _towards(start, bend, _radius_at(start) + 3)
-    b = _towards(end, bend, _radius_at(end) + 5)
-    turn = 0.5 * a[0] + 0.5 * b[0], 0.5 * a[1] + 0.5 * b[1]
-    d = f"M{_xy(a)}Q{_xy(bend)} {_xy(b)}{arrow_head(*_towards(b, bend, 12), *b)}"
-    return d, (0.5 * turn[0] + 0.5 * bend[0], 0.5 * turn[1] + 0.5 * bend[1])
+    normal_x = (y2 - y1) / length
+    normal_y = (x1 - x2) / length
+    apex_x = (x1 + x2) / 2 + route.bow * normal_x
+    apex_y = (y1 + y2) / 2 + route.bow * normal_y
+    # A quadratic Bézier curve gets only halfway to its control point.
+    control = apex_x + route.bow * normal_x, apex_y + route.bow * normal_y
+    tail = _towards(start, control, _radius_at(start) + 3)
+    tip = _towards(end, control, _radius_at(end) + 5)
+    head = arrow_head(*_towards(tip, control, _ARROW_HEAD_LENGTH), *tip)
+    path = f"M{_xy(tail)}Q{_xy(control)} {_xy(tip)}{head}"
+    return path, _find_midpoint(_find_midpoint(tail, tip), control)
 
 
-def _loop(centre: tuple[float, float], route: Route) -> tuple[str, tuple[float, float]]:
-    """Return the path of an arrow from a circle back to itself, and its tip."""
-    a, b = (_around(centre, _radius_at(centre) + 4, route.bow + turn) for turn in (-17, 17))
-    out, back = (_around(centre, _radius_at(centre) + 56, route.bow + turn) for turn in (-24, 24))
-    d = f"M{_xy(a)}C{_xy(out)} {_xy(back)} {_xy(b)}{arrow_head(*_towards(b, back, 12), *b)}"
-    return d, _around(centre, _radius_at(centre) + 42, route.bow)
+def _loop(centre: _Point, route: Route) -> tuple[str, _Point]:
+    """Return the path of an arrow from a circle back to itself, and its outermost point."""
+    radius = _radius_at(centre)
+    tail = _around(centre, radius + 4, route.bow - 17)
+    tip = _around(centre, radius + 4, route.bow + 17)
+    tail_control = _around(centre, radius + 56, route.bow - 24)
+    tip_control = _around(centre, radius + 56, route.bow + 24)
+    curve = f"M{_xy(tail)}C{_xy(tail_control)} {_xy(tip_control)} {_xy(tip)}"
+    head = arrow_head(*_towards(tip, tip_control, _ARROW_HEAD_LENGTH), *tip)
+    return curve + head, _around(centre, radius + 42, route.bow)
 
 
-def _towards(
-    start: tuple[float, float], end: tuple[float, float], distance: float
-) -> tuple[float, float]:
-    length = math.hypot(end[0] - start[0], end[1] - start[1])
-    return (
-        start[0] + (end[0] - start[0]) * distance / length,
-        start[1] + (end[1] - start[1]) * distance / length,
-    )
+def _find_midpoint(start: _Point, end: _Point) -> _Point:
+    x1, y1 = start
+    x2, y2 = end
+    return 0.5 * x1 + 0.5 * x2, 0.5 * y1 + 0.5 * y2
 
 
-def _around(centre: tuple[float, float], distance: float, degrees: float) -> tuple[float, float]:
+def _towards(start: _Point, end: _Point, distance: float) -> _Point:
+    x1, y1 = start
+    x2, y2 = end
+    length = math.hypot(x2 - x1, y2 - y1)
+    return x1 + (x2 - x1) * distance / length, y1 + (y2 - y1) * distance / length
+
+
+def _around(centre: _Point, distance: float, degrees: float) -> _Point:
     angle = math.radians(degrees)
     return centre[0] + distance * math.sin(angle), centre[1] - distance * math.cos(angle)
 

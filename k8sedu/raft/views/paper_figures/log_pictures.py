@@ -9,6 +9,7 @@ Source: raft.pdf §5.3 Figure 7, §5.4.2 Figure 8.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import zip_longest
 from typing import NamedTuple
 
 from k8sedu.language import Words
@@ -27,8 +28,12 @@ Logs = Mapping[str, Sequence[int]]
 """Server → the terms of its entries, starting at index 1."""
 
 BOX = 27.0
+"""The default width and height of an entry."""
 PITCH = 29.0
+"""The distance from one column to the next."""
 ROW = 40.0
+"""The distance from one row to the next."""
+_PANEL_WIDTH = 180
 
 
 class Block(NamedTuple):
@@ -55,29 +60,32 @@ class Block(NamedTuple):
         deletion.
         """
         role = term_role(term)
-        fill, ink = (f"tint:{role}", "ink") if self.is_pale else (role, f"on:{role}")
         if is_doomed:
             fill = "paper"
             ink = "ink"
+        elif self.is_pale:
+            fill = f"tint:{role}"
+            ink = "ink"
+        else:
+            fill = role
+            ink = f"on:{role}"
         place = *self.corner(row, index), self.wide, self.high
         own = f"{self.id}/{row}/{index}"
         edge = 1 if self.is_pale and not is_doomed else 1.5
-        return named_box(
-            Rect(own, *place, r=4, fill=fill, stroke=role, dashed=is_doomed, width=edge),
-            TextRow("term", str(term), top=BOX / 2 - bool(command) * 2, fill=ink),
-            *([TextRow("command", command, top=self.high - 12, fill=ink)] if command else []),
-        )
+        outline = Rect(own, *place, r=4, fill=fill, stroke=role, dashed=is_doomed, width=edge)
+        term_top = BOX / 2 - 2 if command else BOX / 2
+        texts = [TextRow("term", str(term), top=term_top, fill=ink)]
+        if command:
+            texts.append(TextRow("command", command, top=self.high - 12, fill=ink))
+        return named_box(outline, *texts)
 
     def indices(self, count: int, *, size: float = 12) -> Iterator[Shape]:
         """Draw the index above each column."""
         for index in range(1, count + 1):
+            left, _ = self.corner(0, index)
+            x = left + self.wide / 2
             yield Label(
-                f"{self.id}/index/{index}",
-                self.corner(0, index)[0] + self.wide / 2,
-                self.y - 14,
-                str(index),
-                size=size,
-                fill="muted",
+                f"{self.id}/index/{index}", x, self.y - 14, str(index), size=size, fill="muted"
             )
 
     def heading(self, words: Words) -> Shape:
@@ -102,19 +110,20 @@ def log_repair(
     columns = max(map(len, (*before.values(), *after.values())))
     old = Block("before", 84, 60)
     new = Block("after", 84 + columns * PITCH + 106, 60)
+    votes_x = new.x - 52
     shapes = [
         old.heading(Words("when the leader is elected", "领导者当选时")),
         new.heading(Words("after the repair", "修复之后")),
-        Label("votes/heading", new.x - 52, 20, Words("vote", "投票"), size=14, weight=600),
-        *old.indices(max(map(len, before.values()))),
-        *new.indices(max(map(len, after.values()))),
+        Label("votes/heading", votes_x, 20, Words("vote", "投票"), size=14, weight=600),
     ]
+    shapes += old.indices(max(map(len, before.values())))
+    shapes += new.indices(max(map(len, after.values())))
     for row, (name, terms) in enumerate(before.items()):
         shapes += _repaired_row(row, name, terms, after, (old, new), is_leader=name == leader)
         if name != leader:
             icon, role = ("check", "good") if votes.get(name) else ("cross", "bad")
             shapes.append(
-                Icon(f"votes/{name}", new.x - 52, old.y + row * ROW + BOX / 2, icon, fill=role)
+                Icon(f"votes/{name}", votes_x, old.y + row * ROW + BOX / 2, icon, fill=role)
             )
     caption = Words(
         "**The leader never changes its own log.** For each follower, it goes back to the last"
@@ -163,10 +172,11 @@ def figure_8(*, language: str | None = None, theme: Paper = "auto") -> Picture:
     """Draw Figure 8: an entry from an old term is stored on a majority but still overwritten (d),
     or protected by a newer entry (e).
     """
-    shapes = [
-        shape for place, name in enumerate(FIGURE_8) for shape in _panel(name, 14 + place * 180.0)
-    ]
-    shapes.append(Label("or", 14 + 4 * 180 - 24, 22, Words("or", "或者"), fill="muted"))
+    shapes: list[Shape] = []
+    for column, name in enumerate(FIGURE_8):
+        shapes += _panel(name, 14.0 + column * _PANEL_WIDTH)
+    last_panel_x = 14 + 4 * _PANEL_WIDTH
+    shapes.append(Label("or", last_panel_x - 24, 22, Words("or", "或者"), fill="muted"))
     caption = Words(
         "**A leader counts replicas only for entries of its own term.** In (c), entry 2 is on three"
         " of five servers, but (d) still overwrites it.",
@@ -210,7 +220,7 @@ def _panel(name: str, x: float) -> Iterator[Shape]:
             )
         for index, term in enumerate(panel.logs[server], start=1):
             yield from block.box(row, index, term)
-    lines = zip(*_padded(wrap(panel.says.en, 156), wrap(panel.says.zh, 156)), strict=True)
+    lines = zip_longest(wrap(panel.says.en, 156), wrap(panel.says.zh, 156), fillvalue="")
     for number, (english, chinese) in enumerate(lines):
         yield body_text(
             f"panel/{name}/says/{number}",
@@ -239,9 +249,3 @@ def _leader(panel: str) -> tuple[str, int]:
     last = [action for action in story(panel) if action.kind == "elect"][-1]
     votes = 1 + sum(recency(logs[peer]) <= recency(logs[last.server]) for peer in last.peers)
     return (last.server if votes >= majority(len(logs)) else "", last.term)
-
-
-def _padded(*columns: list[str]) -> list[list[str]]:
-    """Pad columns to the same height."""
-    height = max(map(len, columns))
-    return [column + [""] * (height - len(column)) for column in columns]

@@ -92,8 +92,9 @@ def _block(servers: Sequence[Given]) -> Block:
     texts = [str(text) for server in servers for text in (*server.log, *server.commands)]
     wide = max(BOX, round(max(map(widest, texts), default=0)) + 10)
     high = WITH_COMMAND if any(any(server.commands) for server in servers) else BOX
+    icon_width = 22 if has_signs else 0
     return Block(
-        id="log", x=round(names + 18 + 22 * has_signs), y=TOP, wide=wide, high=high, is_pale=True
+        id="log", x=round(names + 18 + icon_width), y=TOP, wide=wide, high=high, is_pale=True
     )
 
 
@@ -131,14 +132,13 @@ def _cross(own: str, x: float, y: float) -> Iterator[Shape]:
 
 def _columns(exam: Situation, *, answers: bool) -> list[Column]:
     typed = exam.typed
+    terms = [_number(each.term) for each in typed]
+    commit_indexes = [_number(each.commit_index) for each in typed]
+    states = [_state(each) for each in typed]
     columns = [
-        Column("term", Words("current term", "当前任期"), [_number(each.term) for each in typed]),
-        Column(
-            "commit",
-            Words("commit index", "提交索引"),
-            [_number(each.commit_index) for each in typed],
-        ),
-        Column("state", Words("state", "状态"), [_state(each) for each in typed]),
+        Column("term", Words("current term", "当前任期"), terms),
+        Column("commit", Words("commit index", "提交索引"), commit_indexes),
+        Column("state", Words("state", "状态"), states),
     ]
     if answers:
         cells = [_verdict(exam.ballots[each.name], each, len(typed)) for each in typed]

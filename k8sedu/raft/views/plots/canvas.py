@@ -40,14 +40,20 @@ from k8sedu.stage.scenes.theme import Theme, colour, readable_on
 from k8sedu.trace import Trace
 
 Value = TypeVar("Value")
+_Point = tuple[float, float]
 
-WIDTH_IN, NAMES_IN, NUMBERS_IN, RIGHT_IN, BOTTOM_IN, LANE_IN = 9.6, 0.62, 0.85, 0.5, 0.52, 0.4
-"""Width and margins of a chart in inches: it is as wide as the stage, 960 px, with room for names
-or numbers on the left and labels of lines on the right.
-"""
+WIDTH_IN = 9.6
+"""The width of a chart in inches: that of the stage, 960 px."""
+# The margins. The left one holds names or numbers, and the right one the labels of lines.
+NAMES_IN = 0.62
+NUMBERS_IN = 0.85
+RIGHT_IN = 0.5
+BOTTOM_IN = 0.52
+LANE_IN = 0.4
 
-NORMAL, TITLE = 10.0, 11.5
-"""Font sizes in points; at 9.6 inches for 960 px, 9 points are 12 px."""
+# Font sizes in points; at 9.6 inches for 960 px, 9 points are 12 px.
+NORMAL = 10.0
+TITLE = 11.5
 
 
 class StretchError(K8sEduError, ValueError):
@@ -80,14 +86,12 @@ class Canvas:
         self.start_us = self.end_us = 0
         self.unit_us = 1000
         self.description: list[StateRow] = []
-        self._tokens: list[tuple[float, float]] = []
-        self._rules: list[tuple[float, str]] = []
-        self._key: list[OffsetBox] = []
+        self._token_positions: list[tuple[float, float]] = []
+        self._moment_labels: list[tuple[float, str]] = []
+        self._legend_lines: list[OffsetBox] = []
         self.bare_icons: dict[str, tuple[str, Words]] = {}
         """Each icon whose label has no room → its color and its name, for the legend."""
-        self._threads: dict[
-            tuple[str, bool, bool], list[tuple[tuple[float, float], tuple[float, float]]]
-        ] = {}
+        self._thin_lines: dict[tuple[str, bool, bool], list[tuple[_Point, _Point]]] = {}
 
     @classmethod
     def over_time(
@@ -150,11 +154,9 @@ class Canvas:
 
     def visible(self, pairs: Iterable[tuple[Span, Value]]) -> Iterable[tuple[Span, Value]]:
         """Return the visible parts of the spans."""
-        return (
-            (Span(max(span.start_us, self.start_us), min(span.end_us, self.end_us)), value)
-            for span, value in pairs
-            if span.end_us > self.start_us and span.start_us < self.end_us
-        )
+        for span, value in pairs:
+            if span.end_us > self.start_us and span.start_us < self.end_us:
+                yield Span(max(span.start_us, self.start_us), min(span.end_us, self.end_us)), value
 
     def clip(self, span: Span) -> tuple[float, float]:
         """Return the visible part of a span, as x coordinates."""
@@ -206,7 +208,7 @@ class Canvas:
 
     def stair(
         self,
-        before: tuple[float, float] | None,
+        before: _Point | None,
         times: tuple[float, float],
         y: float,
         *,
@@ -221,8 +223,9 @@ class Canvas:
         }
         self.ax.plot(times, [y, y], linewidth=width, **paint)
         if before is not None:
+            x, previous_y = before
             self.ax.plot(
-                [before[0]] * 2, [before[1], y], linewidth=1.0, color=self.colour("muted"), zorder=3
+                [x, x], [previous_y, y], linewidth=1.0, color=self.colour("muted"), zorder=3
             )
 
     def dashes(self, start: float, end: float, y: float) -> None:
@@ -275,19 +278,16 @@ class Canvas:
         text = self._first_that_fits(texts, (end - start) * self.points_per_x - 12)
         if text:
             rim = [withStroke(linewidth=4, foreground=self.colour("paper"))]
-            place: dict[str, Any] = {
-                "ha": "center",
-                "va": "center_baseline",
-                "zorder": 5,
-                "path_effects": rim,
-            }
             self.ax.text(
                 (start + end) / 2,
                 y,
                 text,
                 color=self.colour(role),
                 fontsize=scale_pt(SMALL),
-                **place,
+                ha="center",
+                va="center_baseline",
+                zorder=5,
+                path_effects=rim,
             )
         return bool(text)
 
@@ -303,10 +303,6 @@ class Canvas:
     ) -> None:
         """Draw an icon of the stage, with an outline that separates it from the background."""
         path, is_stroked = icon_path(name)
-        paint: dict[str, Any] = {
-            "markerfacecolor": "none" if is_stroked else self.colour(role),
-            "markeredgecolor": self.colour(role),
-        }
         rim = [withStroke(linewidth=4.5, foreground=self.colour("paper"))]
         width = 1.8 if is_stroked else 0.6
         self.ax.plot(
@@ -320,7 +316,8 @@ class Canvas:
             path_effects=rim,
             clip_on=False,
             gid=gid or None,
-            **paint,
+            markerfacecolor="none" if is_stroked else self.colour(role),
+            markeredgecolor=self.colour(role),
         )
 
     def rule(self, x: float, words: Words | str, *, gid: str = "") -> None:
@@ -329,57 +326,40 @@ class Canvas:
         """
         dotted: dict[str, Any] = {"linewidth": 1, "linestyle": (0, (1.5, 2))}
         self.ax.axvline(x, color=self.colour("muted"), zorder=1, gid=gid or None, **dotted)
-        self._rules += [(x, self.say(words))] if words else []
+        if words:
+            self._moment_labels.append((x, self.say(words)))
 
     def arrow(
-        self,
-        start: tuple[float, float],
-        end: tuple[float, float],
-        *,
-        role: str,
-        is_lost: bool,
-        is_reply: bool,
+        self, start: _Point, end: _Point, *, role: str, is_lost: bool, is_reply: bool
     ) -> None:
         """Draw a message from lane to lane; a lost one is dashed and ends in a ×."""
         dashes: Any = (0, (3, 2)) if is_lost else "-"
-        width = 1.0 if is_reply else 1.5
-        head = "-" if is_lost else "-|>"
-        style: dict[str, Any] = {
-            "color": self.colour(role),
-            "linewidth": width,
-            "linestyle": dashes,
-        }
-        self.ax.add_patch(
-            FancyArrowPatch(
-                start,
-                end,
-                arrowstyle=head,
-                shrinkA=0,
-                shrinkB=2,
-                mutation_scale=8,
-                zorder=3,
-                **style,
-            )
+        patch = FancyArrowPatch(
+            start,
+            end,
+            arrowstyle="-" if is_lost else "-|>",
+            shrinkA=0,
+            shrinkB=2,
+            mutation_scale=8,
+            zorder=3,
+            color=self.colour(role),
+            linewidth=1.0 if is_reply else 1.5,
+            linestyle=dashes,
         )
+        self.ax.add_patch(patch)
         self._cross(end, is_lost=is_lost)
 
     def thread(
-        self,
-        start: tuple[float, float],
-        end: tuple[float, float],
-        *,
-        role: str,
-        is_lost: bool,
-        is_reply: bool,
+        self, start: _Point, end: _Point, *, role: str, is_lost: bool, is_reply: bool
     ) -> None:
         """Draw a message as a thin line without an arrowhead, for thousands of messages. `finish`
         draws them all at once.
         """
-        self._threads.setdefault((role, is_lost, is_reply), []).append((start, end))
+        self._thin_lines.setdefault((role, is_lost, is_reply), []).append((start, end))
         self._cross(end, is_lost=is_lost)
 
     def _draw_threads(self) -> None:
-        for (role, is_lost, is_reply), lines in self._threads.items():
+        for (role, is_lost, is_reply), lines in self._thin_lines.items():
             style: Any = (0, (3, 2)) if is_lost else "-"
             width = 0.5 if is_reply else 0.9
             self.ax.add_collection(
@@ -407,10 +387,11 @@ class Canvas:
         low, high = self.ax.get_xlim()
         if not low + 6 / self.points_per_x < x < high - 6 / self.points_per_x:
             return
-        here = x * self.points_per_x, y * self.points_per_y
-        if any(abs(here[0] - x2) < 12 and abs(here[1] - y2) < 12 for x2, y2 in self._tokens):
+        x_pt = x * self.points_per_x
+        y_pt = y * self.points_per_y
+        if any(abs(x_pt - x2) < 12 and abs(y_pt - y2) < 12 for x2, y2 in self._token_positions):
             return
-        self._tokens.append(here)
+        self._token_positions.append((x_pt, y_pt))
         fill = self.colour("paper") if rim else self.colour(role)
         ink = self.colour("ink") if rim else readable_on(fill)
         self.ax.plot(
@@ -482,14 +463,11 @@ class Canvas:
         """Convert data coordinates to points from the lower left corner of the Axes; axes can be
         logarithmic.
         """
-        (left, bottom), (right, top) = self.ax.transData.transform(
-            [(self.ax.get_xlim()[0], self.ax.get_ylim()[0]), (x, y)]
-        )
-        width = self.ax.bbox.width
-        height = self.ax.bbox.height
-        return float((right - left) / width * self._width_points()), float(
-            (top - bottom) / height * self._height_points()
-        )
+        origin = self.ax.get_xlim()[0], self.ax.get_ylim()[0]
+        (left, bottom), (right, top) = self.ax.transData.transform([origin, (x, y)])
+        x_pt = (right - left) / self.ax.bbox.width * self._width_points()
+        y_pt = (top - bottom) / self.ax.bbox.height * self._height_points()
+        return float(x_pt), float(y_pt)
 
     def name(self, x: float, y: float, text: str, *, role: str) -> None:
         """Draw a point on a line, with the line's name beside it."""
@@ -515,7 +493,7 @@ class Canvas:
     def _set_key(self, samples: list[tuple[DrawingArea, str]]) -> None:
         for name, (role, words) in self.bare_icons.items():
             samples.append((icon_sample(name, role, self.theme), self.say(words)))
-        self._key = in_lines(samples, self.theme, self._width_points())
+        self._legend_lines = in_lines(samples, self.theme, self._width_points())
 
     def letters(self, entries: Sequence[tuple[str, str, Words, bool]]) -> None:
         """Add a legend of tokens, given as (letter, role, label, whether it is a ring)."""
@@ -530,7 +508,7 @@ class Canvas:
         describe_axes(self.ax, tuple(self.description), self.language)
         self._draw_threads()
         height = self._write_rules()
-        for line in reversed(self._key):
+        for line in reversed(self._legend_lines):
             place = self.ax.transAxes + ScaledTranslation(
                 0, (height + 5) / 72, self.ax.figure.dpi_scale_trans
             )
@@ -574,24 +552,28 @@ class Canvas:
         height in points.
         """
         ends: list[float] = []
-        for x, text in sorted(self._rules):
+        row_height = scale_pt(13)
+        for x, text in sorted(self._moment_labels):
             start = (x - self.ax.get_xlim()[0]) * self.points_per_x
             width = text_width(text, scale_pt(SMALL)) + 8
-            is_last = (
-                start + width > self._width_points()
-            )  # to the left of its moment, away from labels beside the Axes
+            # A label that would overflow goes left of its moment, away from labels beside the Axes.
+            is_last = start + width > self._width_points()
             left = start - width if is_last else start
             row = next((row for row, end in enumerate(ends) if end <= left), len(ends))
-            ends[row : row + 1] = [left + width]
+            if row < len(ends):
+                ends[row] = left + width
+            else:
+                ends.append(left + width)
+            offset = 0, 3 + row_height * row
             self.ax.annotate(
                 text,
                 (x, 1),
                 xycoords=("data", "axes fraction"),
-                xytext=(0, 3 + scale_pt(13) * row),
+                xytext=offset,
                 textcoords="offset points",
                 ha="right" if is_last else "left",
                 color=self.colour("muted"),
                 fontsize=scale_pt(SMALL),
                 annotation_clip=False,
             )
-        return scale_pt(13) * len(ends) + (4 if ends else 0)
+        return row_height * len(ends) + (4 if ends else 0)

@@ -94,6 +94,7 @@ def election_cdf(
 
 
 def _line(curve: Curve) -> tuple[list[float], list[float]]:
+    """Return the times and shares of about `POINTS` points, always including the last one."""
     every = max(len(curve.points()) // POINTS, 1)
     points = (*curve.points()[:-1:every], *curve.points()[-1:])
     return [time_ms for time_ms, _ in points], [share for _, share in points]
@@ -145,6 +146,6 @@ def _names(canvas: Canvas, curves: Sequence[Curve], colours: dict[str, str]) -> 
 
 def _touch(one: tuple[float, float, float], other: tuple[float, float, float]) -> bool:
     """Return whether two names with these positions and widths would overlap."""
-    return (
-        one[0] < other[0] + other[2] and other[0] < one[0] + one[2] and abs(one[1] - other[1]) < 13
-    )
+    x, y, width = one
+    other_x, other_y, other_width = other
+    return x < other_x + other_width and other_x < x + width and abs(y - other_y) < 13

@@ -9,7 +9,7 @@ from matplotlib.artist import Artist
 from matplotlib.lines import Line2D
 from matplotlib.offsetbox import DrawingArea, HPacker, OffsetBox, TextArea
 from matplotlib.patches import Circle, Rectangle
-from matplotlib.text import Text as Letters
+from matplotlib.text import Text
 
 from k8sedu.raft.views.plots.marks import icon_path
 from k8sedu.stage.plots.charts import scale_pt
@@ -17,7 +17,7 @@ from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme, colour, readable_on
 
 SMALL = 9.0
-"""Size of letters in points; at 9.6 inches for 960 px, 9 points are 12 px."""
+"""The small font size in points; at 9.6 inches for 960 px, 9 points are 12 px."""
 LABEL_GAP_PT = 4
 ENTRY_GAP_PT = 13
 
@@ -39,7 +39,7 @@ def token_sample(letter: str, role: str, theme: Theme, *, is_ring: bool) -> Draw
     ink = colour("ink", theme) if is_ring else readable_on(fill)
     area.add_artist(Circle((6.5, 6.5), 6, facecolor=fill, edgecolor=edge, linewidth=1.8))
     style: dict[str, Any] = {"fontsize": SMALL, "fontweight": "bold", "color": ink}
-    area.add_artist(Letters(6.5, 6.0, letter, ha="center", va="center_baseline", **style))
+    area.add_artist(Text(6.5, 6.0, letter, ha="center", va="center_baseline", **style))
     return area
 
 

@@ -45,10 +45,10 @@ from k8sedu.trace.view_options import takes
 HEIGHTS = {"leader": 0.74, "candidate": 0.74, "pre_candidate": 0.74, "follower": 0.46}
 """Role → height of its band, as a share of the lane."""
 
-LETTERS_MAX, ARROWS_MAX = 60, 300
-"""Maximum numbers of messages for letters on arrows, and for arrowheads; with more, they would
-overlap.
-"""
+LETTERS_MAX = 60
+"""With more messages, the arrows have no letters, which would overlap."""
+ARROWS_MAX = 300
+"""With more messages, the arrows have no heads."""
 
 PPM_PER_PERCENT = 10_000
 LABEL_WIDTH = 380
@@ -109,16 +109,25 @@ def _draw_roles(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
 
 def _lane(canvas: Canvas, lane: int, stretches: list[tuple[Span, State]]) -> list[str]:
     """Draw the lane of one server, and return the roles for the legend."""
-    state: tuple[str, int] = ("", -1)
+    labeled_term = -1
+    follows_icon = False
     for span, stood in stretches:
         start, end = canvas.clip(span)
-        if stood.status == "up":
-            state = _band(canvas, lane, (start, end), stood, state)
-        else:
+        if stood.status != "up":
             canvas.dashes(start, end, lane)
             if not canvas.text_across(start, end, lane, [ABSENT[stood.status]], role="muted"):
                 _add_absence_to_key(canvas, stood.status)
-            state = (stood.status, -1)
+            labeled_term = -1
+            follows_icon = True
+            continue
+        canvas.band(start, end, lane, HEIGHTS[stood.role], **_paint(canvas, stood.role, stood.term))
+        # A term is written once, in the first band that is wide enough, and again for its leader.
+        needs_label = stood.role == "leader" or stood.term != labeled_term
+        if needs_label and _label_band(
+            canvas, lane, (start, end), stood, follows_icon=follows_icon
+        ):
+            labeled_term = stood.term
+            follows_icon = False
     return [stood.role for _, stood in stretches if stood.status == "up"]
 
 
@@ -127,32 +136,21 @@ def _add_absence_to_key(canvas: Canvas, status: str) -> None:
     canvas.bare_icons[icon] = role, ABSENT[status]
 
 
-def _band(
-    canvas: Canvas, lane: int, times: tuple[float, float], stood: State, told: tuple[str, int]
-) -> tuple[str, int]:
-    """Draw one span of a lane. `told` describes the lane to the left of the span: the status of a
-    stopped server, whose icon needs room, and the last term that was written.
-    """
-    status, told_term = told
-    canvas.band(*times, lane, HEIGHTS[stood.role], **_paint(canvas, stood.role, stood.term))
-    leads = Words(f"leads term {stood.term}", f"任期 {stood.term} 的领导者")
-    term: list[Words | str] = [Words(f"term {stood.term}", f"任期 {stood.term}"), str(stood.term)]
-    if stood.role == "leader":
-        is_told = canvas.text_inside(
-            *times,
-            lane,
-            [leads, *term],
-            role=f"on:{term_role(stood.term)}",
-            fontweight="bold",
-            indent=12,
+def _label_band(
+    canvas: Canvas, lane: int, times: tuple[float, float], server: State, *, follows_icon: bool
+) -> bool:
+    """Write the term into a band; return False if the band is too narrow."""
+    term = server.term
+    labels: list[Words | str] = [Words(f"term {term}", f"任期 {term}"), str(term)]
+    if server.role == "leader":
+        labels.insert(0, Words(f"leads term {term}", f"任期 {term} 的领导者"))
+        ink = f"on:{term_role(term)}"
+        return canvas.text_inside(*times, lane, labels, role=ink, fontweight="bold", indent=12)
+    if server.role == "follower":
+        return canvas.text_inside(
+            *times, lane, labels, role="ink", indent=12 if follows_icon else 4
         )
-    elif stood.term == told_term:
-        is_told = True
-    elif stood.role == "follower":
-        is_told = canvas.text_inside(*times, lane, term, role="ink", indent=12 if status else 4)
-    else:
-        is_told = canvas.text_across(*times, lane, term, role="ink")
-    return ("", stood.term) if is_told else told
+    return canvas.text_across(*times, lane, labels, role="ink")
 
 
 def _paint(canvas: Canvas, role: str, term: int) -> dict[str, Any]:
@@ -189,9 +187,12 @@ def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | No
     points: list[Point] = []
     marks: list[Happening] = []
     for event in events_with_lines(trace):
-        for step in event.steps if canvas.shows(event.last.time_us) else ():
+        if not canvas.shows(event.last.time_us):
+            continue
+        for step in event.steps:
             is_won = step.kind == "become_leader"
-            if not (is_won or step.kind in kinds or (event.line and step is event.steps[0])):
+            starts_script_line = event.line and step is event.steps[0]
+            if not (is_won or step.kind in kinds or starts_script_line):
                 continue
             x = canvas.x(step.time_us)
             y = height(step)
@@ -203,11 +204,8 @@ def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | No
                 icon = kinds[step.kind].icon if step.kind in kinds else own
                 canvas.icon(x, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
                 continue
-            topic = (
-                "write"
-                if step.kind == "client_request" and step.detail.get("accepted", True)
-                else ""
-            )
+            is_write = step.kind == "client_request" and step.detail.get("accepted", True)
+            topic = "write" if is_write else ""
             points.append(Point(len(ruled), "line", _fit_incident(name, step), topic))
             ruled.append((x, gid))
     labels = {point.place: _with_count(point) for point in choose_steps(points)}
@@ -326,12 +324,11 @@ def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
 
 def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
     start = (canvas.x(flight.sent_us), lanes[flight.sender])
-    end = (
-        canvas.x(flight.end_us),
-        lanes[flight.receiver],
-    )
+    end = (canvas.x(flight.end_us), lanes[flight.receiver])
     kind = look(flight.kind)
-    reach = 1.0 if not flight.is_lost else 0.7 if flight.is_lost_on_its_way else 0.92
+    reach = 1.0
+    if flight.is_lost:
+        reach = 0.7 if flight.is_lost_on_its_way else 0.92
     draw = canvas.thread if count > ARROWS_MAX else canvas.arrow
     draw(
         start,
@@ -340,15 +337,14 @@ def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int
         is_lost=flight.is_lost,
         is_reply=flight.is_reply,
     )
-    if count <= LETTERS_MAX:
-        letter = ("−" if flight.is_refusal else "+") if flight.is_reply else kind.letter
-        place = _between(start, end, 0.3 if flight.is_reply else 0.4)
-        canvas.token(
-            *place,
-            letter,
-            role=kind.role,
-            rim=("bad" if flight.is_refusal else kind.role) if flight.is_reply else None,
-        )
+    if count > LETTERS_MAX:
+        return
+    if flight.is_reply:
+        sign = "−" if flight.is_refusal else "+"
+        rim = "bad" if flight.is_refusal else kind.role
+        canvas.token(*_between(start, end, 0.3), sign, role=kind.role, rim=rim)
+    else:
+        canvas.token(*_between(start, end, 0.4), kind.letter, role=kind.role)
 
 
 def _between(
@@ -397,9 +393,11 @@ def commit_timeline(
 def _draw_counter(canvas: Canvas, trace: Trace, group: Sequence[str], counter: Counter) -> Axes:
     top = max(committed(step, name, counter) for step in trace for name in group)
     canvas.counts(top, COUNTERS[counter])
+    # Shift the lines apart, so that servers with equal values remain visible.
+    gap_pt = 2.4
+    middle = (len(group) - 1) / 2
     offsets = {
-        name: ((len(group) - 1) / 2 - place) * 2.4 / canvas.points_per_y
-        for place, name in enumerate(group)
+        name: (middle - place) * gap_pt / canvas.points_per_y for place, name in enumerate(group)
     }
     for name, offset in offsets.items():
         _stairs(canvas, trace, name, offset, counter)
@@ -422,9 +420,8 @@ def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float, counter: Cou
     """Draw one server's line, with a gap while it is down and a thick part while it leads."""
     before: tuple[float, float] | None = None
     values = []
-    for span, (index, stood) in canvas.visible(
-        spans(trace, name, lambda node: (node[counter], state(node)))
-    ):
+    history = spans(trace, name, lambda node: (node[counter], state(node)))
+    for span, (index, stood) in canvas.visible(history):
         start, end = canvas.clip(span)
         if stood.status != "up":
             _add_absence_to_key(canvas, stood.status)
@@ -432,7 +429,8 @@ def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float, counter: Cou
             before = None
             continue
         leads = stood.role == "leader"
-        role, width = (term_role(stood.term), 4.0) if leads else ("muted", 1.3)
+        role = term_role(stood.term) if leads else "muted"
+        width = 4.0 if leads else 1.3
         canvas.stair(before, (start, end), index + offset, role=role, width=width)
         before = end, index + offset
         values.append((span.start_us, index))

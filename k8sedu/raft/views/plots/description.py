@@ -13,13 +13,13 @@ from k8sedu.raft.views.plots.spans import Flight, Span, State
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
 MOST_CHANGES = 16
-"""Of more changes in one lane, only some are listed."""
+"""If a lane has more changes, only some of them are listed."""
 MOST_MESSAGES = 30
-"""More messages are counted by their kind and link."""
+"""If there are more messages, they are only counted, by kind and link."""
 
 
 def describe_roles(name: str, stretches: Sequence[tuple[Span, State]]) -> StateRow:
-    """Return the roles and terms of a server. A long lane keeps its reigns and outages."""
+    """Return a server's roles and terms. Of a long lane, list mainly leadership and outages."""
     facts = []
     for place, (span, state) in enumerate(stretches):
         is_routine = state.status == "up" and state.role != "leader"

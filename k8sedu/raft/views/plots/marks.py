@@ -27,14 +27,14 @@ def icon_path(name: str) -> tuple[Path, bool]:
     codes: list[int] = []
     for command, text in _PART.findall(d):
         numbers = [float(number) for number in re.findall(r"-?[\d.]+", text)]
-        for place, point in enumerate(
-            _moves(command, numbers, points[-1] if points else (0.0, 0.0))
-        ):
+        position = points[-1] if points else (0.0, 0.0)
+        for place, point in enumerate(_moves(command, numbers, position)):
             codes.append(int(Path.MOVETO if command == "M" and place == 0 else Path.LINETO))
             points.append(point)
         if command == "Z":
             codes.append(int(Path.CLOSEPOLY))
             points.append(points[-1])
+    # Icons are drawn in a square of 16 by 16.
     return Path([(x - 8, 8 - y) for x, y in points], codes), is_stroked
 
 
@@ -70,17 +70,19 @@ def _arc(
     is_clockwise: bool,
 ) -> list[tuple[float, float]]:
     """Convert a circular arc to short lines; y points downwards, as in SVG."""
-    half = math.dist(start, end) / 2
-    height = math.sqrt(max(r * r - half * half, 0)) * (1 if is_large == is_clockwise else -1)
-    away = (end[1] - start[1]) / (2 * half), (start[0] - end[0]) / (2 * half)
-    centre = (start[0] + end[0]) / 2 + height * away[0], (start[1] + end[1]) / 2 + height * away[1]
-    first, last = (math.atan2(point[1] - centre[1], point[0] - centre[0]) for point in (start, end))
-    turn = (last - first) % (2 * math.pi) - (0 if is_clockwise else 2 * math.pi)
+    x1, y1 = start
+    x2, y2 = end
+    # The center is on the perpendicular bisector of the chord; the two flags choose the side.
+    half_chord = math.dist(start, end) / 2
+    side = 1 if is_large == is_clockwise else -1
+    center_offset = math.sqrt(max(r * r - half_chord * half_chord, 0)) * side
+    normal_x = (y2 - y1) / (2 * half_chord)
+    normal_y = (x1 - x2) / (2 * half_chord)
+    center_x = (x1 + x2) / 2 + center_offset * normal_x
+    center_y = (y1 + y2) / 2 + center_offset * normal_y
+    start_angle = math.atan2(y1 - center_y, x1 - center_x)
+    end_angle = math.atan2(y2 - center_y, x2 - center_x)
+    sweep = (end_angle - start_angle) % (2 * math.pi) - (0 if is_clockwise else 2 * math.pi)
     steps = 16
-    return [
-        (
-            centre[0] + r * math.cos(first + turn * step / steps),
-            centre[1] + r * math.sin(first + turn * step / steps),
-        )
-        for step in range(1, steps + 1)
-    ]
+    angles = (start_angle + sweep * step / steps for step in range(1, steps + 1))
+    return [(center_x + r * math.cos(angle), center_y + r * math.sin(angle)) for angle in angles]

@@ -48,19 +48,26 @@ def _describe_leaders(trace: Trace, start_us: int, last_us: int, lanes: Sequence
     if len(leaders) == 1:
         return _only(trace, first, last_us)
     if len(leaders) <= 4:
-        later = leaders[1:]
-        return Words(
-            f"{first.leader} leads term {first.term}, "
-            + ", ".join(f"then {reign.leader} term {reign.term}" for reign in later),
-            f"{first.leader} 领导任期 {first.term}，"
-            + "，".join(f"其后 {reign.leader} 领导任期 {reign.term}" for reign in later),
-        )
-    return Words(
-        f"Leadership changes {plural(len(leaders) - 1, 'time')}, from {first.leader} in term"
-        f" {first.term} to {last.leader} in term {last.term}",
-        f"领导权更替 {len(leaders) - 1} 次：从任期 {first.term} 的 {first.leader} 到任期"
-        f" {last.term} 的 {last.leader}",
+        return _list_leaders(first, leaders[1:])
+    change_count = len(leaders) - 1
+    english = (
+        f"Leadership changes {plural(change_count, 'time')}, from {first.leader} in term"
+        f" {first.term} to {last.leader} in term {last.term}"
     )
+    chinese = (
+        f"领导权更替 {change_count} 次：从任期 {first.term} 的 {first.leader} 到任期"
+        f" {last.term} 的 {last.leader}"
+    )
+    return Words(english, chinese)
+
+
+def _list_leaders(first: Reign, successors: Sequence[Reign]) -> Words:
+    english = f"{first.leader} leads term {first.term}"
+    chinese = f"{first.leader} 领导任期 {first.term}"
+    for reign in successors:
+        english += f", then {reign.leader} term {reign.term}"
+        chinese += f"，其后 {reign.leader} 领导任期 {reign.term}"
+    return Words(english, chinese)
 
 
 def _describe_shown_leaders(shown: Sequence[Reign]) -> Words:
@@ -100,10 +107,9 @@ def _only(trace: Trace, reign: Reign, end_us: int) -> Words:
     else:
         fate = Words("and remains leader", "此后一直是领导者")
     at_ms = milliseconds(reign.start_us)
-    return Words(
-        f"{reign.leader} wins term {reign.term} after {at_ms} ms, {fate.en}",
-        f"{reign.leader} 在 {at_ms} ms 时赢得任期 {reign.term}，{fate.zh}",
-    )
+    english = f"{reign.leader} wins term {reign.term} after {at_ms} ms, {fate.en}"
+    chinese = f"{reign.leader} 在 {at_ms} ms 时赢得任期 {reign.term}，{fate.zh}"
+    return Words(english, chinese)
 
 
 def of_messages(flown: Sequence[Flight]) -> Words:
@@ -174,8 +180,10 @@ def of_elections(curves: Sequence[Curve]) -> Words:
     known = [curve for curve in curves if curve.median_ms is not None]
     if not known:
         return Words("No election completes", "没有一次选举完成")
-    fast, slow = (pick(known, key=lambda curve: curve.median_ms or 0.0) for pick in (min, max))
-    fast_ms, slow_ms = (milliseconds((curve.median_ms or 0.0) * 1000) for curve in (fast, slow))
+    fast = min(known, key=lambda curve: curve.median_ms or 0.0)
+    slow = max(known, key=lambda curve: curve.median_ms or 0.0)
+    fast_ms = milliseconds((fast.median_ms or 0.0) * 1000)
+    slow_ms = milliseconds((slow.median_ms or 0.0) * 1000)
     english = f"Median election: {fast_ms} ms with timeouts {fast.name}"
     chinese = f"超时为 {fast.name} ms 时，半数选举在 {fast_ms} ms 内结束"
     if fast is slow:

@@ -15,13 +15,14 @@ def spread(places: Sequence[float], gap: float) -> list[float]:
     clusters: list[list[float]] = []
     for place in places:
         clusters.append([place])
-        while (
-            len(clusters) > 1
-            and _low(clusters[-1], gap) < _low(clusters[-2], gap) + len(clusters[-2]) * gap
-        ):
+        while len(clusters) > 1 and _are_overlapping(clusters[-2], clusters[-1], gap):
             last = clusters.pop()
             clusters[-1] += last
     return [_low(cluster, gap) + rank * gap for cluster in clusters for rank in range(len(cluster))]
+
+
+def _are_overlapping(lower: Sequence[float], upper: Sequence[float], gap: float) -> bool:
+    return _low(upper, gap) < _low(lower, gap) + len(lower) * gap
 
 
 def _low(cluster: Sequence[float], gap: float) -> float:

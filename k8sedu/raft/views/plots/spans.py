@@ -22,6 +22,7 @@ Value = TypeVar("Value")
 LOSSES = ("message_lost", "message_dropped")
 
 AT_THE_DOOR = ("partition", "receiver is down")
+"""The causes for which a message is lost on arrival, and not in the network."""
 
 
 class Span(NamedTuple):
@@ -65,7 +66,7 @@ def framed(trace: Trace) -> tuple[Step, ...]:
     """
     if not trace.steps:
         raise NoFramesError(f"{trace!r} has no steps; simulate the run with frames=True.")
-    frame_of(trace[0])
+    frame_of(trace[0])  # raises if the run has no frames
     return trace.steps
 
 
