@@ -63,9 +63,9 @@ class Fault(NamedTuple):
         Raises:
             FaultError: the line is not valid for the system.
         """
-        at_us, rest = split_time(line)
+        at_us, text = split_time(line)
         vocabulary: Vocabulary[Fault] = vocabulary_of(system)
-        return vocabulary.read(rest, at_us)
+        return vocabulary.read(text, at_us)
 
     def format(self, system: str = "") -> str:
         """Format this fault as a line; `parse` returns an equal fault."""
@@ -132,13 +132,13 @@ def script_lines(script: OneOrMoreFaults) -> list[Fault | str]:
         LimitError: there are too many.
     """
     # Stop just past the limit: the faults may come from an endless generator.
-    given = tuple(islice(each_fault(script), LINES.most + 1))
-    if len(given) > LINES.most:
+    lines = tuple(islice(each_fault(script), LINES.most + 1))
+    if len(lines) > LINES.most:
         raise LINES.error(f"got more than {LINES.most:,} faults")
-    for line in given:
+    for line in lines:
         if not isinstance(line, Fault | str):
             raise NoFaultsError(f"got {line!r}, expected a line such as 'at 900 crash n1'")
-    return [line for line in given if isinstance(line, Fault) or line.strip()]
+    return [line for line in lines if isinstance(line, Fault) or line.strip()]
 
 
 def read_faults(
@@ -160,9 +160,9 @@ def read_faults(
     planned: list[Fault] = []
     next_us = start_us
     for line in script_lines(faults):
-        of_line = _read_line(line, vocabulary, next_us)
-        next_us = of_line[0].at_us + gap_us
-        planned += of_line
+        line_faults = _read_line(line, vocabulary, next_us)
+        next_us = line_faults[0].at_us + gap_us
+        planned += line_faults
     return tuple(planned)
 
 

@@ -115,8 +115,8 @@ def format_ms(time_us: int) -> str:
     >>> format_ms(900_000), format_ms(1_500), format_ms(7)
     ('900', '1.5', '0.007')
     """
-    whole, rest = divmod(time_us, 1000)
-    return f"{whole}.{rest:03}".rstrip("0").rstrip(".")
+    whole_ms, remainder_us = divmod(time_us, 1000)
+    return f"{whole_ms}.{remainder_us:03}".rstrip("0").rstrip(".")
 
 
 def format_time(time_us: int) -> str:
@@ -158,9 +158,9 @@ def parse_time(word: str, *, unit_us: int = 1_000) -> int:
     )
 
 
-def _count_time_words(left: list[str]) -> int:
+def _count_time_words(unread: list[str]) -> int:
     """Return how many of these words make up the time at their beginning, as in `1.5 s`."""
-    return next((n for n in (3, 2) if len(left) >= n and TIME.fullmatch(" ".join(left[:n]))), 1)
+    return next((n for n in (3, 2) if len(unread) >= n and TIME.fullmatch(" ".join(unread[:n]))), 1)
 
 
 def _check_digits(word: str) -> None:
@@ -182,8 +182,8 @@ def split_time(line: str) -> tuple[int, str]:
     """
     length = _count_time_words(line.split(maxsplit=4)[1:4])
     match line.split(maxsplit=length + 1):
-        case [_, *time, rest] if has_time(line) and len(time) == length:
-            return parse_time(" ".join(time)), rest
+        case [_, *time, text] if has_time(line) and len(time) == length:
+            return parse_time(" ".join(time)), text
     raise FaultError(f"{line.strip()!r} is not a fault, expected 'at MS KIND …'")
 
 
@@ -270,13 +270,13 @@ class Part(NamedTuple):
         elif self.keyword:
             raise FaultError(f"{self.usage()!r} is missing")
         form = FORMS[self.form]
-        taken = left[: _count_time_words(left) if form.read is parse_time else 1]
+        value_words = left[: _count_time_words(left) if form.read is parse_time else 1]
         if form.is_long:
-            taken = list(takewhile(lambda word: word not in stops, left))
-        if not taken:
+            value_words = list(takewhile(lambda word: word not in stops, left))
+        if not value_words:
             raise FaultError(f"{self.usage()!r} is missing")
-        del left[: len(taken)]
-        return form.read(" ".join(taken))
+        del left[: len(value_words)]
+        return form.read(" ".join(value_words))
 
     def write(self, value: Any) -> str:
         """Format this argument for a line. If it is not given, return an empty string."""

@@ -83,7 +83,7 @@ class Kind:
     def __post_init__(self) -> None:
         """Set the attributes that a function has, because `help` and editors read them."""
         # The dataclass is frozen, so a plain assignment would fail.
-        object.__setattr__(self, "__signature__", self._signature())
+        object.__setattr__(self, "__signature__", self._build_signature())
         object.__setattr__(self, "__doc__", self.meaning)
         object.__setattr__(self, "__name__", self.name)
 
@@ -102,11 +102,11 @@ class Kind:
         Raises:
             FaultError: an argument is not valid, or the arguments contradict each other.
         """
-        given = self._bind_arguments(first, others)
-        at_us = exact_us(given.pop("at_ms"))
+        passed_values = self._bind_arguments(first, others)
+        at_us = exact_us(passed_values.pop("at_ms"))
         try:
             arguments = {
-                part.field: part.take(given.get(_parameter_name(part), part.default))
+                part.field: part.take(passed_values.get(_parameter_name(part), part.default))
                 for part in self.parts
             }
         except FaultError as error:
@@ -139,14 +139,14 @@ class Kind:
             FaultError: the words do not match the arguments of this kind.
         """
         line = " ".join(["at", format_ms(at_us), self.name, *left])
-        stops = {part.keyword for part in self.parts}
+        keywords = {part.keyword for part in self.parts}
         # The keyword of a required first argument can be omitted, because nothing else could stand
         # there: `transfer n2` means `transfer to n2`.
-        first = self.parts[0].keyword if self.parts and not self.parts[0].optional else ""
-        if first and left and left[0].lower() != first:
-            left.insert(0, first)
+        first_keyword = self.parts[0].keyword if self.parts and not self.parts[0].optional else ""
+        if first_keyword and left and left[0].lower() != first_keyword:
+            left.insert(0, first_keyword)
         try:
-            arguments = {part.field: part.read(left, stops=stops) for part in self.parts}
+            arguments = {part.field: part.read(left, stops=keywords) for part in self.parts}
             if left:
                 raise FaultError(f"unexpected {' '.join(left)!r}")
         except FaultError as error:
@@ -160,12 +160,12 @@ class Kind:
         >>> Kind("pause", (NODE, UNTIL)).split_names(["n1", "n2", "until", "2s"])
         [['n1', 'until', '2s'], ['n2', 'until', '2s']]
         """
-        stops = {part.keyword for part in self.parts[1:]}
+        keywords = {part.keyword for part in self.parts[1:]}
         has_target = self.parts and self.parts[0].form in ("node", "name", "component")
         # Only a keyword can show where the names end and the next argument begins.
-        if not has_target or self.parts[0].keyword or "" in stops:
+        if not has_target or self.parts[0].keyword or "" in keywords:
             return [left]
-        names = list(takewhile(lambda word: word.lower() not in stops, left))
+        names = list(takewhile(lambda word: word.lower() not in keywords, left))
         # In `crash n1 for 2s`, the mistake is not a wrong name.
         if len(names) < 2 or any(name[0].isdigit() or name in RESERVED for name in names):
             return [left]
@@ -193,15 +193,15 @@ class Kind:
         until_us = fault.arguments.get("until_us")
         if self.undo is None or until_us is None:
             return None
-        kept = {part.field: fault.arguments[part.field] for part in self.undo.parts}
-        return Fault(self.undo.name, until_us, Frozen(kept))
+        undo_arguments = {part.field: fault.arguments[part.field] for part in self.undo.parts}
+        return Fault(self.undo.name, until_us, Frozen(undo_arguments))
 
     def names(self, fault: Fault) -> tuple[str, ...]:
         """Return the nodes that a fault of this kind names."""
-        given = ((part, fault.arguments.get(part.field)) for part in self.parts)
+        arguments = ((part, fault.arguments.get(part.field)) for part in self.parts)
         return tuple(
             name
-            for part, value in given
+            for part, value in arguments
             if value is not None
             for name in FORMS[part.form].nodes(value)
         )
@@ -239,24 +239,24 @@ class Kind:
                 " time first"
             )
         if len(set(names)) < len(names):
-            twice = next(name for name in names if names.count(name) > 1)
-            raise FaultError(f"{self.write(fault)!r} names {twice!r} twice")
+            duplicate = next(name for name in names if names.count(name) > 1)
+            raise FaultError(f"{self.write(fault)!r} names {duplicate!r} twice")
         return fault
 
-    def _bind_arguments(self, first: tuple[Any, ...], others: dict[str, Any]) -> dict[str, Any]:
+    def _bind_arguments(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any]:
         """Return the arguments of a call by name. A mistake is a TypeError, as with a function."""
-        signature = self._signature()
+        signature = self._build_signature()
         try:
-            return signature.bind(*first, **others).arguments
+            return signature.bind(*args, **kwargs).arguments
         except TypeError as error:
             names = signature.parameters
-            unknown = next((name for name in others if name not in names), None)
+            unknown = next((name for name in kwargs if name not in names), None)
             if unknown is None:
                 raise TypeError(f"{self.name}(): {error}, expected {', '.join(names)}") from None
-            end = expected(unknown, names)
-            raise TypeError(f"{self.name}{UNEXPECTED}{unknown!r}{end}") from None
+            advice = expected(unknown, names)
+            raise TypeError(f"{self.name}{UNEXPECTED}{unknown!r}{advice}") from None
 
-    def _signature(self) -> Signature:
+    def _build_signature(self) -> Signature:
         """Build the signature, in which only the first argument can be positional."""
         parameters: list[Parameter] = []
         for part in self.parts:
@@ -334,10 +334,12 @@ class Kinds(Shorthands[Fault]):
         if name in self.names:
             return self.names[name]
         if self.fallback:
-            further = cast("Kinds", vocabulary_of(self.fallback))
-            is_meant = nearest(name, further.names) and not nearest(name, self.names)
-            if is_meant or name in further.names:
-                return further[name]
+            fallback_kinds = cast("Kinds", vocabulary_of(self.fallback))
+            resembles_only_fallback = nearest(name, fallback_kinds.names) and not nearest(
+                name, self.names
+            )
+            if resembles_only_fallback or name in fallback_kinds.names:
+                return fallback_kinds[name]
         suggestion = suggest_lines(name, self.list_lines())
         raise FaultError(f"unknown fault {name!r}, expected {suggestion}")
 
@@ -367,8 +369,8 @@ class Kinds(Shorthands[Fault]):
         Raises:
             FaultError: the kind does not exist, or its arguments do not match.
         """
-        line, *more = rephrase(text, self.phrases)
-        if more:
+        line, *extra_lines = rephrase(text, self.phrases)
+        if extra_lines:
             raise FaultError(f"{text!r} has several names, expected one")
         text = line if self.name_in(line) else self.spell_out(line)
         # An unknown first word is looked up anyway: the fallback may know it.
@@ -390,7 +392,7 @@ class Kinds(Shorthands[Fault]):
         lines = self[name].split_names(words(text[len(name) :])) if name else []
         if len(lines) < 2:
             return [self.read(text, at_us)]
-        return [self.read(" ".join([name, *left]), at_us) for left in lines]
+        return [self.read(" ".join([name, *arguments]), at_us) for arguments in lines]
 
     def split_until(self, fault: Fault) -> list[Fault]:
         """Return a fault, followed by its opposite if it has one and an `until`."""
@@ -413,8 +415,8 @@ class Kinds(Shorthands[Fault]):
         the action receives `until_us` and ends the fault itself.
         """
         kind = self[fault.kind]
-        given = fault.arguments if kind.undo is None else fault.arguments.without("until_us")
-        kind.do(world, **given)
+        arguments = fault.arguments if kind.undo is None else fault.arguments.without("until_us")
+        kind.do(world, **arguments)
 
     def end(self, fault: Fault) -> Fault | None:
         """Return the fault that ends this one, or None if there is no such fault."""

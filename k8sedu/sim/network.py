@@ -187,15 +187,17 @@ class Wire:
 
     def reconnect(self, node: str, *, peers: Sequence[str]) -> None:
         """Put a node on the side of the peer that the fewest other peers are cut off from."""
-        host = min(
+        neighbor = min(
             peers, key=lambda peer: sum(self.is_blocked(peer, to) for to in peers), default=node
         )
         for cause, links in self._cuts.items():
-            kept = {link for link in links if node not in link}
+            cut_links = {link for link in links if node not in link}
             # A link that is blocked in only one direction does not separate two sides.
-            beyond = [to for sender, to in kept if sender == host and (to, host) in kept]
-            kept.update(link for to in beyond for link in ((node, to), (to, node)))
-            self._cuts[cause] = frozenset(kept)
+            unreachable = [
+                to for sender, to in cut_links if sender == neighbor and (to, neighbor) in cut_links
+            ]
+            cut_links.update(link for to in unreachable for link in ((node, to), (to, node)))
+            self._cuts[cause] = frozenset(cut_links)
         self._update_cut_links()
 
     def heal(self) -> None:
@@ -228,8 +230,13 @@ def links_between(groups: Sequence[Sequence[str]], *, nodes: Sequence[str]) -> t
     (('n1', 'n2'), ('n1', 'n3'), ('n2', 'n1'), ('n3', 'n1'))
     """
     side = {name: number for number, group in enumerate(groups) for name in group}
-    rest = len(groups)
-    return tuple((a, b) for a in nodes for b in nodes if side.get(a, rest) != side.get(b, rest))
+    default_side = len(groups)
+    return tuple(
+        (a, b)
+        for a in nodes
+        for b in nodes
+        if side.get(a, default_side) != side.get(b, default_side)
+    )
 
 
 def _range_us(delay_ms: float | tuple[float, float]) -> tuple[int, int]:

@@ -62,7 +62,7 @@ class ProcessEnvironment(simpy.Environment):
         """Start a process."""
         if not isinstance(generator, Generator):
             raise ProcessError(f"got {generator!r}, expected the call of a function with `yield`")
-        supervised: Any = self._supervise(generator)
+        supervised: Any = self._supervise_generator(generator)
         supervised.__name__ = getattr(generator, "__name__", "process")  # for `Process.name`
         process = simpy.Process(self, supervised)
         self._running += 1
@@ -129,7 +129,7 @@ class ProcessEnvironment(simpy.Environment):
             time = format_ms(self._agenda.now_us)
             raise ProcessError(f"a process failed at {time} ms: {kind}{cause}") from cause
 
-    def _supervise(self, generator: Events) -> Events:
+    def _supervise_generator(self, generator: Events) -> Events:
         """Delegate to a generator like `yield from`, and check what it yields."""
         resume: Callable[[Any], simpy.Event] = generator.send
         value = None

@@ -115,22 +115,22 @@ class Reruns(NamedTuple):
         """
         old = self.parameters_of(trace)
         start_us = old.duration_us if at_ms is None else round(at_ms * 1000)
-        kept = tuple(fault for fault in old.faults if at_ms is None or fault.at_us < start_us)
+        old_faults = tuple(fault for fault in old.faults if at_ms is None or fault.at_us < start_us)
         if self.read_script is None:
-            added = read_faults(script, self.system, start_us=start_us)
+            new_faults = read_faults(script, self.system, start_us=start_us)
         else:
-            past = old._replace(faults=kept)
-            added = self.read_script(script, past, seed=trace.seed, start_us=start_us)
+            past = old._replace(faults=old_faults)
+            new_faults = self.read_script(script, past, seed=trace.seed, start_us=start_us)
         if at_ms is not None:
-            self._check_not_before(added, start_us)
+            self._check_not_before(new_faults, start_us)
         if duration_ms is None:
-            late = (fault for fault in added if fault.end_us >= old.duration_us)
-            least_ms = old.duration_us / 1000
-            duration_ms = covering_ms(late, least_ms=least_ms, margin_ms=self.margin_ms)
+            late_faults = (fault for fault in new_faults if fault.end_us >= old.duration_us)
+            min_ms = old.duration_us / 1000
+            duration_ms = covering_ms(late_faults, least_ms=min_ms, margin_ms=self.margin_ms)
         duration_us = round(duration_ms * 1000)
-        kept = tuple(fault for fault in kept if fault.at_us <= duration_us)
-        parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
-        future_us = min([start_us, *(fault.at_us for fault in added)])
+        old_faults = tuple(fault for fault in old_faults if fault.at_us <= duration_us)
+        parameters = old._replace(faults=old_faults + new_faults, duration_us=duration_us).checked()
+        future_us = min([start_us, *(fault.at_us for fault in new_faults)])
         if future_us < min(trace.processes_until_us, duration_us) and parameters != old:
             warn_user(
                 f"Your processes do not run in this fork: from {with_unit(future_us)} on, it only"
@@ -169,14 +169,14 @@ class Reruns(NamedTuple):
             at_us = trace.step(step).time_us
         except TraceStepError as error:
             raise SimulationError(str(error)) from None
-        added = read_faults(faults, self.system, start_us=at_us)
-        self._check_not_before(added, at_us)
-        kept = tuple(fault for fault in old.faults if fault.at_us <= at_us)
+        new_faults = read_faults(faults, self.system, start_us=at_us)
+        self._check_not_before(new_faults, at_us)
+        old_faults = tuple(fault for fault in old.faults if fault.at_us <= at_us)
         duration_ms = read_duration_ms(duration_ms)
         duration_us = old.duration_us if duration_ms is None else round(duration_ms * 1000)
-        parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
+        parameters = old._replace(faults=old_faults + new_faults, duration_us=duration_us).checked()
         # The steps at `at_us` belong to the past, unless a new fault happens at that very time.
-        future_us = min([at_us + 1, *(fault.at_us for fault in added)])
+        future_us = min([at_us + 1, *(fault.at_us for fault in new_faults)])
         return _warn_if_stopped(self._continue_run(trace, parameters, future_us))
 
     def rerun(self, trace: Trace, *, seed: int | None = None, **changes: Any) -> Trace:
@@ -198,8 +198,8 @@ class Reruns(NamedTuple):
         old = self.parameters_of(trace)
         unknown = next((name for name in changes if name not in old._fields), None)
         if unknown is not None:
-            end = expected(unknown, old._fields, also=["seed"])
-            raise UnknownParameterError(f"unknown parameter {unknown!r}{end}")
+            advice = expected(unknown, old._fields, also=["seed"])
+            raise UnknownParameterError(f"unknown parameter {unknown!r}{advice}")
         changes = {name: read_value(name, value) for name, value in changes.items()}
         parameters = old._replace(**changes).checked()
         seed = trace.seed if seed is None else read_seed("seed", seed)
@@ -302,9 +302,9 @@ class Reruns(NamedTuple):
         if changed is not None and (trace.where("violation") or repeated.where("violation")):
             # A violation ends a run only if invariants are checked, and a trace does not say
             # whether they were. By default, they are checked if frames are recorded.
-            other = self.run(parameters, seed=trace.seed, frames=frames, check=not frames)
-            if _first_difference(trace, other, future_us) is None:
-                return other, None
+            second_attempt = self.run(parameters, seed=trace.seed, frames=frames, check=not frames)
+            if _first_difference(trace, second_attempt, future_us) is None:
+                return second_attempt, None
         return repeated, changed
 
     def run_scenario(

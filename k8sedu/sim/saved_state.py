@@ -117,26 +117,26 @@ class SavedState:
         self._saved: list[tuple[Callable[[Any, Any], object], list[Any], list[Any]]] = []
         """A way to write, the objects to which it applies, and their contents."""
         # The objects are kept with their ids, because Python reuses the id of a freed object.
-        seen = {id(each): each for each in without}
+        seen = {id(instance): instance for instance in without}
         # A breadth-first search. Each level is grouped by type, and each group is saved at once.
         level = [root]
         while level:
             tuples = []
             groups = defaultdict(list)
             # Skip the objects without accesses. Most are such values, so this filter runs in C.
-            for each in compress(level, map(accesses.__getitem__, map(type, level))):
+            for instance in compress(level, map(accesses.__getitem__, map(type, level))):
                 # Tuples are numerous, and alone they form no cycle, so `seen` can omit them.
-                if type(each) is tuple:
-                    tuples.append(each)
-                elif id(each) not in seen:
-                    seen[id(each)] = each
-                    groups[type(each)].append(each)
+                if type(instance) is tuple:
+                    tuples.append(instance)
+                elif id(instance) not in seen:
+                    seen[id(instance)] = instance
+                    groups[type(instance)].append(instance)
             level = get_referents(*tuples)
             for kind, objects in groups.items():
                 for access in accesses[kind]:
-                    level += self._save(objects, access)
+                    level += self._save_objects(objects, access)
 
-    def _save(self, objects: list[Any], access: Access) -> list[Any]:
+    def _save_objects(self, objects: list[Any], access: Access) -> list[Any]:
         """Save objects of one type, and return everything that they refer to."""
         contents = list(map(access.read, objects))
         if access.write is not None:
@@ -145,7 +145,7 @@ class SavedState:
 
     def objects(self) -> list[Any]:
         """Return the mutable objects whose state is saved."""
-        return [each for _, objects, _ in self._saved for each in objects]
+        return [instance for _, objects, _ in self._saved for instance in objects]
 
     def restore(self) -> Any:
         """Give all objects their saved state, and return the root. This works any number of times.
@@ -154,8 +154,8 @@ class SavedState:
             HiddenStateError: a generator has moved on. The objects are then of no further use.
         """
         for write, objects, contents in self._saved:
-            for each, content in zip(objects, contents, strict=True):
-                write(each, content)
+            for instance, content in zip(objects, contents, strict=True):
+                write(instance, content)
         return self.root
 
 
@@ -169,13 +169,13 @@ def _accesses_of(kind: type) -> tuple[Access, ...]:
     base = next(base for base in kind.__mro__ if base in _BUILT_IN or not _is_plain_class(base))
     # An unknown class written in C may keep state that Python cannot see.
     if base not in _BUILT_IN:
-        return (Access(_refuse),)
-    own = kind.__mro__[: kind.__mro__.index(base)]
-    return (*_BUILT_IN[base], *_attribute_accesses(own))
+        return (Access(_refuse_to_save),)
+    derived_classes = kind.__mro__[: kind.__mro__.index(base)]
+    return (*_BUILT_IN[base], *_attribute_accesses(derived_classes))
 
 
-def _refuse(each: object) -> NoReturn:
-    raise HiddenStateError(f"the state of a {type(each).__qualname__} cannot be saved")
+def _refuse_to_save(instance: object) -> NoReturn:
+    raise HiddenStateError(f"the state of a {type(instance).__qualname__} cannot be saved")
 
 
 def _is_plain_class(kind: type) -> bool:
@@ -192,7 +192,7 @@ def _attribute_accesses(classes: tuple[type, ...]) -> Iterable[Access]:
     """Yield the accesses for the attributes that these classes add to their built-in base."""
     if classes and classes[0].__dictoffset__:
         # No writer is needed: the search reaches `__dict__` next, and saves it like any dict.
-        yield Access(lambda each: (vars(each),))
+        yield Access(lambda instance: (vars(instance),))
     slots = [
         slot
         for kind in classes
@@ -203,22 +203,22 @@ def _attribute_accesses(classes: tuple[type, ...]) -> Iterable[Access]:
         yield Access(partial(_read_slots, slots), partial(_write_slots, slots))
 
 
-def _read_slots(slots: list[MemberDescriptorType], each: object) -> list[Any]:
+def _read_slots(slots: list[MemberDescriptorType], instance: object) -> list[Any]:
     contents = []
     for slot in slots:
         try:
-            contents.append(slot.__get__(each))
+            contents.append(slot.__get__(instance))
         except AttributeError:
             contents.append(_UNSET)
     return contents
 
 
-def _write_slots(slots: list[MemberDescriptorType], each: object, contents: list[Any]) -> None:
+def _write_slots(slots: list[MemberDescriptorType], instance: object, contents: list[Any]) -> None:
     for slot, value in zip(slots, contents, strict=True):
         # Set first, because deleting a slot that is already empty would raise an error.
-        slot.__set__(each, value)
+        slot.__set__(instance, value)
         if value is _UNSET:
-            slot.__delete__(each)
+            slot.__delete__(instance)
 
 
 def _write_list(items: list[Any], contents: list[Any]) -> None:
@@ -278,7 +278,10 @@ def _read_generator(generator: Any) -> list[Any]:
     if frame is None:
         return [-1]  # the generator has finished
     # Unlike `f_locals`, the referents include the iterators of its loops.
-    return [frame.f_lasti, *(each for each in get_referents(generator) if each is not frame)]
+    return [
+        frame.f_lasti,
+        *(referent for referent in get_referents(generator) if referent is not frame),
+    ]
 
 
 def _check_generator(generator: Any, contents: list[Any]) -> None:
@@ -303,7 +306,7 @@ _BUILT_IN: dict[type, tuple[Access, ...]] = {
     list: (Access(list.copy, _write_list),),
     dict: (_ITEMS,),
     Counter: (_ITEMS,),
-    defaultdict: (_ITEMS, Access(lambda each: (each.default_factory,))),
+    defaultdict: (_ITEMS, Access(lambda instance: (instance.default_factory,))),
     OrderedDict: (Access(dict, _make_writer(OrderedDict.clear, OrderedDict.update)),),
     set: (Access(tuple, _make_writer(set.clear, set.update)),),
     deque: (Access(tuple, _make_writer(deque.clear, deque.extend)),),

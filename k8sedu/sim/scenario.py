@@ -104,7 +104,8 @@ class Scenario(NamedTuple):
             if any(self.title)
         )
         parameters = (
-            f"{key} {_format_value(key, value)}" for key, value in _flatten(self.parameters)
+            f"{key} {_format_value(key, value)}"
+            for key, value in _flatten_parameters(self.parameters)
         )
         faults = (fault.format(self.system) for fault in self.faults)
         return "\n".join([f"system {self.system}", *titles, *parameters, "", *faults, ""])
@@ -142,17 +143,17 @@ def parse(text: str, *, where: str = "scenario") -> Scenario:
     check_size(text, where)
     settings: dict[str, Any] = {}
     faults: list[Fault] = []
-    lines = list(map(_without_comment, text.split("\n")))
+    lines = list(map(_strip_comment, text.split("\n")))
     # The system decides how faults are read, and its line may come after them.
     system = _find_system(lines)
     for number, line in enumerate(lines, 1):
         try:
             check_digits(line)
-            first, *rest = line.split(maxsplit=1) or [""]
-            if first.lower() == "at":
+            keyword, *arguments = line.split(maxsplit=1) or [""]
+            if keyword.lower() == "at":
                 faults += read_faults([line], system)
-            elif first.lower() == "system":
-                _store_parameter(settings, " ".join(["system", *rest]))
+            elif keyword.lower() == "system":
+                _store_parameter(settings, " ".join(["system", *arguments]))
             # Text that was copied from a chat may still have its code fence.
             elif line and not line.startswith("```"):
                 _store_parameter(settings, line)
@@ -173,9 +174,9 @@ def check_size(text: str, where: str) -> None:
     """
     if len(text) > SCENARIO_SIZE.most * MIB:
         raise SCENARIO_SIZE.error(f"{where} has {len(text):,} characters")
-    lines = text.removesuffix("\n").count("\n") + 1
-    if lines > LINES.most:
-        raise LINES.error(f"{where} has {lines:,} lines")
+    line_count = text.removesuffix("\n").count("\n") + 1
+    if line_count > LINES.most:
+        raise LINES.error(f"{where} has {line_count:,} lines")
 
 
 def settings_of(scenario: Scenario) -> dict[str, Any]:
@@ -240,10 +241,10 @@ def _build_scenario(settings: dict[str, Any], faults: tuple[Fault, ...], where: 
             f"{where}: the title is {title!r}, expected 'title.en TEXT' and 'title.zh TEXT'"
         )
     # A title in only one language serves for both.
-    first = next(iter(title.values()), "")
-    words = Words(title.get("en", first), title.get("zh", first))
+    default_title = next(iter(title.values()), "")
+    bilingual_title = Words(title.get("en", default_title), title.get("zh", default_title))
     return Scenario(
-        _SYSTEM_OF.get(system, system), freeze(settings), faults, name=name, title=words
+        _SYSTEM_OF.get(system, system), freeze(settings), faults, name=name, title=bilingual_title
     )
 
 
@@ -252,7 +253,7 @@ def _system_advice(system: str) -> str:
     return f"{problem}; write a line such as 'system raft', or etcd, borg, scheduler, service, kube"
 
 
-def _without_comment(line: str) -> str:
+def _strip_comment(line: str) -> str:
     match = _LINE.fullmatch(line)
     # A line with an unclosed quote does not match; its parser reports that later.
     return (line if match is None else match[1]).strip()
@@ -266,7 +267,7 @@ def _parse_title(text: str) -> str:
     return unquote(text) if text.startswith('"') else text
 
 
-def _flatten(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+def _flatten_parameters(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
     for key, value in parameters.items():
         if key in _RESERVED:
             raise ScenarioError(

@@ -166,11 +166,11 @@ def reason_for(found: Counterexample) -> Words:
         return REASONS[name] if "?" in verbs else _APPLIED_TWICE
     for server, state in states(run).items():
         if state.role != "leader" and server not in run.down and not run.timers[server]:
-            return _no_timer(server)
+            return _explain_missing_timer(server)
     return REASONS[name]
 
 
-def _no_timer(server: str) -> Words:
+def _explain_missing_timer(server: str) -> Words:
     return say(
         "{server} has no timer running, so it never starts another election. Set the election timer"
         " when a server starts, when it starts an election, and when a leader steps down.",

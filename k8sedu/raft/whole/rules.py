@@ -39,8 +39,8 @@ class Change(NamedTuple):
 
 def states(world: World) -> dict[str, State]:
     """Return the state of each server, by name."""
-    known: dict[str, State] = world.past["states"]
-    return known
+    states_by_server: dict[str, State] = world.past["states"]
+    return states_by_server
 
 
 def changes(world: World) -> list[Change]:
@@ -51,15 +51,15 @@ def changes(world: World) -> list[Change]:
 
 def watch_elections(world: World) -> None:
     """Every server has a term, a role and a vote."""
-    _watch(world, has_log=False)
+    _record_changes(world, has_log=False)
 
 
 def watch_logs(world: World) -> None:
     """Every server has a term, a role, a vote, a log and a commit index."""
-    _watch(world, has_log=True)
+    _record_changes(world, has_log=True)
 
 
-def _watch(world: World, *, has_log: bool) -> None:
+def _record_changes(world: World, *, has_log: bool) -> None:
     past = world.past
     names = [world.actor]
     if "states" not in past or not world.actor:
@@ -68,12 +68,15 @@ def _watch(world: World, *, has_log: bool) -> None:
         past["layout"] = layout_of(world.nodes[names[0]], has_log=has_log)
         past["states"] = dict.fromkeys(names, NEW)
         past["committed"] = 0, ()  # the term of the latest commit, and all committed entries
-    known = past["states"]
+    states_by_server = past["states"]
     past["changes"] = []
     for name in names:
-        if name in known and (new := past["layout"].read(world.nodes[name])) != known[name]:
-            past["changes"].append(Change(name, known[name], new))
-            known[name] = new
+        if (
+            name in states_by_server
+            and (new := past["layout"].read(world.nodes[name])) != states_by_server[name]
+        ):
+            past["changes"].append(Change(name, states_by_server[name], new))
+            states_by_server[name] = new
 
 
 # -- elections -------------------------------------------------------------------------------------
@@ -84,11 +87,11 @@ def election_safety(world: World) -> None:
     """Each term has at most one leader."""
     for name, _, new in changes(world):
         if new.role == "leader":
-            first = world.past.setdefault(("leader", new.current_term), name)
-            assert first == name, say(
+            first_leader = world.past.setdefault(("leader", new.current_term), name)
+            assert first_leader == name, say(
                 "{first} and {name} both lead term {term}",
                 "{first} 和 {name} 都是任期 {term} 的领导者",
-                first=first,
+                first=first_leader,
                 name=name,
                 term=new.current_term,
             )
@@ -113,21 +116,21 @@ def votes_are_final(world: World) -> None:
     for name, old, new in changes(world):
         term = new.current_term
         votes = world.past.setdefault(("votes", term), {})
-        is_running = new.role in ("candidate", "leader")
-        if term > old.current_term and is_running and new.voted_for is None:
+        has_campaigned = new.role in ("candidate", "leader")
+        if term > old.current_term and has_campaigned and new.voted_for is None:
             votes[name] = name  # a candidate counts its own vote, even if it does not note it
         elif name not in votes and new.voted_for is not None:
             votes[name] = new.voted_for
         elif name in votes and new.voted_for not in (votes[name], old.voted_for):
             leader = world.past.get(("leader", term))
             # Two changes do no harm: to the elected leader, and by a candidate that has lost.
-            if votes[name] == name and leader not in (None, name) and not is_running:
+            if votes[name] == name and leader not in (None, name) and not has_campaigned:
                 continue
             is_for_leader = leader is not None and new.voted_for == leader
-            assert is_for_leader, _changed_vote(name, votes[name], new)
+            assert is_for_leader, _describe_changed_vote(name, votes[name], new)
 
 
-def _changed_vote(name: str, first_vote: str, new: State) -> Words:
+def _describe_changed_vote(name: str, first_vote: str, new: State) -> Words:
     return say(
         "{name} voted for {first} in term {term}, and now its voted_for is {second}",
         "{name} 在任期 {term} 投票给了 {first}，现在它的 voted_for 却是 {second}",
@@ -181,12 +184,12 @@ def votes_need_a_current_log(world: World) -> None:
     for name, old, new in changes(world):
         term = new.current_term
         if new.role == "candidate" and term > old.current_term:
-            world.past["candidacy", term, name] = _last(new.log), _label(world)
+            world.past["candidacy", term, name] = _find_log_end(new.log), _last_event_label(world)
         elif new.voted_for and (term, new.voted_for) != (old.current_term, old.voted_for):
             candidacy = world.past.get(("candidacy", term, new.voted_for))
             if candidacy and world.past.get(("leader", term)) != new.voted_for:
                 candidate_end, _ = candidacy
-                assert candidate_end >= _last(new.log), _compared(
+                assert candidate_end >= _find_log_end(new.log), _describe_log_comparison(
                     Words("votes for", "投票给了"), name, new.voted_for, candidate_end, new
                 )
 
@@ -200,13 +203,17 @@ def newer_logs_get_votes(world: World) -> None:
         event = _last_event(world)
         if isinstance(event, Deliver):
             sender = event.message.sender
-            last, label = world.past.get(("candidacy", new.current_term, sender), ((0, 0), None))
+            candidate_end, label = world.past.get(
+                ("candidacy", new.current_term, sender), ((0, 0), None)
+            )
             # The message asks for a vote if the sender sent it when it became a candidate.
             is_vote_request = label == event.message.cause
-            candidate_last_term, _ = last
-            voter_last_term, _ = _last(new.log)
-            assert not is_vote_request or candidate_last_term <= voter_last_term, _compared(
-                Words("refuses", "拒绝了"), name, sender, last, new
+            candidate_last_term, _ = candidate_end
+            voter_last_term, _ = _find_log_end(new.log)
+            assert not is_vote_request or candidate_last_term <= voter_last_term, (
+                _describe_log_comparison(
+                    Words("refuses", "拒绝了"), name, sender, candidate_end, new
+                )
             )
 
 
@@ -214,12 +221,12 @@ def _last_event(world: World) -> Event | None:
     return world.events[-1] if isinstance(world, Run) and world.events else None
 
 
-def _label(world: World) -> int | None:
+def _last_event_label(world: World) -> int | None:
     event = _last_event(world)
     return event.label if event else None
 
 
-def _compared(
+def _describe_log_comparison(
     verb: Words, name: str, candidate: str, candidate_end: tuple[int, int], voter: State
 ) -> Words:
     return say(
@@ -230,7 +237,7 @@ def _compared(
         name=name,
         verb=verb,
         candidate=candidate,
-        own=_last(voter.log),
+        own=_find_log_end(voter.log),
         last=candidate_end,
     )
 
@@ -241,22 +248,24 @@ def log_matching(world: World) -> None:
     for name, old, new in changes(world):
         if new.log == old.log:
             continue
-        seen = world.past.setdefault("entries", {})
-        for at in range(_shared(old.log, new.log), len(new.log)):
-            term, command = new.log[at]
+        first_sightings = world.past.setdefault("entries", {})
+        for position in range(_count_common_entries(old.log, new.log), len(new.log)):
+            term, command = new.log[position]
             # By induction, it is enough to compare the command and the previous entry's term.
-            previous_term = new.log[at - 1][0] if at else 0
-            own = command, previous_term
-            first, theirs = seen.setdefault((at, term), (name, own))
-            assert theirs == own, say(
+            previous_term = new.log[position - 1][0] if position else 0
+            signature = command, previous_term
+            first_holder, first_signature = first_sightings.setdefault(
+                (position, term), (name, signature)
+            )
+            assert first_signature == signature, say(
                 "{name} has an entry of term {term} at index {index}, but its log up to there"
                 " differs from the log that {first} had with that entry",
                 "{name} 在索引 {index} 处有任期 {term} 的条目，但到此为止的日志与 {first} "
                 "持有该条目时的日志不同",
                 name=name,
                 term=term,
-                index=at + 1,
-                first=first,
+                index=position + 1,
+                first=first_holder,
             )
 
 
@@ -270,23 +279,25 @@ def state_machine_safety(world: World) -> None:
             name=name,
             index=new.commit_index,
         )
-        term, known = world.past["committed"]
-        own = new.log[: max(new.commit_index, 0)]
-        assert own[: len(known)] == known[: len(own)], _replaced(name, own, known)
-        if len(own) > len(known):
-            world.past["committed"] = max(term, new.current_term), own
+        term, committed = world.past["committed"]
+        prefix = new.log[: max(new.commit_index, 0)]
+        assert prefix[: len(committed)] == committed[: len(prefix)], _describe_replaced_entry(
+            name, prefix, committed
+        )
+        if len(prefix) > len(committed):
+            world.past["committed"] = max(term, new.current_term), prefix
 
 
-def _replaced(name: str, prefix: Log, committed: Log) -> Words:
-    at = _shared(prefix, committed)
+def _describe_replaced_entry(name: str, prefix: Log, committed: Log) -> Words:
+    position = _count_common_entries(prefix, committed)
     return say(
         "{name} counts its entry {index} of term {own} as committed, but a different entry of term"
         " {known} was already committed there",
         "{name} 认为自己任期 {own} 的条目 {index} 已提交，但该位置早已提交了任期 {known} 的另一个条目",
         name=name,
-        index=at + 1,
-        own=prefix[at][0],
-        known=committed[at][0],
+        index=position + 1,
+        own=prefix[position][0],
+        known=committed[position][0],
     )
 
 
@@ -295,15 +306,15 @@ def leader_completeness(world: World) -> None:
     """A leader has every entry that was committed in an earlier term."""
     if not changes(world):
         return
-    term, known = world.past["committed"]
+    term, committed = world.past["committed"]
     for name, state in states(world).items():
         if state.role == "leader" and state.current_term > term:
-            assert state.log[: len(known)] == known, say(
+            assert state.log[: len(committed)] == committed, say(
                 "{name} leads term {term} without the committed entry {index}",
                 "{name} 成了任期 {term} 的领导者，却缺少已提交的条目 {index}",
                 name=name,
                 term=state.current_term,
-                index=_shared(state.log, known) + 1,
+                index=_count_common_entries(state.log, committed) + 1,
             )
 
 
@@ -312,16 +323,20 @@ def commits_are_safe(world: World) -> None:
     """A server that lacks a committed entry cannot win an election."""
     if not changes(world):
         return
-    _, known = world.past["committed"]
+    _, committed = world.past["committed"]
     group = states(world)
     for name, state in group.items():
-        if state.log[: len(known)] != known:
-            voters = [voter for voter in group if _last(group[voter].log) <= _last(state.log)]
+        if state.log[: len(committed)] != committed:
+            voters = [
+                voter
+                for voter in group
+                if _find_log_end(group[voter].log) <= _find_log_end(state.log)
+            ]
             assert 2 * len(voters) <= len(group), say(
                 "{name} lacks the committed entry {index}, but could get the votes of {voters}",
                 "{name} 缺少已提交的条目 {index}，却能得到 {voters} 的投票",
                 name=name,
-                index=_shared(state.log, known) + 1,
+                index=_count_common_entries(state.log, committed) + 1,
                 voters=joined(voters),
             )
 
@@ -340,7 +355,9 @@ def matches_are_true(world: World) -> None:
             if peer == name or index <= 0 or peer not in group:
                 continue
             if group[peer].current_term <= leader.current_term:
-                assert _has_confirmed(group[peer], leader, index), _false_match(name, peer, group)
+                assert _has_confirmed(group[peer], leader, index), _describe_false_match(
+                    name, peer, group
+                )
 
 
 def _has_confirmed(follower: State, leader: State, index: int) -> bool:
@@ -348,10 +365,10 @@ def _has_confirmed(follower: State, leader: State, index: int) -> bool:
     return has_entries and follower.current_term == leader.current_term
 
 
-def _false_match(name: str, peer: str, group: dict[str, State]) -> Words:
-    shared = _shared(group[name].log, group[peer].log)
+def _describe_false_match(name: str, peer: str, group: dict[str, State]) -> Words:
+    common_length = _count_common_entries(group[name].log, group[peer].log)
     index = group[name].match_index[peer]
-    if shared < index:
+    if common_length < index:
         english = "{name} counts entry {index} as stored on {peer}, but {peer} does not have it"
         chinese = "{name} 认为 {peer} 已存储条目 {index}，但 {peer} 并没有这个条目"
     else:
@@ -360,13 +377,15 @@ def _false_match(name: str, peer: str, group: dict[str, State]) -> Words:
     return say(english, chinese, name=name, peer=peer, index=index, term=group[name].current_term)
 
 
-def _shared(one: Log, other: Log) -> int:
+def _count_common_entries(log: Log, other_log: Log) -> int:
     """Return the number of entries at the beginning that two logs have in common."""
-    differences = (at for at, (a, b) in enumerate(zip(one, other, strict=False)) if a != b)
-    return next(differences, min(len(one), len(other)))
+    differences = (
+        position for position, (a, b) in enumerate(zip(log, other_log, strict=False)) if a != b
+    )
+    return next(differences, min(len(log), len(other_log)))
 
 
-def _last(log: Log) -> tuple[int, int]:
+def _find_log_end(log: Log) -> tuple[int, int]:
     """Return the last term and the last index, in the order in which Raft compares logs."""
     last_term = log[-1][0] if log else 0
     return last_term, len(log)
@@ -380,11 +399,11 @@ def answers_are_committed(world: World) -> None:
     """A client gets an answer only after its request is committed."""
     if world.actor in states(world):
         return
-    _, known = world.past["committed"]
+    _, committed = world.past["committed"]
     for call in world.history:
         key, verb, _ = call.request
         if call.returned is not None and verb != "?":  # with ReadIndex, a read has no entry
-            assert any(key in command for _, command in known), say(
+            assert any(key in command for _, command in committed), say(
                 "{client} has an answer, but no committed entry contains its key {key!r}",
                 "{client} 已收到应答，但没有任何已提交的条目包含它的键 {key!r}",
                 client=call.client,
@@ -396,15 +415,17 @@ def answers_are_committed(world: World) -> None:
 def linearizable(world: World) -> None:
     """The store is linearizable."""
     if world.actor not in states(world):
-        history = tuple(map(_operation, world.history))
-        wrong = _first_anomaly(history)
-        assert wrong is None, _impossible_answer(wrong, _without_unheard(world, history))
+        history = tuple(map(_convert_to_operation, world.history))
+        anomaly = _first_anomaly(history)
+        assert anomaly is None, _describe_anomaly(
+            anomaly, _drop_undelivered_requests(world, history)
+        )
 
 
 _first_anomaly = lru_cache(maxsize=4_096)(first_anomaly)
 
 
-def _operation(call: Call) -> Operation:
+def _convert_to_operation(call: Call) -> Operation:
     key, verb, value = call.request
     # The checker's store begins with empty strings, where this one has 0.
     answer = "" if call.answer in (0, None) else str(call.answer)
@@ -419,48 +440,64 @@ def _operation(call: Call) -> Operation:
     )
 
 
-def _without_unheard(world: World, history: tuple[Operation, ...]) -> tuple[Operation, ...]:
+def _drop_undelivered_requests(
+    world: World, history: tuple[Operation, ...]
+) -> tuple[Operation, ...]:
     """Leave out the open requests that have reached no server: no event of the run shows them."""
     if not isinstance(world, Run):
         return history
     events = (*world.events, *world.calm_events)
     arrived = [event.message for event in events if isinstance(event, Deliver)]
-    clients = Counter(one.client for one in history)
-    heard = {(one.sender, world.values(one)[0]) for one in arrived if one.sender in clients}
+    request_counts = Counter(operation.client for operation in history)
+    delivered = {
+        (message.sender, world.values(message)[0])
+        for message in arrived
+        if message.sender in request_counts
+    }
     # Only the latest request of a client can be open, and its number is their count.
     return tuple(
-        one
-        for one in history
-        if one.answered is not None or (one.client, clients[one.client]) in heard
+        operation
+        for operation in history
+        if operation.answered is not None
+        or (operation.client, request_counts[operation.client]) in delivered
     )
 
 
-def _impossible_answer(wrong: Operation, history: tuple[Operation, ...]) -> Words:
-    known = as_seen_at(history, wrong.answered or 0)
-    others = [one for one in known if one.key == wrong.key and one != wrong]
-    before = [one for one in others if one.answered is not None and one.answered < wrong.called]
+def _describe_anomaly(anomaly: Operation, history: tuple[Operation, ...]) -> Words:
+    visible = as_seen_at(history, anomaly.answered or 0)
+    same_key = [
+        operation for operation in visible if operation.key == anomaly.key and operation != anomaly
+    ]
+    finished = [
+        operation
+        for operation in same_key
+        if operation.answered is not None and operation.answered < anomaly.called
+    ]
     return say(
         "{client} gets {answer} for `{request}`, which no possible order explains (finished before"
         " it began: {before}; concurrent at the servers: {concurrent})",
         "{client} 的 `{request}` 得到 {answer}，任何可能的执行顺序都得不到这个结果"
         "（在它开始之前完成的：{before}；已到达服务器的并发请求：{concurrent}）",
-        client=wrong.client,
-        answer=wrong.answer or 0,
-        request=_request(wrong),
-        before=_listed(before),
-        concurrent=_listed([one for one in others if one not in before]),
+        client=anomaly.client,
+        answer=anomaly.answer or 0,
+        request=_format_request(anomaly),
+        before=_format_operations(finished),
+        concurrent=_format_operations(
+            [operation for operation in same_key if operation not in finished]
+        ),
     )
 
 
-def _listed(operations: list[Operation]) -> Words:
+def _format_operations(operations: list[Operation]) -> Words:
     texts = [
-        _request(one) + ("" if one.answered is None else f" → {one.answer or 0}")
-        for one in operations
+        _format_request(operation)
+        + ("" if operation.answered is None else f" → {operation.answer or 0}")
+        for operation in operations
     ]
     return separated(texts) if texts else Words("none", "无")
 
 
-def _request(operation: Operation) -> str:
+def _format_request(operation: Operation) -> str:
     if operation.verb == "?":
         return f"read {operation.key}"
     return f"{operation.key} {operation.verb} {operation.value}"
@@ -472,17 +509,17 @@ def _request(operation: Operation) -> str:
 @in_chinese("会选出一个领导者，并且它一直担任领导者。")
 def one_leader_stays(world: World) -> None:
     """One server becomes the leader and stays the leader."""
-    up = _running(world)
-    roles = [state.role for state in up.values()]
-    terms = {state.current_term for state in up.values()}
+    running = _select_running_servers(world)
+    roles = [state.role for state in running.values()]
+    terms = {state.current_term for state in running.values()}
     is_settled = roles.count("leader") == 1 and "candidate" not in roles and len(terms) == 1
-    assert is_settled, _roles(
-        tuple((name, state.current_term, state.role) for name, state in up.items())
+    assert is_settled, _describe_roles(
+        tuple((name, state.current_term, state.role) for name, state in running.items())
     )
 
 
 @lru_cache(maxsize=256)  # an election takes many steps
-def _roles(servers: tuple[tuple[Any, ...], ...]) -> Words:
+def _describe_roles(servers: tuple[tuple[Any, ...], ...]) -> Words:
     roles_zh = {"follower": "跟随者", "candidate": "候选人", "leader": "领导者"}
     english = (f"{name} is a {role} in term {term}" for name, term, role in servers)
     chinese = (f"{name} 是任期 {term} 的{roles_zh.get(role, role)}" for name, term, role in servers)
@@ -492,14 +529,16 @@ def _roles(servers: tuple[tuple[Any, ...], ...]) -> Words:
 @in_chinese("跟随者会得知领导者提交了哪些条目。")
 def followers_catch_up(world: World) -> None:
     """The followers learn what the leader has committed."""
-    up = _running(world)
+    running = _select_running_servers(world)
     # Not the same index for all: without a new request, a new leader may know less than a follower.
-    most = max((state.commit_index for state in up.values() if state.role == "leader"), default=0)
-    for name, state in up.items():
-        assert state.commit_index >= most, say(
+    leader_commit = max(
+        (state.commit_index for state in running.values() if state.role == "leader"), default=0
+    )
+    for name, state in running.items():
+        assert state.commit_index >= leader_commit, say(
             "the leader has committed entry {most}, but {name} has not",
             "领导者已提交条目 {most}，但 {name} 还没有",
-            most=most,
+            most=leader_commit,
             name=name,
         )
 
@@ -510,8 +549,8 @@ def leader_commits_in_its_term(world: World) -> None:
 
     No stage demands this. It holds if a new leader appends a no-op entry (section 8).
     """
-    for name, state in _running(world).items():
-        term, _ = _last(state.log[: state.commit_index])
+    for name, state in _select_running_servers(world).items():
+        term, _ = _find_log_end(state.log[: state.commit_index])
         assert state.role != "leader" or term == state.current_term, say(
             "{name} has committed nothing in term {term}",
             "{name} 在任期 {term} 没有提交任何条目",
@@ -524,15 +563,15 @@ def leader_commits_in_its_term(world: World) -> None:
 def requests_are_answered(world: World) -> None:
     """Every request is answered."""
     for call in world.history:
-        assert call.returned is not None, _waiting(call.client)
+        assert call.returned is not None, _describe_waiting_client(call.client)
 
 
 @lru_cache(maxsize=16)
-def _waiting(client: str) -> Words:
+def _describe_waiting_client(client: str) -> Words:
     return say("{client} is still waiting", "{client} 仍在等待", client=client)
 
 
-def _running(world: World) -> dict[str, State]:
+def _select_running_servers(world: World) -> dict[str, State]:
     return {name: state for name, state in states(world).items() if name not in world.down}
 
 
@@ -542,10 +581,12 @@ def sketch(world: World) -> tuple[Any, ...]:
     """
     group = states(world).values()
     terms = sorted({term for state in group for term, _ in state.log})
-    return tuple(sorted((state.role == "leader", *_pattern(state.log, terms)) for state in group))
+    return tuple(
+        sorted((state.role == "leader", *_summarize_terms(state.log, terms)) for state in group)
+    )
 
 
-def _pattern(log: Log, terms: list[int]) -> list[tuple[int, int]]:
+def _summarize_terms(log: Log, terms: list[int]) -> list[tuple[int, int]]:
     """Return the rank of each term in the log, with its number of entries, capped at 2."""
-    stretches = groupby(term for term, _ in log)
-    return [(terms.index(term), min(len(list(same)), 2)) for term, same in stretches]
+    runs = groupby(term for term, _ in log)
+    return [(terms.index(term), min(len(list(entries)), 2)) for term, entries in runs]

@@ -61,7 +61,9 @@ class Director:
 
     def write(self, *clients: str) -> None:
         """Give the leader a copy of each client's request."""
-        requests = {one.sender: one for one in self.run.sent if one.to == self.leader}
+        requests = {
+            message.sender: message for message in self.run.sent if message.to == self.leader
+        }
         for client in clients:
             self.run.play(Deliver(requests[client]))
 

@@ -105,22 +105,22 @@ def group(server: type[Node], stage: str | Stage = "store", *, size: int = 3) ->
     Raises:
         CodeError: the class is not a server, or the stage does not exist.
     """
-    chosen = stage_named(stage)
+    spec = stage_named(stage)
     check_count("size", size, least=2)
     _check_class(server)
     names = [f"n{number}" for number in range(1, size + 1)]
-    create: Any = server
-    nodes = {name: create([peer for peer in names if peer != name]) for name in names}
-    clients = {name: Client(names, requests) for name, requests in chosen.requests.items()}
+    server_class: Any = server
+    nodes = {name: server_class([peer for peer in names if peer != name]) for name in names}
+    clients = {name: Client(names, requests) for name, requests in spec.requests.items()}
     largest_minority = (size - 1) // 2
     return System(
         nodes | clients,
-        always=chosen.always,
-        eventually=chosen.eventually,
+        always=spec.always,
+        eventually=spec.eventually,
         may_crash=names,
         may_stay_down=largest_minority,
-        restarts=chosen.restarts,
-        sketch=rules.sketch if chosen.requests else None,
+        restarts=spec.restarts,
+        sketch=rules.sketch if spec.requests else None,
     )
 
 
@@ -144,26 +144,26 @@ def task(
     requests. A `strict` task also plays the scripted leader changes of its sizes, and its store
     must commit a write before it answers. The homework of 0.4.0 checks neither.
     """
-    usual = stage_named(stage)
+    base_stage = stage_named(stage)
     if stage == "store" and not strict:
-        always = (rule for rule in usual.always if rule is not rules.answers_are_committed)
-        usual = usual._replace(always=tuple(always))
-    own = usual._replace(
-        eventually=(*usual.eventually, *eventually), requests=requests or usual.requests
+        always = (rule for rule in base_stage.always if rule is not rules.answers_are_committed)
+        base_stage = base_stage._replace(always=tuple(always))
+    task_stage = base_stage._replace(
+        eventually=(*base_stage.eventually, *eventually), requests=requests or base_stage.requests
     )
 
     def observe(server: Node, first: Node) -> dict[str, Any]:
-        return layout_of(first, has_log=bool(own.requests)).read(server)._asdict()
+        return layout_of(first, has_log=bool(task_stage.requests)).read(server)._asdict()
 
     def scripts_of(server: type[Node]) -> Scripts:
         # A script needs the two clients of "replication", whatever the task's own requests are.
         return {
             group(server, "replication", size=size): partial(play_script, script)
             for size, script in SCRIPTS
-            if strict and own.requests and size in sizes
+            if strict and task_stage.requests and size in sizes
         }
 
-    systems = partial(groups, stage=own, sizes=sizes)
+    systems = partial(groups, stage=task_stage, sizes=sizes)
     return Task(systems, observe, steps, seed, reasons=REASONS, scripts=scripts_of)
 
 

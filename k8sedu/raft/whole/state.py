@@ -78,18 +78,18 @@ class Layout(NamedTuple):
         Raises:
             CodeError: a variable is missing, or its value has another form.
         """
-        term = _integer(server, self.term_name)
-        role = _role(server)
-        vote = _variable(server, "voted_for")
+        term = _read_integer(server, self.term_name)
+        role = _read_role(server)
+        vote = _read_variable(server, "voted_for")
         if vote == self.no_vote:
             vote = None
         elif vote is not None and not isinstance(vote, str):
-            raise _wrong_value("voted_for", vote)
+            raise _make_value_error("voted_for", vote)
         if not self.has_log:
             return State(term, role, vote)
-        log = _entries(tuple(_log(server)[self.placeholders :]))
-        commit_index = _integer(server, "commit_index") - self.no_index
-        matches = self._matches(server) if role == "leader" else {}
+        log = _convert_log(tuple(_read_log(server)[self.placeholders :]))
+        commit_index = _read_integer(server, "commit_index") - self.no_index
+        matches = self._read_match_index(server) if role == "leader" else {}
         return State(
             current_term=term,
             role=role,
@@ -99,11 +99,13 @@ class Layout(NamedTuple):
             match_index=matches,
         )
 
-    def _matches(self, server: Any) -> dict[str, int]:
+    def _read_match_index(self, server: Any) -> dict[str, int]:
         matches = getattr(server, "match_index", None)
         if not isinstance(matches, dict):
             return {}
-        return {peer: at - self.no_index for peer, at in matches.items() if type(at) is int}
+        return {
+            peer: index - self.no_index for peer, index in matches.items() if type(index) is int
+        }
 
 
 def layout_of(server: Any, *, has_log: bool) -> Layout:
@@ -112,10 +114,10 @@ def layout_of(server: Any, *, has_log: bool) -> Layout:
     Raises:
         CodeError: a variable is missing, or its value has another form.
     """
-    is_short = hasattr(server, "term") and not hasattr(server, "current_term")
-    term_name = "term" if is_short else "current_term"
-    _integer(server, term_name)
-    if _role(server) != "follower":
+    uses_short_name = hasattr(server, "term") and not hasattr(server, "current_term")
+    term_name = "term" if uses_short_name else "current_term"
+    _read_integer(server, term_name)
+    if _read_role(server) != "follower":
         raise CodeError(
             say(
                 'A new server has the role {role}, but it must start as a "follower".',
@@ -123,74 +125,74 @@ def layout_of(server: Any, *, has_log: bool) -> Layout:
                 role=reprlib.repr(server.role),
             )
         )
-    no_vote = _variable(server, "voted_for")
+    no_vote = _read_variable(server, "voted_for")
     if no_vote not in (None, "", -1, 0):
-        raise _wrong_value("voted_for", no_vote)
+        raise _make_value_error("voted_for", no_vote)
     if not has_log:
         return Layout(term_name, no_vote)
     return Layout(
         term_name,
         no_vote,
         has_log,
-        placeholders=len(_log(server)),
-        no_index=_integer(server, "commit_index"),
+        placeholders=len(_read_log(server)),
+        no_index=_read_integer(server, "commit_index"),
     )
 
 
-def _variable(server: Any, name: str) -> Any:
+def _read_variable(server: Any, name: str) -> Any:
     try:
         return getattr(server, name)
     except AttributeError:
         if hasattr(type(server), name):  # the mistake is inside a property
             raise
-        raise _missing(server, name) from None
+        raise _make_missing_variable_error(server, name) from None
 
 
-def _integer(server: Any, name: str) -> int:
-    value = _variable(server, name)
+def _read_integer(server: Any, name: str) -> int:
+    value = _read_variable(server, name)
     if type(value) is not int:
-        raise _wrong_value(name, value, Words("an integer", "整数"))
+        raise _make_value_error(name, value, Words("an integer", "整数"))
     return value
 
 
-def _role(server: Any) -> str:
-    role = _variable(server, "role")
+def _read_role(server: Any) -> str:
+    role = _read_variable(server, "role")
     if isinstance(role, Enum):
         return role.name.lower()
     if not isinstance(role, str):
-        raise _wrong_value("role", role)
+        raise _make_value_error("role", role)
     return role.lower()
 
 
-def _log(server: Any) -> list[Any]:
-    log = _variable(server, "log")
+def _read_log(server: Any) -> list[Any]:
+    log = _read_variable(server, "log")
     if type(log) is list:
         return log
     if isinstance(log, str | Mapping) or not hasattr(log, "__iter__"):
-        raise _wrong_value("log", log)
+        raise _make_value_error("log", log)
     return list(log)
 
 
-def _entries(log: tuple[Any, ...]) -> Log:
+def _convert_log(log: tuple[Any, ...]) -> Log:
     """Convert a log. The result is cached, because most steps leave the log as it is."""
     if log and isinstance(log[-1], tuple):
         with suppress(TypeError):  # an entry contains a list or a dict
-            return _tuple_entries(log, tuple(map(type, log)))
-    return _packed_entries(pack(log, "log"))
+            return _convert_tuple_log(log, tuple(map(type, log)))
+    return _convert_packed_log(pack(log, "log"))
 
 
 @lru_cache(maxsize=4_096)
-def _tuple_entries(log: tuple[Any, ...], _: tuple[type, ...]) -> Log:
+def _convert_tuple_log(log: tuple[Any, ...], _: tuple[type, ...]) -> Log:
     """Convert tuples. Their types are part of the key, because a named tuple equals a plain one."""
-    return tuple(map(_entry, log))
+    return tuple(map(_convert_entry, log))
 
 
 @lru_cache(maxsize=4_096)
-def _packed_entries(packed: bytes) -> Log:
-    return tuple(map(_entry, unpack(packed)))
+def _convert_packed_log(packed: bytes) -> Log:
+    return tuple(map(_convert_entry, unpack(packed)))
 
 
-def _entry(entry: Any) -> tuple[int, str]:
+def _convert_entry(entry: Any) -> tuple[int, str]:
     """Return the term and the command. An entry's other fields may differ between servers."""
     if isinstance(entry, Mapping):
         term = entry.get("term")
@@ -211,25 +213,29 @@ def _entry(entry: Any) -> tuple[int, str]:
                 entry=reprlib.repr(entry),
             )
         )
-    return term, _text(command)
+    return term, _format_canonically(command)
 
 
-def _text(value: Any) -> str:
+def _format_canonically(value: Any) -> str:
     """Return the same text for equal values, even for objects without `__eq__` or `__repr__`."""
     if value is None or isinstance(value, str | int | Enum):
         return repr(value)
     if isinstance(value, Mapping):
-        return str(sorted(map(_text, value.items())))
+        return str(sorted(map(_format_canonically, value.items())))
     if isinstance(value, set | frozenset):
-        return str(sorted(map(_text, value)))
+        return str(sorted(map(_format_canonically, value)))
     if isinstance(value, tuple | list):
-        return f"({', '.join(map(_text, value))})"
+        return f"({', '.join(map(_format_canonically, value))})"
     names = getattr(value, "__dict__", None) or getattr(value, "__slots__", ())
-    return _text({name: getattr(value, name, None) for name in names}) if names else repr(value)
+    return (
+        _format_canonically({name: getattr(value, name, None) for name in names})
+        if names
+        else repr(value)
+    )
 
 
-def _missing(server: Any, name: str) -> CodeError:
-    similar = _similar(name, list(vars(server)))
+def _make_missing_variable_error(server: Any, name: str) -> CodeError:
+    similar = _find_similar_name(name, list(vars(server)))
     if similar:
         english = "The check reads `self.{name}`, but your server calls it `{similar}`; rename it."
         chinese = "检查要读取 `self.{name}`，但你的服务器把它叫作 `{similar}`；请改名。"
@@ -246,17 +252,21 @@ def _missing(server: Any, name: str) -> CodeError:
     )
 
 
-def _similar(name: str, own: Sequence[str]) -> str:
+def _find_similar_name(name: str, variables: Sequence[str]) -> str:
     """Return the variable that was probably meant to have this name, or an empty string."""
     from difflib import get_close_matches  # needed only after a mistake
 
-    others = {one.lower().replace("_", ""): one for one in own if one not in MEANINGS}
-    close = get_close_matches(name.replace("_", ""), others, n=1, cutoff=0.8)
-    synonyms = (synonym for synonym in OTHER_NAMES[name] if synonym in own)
-    return others[close[0]] if close else next(synonyms, "")
+    by_normalized_name = {
+        variable.lower().replace("_", ""): variable
+        for variable in variables
+        if variable not in MEANINGS
+    }
+    matches = get_close_matches(name.replace("_", ""), by_normalized_name, n=1, cutoff=0.8)
+    synonyms = (synonym for synonym in OTHER_NAMES[name] if synonym in variables)
+    return by_normalized_name[matches[0]] if matches else next(synonyms, "")
 
 
-def _wrong_value(name: str, value: Any, meaning: Words | None = None) -> CodeError:
+def _make_value_error(name: str, value: Any, meaning: Words | None = None) -> CodeError:
     return CodeError(
         say(
             "`self.{name}` is {value}, but the check expects {meaning}.",

@@ -146,11 +146,13 @@ def check_server(
     # A missing variable is reported at once, even if only the last stage reads it.
     guarded(lambda guard: replay(group(server, stage), (), guard=guard))
     names = list(STAGES)
-    earlier = names[: names.index(stage)] if stage in names else []
+    earlier_stages = names[: names.index(stage)] if stage in names else []
     unchecked: tuple[Words, ...] = ()
-    for name in (*earlier, stage):
-        own = budget if name == stage else ceil(EARLIER_SHARE * min(budget, STAGES[name].steps))
-        verdict = _search_stage(server, name, own, seed, unkind=name == stage)
+    for name in (*earlier_stages, stage):
+        stage_budget = (
+            budget if name == stage else ceil(EARLIER_SHARE * min(budget, STAGES[name].steps))
+        )
+        verdict = _search_stage(server, name, stage_budget, seed, unkind=name == stage)
         if verdict.ok and name == "replication":
             verdict = _play_scripts(server, verdict)
         if not verdict.ok:
@@ -167,12 +169,16 @@ def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
         director = guarded(partial(Director, script, group(server, verdict.stage, size=size)))
         run = director.run
         if run.violation is not None:
-            found = Counterexample(run.system, tuple(run.events), run.violation, verdict.steps)
-            found = shrink_scripted(found)
-            return replace(verdict, system=run.system, counterexample=found, hint=None)
+            counterexample = Counterexample(
+                run.system, tuple(run.events), run.violation, verdict.steps
+            )
+            counterexample = shrink_scripted(counterexample)
+            return replace(verdict, system=run.system, counterexample=counterexample, hint=None)
         is_on_script &= director.is_on_script
         servers = rules.states(run)
-        has_matches |= any(peer in servers for one in servers.values() for peer in one.match_index)
+        has_matches |= any(
+            peer in servers for state in servers.values() for peer in state.match_index
+        )
     gaps = {_NO_MATCH_INDEX: not has_matches, _OFF_SCRIPT: not is_on_script}
     return replace(verdict, unchecked=tuple(note for note in gaps if gaps[note]))
 
@@ -181,50 +187,62 @@ def _search_stage(
     server: type[Node], stage: str, budget: int, seed: int, *, unkind: bool
 ) -> Verdict:
     systems = groups(server, stage)
-    found = _shortest(systems, budget, seed, unkind=unkind)
+    counterexample = _find_short_counterexample(systems, budget, seed, unkind=unkind)
     hint = None
-    if found is not None and found.is_unkind and not _restarts_a_timer_for_nothing(found):
-        hint = found
-        found = _shortest(systems, budget, seed, unkind=False)
-    if found is not None:
-        return Verdict(found.system, found, found.steps, stage=stage)
+    if (
+        counterexample is not None
+        and counterexample.is_unkind
+        and not _has_needless_timer_restart(counterexample)
+    ):
+        hint = counterexample
+        counterexample = _find_short_counterexample(systems, budget, seed, unkind=False)
+    if counterexample is not None:
+        return Verdict(counterexample.system, counterexample, counterexample.steps, stage=stage)
     return Verdict(systems[0], None, budget, stage=stage, hint=hint)
 
 
-def _shortest(
+def _find_short_counterexample(
     systems: Sequence[System], steps: int, seed: int, *, unkind: bool
 ) -> Counterexample | None:
     """Find and shrink a run. Only a long one is worth a second search, with three servers."""
-    found = find_violation(*systems, steps=steps, seed=seed, unkind=unkind)
-    if found is None:
+    counterexample = find_violation(*systems, steps=steps, seed=seed, unkind=unkind)
+    if counterexample is None:
         return None
-    is_stuck = found.violation.kind in ("progress", "storm")
-    found = shrink(found, steps=SHRINKING_STEPS) if is_stuck else shrink(found)
-    if not is_stuck and found.system is not systems[0] and len(found.events) > SHORT_EVENTS:
-        again = find_violation(systems[0], steps=SECOND_STEPS, seed=seed, unkind=False)
-        if again is not None and again.violation.name == found.violation.name:
-            again = replace(shrink(again), steps=found.steps)
-            return min(again, found, key=lambda one: len(one.events))
-    return found
+    is_stuck = counterexample.violation.kind in ("progress", "storm")
+    counterexample = (
+        shrink(counterexample, steps=SHRINKING_STEPS) if is_stuck else shrink(counterexample)
+    )
+    if (
+        not is_stuck
+        and counterexample.system is not systems[0]
+        and len(counterexample.events) > SHORT_EVENTS
+    ):
+        alternative = find_violation(systems[0], steps=SECOND_STEPS, seed=seed, unkind=False)
+        if alternative is not None and alternative.violation.name == counterexample.violation.name:
+            alternative = replace(shrink(alternative), steps=counterexample.steps)
+            return min(alternative, counterexample, key=lambda candidate: len(candidate.events))
+    return counterexample
 
 
-def _restarts_a_timer_for_nothing(found: Counterexample) -> bool:
+def _has_needless_timer_restart(counterexample: Counterexample) -> bool:
     """Return whether a server that does not lead restarts a timer because of a message that changes
     nothing, and that comes neither from a leader nor from the candidate that has its vote.
     """
-    run = guarded(lambda guard: replay(found.system, found.events, guard=guard))
-    before = found.events[:-1]
-    beginning = replace(found, events=(*before, *run.calm_events[:CALM_EVENTS]))
+    run = guarded(lambda guard: replay(counterexample.system, counterexample.events, guard=guard))
+    events_before_calm = counterexample.events[:-1]
+    beginning = replace(
+        counterexample, events=(*events_before_calm, *run.calm_events[:CALM_EVENTS])
+    )
     states: dict[str, State] = {}
     # The steps that start the nodes get negative numbers, so that step 0 is the first event.
     for number, step in enumerate(beginning.replay().steps, -len(run.nodes)):
-        if step.node not in found.system.may_crash:
+        if step.node not in counterexample.system.may_crash:
             continue
-        server = found.system.node(step.node)
+        server = counterexample.system.node(step.node)
         vars(server).update(step.variables)
         old = states.get(step.node)
         new = states[step.node] = run.past["layout"].read(server)
-        sender = step.message.sender if step.message and number >= len(before) else ""
+        sender = step.message.sender if step.message and number >= len(events_before_calm) else ""
         if new == old and sender in states and any(times for _, times in step.timer_changes):
             roles = (new.role, states[sender].role)
             if "leader" not in roles and new.voted_for != sender:

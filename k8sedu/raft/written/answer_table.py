@@ -38,45 +38,48 @@ NO_TABLE = Words(
 
 def vote_answers(on_request_vote: Any, first: int = 1) -> dict[str, Any]:
     """Return the answers to all vote requests. With `first` = 0, logs have no placeholder."""
-    return _table(Functions(on_request_vote, answer, first=first), VoteRequest)
+    return _build_table(Functions(on_request_vote, answer, first=first), VoteRequest)
 
 
 def append_answers(on_append_entries: Any, first: int = 1) -> dict[str, Any]:
     """Return the answers to all append requests. With `first` = 0, logs have no placeholder."""
-    return _table(Functions(answer, on_append_entries, first=first), AppendRequest)
+    return _build_table(Functions(answer, on_append_entries, first=first), AppendRequest)
 
 
-def _table(functions: Functions, kind: type) -> dict[str, Any]:
-    numbers: dict[str, int] = {}
+def _build_table(functions: Functions, kind: type) -> dict[str, Any]:
+    answer_numbers: dict[str, int] = {}
     order: list[int] = []
     try:
         with functions.watched():
             for situation in situations(kind):
-                text = json.dumps(_plain(situation, functions.decide(*situation)))
-                order.append(numbers.setdefault(text, len(numbers)))
+                text = json.dumps(_encode_decision(situation, functions.decide(*situation)))
+                order.append(answer_numbers.setdefault(text, len(answer_numbers)))
     except CodeError as error:
         if isinstance(error.__cause__, NotImplementedError):
             raise error.__cause__ from None  # a check reports the question as not answered
         return {"error": list(error.words), "situation": len(order)}
-    return {"answers": list(map(json.loads, numbers)), "order": " ".join(map(str, order))}
+    return {"answers": list(map(json.loads, answer_numbers)), "order": " ".join(map(str, order))}
 
 
-def _plain(situation: Situation, decision: Decision) -> list[Any]:
+def _encode_decision(situation: Situation, decision: Decision) -> list[Any]:
     """Return the reply, a list with the vote if it is new, the number of deleted entries, the new
     entries and the commit index. A new entry is its place among the entries of the request and the
     old log, or its term in a list if it is from elsewhere.
     """
     state, _ = situation
-    old = state.log
-    new = decision.log
-    kept = count_common_entries(old, new)
-    known = _known(situation)
-    added = [known.index(entry) if entry in known else [entry.term] for entry in new[kept:]]
+    old_log = state.log
+    new_log = decision.log
+    common_length = count_common_entries(old_log, new_log)
+    available = _list_available_entries(situation)
+    added = [
+        available.index(entry) if entry in available else [entry.term]
+        for entry in new_log[common_length:]
+    ]
     vote = [] if decision.voted_for == state.voted_for else [decision.voted_for]
-    return [decision.accepts, vote, len(old) - kept, added, decision.commit_index]
+    return [decision.accepts, vote, len(old_log) - common_length, added, decision.commit_index]
 
 
-def _known(situation: Situation) -> tuple[Entry, ...]:
+def _list_available_entries(situation: Situation) -> tuple[Entry, ...]:
     state, request = situation
     return (*getattr(request, "entries", ()), *state.log)
 
@@ -87,32 +90,33 @@ def read(table: Any, kind: type) -> list[tuple[Situation, Decision]]:
     Raises:
         CodeError: the function has failed, or the value is not a table.
     """
-    asked = situations(kind)
+    all_situations = situations(kind)
     try:
         if "error" not in table:
             answers = (table["answers"][int(number)] for number in table["order"].split())
             return [
-                (one, _decision(one, *plain)) for one, plain in zip(asked, answers, strict=True)
+                (situation, _decode_decision(situation, *encoded))
+                for situation, encoded in zip(all_situations, answers, strict=True)
             ]
         error = CodeError(Words(*map(str, table["error"])))
-        state, request = asked[table["situation"]]
+        state, request = all_situations[table["situation"]]
         error.call = FailedCall(state, request, None)
     except (LookupError, TypeError, ValueError, AttributeError):
         error = CodeError(NO_TABLE)
     raise error
 
 
-def _decision(situation: Situation, *plain: Any) -> Decision:
-    accepts, vote, deleted, added, commit_index = plain
+def _decode_decision(situation: Situation, *encoded: Any) -> Decision:
+    accepts, vote, deleted, added, commit_index = encoded
     state, _ = situation
     voted_for = vote[0] if vote else state.voted_for
     if type(accepts) is not bool or not isinstance(voted_for, str | None):
         raise TypeError
     log = list(state.log[: len(state.log) - deleted])
-    for place in added:
-        if type(place) is int:
-            entry = _known(situation)[place]
+    for reference in added:
+        if type(reference) is int:
+            entry = _list_available_entries(situation)[reference]
         else:
-            entry = Entry(int(place[0]), len(log) + 1, "normal", "?")
+            entry = Entry(int(reference[0]), len(log) + 1, "normal", "?")
         log.append(entry)
     return Decision(accepts, voted_for, tuple(log), int(commit_index))

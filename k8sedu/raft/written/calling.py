@@ -64,7 +64,7 @@ class _StepLimit(LineLimit):
 
     def __init__(self, function: Any) -> None:
         super().__init__(LINES_MAX, allows_debugger=False)
-        self._student_globals = getattr(_source(function), "__globals__", None)
+        self._student_globals = getattr(_unwrap_function(function), "__globals__", None)
 
     def _watch(self, frame: FrameType, event: str, argument: Any) -> Any:
         if event == "call":
@@ -95,15 +95,18 @@ class Functions:
 
     def __init__(self, on_request_vote: Any, on_append_entries: Any, *, first: int = 1) -> None:
         self.by_request: dict[type, Callable[[Server, Any], Any]] = {
-            VoteRequest: _checked(on_request_vote, "on_request_vote"),
-            AppendRequest: _checked(on_append_entries, "on_append_entries"),
+            VoteRequest: _check_function(on_request_vote, "on_request_vote"),
+            AppendRequest: _check_function(on_append_entries, "on_append_entries"),
         }
         self.answers: dict[Situation, Decision] = {}
         self.printed: dict[Situation, str] = {}
         """What each call has printed. Thousands of calls must not flood a notebook."""
         self._first = first
         self._reads_dicts: dict[type, bool] = {}
-        self._watchdogs = {kind: Watchdog(_file(one)) for kind, one in self.by_request.items()}
+        self._watchdogs = {
+            kind: Watchdog(_find_source_file(function))
+            for kind, function in self.by_request.items()
+        }
 
     @contextmanager
     def watched(self) -> Iterator[None]:
@@ -125,10 +128,10 @@ class Functions:
         Raises:
             CodeError: the code of the function is wrong.
         """
-        known = self.answers.get((state, request))
-        if known is None:
-            known = self.answers[state, request] = self.call(state, request)
-        return known
+        decision = self.answers.get((state, request))
+        if decision is None:
+            decision = self.answers[state, request] = self.call(state, request)
+        return decision
 
     def call(self, state: State, request: Request) -> Decision:
         """Call the function, and check what it returns and what it has changed.
@@ -137,13 +140,13 @@ class Functions:
             CodeError: the code of the function is wrong.
         """
         try:
-            server, reply = self._guarded(state, request)
+            server, reply = self._call_with_limits(state, request)
             return decision_of(state, request, server, reply, first=self._first)
         except CodeError as error:
             error.call = FailedCall(state, request, None)
             raise
 
-    def _guarded(self, state: State, request: Request) -> tuple[Server, Any]:
+    def _call_with_limits(self, state: State, request: Request) -> tuple[Server, Any]:
         """Call the function within its limits, and turn whatever it raises into a sentence."""
         kind = type(request)
         output = StringIO()
@@ -151,39 +154,41 @@ class Functions:
         name = NAMES[kind]
         try:
             with self._watchdogs[kind].run(), redirect_stdout(output):
-                return self._changed(function, state, request)
+                return self._call_on_fresh_server(function, state, request)
         except CodeError:
             raise
         except (EndlessLoopError, StoppedError) as error:
-            raise _endless(name, function, error) from None
+            raise _make_endless_loop_error(name, function, error) from None
         except (Exception, SystemExit) as error:
-            raise _stopped(name, function, error) from error
+            raise _explain_exception(name, function, error) from error
         finally:
             self.printed[state, request] = output.getvalue()[:PRINTED_MAX]
 
-    def _changed(self, function: Any, state: State, request: Request) -> tuple[Server, Any]:
+    def _call_on_fresh_server(
+        self, function: Any, state: State, request: Request
+    ) -> tuple[Server, Any]:
         """Return the server as the function leaves it, and the reply."""
         kind = type(request)
         limit = _StepLimit(function)
         if kind not in self._reads_dicts:
             with redirect_stdout(StringIO()):
                 self._reads_dicts[kind] = limit.call(partial(reads_dicts, function))
-        shown = _received(request)
+        request_copy = _copy_request(request)
         if self._reads_dicts[kind]:
-            values, arguments = as_dicts(state, shown, self._first)
+            values, arguments = as_dicts(state, request_copy, self._first)
             reply = limit.call(partial(function, values, arguments))
             return as_server(values, state, request, self._first), reply
         server = Server(state)
         del server.log[: 1 - self._first]  # removes the placeholder if indexes count from 0
-        reply = limit.call(partial(function, server, shown))
+        reply = limit.call(partial(function, server, request_copy))
         # The list is the receiver's own copy, so a function may use it up.
         sent_entries = getattr(request, "entries", ())
-        if any(entry not in sent_entries for entry in getattr(shown, "entries", ())):
-            raise _changes_request(NAMES[kind])
+        if any(entry not in sent_entries for entry in getattr(request_copy, "entries", ())):
+            raise _make_changed_request_error(NAMES[kind])
         return server, reply
 
 
-def _received(request: Request) -> Request:
+def _copy_request(request: Request) -> Request:
     """Return a request as it comes from a network: its terms and names are equal to the server's,
     but they are other objects. A function that compares them with `is` must fail here, too.
     """
@@ -193,11 +198,11 @@ def _received(request: Request) -> Request:
         last_term = int(str(request.last_log_term))
         return request._replace(term=term, candidate_id=name, last_log_term=last_term)
     entries = [entry._replace(term=int(str(entry.term))) for entry in request.entries]
-    before = int(str(request.prev_log_term))
-    return request._replace(term=term, prev_log_term=before, entries=entries)
+    prev_log_term = int(str(request.prev_log_term))
+    return request._replace(term=term, prev_log_term=prev_log_term, entries=entries)
 
 
-def _source(function: Any) -> Any:
+def _unwrap_function(function: Any) -> Any:
     """Return the Python function inside a decorator, a partial, a method or a callable object."""
     inner = unwrap(function.func if isinstance(function, partial) else function)
     if isinstance(inner, FunctionType):
@@ -205,21 +210,21 @@ def _source(function: Any) -> Any:
     return getattr(inner, "__func__", type(inner).__call__)
 
 
-def _file(function: Any) -> str:
-    code = getattr(_source(function), "__code__", None)
+def _find_source_file(function: Any) -> str:
+    code = getattr(_unwrap_function(function), "__code__", None)
     return "" if code is None else str(code.co_filename)
 
 
-def _checked(function: Any, name: str) -> Callable[[Server, Any], Any]:
+def _check_function(function: Any, name: str) -> Callable[[Server, Any], Any]:
     if not callable(function):
-        raise _wrong(
+        raise _make_error(
             name,
             f"is {function!r}, expected a function with the arguments server and request.",
             f"是 {function!r}，应为带 server 和 request 两个参数的函数。",
         )
     code = getattr(function, "__code__", None)
     if code is not None and code.co_flags & (CO_GENERATOR | CO_COROUTINE | CO_ASYNC_GENERATOR):
-        raise _wrong(
+        raise _make_error(
             name,
             "contains yield or async; it must return True or False.",
             "含有 yield 或 async；它应当返回 True 或 False。",
@@ -230,25 +235,25 @@ def _checked(function: Any, name: str) -> Callable[[Server, Any], Any]:
 # -- error reports ---------------------------------------------------------------------------------
 
 
-def _wrong(name: str, english: str, chinese: str) -> CodeError:
+def _make_error(name: str, english: str, chinese: str) -> CodeError:
     return CodeError(Words(f"`{name}` {english}", f"`{name}` {chinese}"))
 
 
-def _endless(name: str, function: Any, error: BaseException) -> CodeError:
-    place = _place(function, error)
+def _make_endless_loop_error(name: str, function: Any, error: BaseException) -> CodeError:
+    location = _describe_location(function, error)
     limit = Words(f"{LINES_MAX:,} steps", f"执行了 {LINES_MAX:,} 步")
     if isinstance(error, StoppedError):
         limit = Words("several seconds", "过了好几秒")
-    return _wrong(
+    return _make_error(
         name,
-        f"does not finish: it is still in {place.en} after {limit.en}.",
-        f"没有结束：{limit.zh}，还停在{place.zh}。",
+        f"does not finish: it is still in {location.en} after {limit.en}.",
+        f"没有结束：{limit.zh}，还停在{location.zh}。",
     )
 
 
-def _stopped(name: str, function: Any, error: BaseException) -> CodeError:
-    if isinstance(error, TypeError) and not _own_lines(function, error):
-        return _wrong(
+def _explain_exception(name: str, function: Any, error: BaseException) -> CodeError:
+    if isinstance(error, TypeError) and not _list_student_lines(function, error):
+        return _make_error(
             name,
             "cannot be called with two arguments, server and request.",
             "不能用 server 和 request 两个参数调用。",
@@ -257,16 +262,18 @@ def _stopped(name: str, function: Any, error: BaseException) -> CodeError:
     missing = getattr(error, "name", "")
     # These are Python's messages for an assignment to a read-only field.
     if "set attribute" in str(error) or "has no setter" in str(error):
-        return _changes_request(name)
-    place = _place(function, error)
+        return _make_changed_request_error(name)
+    location = _describe_location(function, error)
     if isinstance(error, AttributeError) and isinstance(
         owner, Server | VoteRequest | AppendRequest
     ):
-        return _make_attribute_error(name, owner, str(missing), place)
+        return _make_attribute_error(name, owner, str(missing), location)
     reason = type(error).__name__
     if str(error):
         reason += f": {error}"
-    return _wrong(name, f"fails in {place.en} with {reason}.", f"在{place.zh}出错停止：{reason}。")
+    return _make_error(
+        name, f"fails in {location.en} with {reason}.", f"在{location.zh}出错停止：{reason}。"
+    )
 
 
 def _make_attribute_error(
@@ -280,32 +287,32 @@ def _make_attribute_error(
         advice = Words(f"It has {', '.join(fields)}.", f"可用的有 {'、'.join(fields)}。")
     english = f"uses {argument}.{missing} in {location.en}, which does not exist. {advice.en}"
     chinese = f"在{location.zh}用到了不存在的 {argument}.{missing}。{advice.zh}"
-    return _wrong(name, english, chinese)
+    return _make_error(name, english, chinese)
 
 
-def _own_lines(function: Any, error: BaseException) -> list[int]:
+def _list_student_lines(function: Any, error: BaseException) -> list[int]:
     """Return the lines in the student's own code that the error's traceback contains."""
     return [
         number or frame.f_code.co_firstlineno  # a jump has no line
         for frame, number in walk_tb(error.__traceback__)
-        if frame.f_code.co_filename == _file(function)
+        if frame.f_code.co_filename == _find_source_file(function)
     ]
 
 
-def _place(function: Any, error: BaseException) -> Words:
+def _describe_location(function: Any, error: BaseException) -> Words:
     """Describe the line in which the function stopped."""
-    lines = _own_lines(function, error)
+    lines = _list_student_lines(function, error)
     if not lines:
         return Words("its code", "它的代码里")
     number = lines[-1]
-    text = linecache.getline(_file(function), number).strip()
+    text = linecache.getline(_find_source_file(function), number).strip()
     if not text:
         return Words(f"line {number}", f"第 {number} 行")
     return Words(f"line {number} (`{text}`)", f"第 {number} 行（`{text}`）")
 
 
-def _changes_request(name: str) -> CodeError:
-    return _wrong(
+def _make_changed_request_error(name: str) -> CodeError:
+    return _make_error(
         name,
         "changes the request. A message belongs to its sender: change only the server.",
         "改动了 request。消息属于发送方：只能改 server。",
@@ -322,54 +329,64 @@ def decision_of(
     """
     name = NAMES[type(request)]
     if reply is None:
-        raise _wrong(
+        raise _make_error(
             name,
             "returns nothing instead of True or False. Does every path end with a return"
             " statement?",
             "没有返回值，应当返回 True 或 False。是不是有的分支漏了 return？",
         )
     if type(reply) is not bool:
-        raise _wrong(
+        raise _make_error(
             name,
             f"returns {reply!r} instead of True or False.",
             f"返回了 {reply!r}，应当返回 True 或 False。",
         )
     if server.current_term != state.current_term or server.name != state.name:
-        raise _wrong(
+        raise _make_error(
             name,
             "changes the term or the name of the server. It is already in the right term when your"
             " function is called.",
             "改动了 server 的任期或名字。调用你的函数时，它已经在正确的任期里。",
         )
     if server.voted_for is not None and type(server.voted_for) is not str:
-        raise _left(name, "voted_for", server.voted_for, Words("None or a name", "None 或节点名"))
+        raise _make_field_error(
+            name, "voted_for", server.voted_for, Words("None or a name", "None 或节点名")
+        )
     if type(server.commit_index) is not int:
-        raise _left(name, "commit_index", server.commit_index, Words("a number", "一个整数"))
+        raise _make_field_error(
+            name, "commit_index", server.commit_index, Words("a number", "一个整数")
+        )
     if server.commit_index < 0:
-        raise _wrong(
+        raise _make_error(
             name,
             f"lowers commit_index from {state.commit_index} to {server.commit_index}. What is"
             " committed stays committed.",
             f"把 commit_index 从 {state.commit_index} 降到 {server.commit_index}。提交过的不能收回。",
         )
-    return Decision(reply, server.voted_for, _log(name, server.log, first), server.commit_index)
+    return Decision(
+        reply, server.voted_for, _check_log(name, server.log, first), server.commit_index
+    )
 
 
-def _left(name: str, field: str, value: Any, expected: Words) -> CodeError:
-    return _wrong(
+def _make_field_error(name: str, field: str, value: Any, expected: Words) -> CodeError:
+    return _make_error(
         name,
         f"leaves server.{field} as {value!r}, but it must be {expected.en}.",
         f"把 server.{field} 改成了 {value!r}，应为{expected.zh}。",
     )
 
 
-def _log(name: str, log: Any, first: int) -> tuple[Entry, ...]:
+def _check_log(name: str, log: Any, first: int) -> tuple[Entry, ...]:
     """Check and return the log; an entry in the wrong place gets the index of that place."""
     if type(log) is not list or not all(map(_is_entry, log)):
-        wrong = log if type(log) is not list else next(one for one in log if not _is_entry(one))
-        raise _left(name, "log", wrong, Words("a list of entries", "由条目组成的列表"))
+        bad_value = (
+            log if type(log) is not list else next(entry for entry in log if not _is_entry(entry))
+        )
+        raise _make_field_error(
+            name, "log", bad_value, Words("a list of entries", "由条目组成的列表")
+        )
     if log[:first] != [BEFORE_FIRST] * first:
-        raise _wrong(
+        raise _make_error(
             name,
             "removes log[0], the placeholder before the first entry. The first entry is log[1].",
             "删掉了 log[0]，也就是第一个条目之前的占位。第一个条目是 log[1]。",

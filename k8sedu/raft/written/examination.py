@@ -127,12 +127,12 @@ def examine(
         return Examination(error.words, None, 0)
     try:
         with functions.watched():
-            found = _examined(functions, names, schedules=schedules, seed=seed)
+            examination = _compare_and_search(functions, names, schedules=schedules, seed=seed)
     except CodeError as error:
-        found = Examination(error.words, None, 0, error.call)
-    if found.call is not None:
-        functions.show_printed(found.call)
-    return found
+        examination = Examination(error.words, None, 0, error.call)
+    if examination.call is not None:
+        functions.show_printed(examination.call)
+    return examination
 
 
 def first_mistake(
@@ -147,29 +147,31 @@ def first_mistake(
     return None
 
 
-def _examined(
+def _compare_and_search(
     functions: Functions, promises: Sequence[str], *, schedules: int, seed: int
 ) -> Examination:
     for kind, function in functions.by_request.items():
         if function is not answer:
             for situation in situations(kind):
                 functions.decide(*situation)
-    wrong = _compared(functions, promises)
-    if wrong is None:
+    wrong_answer = _find_wrong_answer(functions, promises)
+    if wrong_answer is None:
         # These runs can still change the verdict, so they must not depend on the seed.
-        found = play(functions, promises, schedules=schedules, seed=0)
-        if found.mistake:
-            return found
-        return _compared(functions, promises) or found
+        examination = play(functions, promises, schedules=schedules, seed=0)
+        if examination.mistake:
+            return examination
+        return _find_wrong_answer(functions, promises) or examination
     # On a damaged log, the function or the model may fail; that is not the mistake to report.
     with suppress(CodeError, LookupError, AssertionError):
-        found = _usual(functions) or play(functions, promises, schedules=schedules, seed=seed)
-        if found.mistake:
-            return found
-    return wrong._replace(schedules=schedules)
+        examination = _play_normal_run(functions) or play(
+            functions, promises, schedules=schedules, seed=seed
+        )
+        if examination.mistake:
+            return examination
+    return wrong_answer._replace(schedules=schedules)
 
 
-def _compared(functions: Functions, promises: Sequence[str]) -> Examination | None:
+def _find_wrong_answer(functions: Functions, promises: Sequence[str]) -> Examination | None:
     """Return the first wrong answer so far that these promises do not excuse."""
     answers = list(functions.answers.items())
     if "leader_completeness" not in promises:
@@ -208,13 +210,13 @@ def play(
     number = search.first_in(range(schedules))
     if number is None:
         return Examination(None, None, schedules)
-    return _explained(functions, explain(search, number, further=further), number)
+    return _find_decisive_mistake(functions, explain(search, number, further=further), number)
 
 
-def _usual(functions: Functions) -> Examination | None:
+def _play_normal_run(functions: Functions) -> Examination | None:
     """Play the normal run; return an examination only if something goes wrong in it."""
     review = Review()
-    trace = retell(USUAL, partial(_group, functions, review))
+    trace = retell(USUAL, partial(_build_group, functions, review))
     mistakes = trace.where("mistake")
     if not mistakes:
         return None
@@ -223,42 +225,55 @@ def _usual(functions: Functions) -> Examination | None:
     )
 
 
-def _group(functions: Functions, review: Review) -> Group:
+def _build_group(functions: Functions, review: Review) -> Group:
     return Group(3, make_host=partial(WrittenHost, functions=functions, review=review))
 
 
-def _explained(functions: Functions, found: Trace, number: int) -> Examination:
+def _find_decisive_mistake(functions: Functions, counterexample: Trace, number: int) -> Examination:
     """Find the wrong answer that matters in a run, and record it in that run."""
-    actions = parse_schedule("\n".join(found.parameters.schedule))
-    make = partial(_judged, functions, found)
+    actions = parse_schedule("\n".join(counterexample.parameters.schedule))
+    make_group = partial(_rebuild_group, functions, counterexample)
     review = Review()
-    mistakes = retell(actions, partial(make, review)).where("mistake")
-    decisive = next((at for at in range(len(mistakes)) if _heals(make, actions, at + 1)), None)
-    words = SEVERAL
+    mistakes = retell(actions, partial(make_group, review)).where("mistake")
+    decisive = next(
+        (
+            index
+            for index in range(len(mistakes))
+            if _is_fixed_by_correction(make_group, actions, index + 1)
+        ),
+        None,
+    )
+    explanation = SEVERAL
     if decisive is not None:
-        words = Words(mistakes[decisive].detail.en, mistakes[decisive].detail.zh)
-    verdict = {name: found[-1].detail[name] for name in ("says", "seed", "schedule", "actions")}
+        explanation = Words(mistakes[decisive].detail.en, mistakes[decisive].detail.zh)
+    verdict = {
+        name: counterexample[-1].detail[name] for name in ("says", "seed", "schedule", "actions")
+    }
     trace = retell(
         actions,
-        partial(make, Review()),
-        seed=found.seed,
-        verdict={**verdict, "mistake": tuple(words)},
+        partial(make_group, Review()),
+        seed=counterexample.seed,
+        verdict={**verdict, "mistake": tuple(explanation)},
     )
-    return Examination(words, trace, number + 1, review.calls[decisive or 0] if mistakes else None)
+    return Examination(
+        explanation, trace, number + 1, review.calls[decisive or 0] if mistakes else None
+    )
 
 
-def _judged(functions: Functions, found: Trace, review: Review) -> Group:
+def _rebuild_group(functions: Functions, counterexample: Trace, review: Review) -> Group:
     return Group(
-        found.parameters.size,
-        config=Group(1).config._replace(**found.parameters.config),
-        invariants=(found[-1].detail.invariant,),
+        counterexample.parameters.size,
+        config=Group(1).config._replace(**counterexample.parameters.config),
+        invariants=(counterexample[-1].detail.invariant,),
         make_host=partial(WrittenHost, functions=functions, review=review),
     )
 
 
-def _heals(make: Any, actions: tuple[Action, ...], count: int) -> bool:
+def _is_fixed_by_correction(
+    make_group: Any, actions: tuple[Action, ...], mistake_number: int
+) -> bool:
     """Return whether nothing goes wrong if only this wrong answer is corrected."""
-    group = make(Review(count))
+    group = make_group(Review(mistake_number))
     for action in actions:
         group.do(action)
     return group.violation is None

@@ -58,33 +58,37 @@ class FailedCall(NamedTuple):
     @property
     def columns(self) -> tuple[str, ...]:
         """The headings for `rows`."""
-        return tuple(words.in_() for words in COLUMNS)
+        return tuple(heading.in_() for heading in COLUMNS)
 
     @property
     def rows(self) -> tuple[tuple[str, ...], ...]:
         """The reply and each field of the server: its name, yours, and that of Figure 2."""
         names = (REPLY.in_(), *Decision._fields[1:])
-        yours = (ERROR.in_(), "–", "–", "–") if self.yours is None else map(_shown, self.yours)
-        right = map(_shown, decide(self.state, self.request))
-        return tuple(zip(names, yours, right, strict=True))
+        yours = (
+            (ERROR.in_(), "–", "–", "–") if self.yours is None else map(_format_value, self.yours)
+        )
+        expected = map(_format_value, decide(self.state, self.request))
+        return tuple(zip(names, yours, expected, strict=True))
 
     def __str__(self) -> str:
         table = (self.columns, *self.rows)
-        widths = [max(map(_width, column)) for column in zip(*table, strict=True)]
+        widths = [max(map(_measure_width, column)) for column in zip(*table, strict=True)]
         lines = ("  ".join(map(_pad_cell, row, widths)).rstrip() for row in table)
         arguments = (f"  {name + ':':8} {fields}" for name, fields in self.arguments)
         return "\n".join((self.head, *arguments, "", *lines, self.legend)).rstrip()
 
 
 def _format_fields(argument: State | Request) -> str:
-    return ", ".join(f"{field}={_shown(value)}" for field, value in argument._asdict().items())
+    return ", ".join(
+        f"{field}={_format_value(value)}" for field, value in argument._asdict().items()
+    )
 
 
 def _pad_cell(text: str, width: int) -> str:
-    return text + " " * (width - _width(text))
+    return text + " " * (width - _measure_width(text))
 
 
-def _shown(value: Any) -> str:
+def _format_value(value: Any) -> str:
     """Return a value as text, and entries as `index:term`."""
     if type(value) not in (tuple, list):
         return repr(value)
@@ -92,6 +96,6 @@ def _shown(value: Any) -> str:
     return f"[{entries}]"
 
 
-def _width(text: str) -> int:
+def _measure_width(text: str) -> int:
     """Return the columns that a text takes in a terminal, two for each Chinese character."""
-    return sum(2 if "\u4e00" <= letter <= "\u9fff" else 1 for letter in text)
+    return sum(2 if "\u4e00" <= character <= "\u9fff" else 1 for character in text)

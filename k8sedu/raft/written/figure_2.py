@@ -58,8 +58,8 @@ def decide(state: State, request: Request) -> Decision:
             del log[entry.index - 1 :]
         if entry.index > len(log):
             log.append(entry)
-    checked = request.prev_log_index + len(request.entries)
-    commit_index = max(state.commit_index, min(request.leader_commit, checked))
+    last_checked_index = request.prev_log_index + len(request.entries)
+    commit_index = max(state.commit_index, min(request.leader_commit, last_checked_index))
     return Decision(
         accepts=True, voted_for=state.voted_for, log=tuple(log), commit_index=commit_index
     )
@@ -91,8 +91,11 @@ def refusal(state: State, request: Request) -> str:
         if state.voted_for not in (None, request.candidate_id):
             return "voted for another"
         last_term = state.log[-1].term if state.log else 0
-        is_new = (request.last_log_term, request.last_log_index) >= (last_term, len(state.log))
-        return "" if is_new else "log is behind"
+        is_up_to_date = (request.last_log_term, request.last_log_index) >= (
+            last_term,
+            len(state.log),
+        )
+        return "" if is_up_to_date else "log is behind"
     index = request.prev_log_index
     if index > len(state.log):
         return "entry is missing"
@@ -108,18 +111,18 @@ def broken_rule(state: State, request: Request, decision: Decision) -> str:
     >>> broken_rule(state, request, Decision(True, "n1", (), 0))
     'term'
     """
-    right = decide(state, request)
-    if decision == right:
+    expected = decide(state, request)
+    if decision == expected:
         return ""
-    if decision.accepts != right.accepts:
+    if decision.accepts != expected.accepts:
         return _RULE_OF_REFUSAL[refusal(state, request)]
     if isinstance(request, VoteRequest):
         return "one vote"
-    if (decision.log, decision.voted_for) != (right.log, right.voted_for):
+    if (decision.log, decision.voted_for) != (expected.log, expected.voted_for):
         return "log"
-    takes_step_5 = right.accepts and request.leader_commit > state.commit_index
-    literal = min(request.leader_commit, request.prev_log_index + len(request.entries))
-    return "" if takes_step_5 and decision.commit_index == literal else "commit"
+    takes_step_5 = expected.accepts and request.leader_commit > state.commit_index
+    literal_commit_index = min(request.leader_commit, request.prev_log_index + len(request.entries))
+    return "" if takes_step_5 and decision.commit_index == literal_commit_index else "commit"
 
 
 def mistake(state: State, request: Request, decision: Decision) -> Words | None:
@@ -134,15 +137,15 @@ def mistake(state: State, request: Request, decision: Decision) -> Words | None:
     if not rule:
         return None
     if isinstance(request, VoteRequest):
-        return _wrong_vote(state, request, decision)
+        return _explain_wrong_vote(state, request, decision)
     if rule == "commit":
-        return _wrong_commit(state, request, decision)
+        return _explain_wrong_commit(state, request, decision)
     if rule == "log":
-        return _wrong_change(state, request, decision)
-    return _wrong_reply(state, request)
+        return _explain_wrong_change(state, request, decision)
+    return _explain_wrong_reply(state, request)
 
 
-def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words:
+def _explain_wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words:
     name = state.name
     candidate = request.candidate_id
     term = state.current_term
@@ -152,15 +155,15 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
             f"**{name} changes its {field}** when {candidate} only asks for a vote.",
             f"**{name} 改动了自己的 {field}，**而 {candidate} 只是来请求投票。",
         )
-    why = refusal(state, request)
-    if not decision.accepts and not why:
+    cause = refusal(state, request)
+    if not decision.accepts and not cause:
         return Words(
             f"**{name} denies {candidate} its vote** for no reason: it has not voted for another"
             f" server in term {term}, and {candidate}’s log is not older.",
             f"**{name} 不投给 {candidate}，**其实没有理由拒绝：它在任期 {term} 没有投给别人，"
             f"{candidate} 的 log 也不比它旧。",
         )
-    if decision.accepts and not why:
+    if decision.accepts and not cause:
         return Words(
             f"**{name} votes for {candidate} and does not remember it:** server.voted_for is"
             f" {decision.voted_for}.",
@@ -172,7 +175,7 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
             f" {decision.voted_for}.",
             f"**{name} 拒绝投票，却改了 voted_for：**从 {state.voted_for} 变成 {decision.voted_for}。",
         )
-    reason = _explain_vote_refusal(why, state, request)
+    reason = _explain_vote_refusal(cause, state, request)
     return Words(
         f"**{name} votes for {candidate} in term {term},** {reason.en}",
         f"**{name} 在任期 {term} 投给 {candidate}，**{reason.zh}",
@@ -198,7 +201,7 @@ def _explain_vote_refusal(cause: str, state: State, request: VoteRequest) -> Wor
     )
 
 
-def _wrong_reply(state: State, request: AppendRequest) -> Words:
+def _explain_wrong_reply(state: State, request: AppendRequest) -> Words:
     name = state.name
     leader = request.leader_id
     index = request.prev_log_index
@@ -236,10 +239,10 @@ def _explain_append_refusal(cause: str, request: AppendRequest) -> Words:
     )
 
 
-def _wrong_change(state: State, request: AppendRequest, decision: Decision) -> Words:
+def _explain_wrong_change(state: State, request: AppendRequest, decision: Decision) -> Words:
     name = state.name
-    right = decide(state, request)
-    if decision.log == right.log:
+    expected = decide(state, request)
+    if decision.log == expected.log:
         return Words(
             f"**{name} changes its vote** although the message is not a RequestVote.",
             f"**{name} 改动了自己的投票，**而这条消息并不是 RequestVote。",
@@ -249,10 +252,10 @@ def _wrong_change(state: State, request: AppendRequest, decision: Decision) -> W
             f"**{name} changes its log,** although it refuses the message.",
             f"**{name} 拒绝了这条消息，却改动了自己的 log。**",
         )
-    return _wrong_log(state, request, decision, right)
+    return _explain_wrong_log(state, request, decision, expected)
 
 
-def _wrong_commit(state: State, request: AppendRequest, decision: Decision) -> Words:
+def _explain_wrong_commit(state: State, request: AppendRequest, decision: Decision) -> Words:
     name = state.name
     old = state.commit_index
     new = decision.commit_index
@@ -268,11 +271,11 @@ def _wrong_commit(state: State, request: AppendRequest, decision: Decision) -> W
             f"**{name} 把 commit_index 从 {old} 降到了 {new}。**提交过的不能收回。",
         )
     checked = request.prev_log_index + len(request.entries)
-    right = decide(state, request).commit_index
-    if new < right:
+    expected = decide(state, request).commit_index
+    if new < expected:
         return Words(
-            f"**{name} does not learn that index {right} is committed:** its commit_index is {new}.",
-            f"**{name} 没有得知索引 {right} 已提交：**它的 commit_index 是 {new}。",
+            f"**{name} does not learn that index {expected} is committed:** its commit_index is {new}.",
+            f"**{name} 没有得知索引 {expected} 已提交：**它的 commit_index 是 {new}。",
         )
     if new > request.leader_commit:
         return Words(
@@ -287,37 +290,39 @@ def _wrong_commit(state: State, request: AppendRequest, decision: Decision) -> W
     )
 
 
-def _wrong_log(state: State, request: AppendRequest, decision: Decision, right: Decision) -> Words:
+def _explain_wrong_log(
+    state: State, request: AppendRequest, decision: Decision, expected: Decision
+) -> Words:
     name = state.name
-    place = count_common_entries(decision.log, right.log) + 1
-    own = decision.log[place - 1] if place <= len(decision.log) else None
-    wanted = right.log[place - 1] if place <= len(right.log) else None
-    was = state.log[place - 1] if place <= len(state.log) else None
-    if own is None and wanted == was:
+    index = count_common_entries(decision.log, expected.log) + 1
+    actual_entry = decision.log[index - 1] if index <= len(decision.log) else None
+    expected_entry = expected.log[index - 1] if index <= len(expected.log) else None
+    old_entry = state.log[index - 1] if index <= len(state.log) else None
+    if actual_entry is None and expected_entry == old_entry:
         return Words(
-            f"**{name} deletes its entry at index {place},** although nothing in the message"
+            f"**{name} deletes its entry at index {index},** although nothing in the message"
             " contradicts it. A late message must not delete newer entries.",
-            f"**{name} 删掉了索引 {place} 的条目，**而这条消息并没有与它冲突。迟到的消息不能删掉更新的条目。",
+            f"**{name} 删掉了索引 {index} 的条目，**而这条消息并没有与它冲突。迟到的消息不能删掉更新的条目。",
         )
-    if own is None:
+    if actual_entry is None:
         return Words(
-            f"**{name} does not store the entry at index {place}** that {request.leader_id} has"
+            f"**{name} does not store the entry at index {index}** that {request.leader_id} has"
             " sent.",
-            f"**{name} 没有存入 {request.leader_id} 发来的索引 {place} 的条目。**",
+            f"**{name} 没有存入 {request.leader_id} 发来的索引 {index} 的条目。**",
         )
-    if wanted is None and own == was:
+    if expected_entry is None and actual_entry == old_entry:
         return Words(
-            f"**{name} keeps its entry at index {place},** although it follows a conflicting entry.",
-            f"**{name} 保留了索引 {place} 的条目，**而它排在一个冲突的条目之后。",
+            f"**{name} keeps its entry at index {index},** although it follows a conflicting entry.",
+            f"**{name} 保留了索引 {index} 的条目，**而它排在一个冲突的条目之后。",
         )
-    if own == was:
+    if actual_entry == old_entry:
         return Words(
-            f"**{name} keeps its own entry at index {place},** although {request.leader_id} has a"
+            f"**{name} keeps its own entry at index {index},** although {request.leader_id} has a"
             " different one there.",
-            f"**{name} 保留了自己在索引 {place} 的条目，**而 {request.leader_id} 在那里的条目不同。",
+            f"**{name} 保留了自己在索引 {index} 的条目，**而 {request.leader_id} 在那里的条目不同。",
         )
     return Words(
-        f"**{name} stores a wrong entry at index {place}:** its log is not in the same order as"
+        f"**{name} stores a wrong entry at index {index}:** its log is not in the same order as"
         f" {request.leader_id}’s.",
-        f"**{name} 在索引 {place} 存错了条目：**它的 log 和 {request.leader_id} 的顺序不一样。",
+        f"**{name} 在索引 {index} 存错了条目：**它的 log 和 {request.leader_id} 的顺序不一样。",
     )

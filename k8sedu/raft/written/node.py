@@ -42,14 +42,14 @@ class Review:
 
     def of(self, state: State, request: Any, decision: Decision) -> tuple[Decision, Any]:
         """Return the answer to use, and the mistake in it, if any."""
-        words = figure_2.mistake(state, request, decision)
-        if words is None:
+        mistake = figure_2.mistake(state, request, decision)
+        if mistake is None:
             return decision, None
         self.count += 1
         self.calls.append(FailedCall(state, request, decision))
         if self.corrected == self.count:
             return figure_2.decide(state, request), None
-        return decision, words
+        return decision, mistake
 
 
 class WrittenNode(Node):
@@ -73,7 +73,7 @@ class WrittenNode(Node):
                 self.become_follower(self.term, message.sender, why="a leader of this term")
             if self.role == "follower":
                 self.on_leader_message(message.sender)
-        self._answer(message)
+        self._answer_request(message)
         return self.output()
 
     def output(self) -> Ready:
@@ -96,7 +96,7 @@ class WrittenNode(Node):
             commit=self.commit_index,
         )
 
-    def _answer(self, message: Message) -> None:
+    def _answer_request(self, message: Message) -> None:
         log = tuple(self.log.entries)
         state = State(
             name=self.id,
@@ -112,9 +112,9 @@ class WrittenNode(Node):
             if mistake is not None:
                 self.note("mistake", en=mistake.en, zh=mistake.zh)
         self.voted_for = decision.voted_for
-        self._store(log, decision)
+        self._apply_decision(log, decision)
         if isinstance(request, AppendRequest):
-            self._confirm(request, accepts=decision.accepts)
+            self._reply_to_append(request, accepts=decision.accepts)
         elif decision.accepts:
             self.note("grant_vote", to=message.sender, pre=False)
             self.send("request_vote_reply", message.sender)
@@ -123,27 +123,27 @@ class WrittenNode(Node):
             self.note("refuse_vote", to=message.sender, why=figure_2.refusal(state, request))
             self.send("request_vote_reply", message.sender, reject=True)
 
-    def _store(self, old: tuple[Any, ...], decision: Decision) -> None:
-        new = decision.log
-        if new != old:
-            same = count_common_entries(old, new)
-            if same == len(old):
-                self.log.extend(new[same:])
+    def _apply_decision(self, old_log: tuple[Any, ...], decision: Decision) -> None:
+        new_log = decision.log
+        if new_log != old_log:
+            common_length = count_common_entries(old_log, new_log)
+            if common_length == len(old_log):
+                self.log.extend(new_log[common_length:])
             else:
                 truncations = self.log.truncations + 1
-                self.log = Log(new)
+                self.log = Log(new_log)
                 self.log.truncations = truncations
-                self.note("truncate", entries=len(old) - same)
+                self.note("truncate", entries=len(old_log) - common_length)
         index = min(decision.commit_index, self.log.last_index)
         if index > self.commit_index:
             self.note("commit", index=index, by="leader", term=self.log.term_at(index))
             self.commit_index = index
 
-    def _confirm(self, request: AppendRequest, *, accepts: bool) -> None:
+    def _reply_to_append(self, request: AppendRequest, *, accepts: bool) -> None:
         index = request.prev_log_index
         if accepts:
-            last = index + len(request.entries)
-            self.send("append_entries_reply", request.leader_id, index=last)
+            last_index = index + len(request.entries)
+            self.send("append_entries_reply", request.leader_id, index=last_index)
             return
         hint = max(index - 1, 0)
         if request.term < self.term:

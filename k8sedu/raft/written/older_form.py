@@ -70,8 +70,10 @@ def as_server(changed: dict[str, Any], state: State, request: Request, first: in
         setattr(server, name, changed.get(name))
     terms = changed.get("log")
     if type(terms) is list and all(type(term) is int for term in terms):
-        sent = request.entries if isinstance(request, AppendRequest) else ()
-        known = known_entries((BEFORE_FIRST, *state.log, *sent))
-        places = enumerate(terms, 1 - first)
-        server.log = [known.get((index, term), Entry(term, index)) for index, term in places]
+        sent_entries = request.entries if isinstance(request, AppendRequest) else ()
+        entries = known_entries((BEFORE_FIRST, *state.log, *sent_entries))
+        indexed_terms = enumerate(terms, 1 - first)
+        server.log = [
+            entries.get((index, term), Entry(term, index)) for index, term in indexed_terms
+        ]
     return server

@@ -68,19 +68,21 @@ class Table(Functions):
 def situations(kind: type) -> tuple[Situation, ...]:
     """Return all situations for this type of request, the simplest first."""
     is_vote = kind is VoteRequest
-    short = sorted(_short_votes() if is_vote else _short_appends(), key=_size)
-    long = _long_votes() if is_vote else _long_appends()
-    return tuple(dict.fromkeys((*short, *_of_runs(kind), *long)))
+    short = sorted(
+        _generate_short_votes() if is_vote else _generate_short_appends(), key=_measure_complexity
+    )
+    long = _generate_long_votes() if is_vote else _generate_long_appends()
+    return tuple(dict.fromkeys((*short, *_collect_from_runs(kind), *long)))
 
 
-def _size(situation: Situation) -> tuple[int, int]:
+def _measure_complexity(situation: Situation) -> tuple[int, int]:
     state, request = situation
     if isinstance(request, VoteRequest):
         return len(state.log) + request.last_log_index, state.current_term
     return len(state.log) + request.prev_log_index + len(request.entries), state.current_term
 
 
-def _of_runs(kind: type) -> list[Situation]:
+def _collect_from_runs(kind: type) -> list[Situation]:
     table = Table()
     host = partial(WrittenHost, functions=table)
     search = Search(seed=SEED, invariants=(), flavours=FLAVOURS[kind], make_host=host)
@@ -91,40 +93,42 @@ def _of_runs(kind: type) -> list[Situation]:
 # -- logs ------------------------------------------------------------------------------------------
 
 
-def _entries(terms: Terms) -> tuple[Entry, ...]:
+def _build_log(terms: Terms) -> tuple[Entry, ...]:
     """Return a log. Entries with the same index have the same command, so only terms differ."""
     return tuple(Entry(term, index, "normal", f"x={index}") for index, term in enumerate(terms, 1))
 
 
-def _logs(length: int, term: int) -> Iterator[Terms]:
+def _generate_logs(max_length: int, max_term: int) -> Iterator[Terms]:
     """Yield all logs up to this length and this term."""
-    for count in range(length + 1):
-        yield from combinations_with_replacement(range(1, term + 1), count)
+    for count in range(max_length + 1):
+        yield from combinations_with_replacement(range(1, max_term + 1), count)
 
 
-def _can_coexist(one: Terms, other: Terms) -> bool:
+def _can_coexist(log: Terms, other_log: Terms) -> bool:
     """Return whether each term in both logs follows the same entries, as one leader wrote it."""
     return all(
-        one[: one.index(term)] == other[: other.index(term)] for term in one if term in other
+        log[: log.index(term)] == other_log[: other_log.index(term)]
+        for term in log
+        if term in other_log
     )
 
 
-def _shared(one: Terms, other: Terms) -> int:
+def _count_common_terms(log: Terms, other_log: Terms) -> int:
     """Return the length of the common prefix. Logs that can coexist never agree again after it."""
-    return sum(mine == theirs for mine, theirs in zip(one, other, strict=False))
+    return sum(term == other_term for term, other_term in zip(log, other_log, strict=False))
 
 
-def _long_logs(random: Random) -> tuple[Terms, Terms]:
+def _draw_long_logs(random: Random) -> tuple[Terms, Terms]:
     """Return two logs with a common prefix. After it, one has only even terms and the other only
     odd ones, so they can coexist.
     """
     # Python 3.15 shares the integers up to 1024, so only larger terms expose a comparison by `is`.
-    first = random.choice((1, 5, 95, 9_995))
-    shared = sorted(first + random.randrange(3) for _ in range(random.randrange(9)))
+    first_term = random.choice((1, 5, 95, 9_995))
+    prefix = sorted(first_term + random.randrange(3) for _ in range(random.randrange(9)))
     offset, other_offset = random.choice(((0, 1), (1, 0)))
-    tail = _draw_tail(random, first + 3 + offset)
-    other_tail = _draw_tail(random, first + 3 + other_offset)
-    return (*shared, *tail), (*shared, *other_tail)
+    tail = _draw_tail(random, first_term + 3 + offset)
+    other_tail = _draw_tail(random, first_term + 3 + other_offset)
+    return (*prefix, *tail), (*prefix, *other_tail)
 
 
 def _draw_tail(random: Random, lowest_term: int) -> list[int]:
@@ -135,93 +139,116 @@ def _draw_tail(random: Random, lowest_term: int) -> list[int]:
 # -- RequestVote -----------------------------------------------------------------------------------
 
 
-def _short_votes() -> Iterator[Situation]:
-    for own, other in product(_logs(3, 2), _logs(4, 3)):
-        if _can_coexist(own, other):
-            yield from _votes(own, other, (None, "n1", "n3", "n2"))
+def _generate_short_votes() -> Iterator[Situation]:
+    for voter_log, candidate_log in product(_generate_logs(3, 2), _generate_logs(4, 3)):
+        if _can_coexist(voter_log, candidate_log):
+            yield from _generate_votes(voter_log, candidate_log, (None, "n1", "n3", "n2"))
 
 
-def _long_votes() -> Iterator[Situation]:
+def _generate_long_votes() -> Iterator[Situation]:
     random = Random(0)
     for _ in range(LONG_LOGS):
-        yield from _votes(*_long_logs(random), (random.choice((None, None, "n1", "n3")),))
+        yield from _generate_votes(
+            *_draw_long_logs(random), (random.choice((None, None, "n1", "n3")),)
+        )
 
 
-def _votes(own: Terms, other: Terms, votes: Sequence[str | None]) -> Iterator[Situation]:
+def _generate_votes(
+    voter_log: Terms, candidate_log: Terms, earlier_votes: Sequence[str | None]
+) -> Iterator[Situation]:
     """Yield the situations in which the candidate n1 asks n2 for its vote."""
-    last_term = max(other, default=0)
-    newest = max((*own, last_term + 1))
-    for term, voted_for in product((newest, newest + 1), votes):
+    last_term = max(candidate_log, default=0)
+    lowest_term = max((*voter_log, last_term + 1))
+    for term, voted_for in product((lowest_term, lowest_term + 1), earlier_votes):
         state = State(
             name="n2",
             current_term=term,
             voted_for=voted_for,
-            log=_entries(own),
-            commit_index=min(_shared(own, other), len(own) // 2),
+            log=_build_log(voter_log),
+            commit_index=min(_count_common_terms(voter_log, candidate_log), len(voter_log) // 2),
         )
-        request = VoteRequest(term, "n1", len(other), last_term)
+        request = VoteRequest(term, "n1", len(candidate_log), last_term)
         # After a vote for n1, only the leader of that term can have made the voter's log newer.
-        if voted_for != "n1" or term in own or not refusal(state, request):
+        if voted_for != "n1" or term in voter_log or not refusal(state, request):
             yield state, request
-        if term == newest:
+        if term == lowest_term:
             yield state._replace(current_term=term + 1), request
 
 
 # -- AppendEntries ---------------------------------------------------------------------------------
 
 
-def _short_appends() -> Iterator[Situation]:
-    for own, other in product(_logs(3, 2), _logs(3, 3)):
-        term = max((1, *own, *other))
-        if term in own and other[: len(own)] != own:
+def _generate_short_appends() -> Iterator[Situation]:
+    for follower_log, leader_log in product(_generate_logs(3, 2), _generate_logs(3, 3)):
+        term = max((1, *follower_log, *leader_log))
+        if term in follower_log and leader_log[: len(follower_log)] != follower_log:
             term += 1  # a leader has all entries of its own term
-        if _can_coexist(own, other):
-            for before in range(len(other) + 1):
-                for end in range(before, len(other) + 1):
-                    yield from _short_commits(own, other, _request(term, other, before, end))
+        if _can_coexist(follower_log, leader_log):
+            for prev_index in range(len(leader_log) + 1):
+                for end in range(prev_index, len(leader_log) + 1):
+                    yield from _vary_commit_indexes(
+                        follower_log,
+                        leader_log,
+                        _build_append_request(term, leader_log, prev_index, end),
+                    )
 
 
-def _short_commits(own: Terms, other: Terms, request: AppendRequest) -> Iterator[Situation]:
+def _vary_commit_indexes(
+    follower_log: Terms, leader_log: Terms, request: AppendRequest
+) -> Iterator[Situation]:
     """Yield a request with different commit indexes, and as a message of an old term."""
     state = State(
-        name="n2", current_term=request.term, voted_for=None, log=_entries(own), commit_index=0
+        name="n2",
+        current_term=request.term,
+        voted_for=None,
+        log=_build_log(follower_log),
+        commit_index=0,
     )
-    request = request._replace(leader_commit=len(other))
+    request = request._replace(leader_commit=len(leader_log))
     yield state, request
     if not refusal(state, request):
         yield state._replace(current_term=request.term + 1), request
-        for mine, theirs in product((0, _shared(own, other)), (0, len(other) // 2, len(other))):
-            voter = state._replace(voted_for="n1", commit_index=mine)
-            yield voter, request._replace(leader_commit=theirs)
+        for follower_commit, leader_commit in product(
+            (0, _count_common_terms(follower_log, leader_log)),
+            (0, len(leader_log) // 2, len(leader_log)),
+        ):
+            voter = state._replace(voted_for="n1", commit_index=follower_commit)
+            yield voter, request._replace(leader_commit=leader_commit)
 
 
-def _long_appends() -> Iterator[Situation]:
+def _generate_long_appends() -> Iterator[Situation]:
     random = Random(0)
     for _ in range(LONG_LOGS):
-        own, other = _long_logs(random)
-        term = max((0, *own, *other)) + 1
-        shared = _shared(own, other)
-        other += (term,) * random.randrange(3)
-        for before in (random.randint(0, shared), shared, random.randint(0, len(other))):
-            request = _request(term, other, before, random.randint(before, len(other)))
+        follower_log, leader_log = _draw_long_logs(random)
+        term = max((0, *follower_log, *leader_log)) + 1
+        common_length = _count_common_terms(follower_log, leader_log)
+        leader_log += (term,) * random.randrange(3)
+        for prev_index in (
+            random.randint(0, common_length),
+            common_length,
+            random.randint(0, len(leader_log)),
+        ):
+            request = _build_append_request(
+                term, leader_log, prev_index, random.randint(prev_index, len(leader_log))
+            )
             terms_ahead = random.choice((0, 0, 0, 0, 0, 0, 1, 2))
             state = State(
                 name="n2",
                 current_term=term + terms_ahead,
                 voted_for=random.choice((None, "n1", "n2", "n3")),
-                log=_entries(own),
-                commit_index=random.randint(0, shared),
+                log=_build_log(follower_log),
+                commit_index=random.randint(0, common_length),
             )
-            yield state, request._replace(leader_commit=random.randint(0, len(other)))
+            yield state, request._replace(leader_commit=random.randint(0, len(leader_log)))
 
 
-def _request(term: int, log: Terms, before: int, end: int) -> AppendRequest:
+def _build_append_request(term: int, log: Terms, prev_index: int, end: int) -> AppendRequest:
     """Return the message with which n1 sends the entries after `prev_index`, up to `end`."""
     return AppendRequest(
         term,
         leader_id="n1",
-        prev_log_index=before,
-        prev_log_term=log[before - 1] if before else 0,
-        entries=_entries(log)[before:end],
+        prev_log_index=prev_index,
+        prev_log_term=log[prev_index - 1] if prev_index else 0,
+        entries=_build_log(log)[prev_index:end],
         leader_commit=0,
     )

@@ -72,8 +72,8 @@ def caption(
     moment = Moment.of(step, previous, frame, past)
     if step.kind in CAPTIONS:
         return CAPTIONS[step.kind](moment)
-    caption_parts = world_captions.by_hand(moment)
-    return caption_parts if any(caption_parts) else _plainly(moment)
+    fault_caption = world_captions.by_hand(moment)
+    return fault_caption if any(fault_caption) else _build_generic_caption(moment)
 
 
 def telling(steps: Sequence[Step]) -> Step:
@@ -81,7 +81,7 @@ def telling(steps: Sequence[Step]) -> Step:
     return min(steps, key=lambda step: RANK.index(step.kind) if step.kind in RANK else len(RANK))
 
 
-def _plainly(m: Moment) -> Words:
+def _build_generic_caption(m: Moment) -> Words:
     """Return a generic caption, for kinds of steps that have no caption of their own."""
     kind = m.step.kind.replace("_", " ")
     return say("**{who} {kind}.**", "**{who}：{kind}。**", who=m.actor or "Raft", kind=kind)

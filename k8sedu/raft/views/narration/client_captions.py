@@ -41,7 +41,7 @@ def change_membership(m: Moment) -> Words:
             old=" ".join(outgoing),
         )
     learners = m.node["learners"]
-    also = (
+    learner_note = (
         say(
             " Learners: {l}.",
             "{l} 是学习者，只接收日志，不投票。",
@@ -50,7 +50,7 @@ def change_membership(m: Moment) -> Words:
         if learners
         else Words("", "")
     )
-    decide = (
+    quorum_note = (
         Words("decides alone", "独自做决定")
         if len(voters) == 1
         else say(
@@ -64,8 +64,8 @@ def change_membership(m: Moment) -> Words:
         "**{n} 启用新的成员：**{v} {decide}。{also}",
         n=m.actor,
         v=joined(voters),
-        decide=decide,
-        also=also,
+        decide=quorum_note,
+        also=learner_note,
     )
 
 
@@ -75,11 +75,11 @@ def refuse_change(m: Moment) -> Words:
         "**{n} rejects the membership change:** {why}.",
         "**{n} 拒绝成员变更：**{why}。",
         n=m.actor,
-        why=_why_refused(str(m.get("why", "?"))),
+        why=_translate_refusal(str(m.get("why", "?"))),
     )
 
 
-def _why_refused(reason: str) -> Words:
+def _translate_refusal(reason: str) -> Words:
     return _REFUSED_CHANGES.get(reason, Words(reason, reason))
 
 
@@ -104,31 +104,31 @@ _REFUSED_CHANGES = {
 
 def client_request(m: Moment) -> Words:
     """Explain that a client, or the scenario itself, sends a request."""
-    wanted = command(str(m.get("command", "")))
+    request = command(str(m.get("command", "")))
     if m.get("accepted") is False:
         return say(
             "**“{c}” is rejected:** {why}.",
             "**“{c}”被拒绝：**{why}。",
-            c=wanted,
+            c=request,
             why=explain_rejection(m),
         )
     if m.get("to"):
-        again = m.get("attempt", 1) > 1
-        verb = Words("retries, this time with", "再次请求") if again else Words("asks", "请求")
+        is_retry = m.get("attempt", 1) > 1
+        verb = Words("retries, this time with", "再次请求") if is_retry else Words("asks", "请求")
         return say(
             "**{c} {verb} {to}:** {r}, its request number {s}.",
             "**{c} {verb} {to}：**{r}，它的第 {s} 个请求。",
             c=m.actor,
             verb=verb,
             to=m.get("to"),
-            r=wanted,
+            r=request,
             s=m.get("serial"),
         )
     return say(
         "**{n} accepts the request {c}:** it appends it to its log at index {i} and replicates it.",
         "**{n} 接受请求 {c}：**写入自己日志的索引 {i}，并发给所有服务器。",
         n=m.actor,
-        c=wanted,
+        c=request,
         i=m.get("index", last_entry(m.node)[0]),
     )
 
@@ -162,7 +162,7 @@ def explain_rejection(m: Moment) -> Words:
 
 def receive_client_request(m: Moment) -> Words:
     """Explain that a server accepts a request or a read, or redirects the client."""
-    wanted = command(str(m.get("command", "")))
+    request = command(str(m.get("command", "")))
     client = m.get("sender") or Words("the request", "这个请求")
     if not m.get("accepted", True):
         leader = m.node["leader"]
@@ -178,7 +178,7 @@ def receive_client_request(m: Moment) -> Words:
             c=client,
             whom=advice,
         )
-    is_read = wanted.endswith("?")
+    is_read = request.endswith("?")
     if is_read and m.node["role"] != "leader":
         return say(
             "**{n} asks the leader {l} for its commit index:** it answers {r} once it has applied"
@@ -186,7 +186,7 @@ def receive_client_request(m: Moment) -> Words:
             "**{n} 向领导者 {l} 询问提交索引：**自己也应用到该索引之后，才回答 {r}。",
             n=m.actor,
             l=m.node["leader"] or "?",
-            r=wanted,
+            r=request,
         )
     if is_read and m.get("lease"):
         return say(
@@ -194,7 +194,7 @@ def receive_client_request(m: Moment) -> Words:
             " heartbeat within the election timeout.",
             "**{n} 直接从内存回答 {r}：**它持有租约，因为多数派在最近一个选举超时之内确认过它的心跳。",
             n=m.actor,
-            r=wanted,
+            r=request,
         )
     if is_read and _answers_at_once(m):
         return say(
@@ -202,7 +202,7 @@ def receive_client_request(m: Moment) -> Words:
             " rule is switched off.",
             "**{n} 直接从内存回答 {r}，**没有先确认自己仍是领导者：这条规则被关闭了。",
             n=m.actor,
-            r=wanted,
+            r=request,
         )
     if is_read:
         return say(
@@ -210,13 +210,13 @@ def receive_client_request(m: Moment) -> Words:
             " it is still the leader.",
             "**{n} 还不能直接回答 {r}：**要先用一轮心跳确认自己仍是领导者。",
             n=m.actor,
-            r=wanted,
+            r=request,
         )
     return say(
         "**{n} accepts {r} from {c}:** it appends it to its log at index {i} and replicates it.",
         "**{n} 接受 {c} 的 {r}：**写入自己日志的索引 {i}，并发给所有服务器。",
         n=m.actor,
-        r=wanted,
+        r=request,
         c=client,
         i=m.get("index", last_entry(m.node)[0]),
     )
@@ -226,22 +226,22 @@ def _answers_at_once(m: Moment) -> bool:
     """Return whether the leader answered the client in this step, without waiting for its
     followers.
     """
-    sent = (
+    replies = (
         message
         for message in m.after["messages"].values()
         if message["kind"] == "client_reply" and message["receiver"] == m.get("sender")
     )
-    others = len(m.node["voters"]) > 1
-    return others and any(
-        message["sent_us"] == m.step.time_us and message["sender"] == m.actor for message in sent
+    has_followers = len(m.node["voters"]) > 1
+    return has_followers and any(
+        message["sent_us"] == m.step.time_us and message["sender"] == m.actor for message in replies
     )
 
 
 def client_reply(m: Moment) -> Words:
     """Explain that a client receives its answer."""
-    wanted = command(str(m.get("command", "")))
+    request = command(str(m.get("command", "")))
     answer = m.get("answer", "")
-    is_read = wanted.endswith("?")
+    is_read = request.endswith("?")
     if is_read:
         if "reads_confirm_leadership" in m.past.off:
             freshness = Words(
@@ -258,7 +258,7 @@ def client_reply(m: Moment) -> Words:
             "**{c} 得到回复：**{k} 的值是{a}。{why}",
             why=freshness,
             c=m.actor,
-            k=wanted.removesuffix("?"),
+            k=request.removesuffix("?"),
             a=f" {answer}" if answer else Words(" not set yet", "空（还没有写过）"),
         )
     return say(
@@ -266,7 +266,7 @@ def client_reply(m: Moment) -> Words:
         " now {a}.",
         "**{c} 得到回复：**{r} 已完成，现在的值是 {a}。提交并执行之后才会回复。",
         c=m.actor,
-        r=wanted,
+        r=request,
         a=answer,
     )
 

@@ -38,12 +38,12 @@ def term_at(node: NodeFrame, index: int) -> int | None:
 
 def receive_append_entries(m: Moment) -> Words:
     """Explain that a follower stores entries, because the entry before them matches."""
-    sent = sent_entries(m.message)
+    entries = sent_entries(m.message)
     index, term = log_position(m.message)
     sender = m.get("sender") or (m.message["sender"] if m.message else m.node["leader"])
     if m.node["disk_busy_until_us"] is not None:
-        return _writes_to_disk(m)
-    if not sent:
+        return _explain_disk_write(m)
+    if not entries:
         return say(
             "**{n} confirms its log:** {s} checks whether both logs match up to index {i}, and"
             " they do.",
@@ -52,7 +52,7 @@ def receive_append_entries(m: Moment) -> Words:
             s=sender,
             i=index,
         )
-    last_sent_index, _ = sent[-1]
+    last_sent_index, _ = entries[-1]
     last_stored_index, _ = last_entry(m.old)
     if last_sent_index <= last_stored_index and last_entry(m.old) == last_entry(m.node):
         return say(
@@ -61,19 +61,19 @@ def receive_append_entries(m: Moment) -> Words:
             "**{n} 已经有这些条目：**重复存储不改变任何东西，它只需确认。",
             n=m.actor,
         )
-    before = _what_is_before(m.old, index, term)
+    reason = _explain_consistency_check(m.old, index, term)
     return say(
         "**{n} stores {count}{where}:** {before}",
         "**{n} 存入 {number} 个条目{where}：**{before}",
         n=m.actor,
-        count=plural(len(sent), "entry", "entries"),
-        number=len(sent),
-        where=_span(sent),
-        before=before,
+        count=plural(len(entries), "entry", "entries"),
+        number=len(entries),
+        where=_describe_index_range(entries),
+        before=reason,
     )
 
 
-def _what_is_before(old: NodeFrame, index: int, term: int) -> Words:
+def _explain_consistency_check(old: NodeFrame, index: int, term: int) -> Words:
     """Explain why the entries can be stored: the one before them is the same in both logs, unless
     that check is switched off.
     """
@@ -98,17 +98,17 @@ def _what_is_before(old: NodeFrame, index: int, term: int) -> Words:
     )
 
 
-def _span(sent: list[tuple[int, int]]) -> Words:
-    first, _ = sent[0]
-    last, _ = sent[-1]
+def _describe_index_range(entries: list[tuple[int, int]]) -> Words:
+    first_index, _ = entries[0]
+    last_index, _ = entries[-1]
     return (
-        say(" at index {a}", "（索引 {a}）", a=first)
-        if first == last
-        else say(" at indexes {a} to {b}", "（索引 {a} 到 {b}）", a=first, b=last)
+        say(" at index {a}", "（索引 {a}）", a=first_index)
+        if first_index == last_index
+        else say(" at indexes {a} to {b}", "（索引 {a} 到 {b}）", a=first_index, b=last_index)
     )
 
 
-def _writes_to_disk(m: Moment) -> Words:
+def _explain_disk_write(m: Moment) -> Words:
     wait_ms = ((m.node["disk_busy_until_us"] or 0) - m.step.time_us) / 1000
     return say(
         "**{n} writes to its disk** for {ms:g} ms: it can confirm only what is stored safely.",
@@ -143,18 +143,18 @@ def refuse_entries(m: Moment) -> Words:
 
 def truncate(m: Moment) -> Words:
     """Explain that a follower drops entries that conflict with the leader's."""
-    cut = m.get("entries", 0)
-    fate = Words("They were never committed.", "这些条目从未提交。")
-    if cut == 1:
-        fate = Words("It was never committed.", "该条目从未提交。")
+    dropped_count = m.get("entries", 0)
+    commit_note = Words("They were never committed.", "这些条目从未提交。")
+    if dropped_count == 1:
+        commit_note = Words("It was never committed.", "该条目从未提交。")
     return say(
         "**{n} drops {cut}:**{where} {fate}",
         "**{n} 丢弃 {number} 个条目：**{where}{fate}",
         n=m.actor,
-        cut=plural(cut, "entry", "entries"),
-        number=cut,
+        cut=plural(dropped_count, "entry", "entries"),
+        number=dropped_count,
         where=_describe_first_conflict(m),
-        fate=fate,
+        fate=commit_note,
     )
 
 
@@ -220,7 +220,7 @@ def receive_append_reply(m: Moment) -> Words:
             f=follower,
         )
     if m.get("reject") or (m.message and m.message["reject"]):
-        return _steps_back(m, follower)
+        return _explain_backtracking(m, follower)
     index = log_position(m.message)[0] or m.node["match_index"].get(follower, 0)
     if index <= m.old["commit_index"]:
         return say(
@@ -236,36 +236,36 @@ def receive_append_reply(m: Moment) -> Words:
         n=m.actor,
         f=follower,
         i=index,
-        count=_count(m.node, index),
+        count=_describe_replica_count(m.node, index),
     )
 
 
-def _count(leader: NodeFrame, index: int) -> Words:
+def _describe_replica_count(leader: NodeFrame, index: int) -> Words:
     holders = stored_by(leader, index)
     size = len(leader["voters"])
-    have = sum(name in holders for name in leader["voters"])
-    need = majority(size)
-    if leader["outgoing"] or have < need:
+    replica_count = sum(name in holders for name in leader["voters"])
+    quorum = majority(size)
+    if leader["outgoing"] or replica_count < quorum:
         return say(
             "{h} of {s} have confirmed, {n} are needed",
             "{s} 个中有 {h} 个已确认，需要 {n} 个",
-            h=have,
+            h=replica_count,
             s=size,
-            n=need,
+            n=quorum,
         )
     entry_term = term_at(leader, index)
     if entry_term is not None and entry_term != leader["term"]:
         return say(
             "{h} of {s} confirm, but it is from the old term {t} and must wait",
             "{s} 个中有 {h} 个已确认，但任期 {t} 的旧条目要随领导者自己任期的条目一起提交",
-            h=have,
+            h=replica_count,
             s=size,
             t=entry_term,
         )
-    return say("{h} of {s} have confirmed", "{s} 个中有 {h} 个已确认", h=have, s=size)
+    return say("{h} of {s} have confirmed", "{s} 个中有 {h} 个已确认", h=replica_count, s=size)
 
 
-def _steps_back(m: Moment, follower: str) -> Words:
+def _explain_backtracking(m: Moment, follower: str) -> Words:
     if follower not in m.node["next_index"]:
         return say(
             "**{f} is no longer a member,** so {n} does not repair its log.",
@@ -286,10 +286,10 @@ def _steps_back(m: Moment, follower: str) -> Words:
 
 def commit(m: Moment) -> Words:
     """Explain why entries are committed, and what happens when they are applied."""
-    done = committed(m)
-    effect = _effect(m)
-    both = sentences(done, effect)
-    return both if len(both.en.replace("**", "")) <= LONGEST else done
+    reason = committed(m)
+    effect = _describe_applied_entries(m)
+    full_caption = sentences(reason, effect)
+    return full_caption if len(full_caption.en.replace("**", "")) <= LONGEST else reason
 
 
 def committed(m: Moment) -> Words:
@@ -320,40 +320,40 @@ def committed(m: Moment) -> Words:
         "**Index {i} is committed:** {why}",
         "**索引 {i} 已提交：**{why}",
         i=index,
-        why=_majority_stores(m, index),
+        why=_explain_majority_commit(m, index),
     )
 
 
-def _majority_stores(m: Moment, index: int) -> Words:
+def _explain_majority_commit(m: Moment, index: int) -> Words:
     """Explain why an entry is committed, counted among the members before this step."""
     holders = stored_by(m.node, index) | {m.actor}
     group = m.old if m.old["voters"] else m.node
-    have = sum(name in holders for name in group["voters"])
+    replica_count = sum(name in holders for name in group["voters"])
     size = len(group["voters"])
-    if have < majority(size) and not group["outgoing"] and m.node["match_index"]:
+    if replica_count < majority(size) and not group["outgoing"] and m.node["match_index"]:
         return say(
             "only {h} of {s} servers have stored it, which is not a majority, so it can still be"
             " lost. A rule is switched off.",
             "{s} 台服务器中只有 {h} 台存了它，不是多数，仍可能丢失。有规则被关闭了。",
-            h=have,
+            h=replica_count,
             s=size,
         )
     if m.past.loses_entries:
         return say(
             "{stored}. With all of Raft’s rules on, it could never be lost.",
             "{stored}。如果 Raft 的规则都在，它就不会再丢失。",
-            stored=_stored(group, have),
+            stored=_describe_confirmations(group, replica_count),
         )
     return say(
         "{stored} in {n}’s term {t}, so it can never be lost.",
         "{stored}，而且 {n} 是任期 {t} 的领导者，它不会再丢失。",
-        stored=_stored(group, have),
+        stored=_describe_confirmations(group, replica_count),
         n=m.actor,
         t=m.node["term"],
     )
 
 
-def _stored(group: NodeFrame, have: int) -> Words:
+def _describe_confirmations(group: NodeFrame, replica_count: int) -> Words:
     if group["outgoing"]:
         return Words(
             "a majority of each group has it",
@@ -362,25 +362,25 @@ def _stored(group: NodeFrame, have: int) -> Words:
     return say(
         "{h} of {s} have confirmed it",
         "{s} 台服务器中已有 {h} 台确认",
-        h=have,
+        h=replica_count,
         s=len(group["voters"]),
     )
 
 
-def _effect(m: Moment) -> Words:
+def _describe_applied_entries(m: Moment) -> Words:
     """Describe the effect of applying the newly committed entries."""
-    rows = [
+    applied = [
         (kind, data)
         for _, index, kind, data in m.node["log"]
         if m.old["commit_index"] < index <= m.node["last_applied"]
     ]
-    commands = [command(data) for kind, data in rows if kind == "normal" and data]
+    commands = [command(data) for kind, data in applied if kind == "normal" and data]
     if commands:
-        shown = ", ".join(commands[:3]) + (" …" if len(commands) > 3 else "")
-        return say("{n} applies {c}.", "{n} 执行 {c}。", n=m.actor, c=shown)
-    if any(kind == "change" for kind, _ in rows):
+        command_list = ", ".join(commands[:3]) + (" …" if len(commands) > 3 else "")
+        return say("{n} applies {c}.", "{n} 执行 {c}。", n=m.actor, c=command_list)
+    if any(kind == "change" for kind, _ in applied):
         return Words("The membership change takes effect.", "成员变更生效。")
-    return Words("The entry is empty.", "空条目不需要执行。") if rows else Words("", "")
+    return Words("The entry is empty.", "空条目不需要执行。") if applied else Words("", "")
 
 
 def heartbeat_timeout(m: Moment) -> Words:
@@ -426,15 +426,15 @@ def receive_heartbeat_reply(m: Moment) -> Words:
 
 def snapshot(m: Moment) -> Words:
     """Explain that a server replaces the first entries of its log with a snapshot."""
-    cut = m.node["snapshot_index"] - m.old["snapshot_index"]
+    dropped_count = m.node["snapshot_index"] - m.old["snapshot_index"]
     return say(
         "**{n} writes a snapshot** at index {i} and drops the {cut} before it: applied entries"
         " need no replay.",
         "**{n} 写下索引 {i} 处的快照，**丢掉之前的 {number} 个条目：已执行的内容不必重放。",
         n=m.actor,
         i=m.get("index"),
-        cut=plural(cut, "entry", "entries"),
-        number=cut,
+        cut=plural(dropped_count, "entry", "entries"),
+        number=dropped_count,
     )
 
 

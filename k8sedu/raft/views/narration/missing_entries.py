@@ -40,12 +40,17 @@ from k8sedu.raft.views.words import command
 def stores_unchecked(m: Moment) -> Facts | None:
     """Explain that a follower stores entries although the one before them is different."""
     index, term = log_position(m.message)
-    sent = content(m.message).entries
-    if not sent or not index or index <= m.old["snapshot_index"] or term_at(m.old, index) == term:
+    entries = content(m.message).entries
+    if (
+        not entries
+        or not index
+        or index <= m.old["snapshot_index"]
+        or term_at(m.old, index) == term
+    ):
         return None
     last_index, _ = last_entry(m.old)
-    place = min(sent[0].index, last_index + 1)
-    if place == sent[0].index:
+    stored_index = min(entries[0].index, last_index + 1)
+    if stored_index == entries[0].index:
         why = say(
             "The entry before it, index {i} of term {t}, is not in its log.",
             "它的日志里并没有前一个条目（索引 {i}、任期 {t}）。",
@@ -56,9 +61,9 @@ def stores_unchecked(m: Moment) -> Facts | None:
         why = say(
             "In the leader’s log it is at index {i}.",
             "在领导者的日志里，它位于索引 {i}。",
-            i=sent[0].index,
+            i=entries[0].index,
         )
-    return {"what": what(sent[0].data), "at": place, "why": why}
+    return {"what": what(entries[0].data), "at": stored_index, "why": why}
 
 
 def what(data: str) -> Words:
@@ -101,11 +106,11 @@ def keeps_conflict(m: Moment) -> Facts | None:
 )
 def cuts_too_much(m: Moment) -> Facts | None:
     """Explain that a follower deletes entries that this follower has already confirmed."""
-    now = last_entry(m.node)[0]
-    was = last_entry(m.old)[0]
-    if now >= was:
+    last_index = last_entry(m.node)[0]
+    old_last_index = last_entry(m.old)[0]
+    if last_index >= old_last_index:
         return None
-    return {"now": now}
+    return {"now": last_index}
 
 
 @explained(
@@ -124,13 +129,13 @@ def commits_unchecked(m: Moment) -> Facts | None:
     """Explain that a follower commits an entry that the leader does not have."""
     leader = leader_of(m.after)
     index = m.get("index", 0)
-    own = term_at(m.node, index)
-    if leader is None or m.get("by") == "majority" or own is None:
+    follower_term = term_at(m.node, index)
+    if leader is None or m.get("by") == "majority" or follower_term is None:
         return None
-    theirs = term_at(leader, index)
-    if theirs is None or theirs == own:
+    leader_term = term_at(leader, index)
+    if leader_term is None or leader_term == follower_term:
         return None
-    return {"i": index, "own": own, "theirs": theirs}
+    return {"i": index, "own": follower_term, "theirs": leader_term}
 
 
 @explained(
@@ -196,14 +201,14 @@ def commits_without_majority(m: Moment) -> Facts | None:
 )
 def changes_too_soon(m: Moment) -> Facts | None:
     """Explain that a leader proposes a change before the previous one is applied."""
-    waiting = [
+    pending_changes = [
         data
         for _, index, kind, data in m.old["log"]
         if kind == "change" and index > m.old["last_applied"]
     ]
-    if not waiting:
+    if not pending_changes:
         return None
-    return {"change": m.get("change", "?"), "first": waiting[-1]}
+    return {"change": m.get("change", "?"), "first": pending_changes[-1]}
 
 
 @explained(
@@ -220,21 +225,30 @@ def changes_too_soon(m: Moment) -> Facts | None:
 )
 def counts_other_members(m: Moment) -> Facts | None:
     """Explain that a leader commits entries with fewer voters than others still count."""
-    mine = m.old["voters"]  # the voters that it counted; applying the entry may change them
-    others = [
+    leader_voters = m.old[
+        "voters"
+    ]  # the voters that it counted; applying the entry may change them
+    dissenters = [
         node
         for name, node in m.after["nodes"].items()
-        if name != m.actor and node["status"] == "up" and node["voters"] and node["voters"] != mine
+        if name != m.actor
+        and node["status"] == "up"
+        and node["voters"]
+        and node["voters"] != leader_voters
     ]
-    most = max(others, key=lambda node: len(node["voters"]), default=None)
-    if m.get("by") != "majority" or most is None or len(mine) >= len(most["voters"]) - 1:
+    dissenter = max(dissenters, key=lambda node: len(node["voters"]), default=None)
+    if (
+        m.get("by") != "majority"
+        or dissenter is None
+        or len(leader_voters) >= len(dissenter["voters"]) - 1
+    ):
         return None
     return {
         "i": m.get("index"),
-        "mine": joined(mine),
-        "other": most["id"],
-        "theirs": joined(most["voters"]),
-        "k": len(most["voters"]),
+        "mine": joined(leader_voters),
+        "other": dissenter["id"],
+        "theirs": joined(dissenter["voters"]),
+        "k": len(dissenter["voters"]),
     }
 
 
@@ -254,21 +268,21 @@ def counts_other_members(m: Moment) -> Facts | None:
 )
 def reads_memory(m: Moment) -> Facts | None:
     """Explain that a server answers a read without a round of heartbeats."""
-    wanted = command(str(m.get("command", "")))
-    if not wanted.endswith("?") or not m.get("accepted", True) or m.node["role"] != "leader":
+    request = command(str(m.get("command", "")))
+    if not request.endswith("?") or not m.get("accepted", True) or m.node["role"] != "leader":
         return None
-    newer = newer_leader(m, m.actor)
-    known = (
+    new_leader = newer_leader(m, m.actor)
+    leader_note = (
         say(
             " {l} now leads term {t}.",
             "而 {l} 早已是任期 {t} 的领导者。",
-            l=newer["id"],
-            t=newer["term"],
+            l=new_leader["id"],
+            t=new_leader["term"],
         )
-        if newer
+        if new_leader
         else Words("", "")
     )
-    return {"r": wanted, "known": known}
+    return {"r": request, "known": leader_note}
 
 
 def newer_leader(m: Moment, name: str) -> NodeFrame | None:
@@ -289,14 +303,14 @@ def newer_leader(m: Moment, name: str) -> NodeFrame | None:
 )
 def learns_old_value(m: Moment) -> Facts | None:
     """Explain that a client reads a value that a newer leader has replaced."""
-    wanted = command(str(m.get("command", "")))
+    request = command(str(m.get("command", "")))
     server = m.get("by") or (m.message["sender"] if m.message else "")
-    newer = newer_leader(m, server) if wanted.endswith("?") else None
-    if newer is None:
+    new_leader = newer_leader(m, server) if request.endswith("?") else None
+    if new_leader is None:
         return None
-    key = wanted[:-1]
+    key = request[:-1]
     answer = m.get("answer", "")
-    current = newer["machine"].get(key, "")
+    current = new_leader["machine"].get(key, "")
     if answer == current:
         return None
     return {
@@ -304,7 +318,7 @@ def learns_old_value(m: Moment) -> Facts | None:
         "server": server,
         "k": key,
         "a": answer or Words("not set", "空"),
-        "l": newer["id"],
+        "l": new_leader["id"],
         "v": current,
     }
 

@@ -26,18 +26,18 @@ def matters(
     """Return the captions of an event in which a missing rule matters; None for all others."""
     for step in steps:
         for rule in past.off:
-            for kinds, write in SHOWN.get(rule, ()):
+            for kinds, explain in SHOWN.get(rule, ()):
                 if step.kind in kinds:
-                    found = write(Moment.of(step, before, after, past))
-                    if found is not None:
-                        return found
+                    captions = explain(Moment.of(step, before, after, past))
+                    if captions is not None:
+                        return captions
     return None
 
 
 def instead(past: Past) -> Words:
     """Describe what the servers of this run do without the rules that are switched off."""
-    said = [WITHOUT[rule] for rule in past.off if rule in WITHOUT]
-    return separated(said, Words("; ", "；"))
+    behaviors = [WITHOUT[rule] for rule in past.off if rule in WITHOUT]
+    return separated(behaviors, Words("; ", "；"))
 
 
 WITHOUT = {

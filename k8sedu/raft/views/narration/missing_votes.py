@@ -152,11 +152,11 @@ def loses_log(m: Moment) -> Facts | None:
 )
 def forgot_log(m: Moment) -> Facts | None:
     """Explain that a server no longer has entries that it has confirmed."""
-    now = last_entry(m.node)[0]
-    was = last_entry(m.old)[0]
-    if now >= was:
+    last_index = last_entry(m.node)[0]
+    old_last_index = last_entry(m.old)[0]
+    if last_index >= old_last_index:
         return None
-    return {"now": now, "was": was}
+    return {"now": last_index, "was": old_last_index}
 
 
 # -- elections -------------------------------------------------------------------------------------
@@ -176,11 +176,11 @@ def forgot_log(m: Moment) -> Facts | None:
 )
 def votes_for_old_log(m: Moment) -> Facts | None:
     """Explain that a server votes for a candidate that lacks entries."""
-    theirs = log_position(m.message)
-    own = last_entry(m.old)
-    if m.get("pre") or not is_log_behind(theirs, own):
+    candidate_end = log_position(m.message)
+    voter_end = last_entry(m.old)
+    if m.get("pre") or not is_log_behind(candidate_end, voter_end):
         return None
-    return {"c": m.get("to"), "theirs": end(theirs), "own": end(own)}
+    return {"c": m.get("to"), "theirs": end(candidate_end), "own": end(voter_end)}
 
 
 def end(position: tuple[int, int]) -> Words:
@@ -203,11 +203,11 @@ def end(position: tuple[int, int]) -> Words:
 )
 def wins_without_majority(m: Moment) -> Facts | None:
     """Explain that too few votes make a server leader."""
-    got = m.get("votes", 0)
+    vote_count = m.get("votes", 0)
     size = m.get("voters", 0)
-    if 2 * got > size:
+    if 2 * vote_count > size:
         return None
-    return {"t": m.node["term"], "got": got, "size": size}
+    return {"t": m.node["term"], "got": vote_count, "size": size}
 
 
 @explained(
@@ -249,7 +249,7 @@ def counts_old_reply(m: Moment) -> Facts | None:
     message = content(m.message)
     if not message.term or message.term >= m.old["term"]:
         return None
-    asked = (
+    reply_name = (
         Words("vote", "投票") if message.kind == "request_vote_reply" else Words("reply", "回复")
     )
-    return {"v": message.sender, "was": message.term, "t": m.old["term"], "asked": asked}
+    return {"v": message.sender, "was": message.term, "t": m.old["term"], "asked": reply_name}

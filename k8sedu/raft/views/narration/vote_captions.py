@@ -19,7 +19,7 @@ def waited_ms(node: NodeFrame) -> str:
     return f"{node['timer_total_us'] / 1000:g}"
 
 
-def _expiry(m: Moment) -> Words:
+def _describe_timer_expiry(m: Moment) -> Words:
     """Say how the actor's timer ran out, with its length only if it has waited that long."""
     due_us = m.old["timer_due_us"]
     if not m.past.has_clock or due_us is None or due_us < m.step.time_us:
@@ -51,7 +51,7 @@ def election_timeout(m: Moment) -> Words:
             n=name,
         )
     if m.node["role"] in ("candidate", "pre_candidate", "leader"):
-        return _stands(m)
+        return _explain_campaign(m)
     return say(
         "**{n}’s election timer expires,** but it cannot start an election: it is not a voter in"
         " its current configuration.",
@@ -79,10 +79,10 @@ def become_candidate(m: Moment) -> Words:
     message = m.message
     if message is not None and message["kind"] == "timeout_now":
         return timeout_now(m)
-    return _stands(m)
+    return _explain_campaign(m)
 
 
-def _stands(m: Moment) -> Words:
+def _explain_campaign(m: Moment) -> Words:
     old = m.old
     node = m.node
     if node["role"] == "pre_candidate":
@@ -104,7 +104,7 @@ def _stands(m: Moment) -> Words:
         "**{n} stands for election in term {t}:** {why}, so it sends RequestVote to all.",
         "**{n} 成为候选人：**{why}，于是进入任期 {t}，向所有服务器发送 RequestVote。",
         n=m.actor,
-        why=_expiry(m),
+        why=_describe_timer_expiry(m),
         t=node["term"],
     )
 
@@ -115,7 +115,7 @@ def become_pre_candidate(m: Moment) -> Words:
         "**{n} starts a PreVote:** {why}. It stays in term {t} until a majority says it can win.",
         "**{n} 先做 PreVote（预投票）：**{why}，但在多数服务器表示它能赢之前，它仍留在任期 {t}。",
         n=m.actor,
-        why=_expiry(m),
+        why=_describe_timer_expiry(m),
         t=m.node["term"],
     )
 
@@ -127,8 +127,8 @@ def grant_vote(m: Moment) -> Words:
     """Explain why a server grants its vote."""
     candidate = m.get("to")
     message = m.message
-    theirs = log_position(message)
-    own = last_entry(m.node)
+    candidate_end = log_position(message)
+    voter_end = last_entry(m.node)
     term = message["term"] if message else m.node["term"]
     if m.get("pre"):
         return say(
@@ -138,8 +138,10 @@ def grant_vote(m: Moment) -> Words:
             n=m.actor,
             c=candidate,
         )
-    if message is not None and (is_log_behind(theirs, own) or _voted_otherwise(m)):
-        return _granted_against_rules(m, theirs, own)
+    if message is not None and (
+        is_log_behind(candidate_end, voter_end) or _has_voted_for_another(m)
+    ):
+        return _explain_illegal_vote(m, candidate_end, voter_end)
     if message is not None and m.old["voted_for"] == candidate and m.old["term"] == m.node["term"]:
         return say(
             "**{n} repeats its vote:** it already voted for {c} in term {t}; saying so twice does"
@@ -166,15 +168,15 @@ def is_log_behind(candidate_end: tuple[int, int], voter_end: tuple[int, int]) ->
     return (candidate_term, candidate_index) < (voter_term, voter_index)
 
 
-def _voted_otherwise(m: Moment) -> bool:
+def _has_voted_for_another(m: Moment) -> bool:
     return m.old["term"] == m.node["term"] and m.old["voted_for"] not in (None, m.get("to"))
 
 
-def _granted_against_rules(
+def _explain_illegal_vote(
     m: Moment, candidate_end: tuple[int, int], voter_end: tuple[int, int]
 ) -> Words:
     """Describe a vote that is only possible because a rule is switched off."""
-    if _voted_otherwise(m):
+    if _has_voted_for_another(m):
         return say(
             "**{n} votes a second time in term {t}:** its first vote went to {o}. The rule"
             " against it is switched off.",
@@ -196,10 +198,10 @@ def _granted_against_rules(
 
 def refuse_vote(m: Moment) -> Words:
     """Explain which rule makes a server withhold its vote."""
-    return _REFUSALS.get(m.get("why"), _refused_otherwise)(m)
+    return _REFUSALS.get(m.get("why"), _explain_other_refusal)(m)
 
 
-def _refused_stale(m: Moment) -> Words:
+def _explain_stale_term(m: Moment) -> Words:
     term = m.message["term"] if m.message else "?"
     return say(
         "**{n} withholds its vote:** {c} requests a vote for term {t}, but {n} is already in term"
@@ -212,7 +214,7 @@ def _refused_stale(m: Moment) -> Words:
     )
 
 
-def _refused_voted(m: Moment) -> Words:
+def _explain_vote_already_cast(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** it has already voted for {other} in term {t}.",
         "**{n} 拒绝投票：**每个任期只有一票，它在任期 {t} 已经投给了 {other}。",
@@ -222,7 +224,7 @@ def _refused_voted(m: Moment) -> Words:
     )
 
 
-def _refused_leader(m: Moment) -> Words:
+def _explain_known_leader(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** it knows that {leader} leads term {t}.",
         "**{n} 拒绝投票：**它知道 {leader} 是任期 {t} 的领导者。",
@@ -232,20 +234,20 @@ def _refused_leader(m: Moment) -> Words:
     )
 
 
-def _refused_behind(m: Moment) -> Words:
-    theirs = log_position(m.message)
-    own = last_entry(m.node)
+def _explain_log_behind(m: Moment) -> Words:
+    candidate_end = log_position(m.message)
+    voter_end = last_entry(m.node)
     return say(
         "**{n} withholds its vote:** {c}’s log ({theirs}) is behind its own ({own}).",
         "**{n} 拒绝投票：**{c} 的日志（{theirs}）比自己的（{own}）旧。",
         n=m.actor,
         c=m.get("to"),
-        theirs=log_end(*theirs),
-        own=log_end(*own),
+        theirs=log_end(*candidate_end),
+        own=log_end(*voter_end),
     )
 
 
-def _refused_priority(m: Moment) -> Words:
+def _explain_lower_priority(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** its own priority is higher than {c}’s, and {c}’s log is not"
         " longer.",
@@ -255,7 +257,7 @@ def _refused_priority(m: Moment) -> Words:
     )
 
 
-def _refused_otherwise(m: Moment) -> Words:
+def _explain_other_refusal(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote from {c}:** {why}.",
         "**{n} 拒绝投票给 {c}：**{why}。",
@@ -266,17 +268,17 @@ def _refused_otherwise(m: Moment) -> Words:
 
 
 _REFUSALS: dict[object, Callable[[Moment], Words]] = {
-    "stale term": _refused_stale,
-    "voted for another": _refused_voted,
-    "has a leader": _refused_leader,
-    "log is behind": _refused_behind,
-    "lower priority": _refused_priority,
+    "stale term": _explain_stale_term,
+    "voted for another": _explain_vote_already_cast,
+    "has a leader": _explain_known_leader,
+    "log is behind": _explain_log_behind,
+    "lower priority": _explain_lower_priority,
 }
 
 
 def ignore_vote(m: Moment) -> Words:
     """Explain why a server that has a leader ignores vote requests (CheckQuorum, stickiness)."""
-    leads = m.node["role"] == "leader"
+    is_leader = m.node["role"] == "leader"
     return say(
         "**{n} ignores {c}’s request:** {why} So it does not even enter the new term.",
         "**{n} 不理会 {c} 的请求：**{why}所以它也不更新自己的任期。",
@@ -284,7 +286,7 @@ def ignore_vote(m: Moment) -> Words:
         c=m.get("to"),
         why=(
             Words("it is the leader itself.", "它自己就是领导者。")
-            if leads
+            if is_leader
             else say(
                 "it heard from its leader {l} a moment ago.",
                 "它刚刚还收到领导者 {l} 的消息。",
@@ -299,7 +301,7 @@ def receive_vote_reply(m: Moment) -> Words:
     message = m.message
     node = m.node
     voter = m.get("sender") or (message["sender"] if message else "?")
-    refused = bool(m.get("reject") or (message and message["reject"]))
+    is_refused = bool(m.get("reject") or (message and message["reject"]))
     if m.old["role"] not in ("candidate", "pre_candidate") or node["role"] != m.old["role"]:
         return say(
             "**{v}’s reply arrives too late:** {n} is already {role}, and that election has been"
@@ -317,7 +319,7 @@ def receive_vote_reply(m: Moment) -> Words:
             "**{v} 的回复作废：**它属于这次选举的另一轮。",
             v=voter,
         )
-    verb = Words("did not get", "没有得到") if refused else Words("counts", "得到")
+    verb = Words("did not get", "没有得到") if is_refused else Words("counts", "得到")
     return say(
         "**{n} {verb} the {vote} of {v}:** it has {ballot}.",
         "**{n} {verb} {v} 的{vote}：**目前 {ballot}。",
@@ -336,13 +338,13 @@ def become_leader(m: Moment) -> Words:
     """Explain why a candidate wins the election."""
     node = m.node
     old = m.old
-    wrote = False
+    has_appended_no_op = False
     if node["log"]:
         last_term, _, last_kind, _ = node["log"][-1]
-        wrote = last_kind == "no_op" and last_term == node["term"]
-    after = (
+        has_appended_no_op = last_kind == "no_op" and last_term == node["term"]
+    first_action = (
         say(" It appends an empty entry.", "它追加一个空条目。")
-        if wrote
+        if has_appended_no_op
         else say(" It notifies the others immediately.", "它立刻通知所有服务器。")
     )
     if len(node["voters"]) <= 1 and not node["outgoing"]:
@@ -351,10 +353,10 @@ def become_leader(m: Moment) -> Words:
             "组里只有它自己，自己的一票就是多数。",
         )
     else:
-        reply = m.message["sender"] if m.message else m.actor
-        why = _majority_of(
+        last_voter = m.message["sender"] if m.message else m.actor
+        why = _describe_majority(
             old if old["role"] == "candidate" else node,
-            _votes_before(old) | {m.actor, reply},
+            _collect_earlier_votes(old) | {m.actor, last_voter},
             is_counted=old["role"] == "candidate",
         )
     return say(
@@ -363,46 +365,46 @@ def become_leader(m: Moment) -> Words:
         n=m.actor,
         t=node["term"],
         why=why,
-        after=after,
+        after=first_action,
     )
 
 
-def _majority_of(node: NodeFrame, voters: frozenset[str], *, is_counted: bool) -> Words:
+def _describe_majority(node: NodeFrame, voters: frozenset[str], *, is_counted: bool) -> Words:
     if node["outgoing"]:
         return Words(
             "it has a majority in both the new and the old group.", "新旧两组成员中都得到了多数票。"
         )
-    got = count(voters, node["voters"])
+    vote_count = count(voters, node["voters"])
     size = len(node["voters"])
     if not is_counted:
         return Words("a majority votes for it.", "多数服务器投票给它。")
-    if got < majority(size):
+    if vote_count < majority(size):
         return say(
             "{got} of {size} votes count as enough although they are not a majority, because a rule"
             " is switched off.",
             "{size} 票中只有 {got} 票就算当选：这不是多数，有规则被关闭了。",
-            got=got,
+            got=vote_count,
             size=size,
         )
     return say(
         "{got} of {size} votes are a majority.",
         "{size} 票中的 {got} 票，已是多数。",
-        got=got,
+        got=vote_count,
         size=size,
     )
 
 
-def _votes_before(node: NodeFrame) -> frozenset[str]:
+def _collect_earlier_votes(node: NodeFrame) -> frozenset[str]:
     return granted(node) if node["role"] == "candidate" else frozenset()
 
 
 def become_follower(m: Moment) -> Words:
     """Explain why a leader, candidate or pre-candidate becomes a follower."""
-    return _GIVEN_UP.get(m.get("why"), _follows_otherwise)(m)
+    return _STEP_DOWNS.get(m.get("why"), _explain_other_step_down)(m)
 
 
-def _follows_higher_term(m: Moment) -> Words:
-    office = (
+def _explain_higher_term(m: Moment) -> Words:
+    verb = (
         Words("steps down", "退位")
         if m.old["role"] == "leader"
         else Words("gives up its candidacy", "放弃竞选")
@@ -411,13 +413,13 @@ def _follows_higher_term(m: Moment) -> Words:
         "**{n} {office}:** it learned of term {t}, which is higher than its own term {was}.",
         "**{n} {office}：**它得知了更高的任期 {t}，而自己还在任期 {was}。",
         n=m.actor,
-        office=office,
+        office=verb,
         t=m.node["term"],
         was=m.old["term"],
     )
 
 
-def _follows_leader(m: Moment) -> Words:
+def _explain_rival_won(m: Moment) -> Words:
     return say(
         "**{n} gives up its candidacy:** {l} already leads term {t}.",
         "**{n} 放弃竞选：**{l} 已经是任期 {t} 的领导者。",
@@ -427,18 +429,18 @@ def _follows_leader(m: Moment) -> Words:
     )
 
 
-def _follows_refused(m: Moment) -> Words:
-    need = m.past.quorum(len(m.node["voters"]))
+def _explain_lost_election(m: Moment) -> Words:
+    quorum = m.past.quorum(len(m.node["voters"]))
     return say(
         "**{n} loses the election** and becomes a follower: too many servers refused for it to"
         " reach {need} votes.",
         "**{n} 落选：**拒绝的太多，它已经不可能拿到 {need} 票。它变回跟随者，继续等待。",
         n=m.actor,
-        need=need,
+        need=quorum,
     )
 
 
-def _follows_silence(m: Moment) -> Words:
+def _explain_lost_quorum(m: Moment) -> Words:
     return say(
         "**{n} steps down:** no majority has replied for a whole election timeout (CheckQuorum),"
         " so it cannot commit.",
@@ -448,7 +450,7 @@ def _follows_silence(m: Moment) -> Words:
     )
 
 
-def _follows_removed(m: Moment) -> Words:
+def _explain_removal(m: Moment) -> Words:
     return say(
         "**{n} steps down:** the change that removes it from the group is committed.",
         "**{n} 退位：**把它移出集群的变更已经提交。",
@@ -456,7 +458,7 @@ def _follows_removed(m: Moment) -> Words:
     )
 
 
-def _follows_otherwise(m: Moment) -> Words:
+def _explain_other_step_down(m: Moment) -> Words:
     return say(
         "**{n} becomes a follower:** {why}.",
         "**{n} 成为跟随者：**{why}。",
@@ -465,12 +467,12 @@ def _follows_otherwise(m: Moment) -> Words:
     )
 
 
-_GIVEN_UP: dict[object, Callable[[Moment], Words]] = {
-    "a higher term": _follows_higher_term,
-    "a leader of this term": _follows_leader,
-    "a majority refused": _follows_refused,
-    "no majority was heard for an election timeout": _follows_silence,
-    "removed from the group": _follows_removed,
+_STEP_DOWNS: dict[object, Callable[[Moment], Words]] = {
+    "a higher term": _explain_higher_term,
+    "a leader of this term": _explain_rival_won,
+    "a majority refused": _explain_lost_election,
+    "no majority was heard for an election timeout": _explain_lost_quorum,
+    "removed from the group": _explain_removal,
 }
 
 
@@ -480,13 +482,13 @@ _GIVEN_UP: dict[object, Callable[[Moment], Words]] = {
 def transfer_leadership(m: Moment) -> Words:
     """Explain that a leader starts a transfer."""
     target = m.get("to")
-    ready = m.node["match_index"].get(target, 0) == last_entry(m.node)[0]
-    then = (
+    is_caught_up = m.node["match_index"].get(target, 0) == last_entry(m.node)[0]
+    log_note = (
         Words(
             "its log is complete.",
             "它的日志已经完整。",
         )
-        if ready
+        if is_caught_up
         else Words("its log must catch up first.", "但要先补齐它的日志。")
     )
     return say(
@@ -494,7 +496,7 @@ def transfer_leadership(m: Moment) -> Words:
         "**{n} 把领导权移交给 {to}：**{then}这期间 {n} 不接受新命令。",
         n=m.actor,
         to=target,
-        then=then,
+        then=log_note,
     )
 
 

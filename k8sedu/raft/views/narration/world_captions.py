@@ -34,12 +34,12 @@ def start(m: Moment) -> Words:
             n=leader["id"],
             t=leader["term"],
         )
-    if down := [name for name, node in m.after["nodes"].items() if node["status"] == "stopped"]:
+    if stopped := [name for name, node in m.after["nodes"].items() if node["status"] == "stopped"]:
         return say(
             "**{n} {verb} down at the start,** and there is no leader. A candidate needs {k} votes.",
             "**开始时 {n} 已宕机，**也没有领导者。候选人需要 {k} 票。",
-            n=joined(down),
-            verb=inflected(len(down), "is", "are"),
+            n=joined(stopped),
+            verb=inflected(len(stopped), "is", "are"),
             k=m.past.quorum(size),
         )
     if size <= 1:
@@ -78,7 +78,7 @@ def end(m: Moment) -> Words:
     return say(
         "**The run ends:** {who}, and everything up to index {i} is committed.",
         "**运行结束：**{who}，到索引 {i} 为止都已提交。",
-        who=_who_leads(m.after),
+        who=_describe_leader(m.after),
         i=commit,
     )
 
@@ -86,21 +86,21 @@ def end(m: Moment) -> Words:
 def end_without_logs(frame: GroupFrame) -> Words:
     """Describe the end of a run whose picture has no logs, and so no index to point at."""
     leader = leader_of(frame)
-    rest = Words("", "")
+    follower_note = Words("", "")
     if leader and len(frame["nodes"]) > 1:
-        reign = "up", leader["id"], leader["term"]
+        follower_state = "up", leader["id"], leader["term"]
         others = (node for node in frame["nodes"].values() if node is not leader)
-        if all((node["status"], node["leader"], node["term"]) == reign for node in others):
-            rest = Words(", and every other server follows it", "，其余服务器都跟随它")
+        if all((node["status"], node["leader"], node["term"]) == follower_state for node in others):
+            follower_note = Words(", and every other server follows it", "，其余服务器都跟随它")
     return say(
         "**The run ends:** {who}{rest}.",
         "**运行结束：**{who}{rest}。",
-        who=_who_leads(frame),
-        rest=rest,
+        who=_describe_leader(frame),
+        rest=follower_note,
     )
 
 
-def _who_leads(frame: GroupFrame) -> Words:
+def _describe_leader(frame: GroupFrame) -> Words:
     leader = leader_of(frame)
     if leader is None:
         return Words("there is no leader", "没有领导者")
@@ -110,7 +110,7 @@ def _who_leads(frame: GroupFrame) -> Words:
 def violation(m: Moment) -> Words:
     """Describe the violation of an invariant."""
     name = str(m.get("invariant", ""))
-    promise = INVARIANTS[name].says.zh.rstrip("。") if name in INVARIANTS else "这个不变式"
+    statement_zh = INVARIANTS[name].says.zh.rstrip("。") if name in INVARIANTS else "这个不变式"
     title = name.replace("_", " ").capitalize()
     message = in_both(str(m.get("message", "")))
     if student_mistake := m.get("mistake"):
@@ -126,7 +126,7 @@ def violation(m: Moment) -> Words:
         "**{name} is violated:** {message}{missing}",
         "**违反了 {name}（{promise}）：**{message}{missing}",
         name=title or "An invariant",
-        promise=promise,
+        promise=statement_zh,
         message=message,
         missing=_quote_missing_rules(m.past),
     )
@@ -152,14 +152,14 @@ def mistake(m: Moment) -> Words:
 def crash(m: Moment) -> Words:
     """Explain that a server crashes."""
     is_writing = m.old["disk_busy_until_us"] is not None
-    writing = Words("The write in progress is lost.", "正在写盘的内容丢失了。")
+    lost_write_note = Words("The write in progress is lost.", "正在写盘的内容丢失了。")
     return say(
         "**{who}{n} crashes;** its disk keeps {kept}. {rest}",
         "**{who}{n} 崩溃：**只有磁盘上的{kept}保留下来。{rest}",
         who=Words("The leader ", "领导者 ") if m.old["role"] == "leader" else "",
         n=m.actor,
-        kept=_kept(m.past),
-        rest=writing if is_writing else _rest(m),
+        kept=_name_persistent_state(m.past),
+        rest=lost_write_note if is_writing else _describe_survivors(m),
     )
 
 
@@ -178,7 +178,7 @@ def writes_lost(m: Moment) -> Words:
     )
 
 
-def _kept(past: Past) -> Words:
+def _name_persistent_state(past: Past) -> Words:
     """Name what is on the disk of a server."""
     names_by_rule = {
         "term_persistence": Words("term", "任期"),
@@ -193,24 +193,24 @@ def _kept(past: Past) -> Words:
     return Words(english, chinese)
 
 
-def _rest(m: Moment) -> Words:
+def _describe_survivors(m: Moment) -> Words:
     voters = configuration(m.after)["voters"]
-    left = sum(name in running(m.after) for name in voters)
-    need = m.past.quorum(len(voters))
-    if left >= need:
+    running_count = sum(name in running(m.after) for name in voters)
+    quorum = m.past.quorum(len(voters))
+    if running_count >= quorum:
         return say(
             "{left} of {size} are still running, and {need} are enough.",
             "还有 {left}/{size} 个在运行，{need} 个就够。",
-            left=left,
+            left=running_count,
             size=len(voters),
-            need=need,
+            need=quorum,
         )
     return say(
         "Only {left} of {size} are running, but decisions need {need}.",
         "只剩 {left}/{size} 个在运行：不足 {need} 个，什么也决定不了。",
-        left=left,
+        left=running_count,
         size=len(voters),
-        need=need,
+        need=quorum,
     )
 
 
@@ -229,13 +229,13 @@ def restart(m: Moment) -> Words:
 
 def pause(m: Moment) -> Words:
     """Explain that a server is paused."""
-    leads = m.node["role"] == "leader"
-    so = (
+    is_leader = m.node["role"] == "leader"
+    consequence = (
         Words(
             "it still considers itself leader, but sends no messages.",
             "它还以为自己是领导者，但不再发送消息。",
         )
-        if leads
+        if is_leader
         else Words(
             "it keeps its memory, and messages to it wait.",
             "它的内存状态不变，收到的消息先排队等待。",
@@ -245,7 +245,7 @@ def pause(m: Moment) -> Words:
         "**{n} is paused,** like a process in a long garbage collection: {so}",
         "**{n} 暂停，**好比进程在做很长的 GC：{so}",
         n=m.actor,
-        so=so,
+        so=consequence,
     )
 
 
@@ -286,13 +286,13 @@ def clock_drift(m: Moment) -> Words:
     ppm = m.get("ppm", 0)
     if not ppm:
         return say("**{n}’s clock runs at normal speed.**", "**{n} 的时钟速度正常。**", n=m.actor)
-    way = Words("fast", "偏快") if ppm > 0 else Words("slow", "偏慢")
+    speed = Words("fast", "偏快") if ppm > 0 else Words("slow", "偏慢")
     return say(
         "**{n}’s clock runs {way}** by {percent:g} %, and so do its timers; but Raft’s safety does"
         " not depend on clocks.",
         "**{n} 的时钟{way}**（{percent:g}%）：它的定时器也一样；但 Raft 的安全性不依赖时钟。",
         n=m.actor,
-        way=way,
+        way=speed,
         percent=abs(ppm) / 10_000,
     )
 
@@ -316,46 +316,48 @@ def partition(m: Moment) -> Words:
             a=m.get("sender"),
             b=m.get("receiver"),
         )
-    groups = _sides(m)
+    groups = _list_partition_sides(m)
     return say(
         "**The network splits: {shown}.** {who}",
         "**网络分裂：{shown}。**{who}",
         shown=" | ".join(" ".join(group) for group in groups) or "?",
-        who=_who_decides(m, groups),
+        who=_describe_majority_side(m, groups),
     )
 
 
-def _sides(m: Moment) -> tuple[tuple[str, ...], ...]:
+def _list_partition_sides(m: Moment) -> tuple[tuple[str, ...], ...]:
     """Return the groups that the fault names, and the rest."""
-    named = tuple(tuple(group) for group in m.get("groups", ()))
-    rest = tuple(name for name in m.after["nodes"] if not any(name in group for group in named))
-    return (*named, rest) if rest else named
+    groups = tuple(tuple(group) for group in m.get("groups", ()))
+    other_servers = tuple(
+        name for name in m.after["nodes"] if not any(name in group for group in groups)
+    )
+    return (*groups, other_servers) if other_servers else groups
 
 
-def _who_decides(m: Moment, groups: tuple[tuple[str, ...], ...]) -> Words:
+def _describe_majority_side(m: Moment, groups: tuple[tuple[str, ...], ...]) -> Words:
     voters = configuration(m.after)["voters"]
-    need = m.past.quorum(len(voters))
+    quorum = m.past.quorum(len(voters))
     alive = running(m.after)
-    able = next(
+    majority_side = next(
         (
             group
             for group in groups
-            if sum(name in voters and name in alive for name in group) >= need
+            if sum(name in voters and name in alive for name in group) >= quorum
         ),
         None,
     )
-    if able is None:
+    if majority_side is None:
         return say(
             "No side has {need} of {size} servers, so none can decide.",
             "没有一边达到 {size} 个中的 {need} 个：什么也决定不了。",
-            need=need,
+            need=quorum,
             size=len(voters),
         )
     return say(
         "Only the side of {n} has a quorum ({need} of {size}) and decides.",
         "只有 {n} 这一边达到法定人数（{need}/{size}），能做决定。",
-        n=able[0],
-        need=need,
+        n=majority_side[0],
+        need=quorum,
         size=len(voters),
     )
 
@@ -371,7 +373,7 @@ def heal(m: Moment) -> Words:
     terms = sorted(
         {node["term"] for node in m.after["nodes"].values() if node["status"] != "stopped"}
     )
-    meet = (
+    term_note = (
         say(
             " Servers with terms {a} to {b} are connected again, and the highest term wins.",
             "处于任期 {a} 到 {b} 的服务器重新连通，以最高的任期为准。",
@@ -381,12 +383,16 @@ def heal(m: Moment) -> Words:
         if len(terms) > 1
         else Words("", "")
     )
-    return say("**The network is restored.**{meet}", "**网络已完全恢复。**{meet}", meet=meet)
+    return say("**The network is restored.**{meet}", "**网络已完全恢复。**{meet}", meet=term_note)
 
 
 def network(m: Moment) -> Words:
     """Describe the new settings of the network."""
-    changes = [_TUNED[name](value) for name, value in m.step.detail.items() if name in _TUNED]
+    changes = [
+        _NETWORK_SETTINGS[name](value)
+        for name, value in m.step.detail.items()
+        if name in _NETWORK_SETTINGS
+    ]
     return say(
         "**The network changes:** {what}.",
         "**网络状况改变：**{what}。",
@@ -394,7 +400,7 @@ def network(m: Moment) -> Words:
     )
 
 
-_TUNED: dict[str, Callable[[float], Words]] = {
+_NETWORK_SETTINGS: dict[str, Callable[[float], Words]] = {
     "loss": lambda v: say("{p:g} % of messages are lost", "{p:g}% 的消息会丢失", p=100 * v),
     "duplication": lambda v: say("{p:g} % arrive twice", "{p:g}% 会重复到达", p=100 * v),
     "reordering": lambda v: (

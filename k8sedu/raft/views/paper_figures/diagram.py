@@ -60,8 +60,8 @@ class Picture:
 
     def svg(self, theme: Theme | None = None) -> str:
         """Return the picture as SVG text, always with the same bytes."""
-        chosen: Theme = theme or ("dark" if self.theme == "dark" else "light")
-        return still(self.scene, title=self.title, theme=chosen, language=self.language)
+        effective_theme: Theme = theme or ("dark" if self.theme == "dark" else "light")
+        return still(self.scene, title=self.title, theme=effective_theme, language=self.language)
 
     def save(self, path: str | File) -> File:
         """Write the picture as SVG, PNG, PDF or PPTX, as the suffix of `path` says."""
@@ -153,15 +153,15 @@ def role_diagram(
         for source, target, *_ in TRANSITIONS
         if source in roles and target in roles
     )
-    shapes = [shape for source, target in pairs for shape in _arrow(source, target)]
-    shapes += [shape for role in roles for shape in _role(role)]
+    shapes = [shape for source, target in pairs for shape in _draw_transition(source, target)]
+    shapes += [shape for role in roles for shape in _draw_role(role)]
     caption = Words(
         "**Every server starts as a follower.** It starts an election if it receives nothing from a"
         " leader, and becomes leader only with a majority of votes.",
         "**每台服务器启动时都是跟随者。** 收不到领导者的消息就发起选举；获得多数选票才成为领导者。",
     )
     scene = Scene(
-        shapes=(*_entrance(), *shapes),
+        shapes=(*_draw_start_arrow(), *shapes),
         caption=caption,
         width=904,
         height=530 if pre_vote else 330,
@@ -175,22 +175,20 @@ def role_diagram(
     )
 
 
-def _role(role: str) -> Iterator[Shape]:
+def _draw_role(role: str) -> Iterator[Shape]:
     x, y = PLACES[role]
-    words = ROLE_WORDS[role]
-    looks = LOOKS[role]
-    yield Circle(
-        f"role/{role}", x, y, _radius_at((x, y)), label=words, **{"fill": "paper", **looks}
-    )
-    ink = f"on:{looks['fill']}" if "fill" in looks else "ink"
+    name = ROLE_WORDS[role]
+    style = LOOKS[role]
+    yield Circle(f"role/{role}", x, y, _radius_at((x, y)), label=name, **{"fill": "paper", **style})
+    ink = f"on:{style['fill']}" if "fill" in style else "ink"
     if role == "leader":
         yield Icon("role/leader/crown", x, y - 30, "crown", size=22, fill=ink)
-    chinese, _, english = words.zh.partition(" ")
+    chinese, _, english = name.zh.partition(" ")
     yield Label(
         f"role/{role}/name",
         x,
         y - 1,
-        Words(words.en, chinese),
+        Words(name.en, chinese),
         size=LETTERS,
         weight=600,
         fill=ink,
@@ -198,11 +196,11 @@ def _role(role: str) -> Iterator[Shape]:
     yield Label(f"role/{role}/term", x, y + 18, Words("", english), size=LETTERS, fill=ink)
 
 
-def _radius_at(place: tuple[float, float]) -> float:
-    return WIDE_RADIUS if place == PLACES["pre_candidate"] else RADIUS
+def _radius_at(center: tuple[float, float]) -> float:
+    return WIDE_RADIUS if center == PLACES["pre_candidate"] else RADIUS
 
 
-def _entrance() -> Iterator[Shape]:
+def _draw_start_arrow() -> Iterator[Shape]:
     x, y = PLACES["follower"]
     yield Line("edge/start", x - RADIUS - 62, y, x - RADIUS - 5, y, stroke="muted", arrow=True)
     yield Label(
@@ -215,45 +213,45 @@ def _entrance() -> Iterator[Shape]:
     )
 
 
-def _arrow(source: str, target: str) -> Iterator[Shape]:
+def _draw_transition(source: str, target: str) -> Iterator[Shape]:
     """Draw one arrow and its label; several events with the same source and target share it."""
     route = ROUTES.get((source, target), Route())
     events = [transition.label for transition in TRANSITIONS if transition[:2] == (source, target)]
     if source == target:
-        d, (x, y) = _loop(PLACES[source], route)
+        path, (x, y) = _build_loop_path(PLACES[source], route)
     else:
-        d, (x, y) = _bow(PLACES[source], PLACES[target], route)
-    role = "muted" if "pre_candidate" in (source, target) else "ink"
-    english = "; ".join(words.en for words in events)
-    chinese = "；".join(words.zh for words in events)
+        path, (x, y) = _build_arc_path(PLACES[source], PLACES[target], route)
+    color = "muted" if "pre_candidate" in (source, target) else "ink"
+    english = "; ".join(event.en for event in events)
+    chinese = "；".join(event.zh for event in events)
     name = Words(f"{source} → {target}: {english}", f"{source} → {target}：{chinese}")
-    yield Path(f"edge/{source}/{target}", d, stroke=role, label=name)
-    lines = [line for words in events for line in _lines(words, route.room)]
+    yield Path(f"edge/{source}/{target}", path, stroke=color, label=name)
+    lines = [line for event in events for line in _wrap_label(event, route.room)]
     top = y + route.dy - LINE_HEIGHT * (len(lines) * route.rise - 0.5)
     for row, line in enumerate(lines):
-        place = (x + route.dx, top + row * LINE_HEIGHT)
+        position = (x + route.dx, top + row * LINE_HEIGHT)
         yield Label(
             f"edge/{source}/{target}/{row}",
-            *place,
+            *position,
             line,
             anchor=route.anchor,
             size=LETTERS,
-            fill=role,
+            fill=color,
             halo="paper",
         )
 
 
-def _lines(words: Words, width: float) -> list[Words]:
+def _wrap_label(label: Words, width: float) -> list[Words]:
     """Wrap a label so that it fits between two roles, in both languages."""
     return [
         Words(*pair)
         for pair in zip_longest(
-            wrap(words.en, width, LETTERS), wrap(words.zh, width, LETTERS), fillvalue=""
+            wrap(label.en, width, LETTERS), wrap(label.zh, width, LETTERS), fillvalue=""
         )
     ]
 
 
-def _bow(start: _Point, end: _Point, route: Route) -> tuple[str, _Point]:
+def _build_arc_path(start: _Point, end: _Point, route: Route) -> tuple[str, _Point]:
     """Return the path of an arrow between two circles, and its middle."""
     x1, y1 = start
     x2, y2 = end
@@ -264,23 +262,23 @@ def _bow(start: _Point, end: _Point, route: Route) -> tuple[str, _Point]:
     apex_y = (y1 + y2) / 2 + route.bow * normal_y
     # A quadratic Bézier curve gets only halfway to its control point.
     control = apex_x + route.bow * normal_x, apex_y + route.bow * normal_y
-    tail = _towards(start, control, _radius_at(start) + 3)
-    tip = _towards(end, control, _radius_at(end) + 5)
-    head = arrow_head(*_towards(tip, control, _ARROW_HEAD_LENGTH), *tip)
-    path = f"M{_xy(tail)}Q{_xy(control)} {_xy(tip)}{head}"
+    tail = _move_toward(start, control, _radius_at(start) + 3)
+    tip = _move_toward(end, control, _radius_at(end) + 5)
+    head = arrow_head(*_move_toward(tip, control, _ARROW_HEAD_LENGTH), *tip)
+    path = f"M{_format_point(tail)}Q{_format_point(control)} {_format_point(tip)}{head}"
     return path, _find_midpoint(_find_midpoint(tail, tip), control)
 
 
-def _loop(centre: _Point, route: Route) -> tuple[str, _Point]:
+def _build_loop_path(center: _Point, route: Route) -> tuple[str, _Point]:
     """Return the path of an arrow from a circle back to itself, and its outermost point."""
-    radius = _radius_at(centre)
-    tail = _around(centre, radius + 4, route.bow - 17)
-    tip = _around(centre, radius + 4, route.bow + 17)
-    tail_control = _around(centre, radius + 56, route.bow - 24)
-    tip_control = _around(centre, radius + 56, route.bow + 24)
-    curve = f"M{_xy(tail)}C{_xy(tail_control)} {_xy(tip_control)} {_xy(tip)}"
-    head = arrow_head(*_towards(tip, tip_control, _ARROW_HEAD_LENGTH), *tip)
-    return curve + head, _around(centre, radius + 42, route.bow)
+    radius = _radius_at(center)
+    tail = _point_on_circle(center, radius + 4, route.bow - 17)
+    tip = _point_on_circle(center, radius + 4, route.bow + 17)
+    tail_control = _point_on_circle(center, radius + 56, route.bow - 24)
+    tip_control = _point_on_circle(center, radius + 56, route.bow + 24)
+    curve = f"M{_format_point(tail)}C{_format_point(tail_control)} {_format_point(tip_control)} {_format_point(tip)}"
+    head = arrow_head(*_move_toward(tip, tip_control, _ARROW_HEAD_LENGTH), *tip)
+    return curve + head, _point_on_circle(center, radius + 42, route.bow)
 
 
 def _find_midpoint(start: _Point, end: _Point) -> _Point:
@@ -289,17 +287,17 @@ def _find_midpoint(start: _Point, end: _Point) -> _Point:
     return 0.5 * x1 + 0.5 * x2, 0.5 * y1 + 0.5 * y2
 
 
-def _towards(start: _Point, end: _Point, distance: float) -> _Point:
+def _move_toward(start: _Point, end: _Point, distance: float) -> _Point:
     x1, y1 = start
     x2, y2 = end
     length = math.hypot(x2 - x1, y2 - y1)
     return x1 + (x2 - x1) * distance / length, y1 + (y2 - y1) * distance / length
 
 
-def _around(centre: _Point, distance: float, degrees: float) -> _Point:
+def _point_on_circle(center: _Point, radius: float, degrees: float) -> _Point:
     angle = math.radians(degrees)
-    return centre[0] + distance * math.sin(angle), centre[1] - distance * math.cos(angle)
+    return center[0] + radius * math.sin(angle), center[1] - radius * math.cos(angle)
 
 
-def _xy(point: tuple[float, float]) -> str:
+def _format_point(point: tuple[float, float]) -> str:
     return f"{fixed(point[0])},{fixed(point[1])}"

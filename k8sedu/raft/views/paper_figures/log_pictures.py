@@ -49,9 +49,9 @@ class Block(NamedTuple):
 
     def corner(self, row: int, index: int) -> tuple[float, float]:
         """Return the upper left corner of an entry."""
-        across = self.wide + PITCH - BOX
-        down = self.high + ROW - BOX
-        return self.x + (index - 1) * across, self.y + row * down
+        column_pitch = self.wide + PITCH - BOX
+        row_pitch = self.high + ROW - BOX
+        return self.x + (index - 1) * column_pitch, self.y + row * row_pitch
 
     def box(
         self, row: int, index: int, term: int, *, is_doomed: bool = False, command: str = ""
@@ -69,10 +69,12 @@ class Block(NamedTuple):
         else:
             fill = role
             ink = f"on:{role}"
-        place = *self.corner(row, index), self.wide, self.high
-        own = f"{self.id}/{row}/{index}"
-        edge = 1 if self.is_pale and not is_doomed else 1.5
-        outline = Rect(own, *place, r=4, fill=fill, stroke=role, dashed=is_doomed, width=edge)
+        bounds = *self.corner(row, index), self.wide, self.high
+        shape_id = f"{self.id}/{row}/{index}"
+        stroke_width = 1 if self.is_pale and not is_doomed else 1.5
+        outline = Rect(
+            shape_id, *bounds, r=4, fill=fill, stroke=role, dashed=is_doomed, width=stroke_width
+        )
         term_top = BOX / 2 - 2 if command else BOX / 2
         texts = [TextRow("term", str(term), top=term_top, fill=ink)]
         if command:
@@ -119,7 +121,7 @@ def log_repair(
     shapes += old.indices(max(map(len, before.values())))
     shapes += new.indices(max(map(len, after.values())))
     for row, (name, terms) in enumerate(before.items()):
-        shapes += _repaired_row(row, name, terms, after, (old, new), is_leader=name == leader)
+        shapes += _draw_repair_row(row, name, terms, after, (old, new), is_leader=name == leader)
         if name != leader:
             icon, role = ("check", "good") if votes.get(name) else ("cross", "bad")
             shapes.append(
@@ -147,7 +149,7 @@ def log_repair(
     )
 
 
-def _repaired_row(
+def _draw_repair_row(
     row: int,
     name: str,
     terms: Sequence[int],
@@ -158,8 +160,8 @@ def _repaired_row(
 ) -> Iterator[Shape]:
     old, new = blocks
     middle = old.y + row * ROW + BOX / 2
-    shown = Words(name, "领导者") if name == "leader" else name
-    yield body_right(f"name/{row}", old.x - 12, middle, shown, weight=600 if is_leader else 400)
+    label = Words(name, "领导者") if name == "leader" else name
+    yield body_right(f"name/{row}", old.x - 12, middle, label, weight=600 if is_leader else 400)
     yield Line(f"arrow/{row}", new.x - 32, middle, new.x - 10, middle, stroke="muted", arrow=True)
     for index, term in enumerate(terms, start=1):
         is_kept = index <= len(after[name]) and after[name][index - 1] == term
@@ -174,7 +176,7 @@ def figure_8(*, language: str | None = None, theme: Paper = "auto") -> Picture:
     """
     shapes: list[Shape] = []
     for column, name in enumerate(FIGURE_8):
-        shapes += _panel(name, 14.0 + column * _PANEL_WIDTH)
+        shapes += _draw_panel(name, 14.0 + column * _PANEL_WIDTH)
     last_panel_x = 14 + 4 * _PANEL_WIDTH
     shapes.append(Label("or", last_panel_x - 24, 22, Words("or", "或者"), fill="muted"))
     caption = Words(
@@ -189,11 +191,11 @@ def figure_8(*, language: str | None = None, theme: Paper = "auto") -> Picture:
     return Picture(scene, title, language, theme)
 
 
-def _panel(name: str, x: float) -> Iterator[Shape]:
+def _draw_panel(name: str, x: float) -> Iterator[Shape]:
     panel = FIGURE_8[name]
     block = Block(f"panel/{name}", x + 42, 62)
-    leader, leads_term = _leader(name)
-    down = {server for server in FIGURE_8_SERVERS if _is_down(server, name)}
+    leader, leader_term = _find_leader(name)
+    crashed = {server for server in FIGURE_8_SERVERS if _is_down(server, name)}
     yield bold_text(f"panel/{name}/letter", block.x, 22, f"({name})", size=15)
     yield from block.indices(max(map(len, panel.logs.values())))
     for row, server in enumerate(FIGURE_8_SERVERS):
@@ -203,18 +205,18 @@ def _panel(name: str, x: float) -> Iterator[Shape]:
             block.x - 10,
             middle,
             server,
-            fill="muted" if server in down else "ink",
+            fill="muted" if server in crashed else "ink",
         )
-        if server == leader and server not in down:
+        if server == leader and server not in crashed:
             yield Icon(
                 f"panel/{name}/crown",
                 block.x - 22,
                 middle - 17,
                 "crown",
                 size=13,
-                fill=term_role(leads_term),
+                fill=term_role(leader_term),
             )
-        if server in down:
+        if server in crashed:
             yield Icon(
                 f"panel/{name}/{server}/down", block.x - 34, middle, "cross", size=12, fill="grey"
             )
@@ -241,11 +243,13 @@ def _is_down(server: str, panel: str) -> bool:
     return bool(changes) and changes[-1] == "crash"
 
 
-def _leader(panel: str) -> tuple[str, int]:
+def _find_leader(panel: str) -> tuple[str, int]:
     """Return the winner of the last election before a panel, and its term; the name is empty if the
     peers' logs are newer, as in (e).
     """
     logs = FIGURE_8[panel].logs
-    last = [action for action in story(panel) if action.kind == "elect"][-1]
-    votes = 1 + sum(recency(logs[peer]) <= recency(logs[last.server]) for peer in last.peers)
-    return (last.server if votes >= majority(len(logs)) else "", last.term)
+    election = [action for action in story(panel) if action.kind == "elect"][-1]
+    votes = 1 + sum(
+        recency(logs[peer]) <= recency(logs[election.server]) for peer in election.peers
+    )
+    return (election.server if votes >= majority(len(logs)) else "", election.term)

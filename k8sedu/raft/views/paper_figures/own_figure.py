@@ -62,7 +62,7 @@ def situation_figure(
     '2'
     """
     exam = situation if isinstance(situation, Situation) else Situation(situation)
-    block = _block(exam.servers)
+    block = _lay_out_logs(exam.servers)
     longest = max(len(server.log) for server in exam.servers)
     right = block.corner(0, max(longest, 2) + 1)[0]
     bottom = block.corner(len(exam.servers), 1)[1]
@@ -72,13 +72,13 @@ def situation_figure(
     ]
     statuses = {(fate.index, fate.term): fate.status for fate in exam.fates} if answers else {}
     for row, server in enumerate(exam.servers):
-        shapes += _row(block, row, server, statuses)
-    for column in _columns(exam, answers=answers):
-        shapes += _column(column, block, right + GAP)
+        shapes += _draw_log_row(block, row, server, statuses)
+    for column in _build_columns(exam, answers=answers):
+        shapes += _draw_column(column, block, right + GAP)
         right += GAP + column.width
-    shapes += _rules(block, len(exam.servers), right)
+    shapes += _draw_row_separators(block, len(exam.servers), right)
     if answers:
-        shapes += _key(block.x, bottom + 4)
+        shapes += _draw_legend(block.x, bottom + 4)
         right = max(right, block.x + 30 + widest(KEY["safe"]))
         bottom = bottom + 76
     width = max(right + 8, block.x + widest(HEADING) + 4, min(widest(title, 17, weight=600), 600))
@@ -86,19 +86,24 @@ def situation_figure(
     return Picture(scene, title, language, theme)
 
 
-def _block(servers: Sequence[Given]) -> Block:
-    names = max(widest(server.name, SIZE, weight=600) for server in servers)
-    has_signs = any(server.is_leader or server.is_down for server in servers)
+def _lay_out_logs(servers: Sequence[Given]) -> Block:
+    name_width = max(widest(server.name, SIZE, weight=600) for server in servers)
+    has_icons = any(server.is_leader or server.is_down for server in servers)
     texts = [str(text) for server in servers for text in (*server.log, *server.commands)]
-    wide = max(BOX, round(max(map(widest, texts), default=0)) + 10)
-    high = WITH_COMMAND if any(any(server.commands) for server in servers) else BOX
-    icon_width = 22 if has_signs else 0
+    box_width = max(BOX, round(max(map(widest, texts), default=0)) + 10)
+    box_height = WITH_COMMAND if any(any(server.commands) for server in servers) else BOX
+    icon_width = 22 if has_icons else 0
     return Block(
-        id="log", x=round(names + 18 + icon_width), y=TOP, wide=wide, high=high, is_pale=True
+        id="log",
+        x=round(name_width + 18 + icon_width),
+        y=TOP,
+        wide=box_width,
+        high=box_height,
+        is_pale=True,
     )
 
 
-def _row(
+def _draw_log_row(
     block: Block, row: int, server: Given, statuses: dict[tuple[int, int], Status]
 ) -> Iterator[Shape]:
     middle = block.corner(row, 1)[1] + block.high / 2
@@ -114,43 +119,46 @@ def _row(
         yield from block.box(row, index, term, is_doomed=is_unsafe, command=server.command(index))
         if status == "doomed":
             x, y = block.corner(row, index)
-            yield from _cross(f"log/{row}/{index}/never", x + block.wide, y)
+            yield from _draw_cross(f"log/{row}/{index}/never", x + block.wide, y)
 
 
-def _rules(block: Block, rows: int, right: float) -> Iterator[Shape]:
+def _draw_row_separators(block: Block, rows: int, right: float) -> Iterator[Shape]:
     """Draw a hairline between the rows, which leads the eye from a log to its facts."""
     for row in range(1, rows):
         y = block.corner(row, 1)[1] - (ROW - BOX) / 2
         yield Line(f"rule/{row}", 2, y, right + 4, y, width=0.5, layer=-1)
 
 
-def _cross(own: str, x: float, y: float) -> Iterator[Shape]:
+def _draw_cross(shape_id: str, x: float, y: float) -> Iterator[Shape]:
     """Mark the upper right corner of a box that can never be committed."""
-    yield Circle(f"{own}/ground", x - 3, y + 1, 6, fill="paper", layer=2)
-    yield Icon(own, x - 3, y + 1, "cross", size=12, layer=2)
+    yield Circle(f"{shape_id}/ground", x - 3, y + 1, 6, fill="paper", layer=2)
+    yield Icon(shape_id, x - 3, y + 1, "cross", size=12, layer=2)
 
 
-def _columns(exam: Situation, *, answers: bool) -> list[Column]:
-    typed = exam.typed
-    terms = [_number(each.term) for each in typed]
-    commit_indexes = [_number(each.commit_index) for each in typed]
-    states = [_state(each) for each in typed]
+def _build_columns(exam: Situation, *, answers: bool) -> list[Column]:
+    servers = exam.typed
+    terms = [_format_number(server.term) for server in servers]
+    commit_indexes = [_format_number(server.commit_index) for server in servers]
+    states = [_describe_state(server) for server in servers]
     columns = [
         Column("term", Words("current term", "当前任期"), terms),
         Column("commit", Words("commit index", "提交索引"), commit_indexes),
         Column("state", Words("state", "状态"), states),
     ]
     if answers:
-        cells = [_verdict(exam.ballots[each.name], each, len(typed)) for each in typed]
+        cells = [
+            _describe_electability(exam.ballots[server.name], server, len(servers))
+            for server in servers
+        ]
         columns.append(Column("votes", Words("can be elected", "能否当选"), cells))
     return [column for column in columns if any(column.cells)]
 
 
-def _number(value: int | None) -> str:
+def _format_number(value: int | None) -> str:
     return "" if value is None else str(value)
 
 
-def _state(server: Given) -> str | Words:
+def _describe_state(server: Given) -> str | Words:
     if server.is_leader and server.is_down:
         return Words("crashed leader", "已宕机的领导者")
     if server.is_leader:
@@ -158,7 +166,7 @@ def _state(server: Given) -> str | Words:
     return Words("crashed", "已宕机") if server.is_down else ""
 
 
-def _verdict(ballot: Ballot, server: Given, size: int) -> Words:
+def _describe_electability(ballot: Ballot, server: Given, size: int) -> Words:
     if server.is_down:
         votes = Words("if restarted: {k} of {s} votes", "重启后：{k}/{s} 票")
         return say(*votes, k=len(ballot.granted), s=size)
@@ -166,7 +174,7 @@ def _verdict(ballot: Ballot, server: Given, size: int) -> Words:
     return say("{v}: {k} of {s} votes", "{v}：{k}/{s} 票", v=verdict, k=len(ballot.granted), s=size)
 
 
-def _column(column: Column, block: Block, left: float) -> Iterator[Shape]:
+def _draw_column(column: Column, block: Block, left: float) -> Iterator[Shape]:
     x = round(left + column.width / 2, 1)
     yield Label(f"{column.id}/heading", x, block.y - 14, column.heading, fill="muted")
     for row, cell in enumerate(column.cells):
@@ -175,14 +183,14 @@ def _column(column: Column, block: Block, left: float) -> Iterator[Shape]:
             yield Label(f"{column.id}/{row}", x, y, cell, size=SIZE)
 
 
-def _key(x: float, top: float) -> Iterator[Shape]:
-    for number, (status, words) in enumerate(KEY.items()):
+def _draw_legend(x: float, top: float) -> Iterator[Shape]:
+    for number, (status, label) in enumerate(KEY.items()):
         y = top + 24 * number
         is_safe = status == "safe"
         fill = "tint:grey" if is_safe else "paper"
         yield Rect(
             f"key/{status}", x, y, 18, 18, r=3, fill=fill, stroke="muted", dashed=not is_safe
         )
-        yield body_text(f"key/{status}/text", x + 26, y + 9, words)
+        yield body_text(f"key/{status}/text", x + 26, y + 9, label)
         if status == "doomed":
-            yield from _cross("key/never", x + 18, y)
+            yield from _draw_cross("key/never", x + 18, y)

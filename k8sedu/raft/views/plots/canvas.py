@@ -253,8 +253,10 @@ class Canvas:
         """Write the first of these labels that fits between two times, indented by `indent` points;
         return False if none fits.
         """
-        room = (end - start) * self.points_per_x - indent - 2
-        text = self._first_that_fits(texts, room / BOLD - 4 if "fontweight" in style else room)
+        width_pt = (end - start) * self.points_per_x - indent - 2
+        text = self._first_that_fits(
+            texts, width_pt / BOLD - 4 if "fontweight" in style else width_pt
+        )
         if text:
             x = start + indent / self.points_per_x
             self.ax.text(
@@ -277,7 +279,7 @@ class Canvas:
         """
         text = self._first_that_fits(texts, (end - start) * self.points_per_x - 12)
         if text:
-            rim = [withStroke(linewidth=4, foreground=self.colour("paper"))]
+            halo = [withStroke(linewidth=4, foreground=self.colour("paper"))]
             self.ax.text(
                 (start + end) / 2,
                 y,
@@ -287,13 +289,18 @@ class Canvas:
                 ha="center",
                 va="center_baseline",
                 zorder=5,
-                path_effects=rim,
+                path_effects=halo,
             )
         return bool(text)
 
-    def _first_that_fits(self, texts: Sequence[Words | str], room: float) -> str:
+    def _first_that_fits(self, texts: Sequence[Words | str], width_pt: float) -> str:
         return next(
-            (text for text in map(self.say, texts) if text_width(text, scale_pt(SMALL)) <= room), ""
+            (
+                text
+                for text in map(self.say, texts)
+                if text_width(text, scale_pt(SMALL)) <= width_pt
+            ),
+            "",
         )
 
     # -- moments ------------------------------------------------------------------------
@@ -303,7 +310,7 @@ class Canvas:
     ) -> None:
         """Draw an icon of the stage, with an outline that separates it from the background."""
         path, is_stroked = icon_path(name)
-        rim = [withStroke(linewidth=4.5, foreground=self.colour("paper"))]
+        halo = [withStroke(linewidth=4.5, foreground=self.colour("paper"))]
         width = 1.8 if is_stroked else 0.6
         self.ax.plot(
             [x],
@@ -313,7 +320,7 @@ class Canvas:
             markersize=size,
             markeredgewidth=width,
             zorder=7,
-            path_effects=rim,
+            path_effects=halo,
             clip_on=False,
             gid=gid or None,
             markerfacecolor="none" if is_stroked else self.colour(role),
@@ -347,7 +354,7 @@ class Canvas:
             linestyle=dashes,
         )
         self.ax.add_patch(patch)
-        self._cross(end, is_lost=is_lost)
+        self._mark_loss(end, is_lost=is_lost)
 
     def thread(
         self, start: _Point, end: _Point, *, role: str, is_lost: bool, is_reply: bool
@@ -356,9 +363,9 @@ class Canvas:
         draws them all at once.
         """
         self._thin_lines.setdefault((role, is_lost, is_reply), []).append((start, end))
-        self._cross(end, is_lost=is_lost)
+        self._mark_loss(end, is_lost=is_lost)
 
-    def _draw_threads(self) -> None:
+    def _draw_thin_lines(self) -> None:
         for (role, is_lost, is_reply), lines in self._thin_lines.items():
             style: Any = (0, (3, 2)) if is_lost else "-"
             width = 0.5 if is_reply else 0.9
@@ -369,7 +376,7 @@ class Canvas:
                 autolim=False,
             )
 
-    def _cross(self, end: tuple[float, float], *, is_lost: bool) -> None:
+    def _mark_loss(self, end: tuple[float, float], *, is_lost: bool) -> None:
         if is_lost:
             self.ax.plot(
                 *end,
@@ -446,9 +453,9 @@ class Canvas:
         self.right_in = max(
             RIGHT_IN, *(text_width(name, scale_pt(NORMAL)) / 66 + 0.1 for _, name in ends)
         )
-        places = spread([y for y, _ in ordered], scale_pt(13) / self.points_per_y)
+        positions = spread([y for y, _ in ordered], scale_pt(13) / self.points_per_y)
         x = self.ax.get_xlim()[1] + 6 / self.points_per_x
-        for y, (_, name) in zip(places, ordered, strict=True):
+        for y, (_, name) in zip(positions, ordered, strict=True):
             self.ax.text(
                 x,
                 y,
@@ -471,12 +478,12 @@ class Canvas:
 
     def name(self, x: float, y: float, text: str, *, role: str) -> None:
         """Draw a point on a line, with the line's name beside it."""
-        rim = [withStroke(linewidth=3, foreground=self.colour("paper"))]
+        halo = [withStroke(linewidth=3, foreground=self.colour("paper"))]
         style: dict[str, Any] = {
             "fontsize": scale_pt(SMALL),
             "fontweight": "bold",
             "color": self.colour("ink"),
-            "path_effects": rim,
+            "path_effects": halo,
             "zorder": 6,
         }
         self.ax.plot([x], [y], marker="o", markersize=5, color=self.colour(role), zorder=5)
@@ -488,28 +495,28 @@ class Canvas:
 
     def key(self, entries: Sequence[tuple[dict[str, Any], Words]]) -> None:
         """Add a legend of small samples with labels, in one line above the chart."""
-        self._set_key([(bar_sample(paint), self.say(words)) for paint, words in entries])
+        self._set_legend([(bar_sample(paint), self.say(label)) for paint, label in entries])
 
-    def _set_key(self, samples: list[tuple[DrawingArea, str]]) -> None:
-        for name, (role, words) in self.bare_icons.items():
-            samples.append((icon_sample(name, role, self.theme), self.say(words)))
+    def _set_legend(self, samples: list[tuple[DrawingArea, str]]) -> None:
+        for name, (role, label) in self.bare_icons.items():
+            samples.append((icon_sample(name, role, self.theme), self.say(label)))
         self._legend_lines = in_lines(samples, self.theme, self._width_points())
 
     def letters(self, entries: Sequence[tuple[str, str, Words, bool]]) -> None:
         """Add a legend of tokens, given as (letter, role, label, whether it is a ring)."""
         samples = [
-            (token_sample(letter, role, self.theme, is_ring=is_ring), self.say(words))
-            for letter, role, words, is_ring in entries
+            (token_sample(letter, role, self.theme, is_ring=is_ring), self.say(label))
+            for letter, role, label, is_ring in entries
         ]
-        self._set_key(samples)
+        self._set_legend(samples)
 
     def finish(self, title: Words) -> Axes:
         """Draw labels, legend and title above the axes, and return the Axes."""
         describe_axes(self.ax, tuple(self.description), self.language)
-        self._draw_threads()
-        height = self._write_rules()
+        self._draw_thin_lines()
+        height = self._write_moment_labels()
         for line in reversed(self._legend_lines):
-            place = self.ax.transAxes + ScaledTranslation(
+            transform = self.ax.transAxes + ScaledTranslation(
                 0, (height + 5) / 72, self.ax.figure.dpi_scale_trans
             )
             box = AnchoredOffsetbox(
@@ -519,7 +526,7 @@ class Canvas:
                 borderpad=0,
                 frameon=False,
                 bbox_to_anchor=(0, 1),
-                bbox_transform=place,
+                bbox_transform=transform,
             )
             self.ax.add_artist(box)
             height += scale_pt(20)
@@ -547,23 +554,23 @@ class Canvas:
             )
         )
 
-    def _write_rules(self) -> float:
+    def _write_moment_labels(self) -> float:
         """Write the labels of moments, each in the lowest row with enough room; return their total
         height in points.
         """
-        ends: list[float] = []
+        row_ends: list[float] = []
         row_height = scale_pt(13)
         for x, text in sorted(self._moment_labels):
             start = (x - self.ax.get_xlim()[0]) * self.points_per_x
             width = text_width(text, scale_pt(SMALL)) + 8
             # A label that would overflow goes left of its moment, away from labels beside the Axes.
-            is_last = start + width > self._width_points()
-            left = start - width if is_last else start
-            row = next((row for row, end in enumerate(ends) if end <= left), len(ends))
-            if row < len(ends):
-                ends[row] = left + width
+            overflows = start + width > self._width_points()
+            left = start - width if overflows else start
+            row = next((row for row, end in enumerate(row_ends) if end <= left), len(row_ends))
+            if row < len(row_ends):
+                row_ends[row] = left + width
             else:
-                ends.append(left + width)
+                row_ends.append(left + width)
             offset = 0, 3 + row_height * row
             self.ax.annotate(
                 text,
@@ -571,9 +578,9 @@ class Canvas:
                 xycoords=("data", "axes fraction"),
                 xytext=offset,
                 textcoords="offset points",
-                ha="right" if is_last else "left",
+                ha="right" if overflows else "left",
                 color=self.colour("muted"),
                 fontsize=scale_pt(SMALL),
                 annotation_clip=False,
             )
-        return row_height * len(ends) + (4 if ends else 0)
+        return row_height * len(row_ends) + (4 if row_ends else 0)

@@ -49,58 +49,59 @@ def election_cdf(
     () for none. The x axis ends at `max_ms`, by default where the slowest curve reaches 99 %; it is
     logarithmic if the range requires it.
     """
-    given = curves.values() if isinstance(curves, Mapping) else curves
-    ours = sorted(given, key=lambda curve: curve.median_ms or float("inf"))
-    behind = (
+    unsorted_curves = curves.values() if isinstance(curves, Mapping) else curves
+    measured = sorted(unsorted_curves, key=lambda curve: curve.median_ms or float("inf"))
+    paper_curves = (
         list(paper)
         if paper is not None
-        else [PAPER[curve.name] for curve in ours if curve.name in PAPER]
+        else [PAPER[curve.name] for curve in measured if curve.name in PAPER]
     )
     canvas = Canvas(ax, height_in=HEIGHT_IN, left_in=NUMBERS_IN, language=language, theme=theme)
-    colours = {
-        curve.name: SERIES_COLORS[number % len(SERIES_COLORS)] for number, curve in enumerate(ours)
+    colors = {
+        curve.name: SERIES_COLORS[number % len(SERIES_COLORS)]
+        for number, curve in enumerate(measured)
     }
-    _axis(canvas, [*ours, *behind], max_ms)
-    for curve in behind:
+    _set_up_axes(canvas, [*measured, *paper_curves], max_ms)
+    for curve in paper_curves:
         canvas.ax.plot(
-            *_line(curve),
-            color=canvas.colour(f"tint:{colours.get(curve.name, 'grey')}"),
+            *_sample_curve(curve),
+            color=canvas.colour(f"tint:{colors.get(curve.name, 'grey')}"),
             linewidth=7,
             solid_capstyle="round",
             zorder=2,
         )
-    for curve in ours:
-        times, shares = _line(curve)
+    for curve in measured:
+        times, shares = _sample_curve(curve)
         style = "steps-post" if curve.times_ms else "default"
         canvas.ax.plot(
             times,
             shares,
-            color=canvas.colour(colours[curve.name]),
+            color=canvas.colour(colors[curve.name]),
             linewidth=1.6,
             drawstyle=style,
             zorder=3,
         )
-    _names(canvas, ours, colours)
-    if behind:
-        ours_paint = {"facecolor": canvas.colour("blue"), "height": 0.14}
+    _label_curves(canvas, measured, colors)
+    if paper_curves:
+        measured_paint = {"facecolor": canvas.colour("blue"), "height": 0.14}
         paper_paint = {"facecolor": canvas.colour("tint:blue"), "height": 0.5}
         canvas.key(
             [
-                (ours_paint, Words("measured here", "本次测量")),
+                (measured_paint, Words("measured here", "本次测量")),
                 (paper_paint, Words("the paper's figure", "论文中的曲线")),
             ]
         )
-    return canvas.finish(sentences.of_elections(ours))
+    return canvas.finish(sentences.of_elections(measured))
 
 
-def _line(curve: Curve) -> tuple[list[float], list[float]]:
+def _sample_curve(curve: Curve) -> tuple[list[float], list[float]]:
     """Return the times and shares of about `POINTS` points, always including the last one."""
-    every = max(len(curve.points()) // POINTS, 1)
-    points = (*curve.points()[:-1:every], *curve.points()[-1:])
+    stride = max(len(curve.points()) // POINTS, 1)
+    points = (*curve.points()[:-1:stride], *curve.points()[-1:])
     return [time_ms for time_ms, _ in points], [share for _, share in points]
 
 
-def _axis(canvas: Canvas, curves: Sequence[Curve], max_ms: float | None) -> None:
+def _set_up_axes(canvas: Canvas, curves: Sequence[Curve], max_ms: float | None) -> None:
     starts = [curve.points()[0][0] for curve in curves if curve.points()]
     ends = [time_ms for curve in curves for time_ms, share in curve.points() if share <= 0.99]
     low = min(starts, default=1)
@@ -120,32 +121,32 @@ def _axis(canvas: Canvas, curves: Sequence[Curve], max_ms: float | None) -> None
     canvas.ax.set_ylabel(canvas.say(Words("completed elections", "已完成的选举")))
 
 
-def _names(canvas: Canvas, curves: Sequence[Curve], colours: dict[str, str]) -> None:
+def _label_curves(canvas: Canvas, curves: Sequence[Curve], colors: dict[str, str]) -> None:
     """Write each name beside its curve, at the first place where it does not overlap another
     name.
     """
-    taken: list[tuple[float, float, float]] = []
+    placed_boxes: list[tuple[float, float, float]] = []
     for curve in curves:
         width = text_width(curve.name, SMALL) + 14
-        places = [
+        positions = [
             (time_ms, share)
             for share in LABEL_SHARES
             if (time_ms := curve.quantile(share)) is not None
         ]
-        boxes = [(*canvas.in_points(*place), width) for place in places]
-        free = [
-            number
-            for number, box in enumerate(boxes)
-            if not any(_touch(box, other) for other in taken)
+        boxes = [(*canvas.in_points(*position), width) for position in positions]
+        free_indexes = [
+            index
+            for index, box in enumerate(boxes)
+            if not any(_labels_overlap(box, other) for other in placed_boxes)
         ]
-        if places:
-            number = free[0] if free else 0
-            taken.append(boxes[number])
-            canvas.name(*places[number], curve.name, role=colours[curve.name])
+        if positions:
+            index = free_indexes[0] if free_indexes else 0
+            placed_boxes.append(boxes[index])
+            canvas.name(*positions[index], curve.name, role=colors[curve.name])
 
 
-def _touch(one: tuple[float, float, float], other: tuple[float, float, float]) -> bool:
+def _labels_overlap(box: tuple[float, float, float], other_box: tuple[float, float, float]) -> bool:
     """Return whether two names with these positions and widths would overlap."""
-    x, y, width = one
-    other_x, other_y, other_width = other
+    x, y, width = box
+    other_x, other_y, other_width = other_box
     return x < other_x + other_width and other_x < x + width and abs(y - other_y) < 13

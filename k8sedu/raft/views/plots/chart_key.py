@@ -26,8 +26,8 @@ def bar_sample(paint: dict[str, Any]) -> DrawingArea:
     """Draw a piece of a bar, painted as in the chart."""
     area = DrawingArea(20, 12)
     height = 14 * paint.get("height", 0.6)
-    rest = {name: value for name, value in paint.items() if name != "height"}
-    area.add_artist(Rectangle((0, 6 - height / 2), 20, height, **rest))
+    style = {name: value for name, value in paint.items() if name != "height"}
+    area.add_artist(Rectangle((0, 6 - height / 2), 20, height, **style))
     return area
 
 

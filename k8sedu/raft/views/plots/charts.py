@@ -95,43 +95,55 @@ def term_timeline(
 
 def _draw_roles(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
     canvas.lanes(group)
-    seen = []
+    visible_roles = []
     for lane, name in enumerate(group):
-        stretches = list(canvas.visible(spans(trace, name, state)))
-        seen += _lane(canvas, lane, stretches)
-        canvas.description.append(description.describe_roles(name, stretches))
+        periods = list(canvas.visible(spans(trace, name, state)))
+        visible_roles += _draw_lane(canvas, lane, periods)
+        canvas.description.append(description.describe_roles(name, periods))
     lanes = {name: lane for lane, name in enumerate(group)}
-    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
-    canvas.key([(_sample(canvas, role), words) for role, words in ROLE_KEY.items() if role in seen])
+    _mark_incidents(canvas, trace, lambda step: lanes.get(step.actor))
+    canvas.key(
+        [
+            (_choose_legend_style(canvas, role), label)
+            for role, label in ROLE_KEY.items()
+            if role in visible_roles
+        ]
+    )
     title = sentences.of_terms(trace, start_us=canvas.start_us, end_us=canvas.end_us, lanes=group)
     return canvas.finish(title)
 
 
-def _lane(canvas: Canvas, lane: int, stretches: list[tuple[Span, State]]) -> list[str]:
+def _draw_lane(canvas: Canvas, lane: int, periods: list[tuple[Span, State]]) -> list[str]:
     """Draw the lane of one server, and return the roles for the legend."""
     labeled_term = -1
     follows_icon = False
-    for span, stood in stretches:
+    for span, server in periods:
         start, end = canvas.clip(span)
-        if stood.status != "up":
+        if server.status != "up":
             canvas.dashes(start, end, lane)
-            if not canvas.text_across(start, end, lane, [ABSENT[stood.status]], role="muted"):
-                _add_absence_to_key(canvas, stood.status)
+            if not canvas.text_across(start, end, lane, [ABSENT[server.status]], role="muted"):
+                _add_outage_to_legend(canvas, server.status)
             labeled_term = -1
             follows_icon = True
             continue
-        canvas.band(start, end, lane, HEIGHTS[stood.role], **_paint(canvas, stood.role, stood.term))
+        canvas.band(
+            start,
+            end,
+            lane,
+            HEIGHTS[server.role],
+            **_choose_band_style(canvas, server.role, server.term),
+        )
         # A term is written once, in the first band that is wide enough, and again for its leader.
-        needs_label = stood.role == "leader" or stood.term != labeled_term
+        needs_label = server.role == "leader" or server.term != labeled_term
         if needs_label and _label_band(
-            canvas, lane, (start, end), stood, follows_icon=follows_icon
+            canvas, lane, (start, end), server, follows_icon=follows_icon
         ):
-            labeled_term = stood.term
+            labeled_term = server.term
             follows_icon = False
-    return [stood.role for _, stood in stretches if stood.status == "up"]
+    return [server.role for _, server in periods if server.status == "up"]
 
 
-def _add_absence_to_key(canvas: Canvas, status: str) -> None:
+def _add_outage_to_legend(canvas: Canvas, status: str) -> None:
     icon, role = ABSENCE_ICONS[status]
     canvas.bare_icons[icon] = role, ABSENT[status]
 
@@ -153,70 +165,70 @@ def _label_band(
     return canvas.text_across(*times, lane, labels, role="ink")
 
 
-def _paint(canvas: Canvas, role: str, term: int) -> dict[str, Any]:
+def _choose_band_style(canvas: Canvas, role: str, term: int) -> dict[str, Any]:
     """Return the fill of a band with this role and term."""
-    strong = canvas.colour(term_role(term))
+    term_color = canvas.colour(term_role(term))
     paper = canvas.colour("paper")
     if role == "leader":
-        return {"facecolor": strong, "edgecolor": strong}
+        return {"facecolor": term_color, "edgecolor": term_color}
     if role == "follower":
         return {
             "facecolor": canvas.colour(f"tint:{term_role(term)}"),
-            "edgecolor": strong,
+            "edgecolor": term_color,
             "linewidth": 0.8,
         }
     return {
         "facecolor": paper,
-        "edgecolor": strong,
+        "edgecolor": term_color,
         "hatch": "//////" if role == "candidate" else ".....",
         "linewidth": 1.2,
     }
 
 
-def _sample(canvas: Canvas, role: str) -> dict[str, Any]:
+def _choose_legend_style(canvas: Canvas, role: str) -> dict[str, Any]:
     """Return the legend's sample of a role, in the color of term 1."""
-    return {**_paint(canvas, role, 1), "height": HEIGHTS[role]}
+    return {**_choose_band_style(canvas, role, 1), "height": HEIGHTS[role]}
 
 
-def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | None]) -> None:
+def _mark_incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | None]) -> None:
     """Mark every line of the script, every fault and every new leader: with an icon at the `height`
     of its server if the lane shows what it means, and otherwise with a label above the chart.
     """
-    kinds = FAULTS.by_step()
-    ruled: list[tuple[float, str]] = []
+    fault_kinds = FAULTS.by_step()
+    vertical_lines: list[tuple[float, str]] = []
     points: list[Point] = []
     marks: list[Happening] = []
     for event in events_with_lines(trace):
         if not canvas.shows(event.last.time_us):
             continue
         for step in event.steps:
-            is_won = step.kind == "become_leader"
+            is_election_win = step.kind == "become_leader"
             starts_script_line = event.line and step is event.steps[0]
-            if not (is_won or step.kind in kinds or starts_script_line):
+            if not (is_election_win or step.kind in fault_kinds or starts_script_line):
                 continue
             x = canvas.x(step.time_us)
             y = height(step)
-            gid = f"{'leader' if is_won else 'fault'}/{step.time_us}/{step.index}"
+            gid = f"{'leader' if is_election_win else 'fault'}/{step.time_us}/{step.index}"
             name = _name_incident(event, step)
             marks.append(Happening(step.time_us, Fact(name)))
             if y is not None and (step.kind in IN_LANE or event.kinds & ASKING):
-                own = "crown" if is_won else "clock"
-                icon = kinds[step.kind].icon if step.kind in kinds else own
+                default_icon = "crown" if is_election_win else "clock"
+                icon = fault_kinds[step.kind].icon if step.kind in fault_kinds else default_icon
                 canvas.icon(x, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
                 continue
             is_write = step.kind == "client_request" and step.detail.get("accepted", True)
             topic = "write" if is_write else ""
-            points.append(Point(len(ruled), "line", _fit_incident(name, step), topic))
-            ruled.append((x, gid))
-    labels = {point.place: _with_count(point) for point in choose_steps(points)}
-    for place, (x, gid) in enumerate(ruled):
-        canvas.rule(x, labels.get(place, ""), gid=gid)
+            points.append(Point(len(vertical_lines), "line", _fit_incident(name, step), topic))
+            vertical_lines.append((x, gid))
+    labels = {point.place: _label_with_skipped_count(point) for point in choose_steps(points)}
+    for index, (x, gid) in enumerate(vertical_lines):
+        canvas.rule(x, labels.get(index, ""), gid=gid)
     canvas.description += description.describe_marks(marks)
 
 
-def _fit_incident(words: Words, step: Step) -> Words:
+def _fit_incident(label: Words, step: Step) -> Words:
     long_names = list_long_names(frame_of(step)["nodes"], [step.detail.get("command", "")])
-    return fit(fit_sentence(words, long_names, LABEL_WIDTH), WIDEST_LABEL)
+    return fit(fit_sentence(label, long_names, LABEL_WIDTH), WIDEST_LABEL)
 
 
 def _name_incident(event: Event, step: Step) -> Words:
@@ -231,11 +243,11 @@ def _name_incident(event: Event, step: Step) -> Words:
     if step.kind == "partition" and "groups" in step.detail:
         sides = " | ".join(map(" ".join, step.detail["groups"]))
         return say("partition: {s}", "网络分区：{s}", s=sides)
-    words = fault_words(step)
-    if words is None:
+    fault_name = fault_words(step)
+    if fault_name is None:
         return both(line)
     amount = _format_amount(step)
-    return say("{w} ({a})", "{w}（{a}）", w=words, a=amount) if amount else words
+    return say("{w} ({a})", "{w}（{a}）", w=fault_name, a=amount) if amount else fault_name
 
 
 def _format_amount(step: Step) -> str:
@@ -245,9 +257,9 @@ def _format_amount(step: Step) -> str:
     return format_time(step.detail["write_us"]) if "write_us" in step.detail else ""
 
 
-def _with_count(point: Point) -> Words:
-    more = say(" (+{k} before)", "（此前另有 {k} 次）", k=point.skipped) if point.skipped else ""
-    return say("{text}{more}", "{text}{more}", text=point.caption, more=more)
+def _label_with_skipped_count(point: Point) -> Words:
+    suffix = say(" (+{k} before)", "（此前另有 {k} 次）", k=point.skipped) if point.skipped else ""
+    return say("{text}{more}", "{text}{more}", text=point.caption, more=suffix)
 
 
 # -- messages --------------------------------------------------------------------------------------
@@ -271,7 +283,7 @@ def message_lanes(
     Raises:
         NoFramesError: the run was recorded without frames.
     """
-    group = _participants(trace)
+    group = _list_participants(trace)
     canvas = Canvas.over_time(
         trace, ax, start_ms, end_ms, lanes=len(group) + 2, language=language, theme=theme
     )
@@ -282,58 +294,60 @@ def _draw_messages(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
     lanes = {name: lane for lane, name in enumerate(group)}
     canvas.lanes(group)
     for name, lane in lanes.items():
-        _life(canvas, trace, name, lane)
-    flown = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
-    flown = [flight for flight in flown if flight.sender in lanes and flight.receiver in lanes]
-    for flight in flown:
-        _flight(canvas, flight, lanes, count=len(flown))
+        _draw_lifeline(canvas, trace, name, lane)
+    messages = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
+    messages = [
+        flight for flight in messages if flight.sender in lanes and flight.receiver in lanes
+    ]
+    for flight in messages:
+        _draw_flight(canvas, flight, lanes, count=len(messages))
     for step in trace.where("election_timeout"):
         if canvas.shows(step.time_us) and step.actor in lanes:
             canvas.icon(canvas.x(step.time_us), lanes[step.actor], "clock")
-    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
-    _key_to_messages(canvas, flown)
-    canvas.description += description.describe_messages(flown)
-    return canvas.finish(sentences.of_messages(flown))
+    _mark_incidents(canvas, trace, lambda step: lanes.get(step.actor))
+    _add_message_legend(canvas, messages)
+    canvas.description += description.describe_messages(messages)
+    return canvas.finish(sentences.of_messages(messages))
 
 
-def _participants(trace: Trace) -> tuple[str, ...]:
+def _list_participants(trace: Trace) -> tuple[str, ...]:
     servers = names(trace)
     return (*frame_of(trace[0])["clients"], *servers)
 
 
-def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
+def _draw_lifeline(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
     """Draw the line of one server or client: thick while it leads, dashed while it is down."""
     if name not in names(trace):
         canvas.line((canvas.x(canvas.start_us), canvas.x(canvas.end_us)), lane, role="line")
         return
-    stretches = list(canvas.visible(spans(trace, name, state)))
-    canvas.description.append(description.describe_roles(name, stretches))
-    for span, stood in stretches:
-        if stood.status != "up":
+    periods = list(canvas.visible(spans(trace, name, state)))
+    canvas.description.append(description.describe_roles(name, periods))
+    for span, server in periods:
+        if server.status != "up":
             canvas.dashes(*canvas.clip(span), lane)
-            _add_absence_to_key(canvas, stood.status)
+            _add_outage_to_legend(canvas, server.status)
         else:
-            leads = stood.role == "leader"
+            is_leader = server.role == "leader"
             canvas.line(
                 canvas.clip(span),
                 lane,
-                role=term_role(stood.term) if leads else "grey",
-                width=5 if leads else 1.2,
+                role=term_role(server.term) if is_leader else "grey",
+                width=5 if is_leader else 1.2,
             )
 
 
-def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
+def _draw_flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
     start = (canvas.x(flight.sent_us), lanes[flight.sender])
     end = (canvas.x(flight.end_us), lanes[flight.receiver])
-    kind = look(flight.kind)
-    reach = 1.0
+    style = look(flight.kind)
+    drawn_share = 1.0
     if flight.is_lost:
-        reach = 0.7 if flight.is_lost_on_its_way else 0.92
+        drawn_share = 0.7 if flight.is_lost_on_its_way else 0.92
     draw = canvas.thread if count > ARROWS_MAX else canvas.arrow
     draw(
         start,
-        _between(start, end, reach),
-        role=kind.role,
+        _interpolate_point(start, end, drawn_share),
+        role=style.role,
         is_lost=flight.is_lost,
         is_reply=flight.is_reply,
     )
@@ -341,24 +355,24 @@ def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int
         return
     if flight.is_reply:
         sign = "−" if flight.is_refusal else "+"
-        rim = "bad" if flight.is_refusal else kind.role
-        canvas.token(*_between(start, end, 0.3), sign, role=kind.role, rim=rim)
+        rim = "bad" if flight.is_refusal else style.role
+        canvas.token(*_interpolate_point(start, end, 0.3), sign, role=style.role, rim=rim)
     else:
-        canvas.token(*_between(start, end, 0.4), kind.letter, role=kind.role)
+        canvas.token(*_interpolate_point(start, end, 0.4), style.letter, role=style.role)
 
 
-def _between(
+def _interpolate_point(
     start: tuple[float, float], end: tuple[float, float], share: float
 ) -> tuple[float, float]:
     return start[0] + (end[0] - start[0]) * share, start[1] + (end[1] - start[1]) * share
 
 
-def _key_to_messages(canvas: Canvas, flown: list[Flight]) -> None:
-    kinds = dict.fromkeys(look(flight.kind) for flight in flown)
-    entries = [(kind.letter, kind.role, kind.words, False) for kind in kinds]
-    if any(flight.is_reply and not flight.is_refusal for flight in flown):
+def _add_message_legend(canvas: Canvas, messages: list[Flight]) -> None:
+    styles = dict.fromkeys(look(flight.kind) for flight in messages)
+    entries = [(style.letter, style.role, style.words, False) for style in styles]
+    if any(flight.is_reply and not flight.is_refusal for flight in messages):
         entries.append(("+", "grey", Words("yes", "同意"), True))
-    if any(flight.is_refusal for flight in flown):
+    if any(flight.is_refusal for flight in messages):
         entries.append(("−", "bad", Words("no", "拒绝"), True))
     canvas.letters(entries)
 
@@ -391,19 +405,21 @@ def commit_timeline(
 
 
 def _draw_counter(canvas: Canvas, trace: Trace, group: Sequence[str], counter: Counter) -> Axes:
-    top = max(committed(step, name, counter) for step in trace for name in group)
-    canvas.counts(top, COUNTERS[counter])
+    maximum = max(committed(step, name, counter) for step in trace for name in group)
+    canvas.counts(maximum, COUNTERS[counter])
     # Shift the lines apart, so that servers with equal values remain visible.
     gap_pt = 2.4
     middle = (len(group) - 1) / 2
     offsets = {
-        name: (middle - place) * gap_pt / canvas.points_per_y for place, name in enumerate(group)
+        name: (middle - index) * gap_pt / canvas.points_per_y for index, name in enumerate(group)
     }
     for name, offset in offsets.items():
-        _stairs(canvas, trace, name, offset, counter)
-    last = frame_of(trace.at(min(canvas.end_us, trace.duration_us)))["nodes"]
-    canvas.end_labels([(last[name][counter] + offset, name) for name, offset in offsets.items()])
-    _moments(canvas, trace, offsets, counter)
+        _draw_counter_line(canvas, trace, name, offset, counter)
+    final_nodes = frame_of(trace.at(min(canvas.end_us, trace.duration_us)))["nodes"]
+    canvas.end_labels(
+        [(final_nodes[name][counter] + offset, name) for name, offset in offsets.items()]
+    )
+    _mark_counter_events(canvas, trace, offsets, counter)
     canvas.key([])
     headline: Callable[..., Words] = sentences.of_commits
     if counter == "term":
@@ -416,35 +432,39 @@ def committed(step: Step, name: str, counter: Counter = "commit_index") -> int:
     return frame_of(step)["nodes"][name][counter] if step.frame is not None else 0
 
 
-def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float, counter: Counter) -> None:
+def _draw_counter_line(
+    canvas: Canvas, trace: Trace, name: str, offset: float, counter: Counter
+) -> None:
     """Draw one server's line, with a gap while it is down and a thick part while it leads."""
-    before: tuple[float, float] | None = None
+    previous_point: tuple[float, float] | None = None
     values = []
     history = spans(trace, name, lambda node: (node[counter], state(node)))
-    for span, (index, stood) in canvas.visible(history):
+    for span, (value, server) in canvas.visible(history):
         start, end = canvas.clip(span)
-        if stood.status != "up":
-            _add_absence_to_key(canvas, stood.status)
-        if stood.status == "stopped":
-            before = None
+        if server.status != "up":
+            _add_outage_to_legend(canvas, server.status)
+        if server.status == "stopped":
+            previous_point = None
             continue
-        leads = stood.role == "leader"
-        role = term_role(stood.term) if leads else "muted"
-        width = 4.0 if leads else 1.3
-        canvas.stair(before, (start, end), index + offset, role=role, width=width)
-        before = end, index + offset
-        values.append((span.start_us, index))
+        is_leader = server.role == "leader"
+        role = term_role(server.term) if is_leader else "muted"
+        width = 4.0 if is_leader else 1.3
+        canvas.stair(previous_point, (start, end), value + offset, role=role, width=width)
+        previous_point = end, value + offset
+        values.append((span.start_us, value))
     canvas.description.append(description.describe_counter(name, COUNTERS[counter], values))
 
 
-def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float], counter: Counter) -> None:
+def _mark_counter_events(
+    canvas: Canvas, trace: Trace, offsets: dict[str, float], counter: Counter
+) -> None:
     """Mark faults and new leaders on the line of their server, and name each leader."""
 
     def height(step: Step) -> float | None:
         name = step.actor
         return committed(step, name, counter) + offsets[name] if name in offsets else None
 
-    _incidents(canvas, trace, height)
+    _mark_incidents(canvas, trace, height)
     for step in trace.where("become_leader"):
         if canvas.shows(step.time_us) and step.actor in offsets:
             canvas.rule(canvas.x(step.time_us), say(*LEADS, n=step.actor))
@@ -453,7 +473,7 @@ def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float], counter: C
 # -- the same charts behind `run.plot` -------------------------------------------------------------
 
 
-def _in_seconds(
+def _make_chart_in_seconds(
     draw: Callable[[Canvas, Trace, Sequence[str]], Axes],
     lanes: Callable[[Trace], Sequence[str]] = names,
     *,
@@ -506,7 +526,9 @@ def _in_seconds(
     return plot
 
 
-election_chart = _in_seconds(_draw_roles)
-message_chart = _in_seconds(_draw_messages, _participants)
-term_chart = _in_seconds(partial(_draw_counter, counter="term"), has_numbers=True)
-commit_chart = _in_seconds(partial(_draw_counter, counter="commit_index"), has_numbers=True)
+election_chart = _make_chart_in_seconds(_draw_roles)
+message_chart = _make_chart_in_seconds(_draw_messages, _list_participants)
+term_chart = _make_chart_in_seconds(partial(_draw_counter, counter="term"), has_numbers=True)
+commit_chart = _make_chart_in_seconds(
+    partial(_draw_counter, counter="commit_index"), has_numbers=True
+)

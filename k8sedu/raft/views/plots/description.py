@@ -21,9 +21,9 @@ MOST_MESSAGES = 30
 def describe_roles(name: str, stretches: Sequence[tuple[Span, State]]) -> StateRow:
     """Return a server's roles and terms. Of a long lane, list mainly leadership and outages."""
     facts = []
-    for place, (span, state) in enumerate(stretches):
+    for index, (span, state) in enumerate(stretches):
         is_routine = state.status == "up" and state.role != "leader"
-        if is_routine and len(stretches) > MOST_CHANGES and 0 < place < len(stretches) - 1:
+        if is_routine and len(stretches) > MOST_CHANGES and 0 < index < len(stretches) - 1:
             continue
         role = say("{r} in term {t}", "是任期 {t} 的{r}", r=ROLE_WORDS[state.role], t=state.term)
         if state.status != "up":
@@ -31,14 +31,14 @@ def describe_roles(name: str, stretches: Sequence[tuple[Span, State]]) -> StateR
         start, end = map(format_time, span)
         facts.append(Fact(say("{r} from {a} to {b}", "{a} 到 {b} {r}", r=role, a=start, b=end)))
     if skipped := len(stretches) - len(facts):
-        forms = "{k} more periods as a follower or candidate", "另有 {k} 段时间是跟随者或候选人"
-        facts.append(Fact(say(*forms, k=skipped)))
+        templates = "{k} more periods as a follower or candidate", "另有 {k} 段时间是跟随者或候选人"
+        facts.append(Fact(say(*templates, k=skipped)))
     return StateRow(name, tuple(facts))
 
 
 def describe_counter(name: str, counter: Words, values: Sequence[tuple[int, int]]) -> StateRow:
     """Return a line from its times and values. A long one is sampled evenly, up to its end."""
-    changes = [next(same) for _, same in groupby(values, key=lambda pair: pair[1])]
+    changes = [next(equal_values) for _, equal_values in groupby(values, key=lambda pair: pair[1])]
     stride = len(changes) // MOST_CHANGES + 1
     samples = dict([*changes[::stride], *changes[-1:]])
     facts = (
@@ -53,8 +53,8 @@ def describe_messages(flights: Sequence[Flight]) -> Iterator[StateRow]:
     if len(flights) <= MOST_MESSAGES:
         yield from map(_describe_flight, flights)
         return
-    links = [(sent.kind, sent.sender, sent.receiver, sent.is_refusal) for sent in flights]
-    losses = Counter(link for link, sent in zip(links, flights, strict=True) if sent.is_lost)
+    links = [(flight.kind, flight.sender, flight.receiver, flight.is_refusal) for flight in flights]
+    losses = Counter(link for link, flight in zip(links, flights, strict=True) if flight.is_lost)
     for link, count in sorted(Counter(links).items()):
         kind, sender, receiver, is_refusal = link
         totals = say("{k} sent, {x} lost", "发送 {k} 条，丢失 {x} 条", k=count, x=losses[link])
@@ -64,9 +64,9 @@ def describe_messages(flights: Sequence[Flight]) -> Iterator[StateRow]:
 
 def _describe_flight(flight: Flight) -> StateRow:
     name = name_message(flight.kind, flight.sender, [flight.receiver], is_refusal=flight.is_refusal)
-    fate = Words("lost", "丢失") if flight.is_lost else Words("arrives", "到达")
+    outcome = Words("lost", "丢失") if flight.is_lost else Words("arrives", "到达")
     departure = Happening(flight.sent_us, Fact(Words("sent", "发出")))
-    return StateRow(name, date_events([departure, Happening(flight.end_us, Fact(fate))]))
+    return StateRow(name, date_events([departure, Happening(flight.end_us, Fact(outcome))]))
 
 
 def describe_marks(marks: Sequence[Happening]) -> Description:

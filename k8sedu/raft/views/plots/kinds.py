@@ -41,5 +41,5 @@ def look(kind: str) -> Look:
     >>> look("request_vote_reply").letter
     'V'
     """
-    asked = "client_request" if kind == "client_reply" else kind.removesuffix("_reply")
-    return Look(MESSAGE_LETTERS[asked], ROLES[asked], MESSAGE_WORDS[asked])
+    request_kind = "client_request" if kind == "client_reply" else kind.removesuffix("_reply")
+    return Look(MESSAGE_LETTERS[request_kind], ROLES[request_kind], MESSAGE_WORDS[request_kind])

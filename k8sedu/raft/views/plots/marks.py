@@ -12,7 +12,7 @@ from matplotlib.path import Path
 
 from k8sedu.stage.scenes.icons import outline
 
-_PART = re.compile(r"([MLHVAZC])([^A-Za-z]*)")
+_SVG_COMMAND = re.compile(r"([MLHVAZC])([^A-Za-z]*)")
 
 
 def icon_path(name: str) -> tuple[Path, bool]:
@@ -22,14 +22,14 @@ def icon_path(name: str) -> tuple[Path, bool]:
     >>> path.vertices.tolist(), is_stroked
     ([[-5.0, 0.0], [5.0, 0.0]], True)
     """
-    d, is_stroked = outline(name)
+    path_data, is_stroked = outline(name)
     points: list[tuple[float, float]] = []
     codes: list[int] = []
-    for command, text in _PART.findall(d):
+    for command, text in _SVG_COMMAND.findall(path_data):
         numbers = [float(number) for number in re.findall(r"-?[\d.]+", text)]
         position = points[-1] if points else (0.0, 0.0)
-        for place, point in enumerate(_moves(command, numbers, position)):
-            codes.append(int(Path.MOVETO if command == "M" and place == 0 else Path.LINETO))
+        for index, point in enumerate(_list_command_points(command, numbers, position)):
+            codes.append(int(Path.MOVETO if command == "M" and index == 0 else Path.LINETO))
             points.append(point)
         if command == "Z":
             codes.append(int(Path.CLOSEPOLY))
@@ -38,20 +38,20 @@ def icon_path(name: str) -> tuple[Path, bool]:
     return Path([(x - 8, 8 - y) for x, y in points], codes), is_stroked
 
 
-def _moves(
-    command: str, numbers: list[float], last: tuple[float, float]
+def _list_command_points(
+    command: str, numbers: list[float], position: tuple[float, float]
 ) -> list[tuple[float, float]]:
     """Return the points of one SVG command."""
     if command == "H":
-        return [(x, last[1]) for x in numbers]
+        return [(x, position[1]) for x in numbers]
     if command == "V":
-        return [(last[0], y) for y in numbers]
+        return [(position[0], y) for y in numbers]
     if command == "A":
         points: list[tuple[float, float]] = []
-        for first in range(0, len(numbers), 7):
-            r, _, _, is_large, is_clockwise, x, y = numbers[first : first + 7]
-            points += _arc(
-                points[-1] if points else last,
+        for offset in range(0, len(numbers), 7):
+            r, _, _, is_large, is_clockwise, x, y = numbers[offset : offset + 7]
+            points += _flatten_arc(
+                points[-1] if points else position,
                 (x, y),
                 r,
                 is_large=bool(is_large),
@@ -61,7 +61,7 @@ def _moves(
     return list(zip(numbers[::2], numbers[1::2], strict=True))
 
 
-def _arc(
+def _flatten_arc(
     start: tuple[float, float],
     end: tuple[float, float],
     r: float,

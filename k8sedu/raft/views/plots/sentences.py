@@ -28,8 +28,10 @@ def of_terms(
     """
     last_us = trace.duration_us if end_us is None else min(end_us, trace.duration_us)
     leaders = _describe_leaders(trace, start_us, last_us, lanes or names(trace))
-    why = find_obstacle(frame_of(trace.at(last_us)), Past.of(trace))
-    return say("{a}; in the end, {b}", "{a}；最终 {b}", a=leaders, b=why) if why else leaders
+    obstacle = find_obstacle(frame_of(trace.at(last_us)), Past.of(trace))
+    return (
+        say("{a}; in the end, {b}", "{a}；最终 {b}", a=leaders, b=obstacle) if obstacle else leaders
+    )
 
 
 def _describe_leaders(trace: Trace, start_us: int, last_us: int, lanes: Sequence[str]) -> Words:
@@ -37,16 +39,16 @@ def _describe_leaders(trace: Trace, start_us: int, last_us: int, lanes: Sequence
         reign
         for reign in reigns(trace)
         if reign.start_us <= last_us
-        and (reign.start_us >= start_us or _leads(trace, reign, start_us))
+        and (reign.start_us >= start_us or _is_leading(trace, reign, start_us))
     ]
     if not leaders:
-        return _leaderless(start_us, last_us)
+        return _describe_no_leader(start_us, last_us)
     if any(reign.leader not in lanes for reign in leaders):
         return _describe_shown_leaders([reign for reign in leaders if reign.leader in lanes])
     first = leaders[0]
     last = leaders[-1]
     if len(leaders) == 1:
-        return _only(trace, first, last_us)
+        return _describe_only_leader(trace, first, last_us)
     if len(leaders) <= 4:
         return _list_leaders(first, leaders[1:])
     change_count = len(leaders) - 1
@@ -70,23 +72,23 @@ def _list_leaders(first: Reign, successors: Sequence[Reign]) -> Words:
     return Words(english, chinese)
 
 
-def _describe_shown_leaders(shown: Sequence[Reign]) -> Words:
-    if not shown:
+def _describe_shown_leaders(leaders: Sequence[Reign]) -> Words:
+    if not leaders:
         return Words("None of the servers shown is a leader", "图中的服务器都不是领导者")
     return say(
         "Of the servers shown, {n} is the last to lead, in term {t}",
         "图中的服务器里，最后一位领导者是任期 {t} 的 {n}",
-        n=shown[-1].leader,
-        t=shown[-1].term,
+        n=leaders[-1].leader,
+        t=leaders[-1].term,
     )
 
 
-def _leads(trace: Trace, reign: Reign, time_us: int) -> bool:
+def _is_leading(trace: Trace, reign: Reign, time_us: int) -> bool:
     node = frame_of(trace.at(time_us))["nodes"][reign.leader]
     return (node["role"], node["term"]) == ("leader", reign.term) and node["status"] != "stopped"
 
 
-def _leaderless(start_us: int, end_us: int) -> Words:
+def _describe_no_leader(start_us: int, end_us: int) -> Words:
     start_ms = milliseconds(start_us)
     end_ms = milliseconds(end_us)
     if start_us:
@@ -97,18 +99,18 @@ def _leaderless(start_us: int, end_us: int) -> Words:
     return Words(f"No server becomes leader within {end_ms} ms", f"{end_ms} ms 内无人当选领导者")
 
 
-def _only(trace: Trace, reign: Reign, end_us: int) -> Words:
+def _describe_only_leader(trace: Trace, reign: Reign, end_us: int) -> Words:
     """Describe the only leader of a chart, and what has become of it."""
     status = frame_of(trace.at(end_us))["nodes"][reign.leader]["status"]
-    if not _leads(trace, reign, end_us):
-        fate = Words("and no leader follows it", "其后再无领导者")
+    if not _is_leading(trace, reign, end_us):
+        outcome = Words("and no leader follows it", "其后再无领导者")
     elif status == "paused":
-        fate = Words("and is then paused", "其后被暂停")
+        outcome = Words("and is then paused", "其后被暂停")
     else:
-        fate = Words("and remains leader", "此后一直是领导者")
-    at_ms = milliseconds(reign.start_us)
-    english = f"{reign.leader} wins term {reign.term} after {at_ms} ms, {fate.en}"
-    chinese = f"{reign.leader} 在 {at_ms} ms 时赢得任期 {reign.term}，{fate.zh}"
+        outcome = Words("and remains leader", "此后一直是领导者")
+    elected_ms = milliseconds(reign.start_us)
+    english = f"{reign.leader} wins term {reign.term} after {elected_ms} ms, {outcome.en}"
+    chinese = f"{reign.leader} 在 {elected_ms} ms 时赢得任期 {reign.term}，{outcome.zh}"
     return Words(english, chinese)
 
 
@@ -116,18 +118,21 @@ def of_messages(flown: Sequence[Flight]) -> Words:
     """Describe the number of messages, their typical latency, and the number of lost ones."""
     if not flown:
         return Words("No messages are sent", "没有发送消息")
-    lost = sum(flight.is_lost for flight in flown)
-    arrived = [flight.end_us - flight.sent_us for flight in flown if not flight.is_lost]
-    took_ms = f"{median(arrived) / 1000:.1f}" if arrived else ""
+    lost_count = sum(flight.is_lost for flight in flown)
+    latencies_us = [flight.end_us - flight.sent_us for flight in flown if not flight.is_lost]
+    median_ms = f"{median(latencies_us) / 1000:.1f}" if latencies_us else ""
     count = plural(len(flown), "message")
-    english = f"{count}, typically {took_ms} ms in flight" if arrived else count
+    english = f"{count}, typically {median_ms} ms in flight" if latencies_us else count
     chinese = (
-        f"{len(flown)} 条消息，途中通常耗时 {took_ms} ms" if arrived else f"{len(flown)} 条消息"
+        f"{len(flown)} 条消息，途中通常耗时 {median_ms} ms"
+        if latencies_us
+        else f"{len(flown)} 条消息"
     )
-    if not lost:
+    if not lost_count:
         return Words(f"{english}; none lost", f"{chinese}；无一丢失")
     return Words(
-        f"{english}; {lost} {inflected(lost, 'is', 'are')} lost", f"{chinese}；丢失 {lost} 条"
+        f"{english}; {lost_count} {inflected(lost_count, 'is', 'are')} lost",
+        f"{chinese}；丢失 {lost_count} 条",
     )
 
 
@@ -136,52 +141,54 @@ def of_commits(trace: Trace, *, start_us: int = 0, end_us: int | None = None) ->
     learned of these commits.
     """
     last_us = trace.duration_us if end_us is None else end_us
-    known = {
+    commit_times = {
         index: times
-        for index, times in _known_us(trace).items()
+        for index, times in _collect_commit_times(trace).items()
         if start_us <= min(times) <= last_us
     }
-    if not known:
+    if not commit_times:
         return Words("Nothing is committed", "没有条目被提交")
     lags = [
         time_us - min(times)
-        for times in known.values()
+        for times in commit_times.values()
         for time_us in times
         if time_us > min(times)
     ]
-    count = f"{len(known)} {inflected(len(known), 'entry is', 'entries are')} committed"
+    count = (
+        f"{len(commit_times)} {inflected(len(commit_times), 'entry is', 'entries are')} committed"
+    )
     if not lags:
-        return Words(count, f"提交了 {len(known)} 个条目")
+        return Words(count, f"提交了 {len(commit_times)} 个条目")
     lag_ms = milliseconds(median(lags))
     return Words(
         f"{count}; the leader knows first, followers typically {lag_ms} ms later",
-        f"提交了 {len(known)} 个条目；领导者最先知道，跟随者通常晚 {lag_ms} ms",
+        f"提交了 {len(commit_times)} 个条目；领导者最先知道，跟随者通常晚 {lag_ms} ms",
     )
 
 
-def _known_us(trace: Trace) -> dict[int, list[int]]:
+def _collect_commit_times(trace: Trace) -> dict[int, list[int]]:
     """Return, for each log index, the times at which the servers learned that its entry was
     committed.
     """
-    reached = dict.fromkeys(names(trace), 0)
-    known: dict[int, list[int]] = {}
+    highest_indexes = dict.fromkeys(names(trace), 0)
+    commit_times: dict[int, list[int]] = {}
     for step in framed(trace):
         nodes = frame_of(step)["nodes"]
-        for name, top in reached.items():
-            now = nodes[name]["commit_index"]
-            for index in range(top + 1, now + 1):
-                known.setdefault(index, []).append(step.time_us)
-            reached[name] = max(top, now)
-    return known
+        for name, highest_index in highest_indexes.items():
+            commit_index = nodes[name]["commit_index"]
+            for index in range(highest_index + 1, commit_index + 1):
+                commit_times.setdefault(index, []).append(step.time_us)
+            highest_indexes[name] = max(highest_index, commit_index)
+    return commit_times
 
 
 def of_elections(curves: Sequence[Curve]) -> Words:
     """Compare the median elections of the fastest and the slowest range of timeouts."""
-    known = [curve for curve in curves if curve.median_ms is not None]
-    if not known:
+    completed = [curve for curve in curves if curve.median_ms is not None]
+    if not completed:
         return Words("No election completes", "没有一次选举完成")
-    fast = min(known, key=lambda curve: curve.median_ms or 0.0)
-    slow = max(known, key=lambda curve: curve.median_ms or 0.0)
+    fast = min(completed, key=lambda curve: curve.median_ms or 0.0)
+    slow = max(completed, key=lambda curve: curve.median_ms or 0.0)
     fast_ms = milliseconds((fast.median_ms or 0.0) * 1000)
     slow_ms = milliseconds((slow.median_ms or 0.0) * 1000)
     english = f"Median election: {fast_ms} ms with timeouts {fast.name}"

@@ -13,18 +13,22 @@ def spread(places: Sequence[float], gap: float) -> list[float]:
     [1.0, 4.0, 5.0, 6.0]
     """
     clusters: list[list[float]] = []
-    for place in places:
-        clusters.append([place])
+    for position in places:
+        clusters.append([position])
         while len(clusters) > 1 and _are_overlapping(clusters[-2], clusters[-1], gap):
             last = clusters.pop()
             clusters[-1] += last
-    return [_low(cluster, gap) + rank * gap for cluster in clusters for rank in range(len(cluster))]
+    return [
+        _find_lowest_position(cluster, gap) + rank * gap
+        for cluster in clusters
+        for rank in range(len(cluster))
+    ]
 
 
 def _are_overlapping(lower: Sequence[float], upper: Sequence[float], gap: float) -> bool:
-    return _low(upper, gap) < _low(lower, gap) + len(lower) * gap
+    return _find_lowest_position(upper, gap) < _find_lowest_position(lower, gap) + len(lower) * gap
 
 
-def _low(cluster: Sequence[float], gap: float) -> float:
+def _find_lowest_position(cluster: Sequence[float], gap: float) -> float:
     """Return the lowest position of a cluster that is spread around its center."""
     return sum(cluster) / len(cluster) - (len(cluster) - 1) / 2 * gap

@@ -106,21 +106,23 @@ def flights(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> li
     messages in flight).
     """
     end_us = trace.duration_us if end_us is None else end_us
-    seen: dict[str, MessageFrame] = {}
+    messages: dict[str, MessageFrame] = {}
     losses: dict[int, Step] = {}
     for step in framed(trace):
         if step.kind in LOSSES:
             losses[step.detail.message] = step
         if step.frame is not None and step.time_us <= end_us:
-            seen.update(frame_of(step)["messages"])
-    flown = (_flight(message, losses.get(message["id"])) for message in seen.values())
-    return [flight for flight in flown if flight.end_us >= start_us]
+            messages.update(frame_of(step)["messages"])
+    all_flights = (
+        _build_flight(message, losses.get(message["id"])) for message in messages.values()
+    )
+    return [flight for flight in all_flights if flight.end_us >= start_us]
 
 
-def _flight(message: MessageFrame, loss: Step | None) -> Flight:
+def _build_flight(message: MessageFrame, loss: Step | None) -> Flight:
     """Return the flight of a message, up to its arrival or loss."""
     is_lost = message["lost"] or loss is not None
-    on_its_way = is_lost and (loss is None or loss.detail.get("why") not in AT_THE_DOOR)
+    is_lost_in_network = is_lost and (loss is None or loss.detail.get("why") not in AT_THE_DOOR)
     end_us = message["due_us"] if loss is None else loss.time_us
     return Flight(
         number=message["id"],
@@ -131,7 +133,7 @@ def _flight(message: MessageFrame, loss: Step | None) -> Flight:
         sent_us=message["sent_us"],
         end_us=end_us,
         is_lost=is_lost,
-        is_lost_on_its_way=on_its_way,
+        is_lost_on_its_way=is_lost_in_network,
         is_reply=message["reply"],
         is_refusal=message["reject"],
     )
