@@ -160,7 +160,8 @@ def span(end: Rule, *, is_pair: bool = False) -> Rule:
 
     def read(name: str, value: Any) -> Any:
         if not isinstance(to_plain(value), tuple | list):
-            return (end(name, value),) * 2 if is_pair else end(name, value)
+            only_value = end(name, value)
+            return (only_value, only_value) if is_pair else only_value
         ends = tuple(end(name, each) for each in value)
         is_valid = len(ends) == 2 and ends[0] <= ends[1]
         expect(is_valid, f"{name} is {short(ends)}", "a time, or two with the shorter one first")
@@ -314,9 +315,8 @@ def _create_unknown_error(own: type[K8sEduError], sentence: str) -> K8sEduError:
     if issubclass(UnknownParameterError, own):
         return UnknownParameterError(sentence)
     members = {"__reduce__": lambda _: (_create_unknown_error, (own, sentence))}
-    error: K8sEduError = type("UnknownParameterError", (UnknownParameterError, own), members)(
-        sentence
-    )
+    error_class = type("UnknownParameterError", (UnknownParameterError, own), members)
+    error: K8sEduError = error_class(sentence)
     return error
 
 

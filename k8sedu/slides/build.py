@@ -85,18 +85,18 @@ def build_series(
     if order.template:
         load_template(order.template)  # refuse an unsuitable one before the notebooks run
     decks = [_arrange(_load_notebook(path, order, told, runs), order) for path in paths]
-    deck, page = _render(_join(decks) if decks[1:] else decks[0], order)
+    deck, page = _render(_join(decks) if len(decks) > 1 else decks[0], order)
     write_whole(order.html, page)
     return deck
 
 
 def _load_notebook(
-    path: Path, order: Order, told: Callable[[int, int], None], runs: Runs | None
+    path: Path, order: Order, on_progress: Callable[[int, int], None], runs: Runs | None
 ) -> Notebook:
     if order.saved:
         return as_saved(path)
     with suggest_saved_outputs(path):
-        return run_for_deck(path, language=order.language, told=told, runs=runs)
+        return run_for_deck(path, language=order.language, told=on_progress, runs=runs)
 
 
 def _join(decks: Sequence[Deck]) -> Deck:
@@ -190,7 +190,7 @@ def _save_pptx(
 ) -> tuple[Deck, list[str]]:
     """Return the deck as it is fitted to a template's room for content, and remarks."""
     template = load_template(order.template, order.theme)
-    with _visit(powerpoint.lay_out(html, template), browser, fineness=FINENESS) as visit:
+    with _visit(powerpoint.lay_out(html, template), browser, scale_factor=FINENESS) as visit:
         fitted = fit.fitted_deck(visit.page, deck)
         paper.prepare(visit.page)
         return fitted, powerpoint.save(
@@ -199,10 +199,10 @@ def _save_pptx(
 
 
 @contextmanager
-def _visit(html: str, browser: Any, *, fineness: float = 1) -> Iterator[Visit]:
+def _visit(html: str, browser: Any, *, scale_factor: float = 1) -> Iterator[Visit]:
     """Open a deck in print layout."""
     context = browser.new_context(
-        viewport={"width": 1280, "height": 720}, device_scale_factor=fineness
+        viewport={"width": 1280, "height": 720}, device_scale_factor=scale_factor
     )
     context.set_default_timeout(PATIENCE_MS)
     visit = Visit(context.new_page())

@@ -56,28 +56,36 @@ def html_of(
     """
     slides = linked(without_network(_sections(deck, notes=notes)), targets or {})
     parts = [
-        (
-            f'<!doctype html>\n<html lang="{"zh-Hans" if deck.language == "zh" else "en"}"'
-            f' data-theme="{theme}">'
-        ),
-        (
-            '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width,'
-            ' initial-scale=1">'
-        ),
-        f"<title>{escape(deck.title)}</title>",
-        '<link rel="icon" href="data:,">',
-        f"<style>{reveal.style()}</style>",
-        f"<style>{variables(theme)}\n{_read('web/pages/prose.css')}\n{_read('slides/deck.css')}</style></head>",
+        _render_head(deck, theme),
         f'<body data-jp-theme-light="{"false" if theme == "dark" else "true"}">',
         f'<div class="reveal"><div class="slides">\n{slides}\n</div></div>',
-        f"<script>{reveal.script()}</script>",
-        f"<script>{reveal.notes_script()}</script>" if notes else "",
-        players() if deck.films else "",
-        charts.script(slides),
-        f"<script>{_script()}</script>",
+        *_render_scripts(deck, slides, notes=notes),
         "</body></html>\n",
     ]
     return "\n".join(filter(None, parts))
+
+
+def _render_head(deck: Deck, theme: Theme) -> str:
+    language = "zh-Hans" if deck.language == "zh" else "en"
+    style = "\n".join([variables(theme), _read("web/pages/prose.css"), _read("slides/deck.css")])
+    return (
+        f'<!doctype html>\n<html lang="{language}" data-theme="{theme}">\n'
+        '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width,'
+        ' initial-scale=1">\n'
+        f"<title>{escape(deck.title)}</title>\n"
+        '<link rel="icon" href="data:,">\n'
+        f"<style>{reveal.style()}</style>\n"
+        f"<style>{style}</style></head>"
+    )
+
+
+def _render_scripts(deck: Deck, slides_html: str, *, notes: bool) -> list[str]:
+    scripts = [f"<script>{reveal.script()}</script>"]
+    if notes:
+        scripts.append(f"<script>{reveal.notes_script()}</script>")
+    if deck.films:
+        scripts.append(players())
+    return [*scripts, charts.script(slides_html), f"<script>{_script()}</script>"]
 
 
 def _script() -> str:
@@ -124,33 +132,35 @@ def _kind(slide: Slide, deck: Deck) -> str:
     return "part" if slide.heading and not slide.blocks else "plain"
 
 
-def _section(slide: Slide, deck: Deck, *, notes: bool) -> str:
+def _render_heading(slide: Slide) -> str:
+    if not slide.heading:
+        return ""
     tag = "h1" if slide.level == 1 else "h2"
-    words = slide.heading
+    text = slide.heading
     if slide.question:
-        words = f'<span>{slide.question}</span><span class="found" hidden>{slide.heading}</span>'
-    heading = f'<{tag} class="heading{" again" if slide.again else ""}">{words}</{tag}>'
-    speaker_notes = [
-        *slide.notes,
-        *(
-            [f"<p>{SPEAKER.in_(deck.language)}</p>"]
-            if any(block.kind == "film" for block in slide.blocks)
-            else []
-        ),
-    ]
-    aside = (
-        f'<aside class="notes">{"".join(speaker_notes)}</aside>' if notes and speaker_notes else ""
-    )
+        text = f'<span>{slide.question}</span><span class="found" hidden>{slide.heading}</span>'
+    classes = "heading again" if slide.again else "heading"
+    return f'<{tag} class="{classes}">{text}</{tag}>'
+
+
+def _render_notes(slide: Slide, language: str) -> str:
+    notes = list(slide.notes)
+    if any(block.kind == "film" for block in slide.blocks):
+        notes.append(f"<p>{SPEAKER.in_(language)}</p>")
+    return f'<aside class="notes">{"".join(notes)}</aside>' if notes else ""
+
+
+def _section(slide: Slide, deck: Deck, *, notes: bool) -> str:
     body = _in_order(_columns(slide.blocks))
     if slide.question and not any(block.kind == "film" or block.fragment for block in slide.blocks):
         body += '<span class="fragment"></span>'  # the answer waits for a key
     # In an address, reveal.js would take an id of digits for the number of a slide.
     name = f"cell-{slide.cell}" if slide.cell.isdigit() else slide.cell
-    return (
-        f'<section id="{escape(name, quote=True)}"><div class="sheet {_kind(slide, deck)}">'
-        f'{heading if slide.heading else ""}<div class="body">{body}</div>'
-        f"{Branding(deck.logo, deck.footer).html()}</div>{aside}</section>"
-    )
+    branding = Branding(deck.logo, deck.footer).html()
+    content = f'{_render_heading(slide)}<div class="body">{body}</div>{branding}'
+    sheet = f'<div class="sheet {_kind(slide, deck)}">{content}</div>'
+    aside = _render_notes(slide, deck.language) if notes else ""
+    return f'<section id="{escape(name, quote=True)}">{sheet}{aside}</section>'
 
 
 def _in_order(html: str) -> str:
@@ -177,14 +187,13 @@ def _columns(blocks: list[Block]) -> str:
     ]
     if len(columns) < 2:
         return "".join(part for column in columns for part in column)
-    wide = [
-        any(
-            block.column == number and block.kind in {"film", "picture", "chart"}
-            for block in blocks
-        )
-        for number in range(len(columns))
-    ]
-    shares = " ".join(f"minmax(0, {1.35 if column and not all(wide) else 1}fr)" for column in wide)
+    picture_columns = {
+        block.column for block in blocks if block.kind in {"film", "picture", "chart"}
+    }
+    has_picture = [number in picture_columns for number in range(len(columns))]
+    # A column with a picture is wider than one with only text.
+    picture_share = 1 if all(has_picture) else 1.35
+    shares = " ".join(f"minmax(0, {picture_share if is_wide else 1}fr)" for is_wide in has_picture)
     inner = "".join(f'<div class="column">{"".join(column)}</div>' for column in columns)
     return f'<div class="columns" style="grid-template-columns: {shares}">{inner}</div>'
 

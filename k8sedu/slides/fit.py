@@ -46,7 +46,8 @@ def fitted_deck(page: Any, deck: Deck) -> Deck:
     slides = list(deck.slides)
     remarks = list(deck.remarks)
     for full in page.evaluate(OVERFLOWING):
-        number = full["slide"] + len(slides) - len(deck.slides)
+        added_count = len(slides) - len(deck.slides)
+        number = full["slide"] + added_count
         slide = slides[number - 1]
         slides[number:number] = [
             replace(slide, cell=f"{slide.cell}-part-{part}", again=True, blocks=[])

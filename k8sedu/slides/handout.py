@@ -44,9 +44,14 @@ def name_unmarked_answers(deck: Deck) -> list[str]:
         " sentence of the answer with answer=True"
         for slide in deck.slides
         for block in slide.blocks
-        if _answers(block, slide) and not (block.is_answer or block.fragment)
-        if block.clicks.answer is None and len(block.clicks.question) > 1
+        if _needs_answer_mark(block, slide)
     ]
+
+
+def _needs_answer_mark(block: Block, slide: Slide) -> bool:
+    if not _answers(block, slide) or block.is_answer or block.fragment:
+        return False
+    return block.clicks.answer is None and len(block.clicks.question) > 1
 
 
 def _answers(block: Block, slide: Slide) -> bool:

@@ -121,11 +121,12 @@ class _Sheet:
             yield Slide(list(latest.values()), notes, transition, self.layout)
 
     def _shows_answer(self, fragment: int, places: Mapping[int, int]) -> bool:
-        return any(
-            part.pictures.shows_answer(part.pictures.steps[places.get(index, 0)])
-            for index, (revealed, part) in enumerate(self.parts)
-            if isinstance(part, _Film) and revealed <= fragment
-        )
+        for index, (revealed, part) in enumerate(self.parts):
+            if isinstance(part, _Film) and revealed <= fragment:
+                step = part.pictures.steps[places.get(index, 0)]
+                if part.pictures.shows_answer(step):
+                    return True
+        return False
 
     def _in_placeholder(self, item: Item) -> Item:
         if isinstance(item, TextBox) and item.name in self.placeholders:
@@ -158,11 +159,12 @@ def lay_out(html: str, template: Template) -> str:
     for name, layout in _layouts(template).items():
         body = (*layout.bodies, *template.content.bodies)[0]
         size = body.size / zoom
+        margins = f"--title: {_margins(layout.title.box, zoom)}; --room: {_margins(body.box, zoom)}"
+        growth = max(1, size / LARGEST_TYPE)
+        leading = LEADING * max(1, body.spacing)
         rules.append(
-            f".sheet.{name} {{ --title: {_margins(layout.title.box, zoom)};"
-            f" --room: {_margins(body.box, zoom)}; --height: {body.box.height / zoom}px;"
-            f" --size: {size}px; --growth: {max(1, size / LARGEST_TYPE)};"
-            f" --leading: {LEADING * max(1, body.spacing)} }}"
+            f".sheet.{name} {{ {margins}; --height: {body.box.height / zoom}px;"
+            f" --size: {size}px; --growth: {growth}; --leading: {leading} }}"
         )
     return html.replace("</style></head>", f"{' '.join(rules)}</style></head>", 1)
 

@@ -32,7 +32,8 @@ def folder() -> Path:
         NotebookError: no installed package includes it.
     """
     spec = find_spec("sphinx_revealjs")
-    for place in map(Path, (spec.submodule_search_locations or []) if spec else []):
+    package_paths = spec.submodule_search_locations if spec else None
+    for place in map(Path, package_paths or []):
         if (place / FOLDER / "dist" / "reveal.js").is_file():
             return place / FOLDER
         for found in sorted(place.glob("**/dist/reveal.js")):

@@ -42,6 +42,9 @@ SCROLLABLE = {"text", "table", "prose", "formula", "html", "picture", "missing"}
 ONE_FILM = re.compile(r'<div class="k8sedu-film".*?</noscript></div>', re.DOTALL)
 
 LINE_EM = 46.0
+_CODE_LINE_HEIGHT = 0.7
+_CODE_PADDING = 0.6
+"""Heights are in lines of a slide's text."""
 HANDOUT_ONLY = "k8sedu-handout"
 """The tag of the picture that replaces a task's demonstration in a handout."""
 
@@ -153,9 +156,9 @@ def deck_of(
     pieces = [
         piece
         for content in contents
-        for piece in _pieces(content, notebook.code_language, by_hand=by_hand)
+        for piece in _pieces(content, notebook.code_language, is_manual=by_hand)
     ]
-    slides = _gathered(pieces, by_hand=by_hand)
+    slides = _gathered(pieces, is_manual=by_hand)
     # The browser's tab and a handout's properties show the title before the answer is due.
     question = next((slide.question for slide in slides if slide.heading), "")
     for number, slide in enumerate(slides):
@@ -208,7 +211,8 @@ def _collect_remarks(contents: Sequence[Content]) -> list[str]:
     return [summary, *(remark for remark in remarks if remark not in unnamed)]
 
 
-def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
+def _gathered(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slide]:
+    """Fill slides with the pieces, in order. Notes before the first slide go to that slide."""
     slides: list[Slide] = []
     notes: list[str] = []
     column = 0
@@ -225,37 +229,38 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
             continue
         is_bare = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
         # A heading stays with its content, and a short fragment with what it comments on.
-        room = ROOM + 2 * piece.cell.says("fragment")
+        room = ROOM + 2 if piece.cell.says("fragment") else ROOM
         full = needed is not None and lines + needed > room and not is_bare
-        opens, below = _opens(piece, by_hand=by_hand, full=full)
-        is_overflow = opens and not (by_hand or piece.heading)
+        opens, below = _opens(piece, is_manual=is_manual, is_full=full)
+        is_overflow = opens and not (is_manual or piece.heading)
         if opens or not slides:
-            slides.append(_opened(piece, slides, below=below and bool(slides)))
+            slides.append(_opened(piece, slides, is_subslide=below and bool(slides)))
             slides[-1].is_answer = piece.cell.says("answer") and not is_overflow
             column = 0
             step = 0
             lines = 0.0
-        column += piece.cell.says("column")
+        if piece.cell.says("column"):
+            column += 1
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
         waits = piece.cell.says("fragment") or (is_all_answer and slides[-1].question)
         if waits and not is_overflow:  # turning the slide is its click
             step += 1
         lines += piece.lines
-        inner = piece.heading and slides[-1].cell != piece.cell.id
-        extra = (Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id),) if inner else ()
-        slides[-1].blocks += [
-            replace(
-                block,
-                fragment=step > 0,
-                step=step,
-                column=column,
-                is_answer=piece.cell.says("answer"),
-            )
-            for block in (*extra, *piece.blocks)
-        ]
+        _add_blocks(slides[-1], piece, step=step, column=column)
     if slides:
-        slides[0].notes[:0] = notes
+        slides[0].notes = notes + slides[0].notes
     return slides
+
+
+def _add_blocks(slide: Slide, piece: Piece, *, step: int, column: int) -> None:
+    blocks = list(piece.blocks)
+    if piece.heading and slide.cell != piece.cell.id:  # the slide already has its own heading
+        blocks.insert(0, Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id))
+    is_answer = piece.cell.says("answer")
+    slide.blocks += [
+        replace(block, fragment=step > 0, step=step, column=column, is_answer=is_answer)
+        for block in blocks
+    ]
 
 
 def _lines_needed(pieces: Sequence[Piece]) -> list[float | None]:
@@ -288,18 +293,18 @@ def _introduces(piece: Piece, after: Piece) -> bool:
     return bool(FINAL_COLON.search(piece.blocks[-1].html))
 
 
-def _opens(piece: Piece, *, by_hand: bool, full: bool) -> tuple[bool, bool]:
+def _opens(piece: Piece, *, is_manual: bool, is_full: bool) -> tuple[bool, bool]:
     """Return whether a cell starts a slide, and whether the new slide is a subslide of the previous
     one.
     """
-    if by_hand:
+    if is_manual:
         return piece.cell.says("slide", "subslide"), piece.cell.says("subslide")
     if piece.level in {1, 2}:
         return True, False
-    return full or piece.level == 3, True
+    return is_full or piece.level == 3, True
 
 
-def _opened(piece: Piece, slides: Sequence[Slide], *, below: bool) -> Slide:
+def _opened(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) -> Slide:
     """Return a new slide. If the cell has no heading, the slide repeats the heading of the previous
     one.
     """
@@ -310,11 +315,11 @@ def _opened(piece: Piece, slides: Sequence[Slide], *, below: bool) -> Slide:
             title=plain(heading),
             heading=heading,
             level=piece.level,
-            below=below,
+            below=is_subslide,
             question=question,
         )
     last = slides[-1]
-    return Slide(piece.cell.id, last.title, last.heading, level=2, below=below, again=True)
+    return Slide(piece.cell.id, last.title, last.heading, level=2, below=is_subslide, again=True)
 
 
 def _asked(piece: Piece) -> tuple[str, str]:
@@ -335,7 +340,7 @@ def _may_ask(slide: Slide) -> bool:
     return waits and not (slide.question or slide.again) and slide.heading.count(FOUND) == 1
 
 
-def _pieces(content: Content, code_language: str, *, by_hand: bool) -> Iterator[Piece]:
+def _pieces(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
     cell, results, _ = content
     if cell.says("notes"):
         yield Piece(
@@ -350,7 +355,7 @@ def _pieces(content: Content, code_language: str, *, by_hand: bool) -> Iterator[
         )
     elif cell.kind == "markdown":
         html = "".join(one.html for one in results)
-        first, *others = [html] if by_hand else _sections(html)
+        first, *others = [html] if is_manual else _sections(html)
         yield _prose(cell, first)
         for number, section in enumerate(others, start=2):
             yield _prose(_continue_cell(cell, str(number)), section)
@@ -375,7 +380,7 @@ def _code(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
     ]
     if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
         blocks.insert(0, Block("code", coloured(_bare(cell.source), code_language), cell.id))
-        lines += 0.7 * (cell.source.count("\n") + 1) + 0.6
+        lines += _estimate_code_height(cell.source)
     return Piece(
         cell, level=0, title="", heading="", blocks=tuple(blocks), notes="", lines=lines, remarks=()
     )
@@ -402,7 +407,7 @@ def _parted(piece: Piece) -> Iterator[Piece]:
     code, *results = others
     lines = piece.cell.source.count("\n") + 1
     if code.kind == "code" and lines > ABOVE_FILM and any(one.kind == "film" for one in results):
-        yield replace(piece, blocks=(code,), lines=0.7 * lines)
+        yield replace(piece, blocks=(code,), lines=_CODE_LINE_HEIGHT * lines)
         yield _below(piece, "film", tuple(results), lines=ROOM)
     else:
         yield from _by_picture(replace(piece, blocks=others))
@@ -419,9 +424,9 @@ def _by_picture(piece: Piece) -> Iterator[Piece]:
         for place, block in enumerate(piece.blocks)
         if block.kind in {"picture", "film"} and "data-sized" not in block.html
     ]
-    first, *others = pairwise((0, *starts[1:], len(piece.blocks)))
-    yield replace(piece, blocks=piece.blocks[slice(*first)])
-    for number, (start, end) in enumerate(others, start=2):
+    ends = [*starts[1:], len(piece.blocks)]
+    yield replace(piece, blocks=piece.blocks[: ends[0]])
+    for number, (start, end) in enumerate(pairwise(ends), start=2):
         yield _below(piece, f"picture-{number}", piece.blocks[start:end], lines=ROOM)
 
 
@@ -461,6 +466,7 @@ def _sections(html: str) -> list[str]:
 def _prose(cell: Cell, html: str) -> Piece:
     # A formula that only defines macros leaves an empty paragraph.
     html = re.sub(r"<p>\s*</p>\n?", "", html)
+    # Move an anchor before the heading into the heading.
     html = re.sub(r"\A<p>(<a (?:id|name)=[^>]*></a>)</p>\s*(<h\d>)", r"\2\1", html)
     level = 0
     heading = ""
@@ -494,7 +500,7 @@ def _text_height(html: str) -> float:
     code = sum(block.count("\n") for block in re.findall(r"(?s)<pre.*?</pre>", html))
     pictures = len(re.findall(r"<(?:img|video|iframe)\b", html))
     formulas = html.count('class="formula"') + html.count("<mtr")
-    return float(lines + 0.7 * code + 9 * pictures + formulas)
+    return float(lines + _CODE_LINE_HEIGHT * code + 9 * pictures + formulas)
 
 
 def _height(one: Shown) -> float:
@@ -505,4 +511,8 @@ def _height(one: Shown) -> float:
         return 0.9 * one.html.count("<tr")
     if one.kind in {"prose", "formula", "html", "missing"}:
         return _text_height(one.html)
-    return 0.7 * (one.html.count("\n") + 1) + 0.6
+    return _estimate_code_height(one.html)
+
+
+def _estimate_code_height(text: str) -> float:
+    return _CODE_LINE_HEIGHT * (text.count("\n") + 1) + _CODE_PADDING

@@ -13,11 +13,19 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from time import sleep
+from typing import NamedTuple
 from zlib import crc32
 
 from k8sedu.slides.lessons.running import Runs
 
 POLL_S = 0.1
+
+
+class _Versions(NamedTuple):
+    """The checksum of each file."""
+
+    texts: dict[Path, int]
+    modules: dict[Path, int]
 
 
 def await_changes(paths: Sequence[Path]) -> Iterator[Runs]:
@@ -30,20 +38,20 @@ def await_changes(paths: Sequence[Path]) -> Iterator[Runs]:
         versions = _read_versions(paths)
         # While an editor is still saving, a file is missing or differs from the last poll.
         if versions == previous != built and all(path.exists() for path in paths):
-            if versions[1] != built[1]:
+            if versions.modules != built.modules:
                 runs.clear()
             built = versions
             yield runs
         previous = versions
 
 
-def _read_versions(paths: Sequence[Path]) -> tuple[object, object]:
+def _read_versions(paths: Sequence[Path]) -> _Versions:
     """Return the state of the notebooks and lessons, and of the modules that they can import."""
     folders = {path.parent for path in paths}
     # The notebook of an author's own lesson reads its source.
     texts = [*paths, *(file for folder in folders for file in folder.glob("*.md"))]
     modules = [file for folder in folders for file in folder.glob("*.py")]
-    return dict(_read_checksums(texts)), dict(_read_checksums(modules))
+    return _Versions(dict(_read_checksums(texts)), dict(_read_checksums(modules)))
 
 
 def _read_checksums(paths: Iterable[Path]) -> Iterator[tuple[Path, int]]:

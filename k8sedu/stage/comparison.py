@@ -140,9 +140,9 @@ class Comparison:
     def _end_for(self, run: Trace, end: Moment | None) -> Moment | None:
         """Return None for a run that is over by then: the end must only be in the longest run."""
         longest = max(self.runs.values(), key=end_of)
-        return (
-            None if end is None or time_in(longest, "end", end, warns=False) > end_of(run) else end
-        )
+        if end is None or time_in(longest, "end", end, warns=False) > end_of(run):
+            return None
+        return end
 
     def __repr__(self) -> str:
         """Return the labels with their runs."""

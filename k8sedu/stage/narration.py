@@ -81,9 +81,10 @@ def _read_picture(picture: object) -> Document:
     if isinstance(scene, Scene):
         scene.check()
         scene = scene if scene.card else replace(scene, card_width=0)
+        time_us = round(getattr(picture, "time_us", 0))
         return Document(
             title=getattr(picture, "title", scene.title),
-            frames=(Frame(round(getattr(picture, "time_us", 0)), "", "", scene),),
+            frames=(Frame(time_us, "", "", scene),),
             pace="step",
             language=getattr(picture, "language", None),
             theme=getattr(picture, "theme", "auto"),

@@ -31,7 +31,8 @@ def most_telling(
     ranked = [
         (place, number) for number, step in enumerate(steps) if (place := rank(step)) is not None
     ]
-    return tuple(steps[number] for number in sorted(number for _, number in sorted(ranked)[:most]))
+    selected = [number for _, number in sorted(ranked)[:most]]
+    return tuple(steps[number] for number in sorted(selected))
 
 
 def each_kind_once(kinds: Sequence[str]) -> list[int]:
@@ -64,14 +65,14 @@ class Ranking:
     def __init__(self, ranks: Mapping[str, int], most_of: Mapping[str, int]) -> None:
         """Set the ranks. No step has been counted yet."""
         self._ranks = ranks
-        self._most_of = most_of
+        self._max_counts = most_of
         self._seen: Counter[str] = Counter()
 
     def of(self, kind: str) -> int | None:
         """Return the rank of the next step of this kind, and count it."""
         rank = self._ranks.get(kind)
         seen = self._seen[kind]
-        if rank is None or seen >= self._most_of.get(kind, MOST_STEPS):
+        if rank is None or seen >= self._max_counts.get(kind, MOST_STEPS):
             return None
         self._seen[kind] += 1
         return rank + 2 * seen

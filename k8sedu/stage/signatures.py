@@ -185,9 +185,10 @@ def _in_seconds(view: Callable[..., Axes], *, takes_period: bool) -> ChartView:
 
         start_s = None if start_ms is None else start_ms / 1000
         end_s = None if end_ms is None else end_ms / 1000
-        if takes_period:
-            options |= {"start_s": start_s} if start_s is not None else {}
-            options |= {"end_s": end_s} if end_s is not None else {}
+        if takes_period and start_s is not None:
+            options["start_s"] = start_s
+        if takes_period and end_s is not None:
+            options["end_s"] = end_s
         earlier = options["ax"].get_children() if "ax" in options else []
         ax = view(run, **options)
         convert_to_seconds(ax, keep=earlier, language=options.get("language"))

@@ -133,7 +133,9 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
     stride = grid.size
     for name, values in grid.axes.items():
         stride //= len(values)
-        table[name] = _to_column(values).take(numbers // stride % len(values)).set_axis(table.index)
+        # A call's number has one digit for each setting, and the last setting varies fastest.
+        positions = numbers // stride % len(values)
+        table[name] = _to_column(values).take(positions).set_axis(table.index)
         if name in measured and measured[name].tolist() == table[name].tolist():
             del measured[name]
     names = {name: f"result_{name}" for name in grid.axes}

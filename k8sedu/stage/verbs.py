@@ -51,7 +51,8 @@ def walkthrough(
 
     options = dict(options)
     title = options.pop("title", "")
-    for name in sorted(options.keys() & {"parts", "hide"}):
+    if unsupported := options.keys() & {"parts", "hide"}:
+        name = min(unsupported)
         raise VerbError(f"a walkthrough has no option {name!r}; use show= and hide= of Say")
     with doing(DRAWING), collector_asleep():
         chosen = (

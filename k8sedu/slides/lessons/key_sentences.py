@@ -77,11 +77,10 @@ def shorten_list(items: str, room: int) -> str:
     markers = pieces[::2]
     lines = []
     for marker, item in zip(markers, pieces[1::2], strict=True):
-        label, *rest = split_sentences(re.sub(r"\s*\n\s*", " ", item)) or [""]
-        # A bold label alone says nothing about its item.
-        sentences = (
-            [join([label, *rest[:1]]), *rest[1:]] if label.endswith("**") else [label, *rest]
-        )
+        sentences = split_sentences(re.sub(r"\s*\n\s*", " ", item)) or [""]
+        # A bold label alone says nothing about its item, so it keeps the next sentence.
+        if sentences[0].endswith("**"):
+            sentences = [join(sentences[:2]), *sentences[2:]]
         lines.append(marker + join(take_first(sentences, room // len(markers))))
     return "\n".join(lines)
 
@@ -102,7 +101,7 @@ def group_exhibits(markdown: str) -> list[tuple[str, str]]:
             sentence, earlier = groups.pop()
             groups.append((sentence, f"{earlier}\n\n{block}"))
         else:
-            sentence = "".join(spoken_sentences(before)[-1:])
+            sentence = find_last_sentence(before)
             introduces = FIGURE.match(block) or sentence.endswith((":", "："))
             groups.append((sentence if introduces else "", block))
     return groups
@@ -123,8 +122,15 @@ def split_sentences(paragraph: str) -> list[str]:
 
 def spoken_sentences(markdown: str) -> list[str]:
     """Return the sentences of a text, without those about using the notebook."""
-    sentences = (each for part in split_blocks(markdown)[0] for each in split_sentences(part))
+    paragraphs, _ = split_blocks(markdown)
+    sentences = (each for paragraph in paragraphs for each in split_sentences(paragraph))
     return [each for each in sentences if "**" in each or not FOR_READERS.search(each)]
+
+
+def find_last_sentence(markdown: str) -> str:
+    """Return the last spoken sentence of a text; empty if it has none."""
+    sentences = spoken_sentences(markdown)
+    return sentences[-1] if sentences else ""
 
 
 def key_sentences(markdown: str) -> list[str]:
@@ -134,7 +140,8 @@ def key_sentences(markdown: str) -> list[str]:
     ['They must agree. This is **consensus**.']
     """
     keys = []
-    for paragraph in split_blocks(markdown)[0]:
+    paragraphs, _ = split_blocks(markdown)
+    for paragraph in paragraphs:
         sentences = ["", *spoken_sentences(paragraph), ""]
         for before, sentence, after in zip(sentences, sentences[1:], sentences[2:], strict=False):
             if "**" not in sentence:
@@ -154,7 +161,7 @@ def summarize(markdown: str, room: int) -> str:
 
 def opening_sentences(markdown: str, room: int) -> list[str]:
     """Return how a text without key sentences begins."""
-    exhibits = split_blocks(markdown)[1]
+    _, exhibits = split_blocks(markdown)
     # What follows an exhibit would come between the exhibit and the words that announce it.
     introduction = markdown.partition(exhibits[0])[0] if exhibits else markdown
     return take_first(spoken_sentences(introduction) or spoken_sentences(markdown), room)
@@ -181,6 +188,11 @@ def take_first(sentences: Sequence[str], room: int) -> list[str]:
     while count < len(sentences) and sum(map(width_of, sentences[: count + 1])) <= room:
         count += 1
     return list(sentences[:count])
+
+
+def take_last(sentences: Sequence[str], width: int) -> list[str]:
+    """Return as many of the last sentences as fit into a width, but at least one."""
+    return take_first(sentences[::-1], width)[::-1]
 
 
 def join(sentences: Sequence[str]) -> str:

@@ -3,6 +3,9 @@
 A text keeps its heading, its key sentences and its lists, and goes to the speaker notes as a whole.
 It shares a slide only with the picture that it names, or with the one next to it in the source.
 The text and the picture that lead up to a question or a task are its facts.
+
+An *exhibit* is a list, a listing, a table, a formula or an image in a text. *Cues* are the words
+that the author has chosen for a slide. Widths are counted in letters.
 """
 
 from __future__ import annotations
@@ -62,7 +65,8 @@ def lecture_of(
     cells += [replace(cell, attachments=attachments) for cell in outline.cells]
     for name, results in outputs.items():  # a deck reports warnings, and does not show them
         warnings = tuple(output for output in results if output.get("name") == "stderr")
-        cells += [Cell(name, "code", "", outputs=warnings)] if warnings else []
+        if warnings:
+            cells.append(Cell(name, "code", "", outputs=warnings))
     return Notebook(notebook.path, tuple(cells), {**notebook.metadata, "k8sedu_language": language})
 
 
@@ -90,12 +94,14 @@ class _Outline:
         """The estimated height of the last slide."""
 
     def add_title(self, part: Part, subtitle: str) -> None:
-        body = heading_of(remove_strip(part.text))[2]
-        opening = "".join(prose.split_blocks(body)[0][:1])
+        _, _, body = heading_of(remove_strip(part.text))
+        paragraphs, _ = prose.split_blocks(body)
+        opening = paragraphs[0] if paragraphs else ""
         self._add_cell(part.cell, f"# {self.heading}\n\n{subtitle or opening}", "slide")
         self._add_cell(part.cell, body, "notes")
         rest = body.replace(opening, "", 1)
-        if part.cues or "**" in rest or prose.split_blocks(rest)[1]:
+        _, exhibits = prose.split_blocks(rest)
+        if part.cues or "**" in rest or exhibits:
             self.lead.append(replace(part, text=rest))
 
     def add(self, part: Part) -> None:
@@ -108,13 +114,16 @@ class _Outline:
             results = [each for each in self.lead if each.cell == part.cell]
             self.lead = [each for each in self.lead if each.cell != part.cell]
             self.explain_lead()
-            (self._answer if part.kind == "answer" else self._demonstrate)(part, results)
+            if part.kind == "answer":
+                self._answer(part, results)
+            else:
+                self._demonstrate(part, results)
             self.unanswered -= 1
-        elif heading := heading_of(part.text)[1]:
-            self.explain_lead()
-            self.heading = heading
-            self.lead.append(part)
         else:
+            _, heading, _ = heading_of(part.text)
+            if heading:
+                self.explain_lead()
+                self.heading = heading
             self.lead.append(part)
 
     def explain_lead(self) -> None:
@@ -130,12 +139,7 @@ class _Outline:
                 self._add_slide(part, title or self.heading, "", part)
             elif part.kind == "text" and self.lead and self.lead[0].is_walkthrough:
                 self._explain_before_walkthrough(part)
-            elif (
-                part.output
-                and self.lead
-                and _takes_picture(self.lead[0])
-                and not any(each.output for each in self.lead[1:2])
-            ):
+            elif part.output and self._next_text_needs_picture():
                 self._explain(self.lead.pop(0), part)
             elif part.output:
                 self._add_slide(part, self.heading, "", part)
@@ -144,22 +148,30 @@ class _Outline:
             else:
                 self._explain(part, None)
 
+    def _next_text_needs_picture(self) -> bool:
+        """Return whether a text comes next that neither names a picture nor is followed by one."""
+        if not self.lead or not _takes_picture(self.lead[0]):
+            return False
+        return len(self.lead) == 1 or not self.lead[1].output
+
     def _explain_before_walkthrough(self, part: Part) -> None:
         """A walkthrough fills its slide, so the text before it is mostly spoken."""
-        body = heading_of(part.text)[2]
+        _, _, body = heading_of(part.text)
         if part.cues or prose.key_sentences(body) or prose.group_exhibits(body):
             self._explain(part, None)
         else:
             self.notes.append(body)
 
     def _explain(self, part: Part, neighbor: Part | None) -> None:
+        """Add the slides of a text; `neighbor` is the picture next to it in the source."""
         _, heading, body = heading_of(part.text)
         _, own_heading, cues = heading_of("\n".join(part.cues))
         self.heading = own_heading or self.heading
         has_content = cues or prose.key_sentences(body) or prose.group_exhibits(body)
         if part.kind == "notes" or not body or not (has_content or heading or neighbor):
             self._add_cell(part.cell, body, "notes")
-            self.lead[:0] = [neighbor] if neighbor else []
+            if neighbor:
+                self.lead.insert(0, neighbor)
             return
         self.notes.append(body)
         picture = neighbor
@@ -181,18 +193,15 @@ class _Outline:
         """Add a list below the sentence that announces it."""
         keys = prose.key_sentences(before)
         exhibits = prose.group_exhibits(before)
-        last = "".join(prose.spoken_sentences(before)[-1:])
+        last = prose.find_last_sentence(before)
         if last not in "".join(keys):
             keys.append(last)
-        above = prose.take_first(keys[::-1], 0 if exhibits else 2 * LINE)[::-1]
+        above = prose.take_last(keys, 0 if exhibits else 2 * LINE)
         self._add_words(part, keys[: len(keys) - len(above)], exhibits, None)
-        # A summary is already as short as it can be.
-        shown = (
-            prose.shorten_list(items, LIST_ROOM - sum(map(prose.width_of, above)))
-            if before
-            else items
-        )
-        self._add_slide(part, self.heading, "\n\n".join([*above, shown]).strip())
+        # A list without an introduction is a summary, which is already as short as it can be.
+        if before:
+            items = prose.shorten_list(items, LIST_ROOM - sum(map(prose.width_of, above)))
+        self._add_slide(part, self.heading, "\n\n".join([*above, items]).strip())
 
     def _add_words(
         self, part: Part, keys: list[str], exhibits: list[tuple[str, str]], picture: Part | None
@@ -210,7 +219,7 @@ class _Outline:
                 self._add_slide(part, self.heading, words, exhibit=exhibit)
             else:
                 self._add_slide(part, self.heading, words, picture)
-                picture = picture and picture.still
+                picture = picture.still if picture else None  # an animation plays only once
                 is_picture_shown = True
         if picture and not is_picture_shown:
             self._add_slide(part, self.heading, "", picture)
@@ -219,28 +228,21 @@ class _Outline:
         """Add a question or a task with its facts."""
         marked = read_marks(part.text)
         heading, facts = _split_prompt(part)
-        exhibits = prose.split_blocks(marked.body)[1]
-        figures = [each for each in self.lead if each.output]
+        _, exhibits = prose.split_blocks(marked.body)
         is_listed = bool(part.code) and part.code.count("\n") < MOST_LINES
-        situation = figures[-1] if figures and not is_listed else None
-        is_still = (
-            situation and situation.marks.get("steps", 1) <= 2 and not situation.is_walkthrough
-        )
-        if is_still and situation is self.lead[-1]:
-            self.lead.pop()
-        self.lead = [each for each in self.lead if not each.marks.get("is_lab")]
-        if part.kind == "question" and part.picture:
-            situation = self.pictures.get(part.picture, situation)
+        situation = self._take_situation(part, shows_code=is_listed)
         has_picture = situation is not None and situation.kind == "picture"
         room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
-        before, exhibit = self._take_facts(room, has_room=not (situation or exhibits or part.code))
+        before, exhibit = self._take_facts(
+            room, can_show_exhibit=not (situation or exhibits or part.code)
+        )
         self.explain_lead()
         words = prose.join(facts if part.cues else [*before, *facts])
         self.notes += [marked.body]
         self.notes += [item.whole for item in marked.under("hint")]
         if part.kind == "question":
             exhibit = "\n\n".join(exhibits) or exhibit
-            still = situation and situation.still
+            still = situation.still if situation else None
             self._add_slide(part, heading, words, still, exhibit, below=write_choices(marked))
         elif situation is None:
             listing = write_listing(part.code) if is_listed else exhibit
@@ -251,33 +253,49 @@ class _Outline:
         else:
             self.unposed[part.cell] = situation.still.output
 
-    def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
+    def _take_situation(self, part: Part, *, shows_code: bool) -> Part | None:
+        """Return the figure that a question or a task is about. A still picture directly before it,
+        or a lab, then needs no slide of its own.
+        """
+        figures = [earlier for earlier in self.lead if earlier.output]
+        situation = figures[-1] if figures and not shows_code else None
+        if situation is not None:
+            is_still = situation.marks.get("steps", 1) <= 2 and not situation.is_walkthrough
+            if is_still and situation is self.lead[-1]:
+                self.lead.pop()
+        self.lead = [earlier for earlier in self.lead if not earlier.marks.get("is_lab")]
+        if part.kind == "question" and part.picture:
+            return self.pictures.get(part.picture, situation)
+        return situation
+
+    def _take_facts(self, room: int, *, can_show_exhibit: bool) -> tuple[list[str], str]:
         """Return the last sentences and the last exhibit before a question. The rest of that text
         keeps its own slide.
         """
         if not self.lead or self.lead[-1].kind != "text":
             return [], ""
         text = self.lead[-1]
-        body = heading_of(text.text)[2]
-        exhibits = prose.split_blocks(body)[1]
-        if any(map(prose.FIGURE.match, exhibits[:-1] if has_room else exhibits)):
+        _, _, body = heading_of(text.text)
+        paragraphs, exhibits = prose.split_blocks(body)
+        if any(map(prose.FIGURE.match, exhibits[:-1] if can_show_exhibit else exhibits)):
             return [], ""  # the words belong to a formula or a picture on their own slide
         sentences = prose.spoken_sentences(body)
-        paragraphs = [
-            prose.join(prose.spoken_sentences(each)) for each in prose.split_blocks(body)[0]
-        ]
-        # A paragraph that introduces a term is no fact, unless the slide has room for everything.
-        fits = has_room and prose.width_of("".join(paragraphs)) <= room - LINE
-        while not fits and "**" in "".join(paragraphs) and (paragraphs[1:] or not has_room):
+        paragraphs = [prose.join(prose.spoken_sentences(each)) for each in paragraphs]
+        # Drop the paragraphs up to the last bold term, unless the slide has room for everything.
+        fits = can_show_exhibit and prose.width_of("".join(paragraphs)) <= room - LINE
+        min_paragraphs = 1 if can_show_exhibit else 0
+        while not fits and len(paragraphs) > min_paragraphs and "**" in "".join(paragraphs):
             paragraphs.pop(0)
-        facts = prose.take_first(paragraphs[::-1], room)[::-1]
+        facts = prose.take_last(paragraphs, room)
         has_exhibit = bool(exhibits)
-        exhibit = exhibits.pop() if exhibits and has_room else ""
+        exhibit = exhibits.pop() if exhibits and can_show_exhibit else ""
         if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
             self.lead[-1] = replace(text, kind="facts")
-        if has_exhibit:  # it moves from between the paragraphs to below them, or stays behind
-            closed = slice(-1 if exhibit else None)
-            facts[closed] = map(prose.close_colons, facts[closed])
+        # A colon stays only if its exhibit still follows it, below the last paragraph.
+        if exhibit:
+            facts[:-1] = map(prose.close_colons, facts[:-1])
+        elif has_exhibit:
+            facts = list(map(prose.close_colons, facts))
         return facts, exhibit
 
     def _answer(self, part: Part, results: Sequence[Part]) -> None:
@@ -285,9 +303,7 @@ class _Outline:
         replies = [f"- {item.text}: {item.more}" for item in marked.items if item.mark[0] == "("]
         self.notes += [marked.answer, "\n".join(replies)]
         paragraphs, exhibits = prose.split_blocks(marked.answer)
-        finding = next((each for each in paragraphs if "**" in each), "")
-        topic = self.heading if paragraphs else _split_prompt(part)[0] or self.heading
-        heading = next(filter(_is_headline, prose.spoken_sentences(finding)), topic)
+        heading = self._choose_answer_heading(part, paragraphs)
         rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
         first, *later = [each for each in rest if each.strip()] or [""]
         # A list keeps the sentence that announces it.
@@ -295,7 +311,10 @@ class _Outline:
         announced = [each for before, _ in lists for each in prose.spoken_sentences(before)[-1:]]
         for sentence in announced:
             later = [each.replace("\n", " ").removesuffix(sentence) for each in later]
-        room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
+        line_count = 2 if results else 4
+        if prose.width_of(heading) > HEADING_LINE:
+            line_count -= 1
+        room = LINE * line_count
         words = prose.summarize(first, room)
         if exhibits or (marked.answer and not results):
             words = prose.join(
@@ -310,13 +329,21 @@ class _Outline:
             still = results[-1].still if results else None
             self._add_slide(part, self.heading, prose.summarize(paragraph, 2 * LINE), still)
 
+    def _choose_answer_heading(self, part: Part, paragraphs: Sequence[str]) -> str:
+        """Prefer the answer's bold finding. An answer without text repeats its question."""
+        if not paragraphs:
+            prompt, _ = _split_prompt(part)
+            return prompt or self.heading
+        finding = next((paragraph for paragraph in paragraphs if "**" in paragraph), "")
+        return next(filter(_is_headline, prose.spoken_sentences(finding)), self.heading)
+
     def _demonstrate(self, part: Part, results: Sequence[Part]) -> None:
         marked = read_marks(part.text)
         done = marked.text("done")
         self.notes += [marked.text("solution"), done]
         lists = (items for _, items in prose.split_at_lists(done))
         finding = "\n\n".join([prose.summarize(done, 2 * LINE - 15), *lists]).strip()
-        heading = _split_prompt(part)[0]
+        heading, _ = _split_prompt(part)
         listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
         commands = dict.fromkeys(command for command, _ in part.terminal if command)
         words = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
@@ -368,19 +395,10 @@ class _Outline:
         is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
         self.used_headings.add(heading)
         tags = ("answer",) if self.unanswered and part.kind not in {"question", "task"} else ()
-        self._add_cell(
-            part.cell, f"## {title}", "slide", *(() if part.cell in self.unposed else tags)
-        )
+        heading_tags = () if part.cell in self.unposed else tags
+        self._add_cell(part.cell, f"## {title}", "slide", *heading_tags)
         if situation := self.unposed.pop(part.cell, None):
-            self.cells.append(
-                Cell(
-                    id=part.cell,
-                    kind="code",
-                    source="",
-                    metadata={"tags": [HANDOUT_ONLY]},
-                    outputs=(situation,),
-                )
-            )
+            self._add_output(part.cell, situation, [HANDOUT_ONLY])
         if is_beside and (words or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)
             self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column", *tags)
@@ -390,21 +408,18 @@ class _Outline:
             self._add_cell(part.cell, exhibit, *tags)
             self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
         if figure is not None and figure.output is not None:
-            self.answer_pictures |= {figure.cell} if tags else set()
+            if tags:
+                self.answer_pictures.add(figure.cell)
             if part.kind == "text" and figure.cell in self.answer_pictures:
                 tags = ("answer",)  # a later text shows it again
-            self.cells.append(
-                Cell(
-                    id=figure.cell,
-                    kind="code",
-                    source="",
-                    metadata={"tags": tags},
-                    outputs=(figure.output,),
-                )
-            )
+            self._add_output(figure.cell, figure.output, tags)
             self.lines = MOST_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)
+
+    def _add_output(self, name: str, output: Output, tags: Sequence[str]) -> None:
+        cell = Cell(id=name, kind="code", source="", metadata={"tags": tags}, outputs=(output,))
+        self.cells.append(cell)
 
     def _add_notes(self, part: Part) -> None:
         self._add_cell(part.cell, "\n\n".join(self.notes), "notes")
@@ -433,11 +448,12 @@ def _split_prompt(part: Part) -> tuple[str, list[str]]:
     sentences = prose.spoken_sentences("\n\n".join(part.cues)) or written
 
     def bold_width(sentence: str) -> int:
-        return prose.width_of("".join(sentence.split("**")[1::2]))
+        bold_passages = sentence.split("**")[1::2]
+        return prose.width_of("".join(bold_passages))
 
-    prompt = max(
-        reversed(sentences if any(map(bold_width, sentences)) else written), key=bold_width
-    )
+    # The prompt is the sentence with the most bold text; in a tie, the last one.
+    candidates = sentences if any(map(bold_width, sentences)) else written
+    prompt = max(reversed(candidates), key=bold_width)
     return RUN_IT.sub("", prompt), [each for each in sentences if each != prompt]
 
 
@@ -456,6 +472,7 @@ def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
     lines = []
     for command, output in terminal:
         printed = output.splitlines()
-        lines += [f"$ {command}"] if command else []
-        lines += ["…", *printed[-room:]] if printed[room + 1 :] else printed
+        if command:
+            lines.append(f"$ {command}")
+        lines += ["…", *printed[-room:]] if len(printed) > room + 1 else printed
     return "\n".join(["```text", *lines, "```"])

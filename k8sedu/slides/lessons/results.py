@@ -54,9 +54,9 @@ def show_run(task: Task, run: object, *, is_lab: bool = False) -> bool:
 
 def _finish_cell(task: Task, solution: str) -> object:
     """Run the task's code that follows what the solution replaces, and return its last value."""
-    solved = {task.subject}.union(
-        *(assigned_names(dedent(each["code"])) for each in CODE.finditer(solution))
-    )
+    solved = {task.subject}
+    for block in CODE.finditer(solution):
+        solved.update(assigned_names(dedent(block["code"])))
     try:
         statements = ast.parse("\n".join(task.own_code)).body
     except SyntaxError:  # IPython's own syntax, such as %time
@@ -87,10 +87,11 @@ def _find_checked_run(task: Task) -> object:
 
     with ExitStack() as patches, redirect_stdout(StringIO()):
         for name, module in list(sys.modules.items()):
-            if name.startswith("k8sedu.") and {"__path__", "simulate"} <= {
-                *dir(module),
-                *vars(module),
-            }:
+            if not name.startswith("k8sedu."):
+                continue
+            attributes = {*dir(module), *vars(module)}
+            is_package = "__path__" in attributes
+            if is_package and "simulate" in attributes:
                 recorder = partial(record, module.simulate)
                 patches.enter_context(patch.object(module, "simulate", recorder))
         task.judge()

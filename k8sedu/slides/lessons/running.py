@@ -67,6 +67,7 @@ def run_for_deck(
             cells.append(_code_cell(f"{cell.id[:40]}-solution-{number}", "_lecturer.report()"))
         ran = execute(notebook.path, language=language, is_deck=True, told=told, cells=cells).cells
         runs[path] = inputs, ran
+    # After the cell that creates the lecturer, the lesson's cells alternate with their reports.
     triples = zip(code, ran[1::2], ran[2::2], strict=True)
     outputs = {cell.id: (*done.outputs, *report.outputs) for cell, done, report in triples}
     return lecture_of(notebook, outputs, lesson, language)

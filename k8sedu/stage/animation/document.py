@@ -402,7 +402,7 @@ class FramesOnDemand(CheckedFrames):
 
     def __getitem__(self, index: Any) -> Any:
         """Return a frame, or a tuple of frames for a slice."""
-        steps = range(len(self))[index]
+        steps = range(len(self))[index]  # resolves slices and negative indexes
         return tuple(map(self._frame, steps)) if isinstance(steps, range) else self._frame(steps)
 
     def __iter__(self) -> Iterator[Frame]:

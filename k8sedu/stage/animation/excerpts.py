@@ -58,11 +58,13 @@ def cut_film(
 
         return FramesOnDemand(times_us, draw_kept, redraw_kept if redraw else None)
 
+    excerpt = _cut_scrubber(film, kept, start_us=start_us, end_us=end_us)
+    lecture = _cut_lecture(film.lecture, start_us=start_us, end_us=end_us)
     return replace(
-        _cut_scrubber(film, kept, start_us=start_us, end_us=end_us),
+        excerpt,
         frames=cut(film.frames),
-        phone=film.phone and cut(film.phone),
-        lecture=_cut_lecture(film.lecture, start_us=start_us, end_us=end_us),
+        phone=cut(film.phone) if film.phone else None,
+        lecture=lecture,
         end_us=min(end_us, film.last_us),
         start=None,
         until=None,
@@ -79,13 +81,15 @@ def with_steps(film: Document, kept: Sequence[int]) -> Document:
         return tuple(frames[n] if is_span else frames[n]._replace(is_key=True) for n in kept)
 
     frames = pick(film.frames)
-    phone = film.phone
+    excerpt = _cut_scrubber(film, kept, start_us=frames[0].time_us, end_us=frames[-1].time_us)
+    phone = LazyFrames(len(kept), partial(pick, film.phone)) if film.phone else None
+    slides = with_steps(film.lecture, kept) if film.lecture and film.is_walkthrough else None
     return replace(
-        _cut_scrubber(film, kept, start_us=frames[0].time_us, end_us=frames[-1].time_us),
+        excerpt,
         frames=frames,
-        phone=LazyFrames(len(kept), partial(pick, phone)) if phone else None,
+        phone=phone,
         pace=film.pace if is_span else "step",
-        lecture=with_steps(film.lecture, kept) if film.lecture and film.is_walkthrough else None,
+        lecture=slides,
         end_us=None,
         start=None,
         until=None,
@@ -109,7 +113,7 @@ def with_captions(film: Document, captions: Mapping[int, str | Words]) -> Docume
                 result[number] = frame._replace(scene=scene, is_key=number == first)
         return tuple(result)
 
-    phone = film.phone and rewrite(film.phone)
+    phone = rewrite(film.phone) if film.phone else None
     slides = with_captions(film.lecture, captions) if film.lecture and film.is_walkthrough else None
     return replace(film, frames=rewrite(film.frames), phone=phone, lecture=slides)
 
@@ -123,12 +127,14 @@ def _cut_scrubber(film: Document, kept: Sequence[int], *, start_us: int, end_us:
         jump._replace(steps=tuple(kept.index(step) for step in jump.steps if step in kept))
         for jump in film.jumps
     )
+    marks = tuple(mark for mark in film.marks if start_us <= mark.time_us <= end_us)
+    key_steps = frozenset(kept.index(step) for step in film.key_steps if step in kept)
     return replace(
         film,
         bands=tuple(band for band in bands if band.start_us < band.end_us),
-        marks=tuple(mark for mark in film.marks if start_us <= mark.time_us <= end_us),
+        marks=marks,
         jumps=tuple(jump for jump in jumps if jump.steps),
-        key_steps=frozenset(kept.index(step) for step in film.key_steps if step in kept),
+        key_steps=key_steps,
     )
 
 
@@ -160,13 +166,10 @@ def _change_titles(film: Document, change: Callable[[str | Words], str | Words])
         # A scene without a title shows that of the film.
         return replace(scene, title=change(scene.title)) if scene.title else scene
 
-    return replace(
-        film,
-        title=change(film.title),
-        frames=map_scenes(film.frames, retitle),
-        phone=film.phone and map_scenes(film.phone, retitle),
-        lecture=None if film.lecture is None else _change_titles(film.lecture, change),
-    )
+    frames = map_scenes(film.frames, retitle)
+    phone = map_scenes(film.phone, retitle) if film.phone else None
+    lecture = None if film.lecture is None else _change_titles(film.lecture, change)
+    return replace(film, title=change(film.title), frames=frames, phone=phone, lecture=lecture)
 
 
 def find_slide(lecture: Document, time_us: int) -> int:

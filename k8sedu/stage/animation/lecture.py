@@ -26,6 +26,7 @@ WIDTH = 1280.0
 HEIGHT = 560.0
 SMALLEST = 24.0
 NAME = 34.0
+"""Font sizes: the smallest one, and that of a part's name."""
 MOST_STEPS = 10
 """Approximate maximum number of steps of a film in a lecture, where each step needs a click."""
 
@@ -65,11 +66,15 @@ def beginning(words: Words) -> Words:
     >>> beginning(Words("Nothing here is bold.", "这里没有粗体。")).en
     '**Nothing here is bold.**'
     """
-    heads = (text.split("**")[1] if "**" in text else text for text in (words.en, words.zh))
-    en, zh = (head.rstrip(" :：.。，,") for head in heads)
-    return Words(
-        *(f"**{text}{'' if text[-1] in '?？' else end}**" for text, end in ((en, "."), (zh, "。")))
-    )
+    return Words(_extract_bold_part(words.en, "."), _extract_bold_part(words.zh, "。"))
+
+
+def _extract_bold_part(caption: str, period: str) -> str:
+    bold_part = caption.split("**")[1] if "**" in caption else caption
+    sentence = bold_part.rstrip(" :：.。，,")
+    if sentence[-1] not in "?？":
+        sentence += period
+    return f"**{sentence}**"
 
 
 def arriving(before: Scene, after: Scene, starts: dict[str, Place]) -> Scene:
@@ -111,34 +116,15 @@ def value(
     value is settled; otherwise, it is pale with a dashed edge.
     """
     high = 54.0
-    return Group(
-        name,
-        *at,
-        (
-            Rect(
-                f"{name}/box",
-                -w / 2,
-                -high / 2,
-                w,
-                high,
-                r=8,
-                fill=role if is_settled else f"tint:{role}",
-                stroke=role,
-                width=3,
-                dashed=not is_settled,
-            ),
-            Label(
-                f"{name}/text",
-                0,
-                0,
-                fit(text, w - 16, 28),
-                size=28,
-                weight=600,
-                fill=f"on:{role}" if is_settled else "ink",
-            ),
-        ),
-        layer=2,
-    )
+    bounds = -w / 2, -high / 2, w, high
+    fill = role if is_settled else f"tint:{role}"
+    ink = f"on:{role}" if is_settled else "ink"
+    box = Rect(f"{name}/box", *bounds, r=8, fill=fill, stroke=role, width=3, dashed=not is_settled)
+    return Group(name, *at, (box, _draw_box_label(name, text, w, ink)), layer=2)
+
+
+def _draw_box_label(name: str, text: str | Words, box_width: float, ink: str) -> Label:
+    return Label(f"{name}/text", 0, 0, fit(text, box_width - 16, 28), size=28, weight=600, fill=ink)
 
 
 def clock(at: Place, passed_us: int) -> Group:
@@ -174,55 +160,30 @@ def tally(
     """Draw a count such as (3, 5), three out of five, as a row of dots followed by a text. The row
     is centered at `at`.
     """
-    (x, y) = at
-    (count, size) = share
+    x, y = at
+    count, size = share
     words = both(text)
-    wide = 34 * size + 16 + max(text_width(words.en, 32), text_width(words.zh, 32))
+    dot_pitch = 34
+    text_gap = 16
+    wide = dot_pitch * size + text_gap + max(text_width(words.en, 32), text_width(words.zh, 32))
     left = x - wide / 2
     for number in range(size):
-        yield Circle(
-            f"{name}/{number}",
-            left + 15 + 34 * number,
-            y,
-            12,
-            fill=role if number < count else "paper",
-            stroke=role if number < count else "muted",
-            width=2.5,
-        )
-    yield bold_text(f"{name}/text", left + 34 * size + 16, y, text, size=32)
+        dot_x = left + 15 + dot_pitch * number
+        fill = role if number < count else "paper"
+        stroke = role if number < count else "muted"
+        yield Circle(f"{name}/{number}", dot_x, y, 12, fill=fill, stroke=stroke, width=2.5)
+    yield bold_text(f"{name}/text", left + dot_pitch * size + text_gap, y, text, size=32)
 
 
 def part(name: str, at: Place, text: str | Words, *, w: float = 200, is_lit: bool = False) -> Group:
     """Draw a part of a machine as a box with its name. The box is orange if the part acts in this
     step.
     """
-    return Group(
-        name,
-        *at,
-        (
-            Rect(
-                f"{name}/box",
-                -w / 2,
-                -44,
-                w,
-                88,
-                r=12,
-                fill="orange" if is_lit else "card",
-                stroke="orange" if is_lit else "ink",
-                width=2.5,
-            ),
-            Label(
-                f"{name}/text",
-                0,
-                0,
-                fit(text, w - 16, 28),
-                size=28,
-                weight=600,
-                fill="on:orange" if is_lit else "ink",
-            ),
-        ),
-        layer=1,
-    )
+    fill = "orange" if is_lit else "card"
+    stroke = "orange" if is_lit else "ink"
+    ink = "on:orange" if is_lit else "ink"
+    box = Rect(f"{name}/box", -w / 2, -44, w, 88, r=12, fill=fill, stroke=stroke, width=2.5)
+    return Group(name, *at, (box, _draw_box_label(name, text, w, ink)), layer=1)
 
 
 def block(
@@ -243,18 +204,10 @@ def block(
     ink = f"on:{role}" if role else "ink"
     edge: dict[str, Any] = {} if role else {"stroke": "bad", "width": 3, "dashed": True}
     room = w - 10
-    parts: list[Shape] = [
-        Rect(f"{name}/box", 0, 0, w, h, r=8, fill=role or "paper", **edge),
-        Label(
-            f"{name}/text",
-            w / 2,
-            h / 2 - rise,
-            fit(text, room, size),
-            size=size,
-            weight=600,
-            fill=ink,
-        ),
-    ]
+    outline = Rect(f"{name}/box", 0, 0, w, h, r=8, fill=role or "paper", **edge)
+    title = fit(text, room, size)
+    label = Label(f"{name}/text", w / 2, h / 2 - rise, title, size=size, weight=600, fill=ink)
+    parts: list[Shape] = [outline, label]
     if rise:
         words = fit(below, room, SMALLEST)
         parts.append(Label(f"{name}/below", w / 2, h / 2 + rise, words, size=SMALLEST, fill=ink))

@@ -34,6 +34,10 @@ HEAD = 38.0
 TOP = 84.0
 """The upper edge of the first row, below the name of the machine."""
 State = Literal["idle", "passed", "fits"]
+"""Whether the packet has not reached a rule yet, has passed it without a match, or matches it."""
+_LINE_PITCH = 36
+_SHIFT_PER_LINE = 17
+"""How far a program's name moves up for each line below it."""
 
 
 class Rule(NamedTuple):
@@ -84,27 +88,12 @@ def client(
     if card is None:
         return
     first, second = card
-    yield Group(
-        "packet",
-        CLIENT_X,
-        CARD_Y,
-        (
-            Rect(
-                "packet/box",
-                -CARD_W / 2,
-                -CARD_H / 2,
-                CARD_W,
-                CARD_H,
-                r=14,
-                fill="paper",
-                stroke=role,
-                width=5,
-            ),
-            Label("packet/first", 0, -22, fit(first, CARD_W - 24, 28), size=28),
-            Label("packet/second", 0, 22, fit(second, CARD_W - 24, 34), size=34, weight=700),
-        ),
-        layer=3,
-    )
+    bounds = -CARD_W / 2, -CARD_H / 2, CARD_W, CARD_H
+    box = Rect("packet/box", *bounds, r=14, fill="paper", stroke=role, width=5)
+    max_width = CARD_W - 24
+    upper_line = Label("packet/first", 0, -22, fit(first, max_width, 28), size=28)
+    lower_line = Label("packet/second", 0, 22, fit(second, max_width, 34), size=34, weight=700)
+    yield Group("packet", CLIENT_X, CARD_Y, (box, upper_line, lower_line), layer=3)
 
 
 def machine(text: str | Words, *, right: float = RULES_X + RULES_W + 25) -> Iterator[Shape]:
@@ -223,27 +212,13 @@ def program(shown: Program, y: float, high: float = PROGRAM_H) -> Iterator[Shape
         dashed=shown.is_dead,
         layer=1,
     )
-    count = len(shown.lines)
-    yield Label(
-        f"{own}/name",
-        PROGRAM_X,
-        y - 17 * count,
-        fit(shown.name, PROGRAM_W - 20, 34),
-        size=34,
-        weight=700,
-        fill=ink,
-        layer=2,
-    )
+    name_y = y - _SHIFT_PER_LINE * len(shown.lines)
+    name = fit(shown.name, PROGRAM_W - 20, 34)
+    yield Label(f"{own}/name", PROGRAM_X, name_y, name, size=34, weight=700, fill=ink, layer=2)
     for number, line in enumerate(shown.lines):
-        yield Label(
-            f"{own}/{number}",
-            PROGRAM_X,
-            y - 17 * count + 36 * (number + 1),
-            fit(line, PROGRAM_W - 16, 26),
-            size=26,
-            fill=ink,
-            layer=2,
-        )
+        line_y = name_y + _LINE_PITCH * (number + 1)
+        text = fit(line, PROGRAM_W - 16, 26)
+        yield Label(f"{own}/{number}", PROGRAM_X, line_y, text, size=26, fill=ink, layer=2)
 
 
 def way(name: str, start: Place, end: Place, *, role: str = "orange") -> Group:

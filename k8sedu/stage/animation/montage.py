@@ -32,12 +32,13 @@ def montage(title: Words, shots: Sequence[Shot]) -> Document:
     phones = [shot.film.phone or shot.film.frames for shot in shots]
     slides = _join(shots, [(shot.film.lecture or shot.film).frames for shot in shots])
     plain = [each._replace(scene=replace(each.scene, stages=(), stage=0)) for each in slides]
+    legend = tuple(dict.fromkeys(line for shot in shots for line in shot.film.legend))
     return Document(
         title=title,
         frames=page,
         phone=LazyFrames(len(page), lambda: _join(shots, phones)),
         lecture=lecture(title, plain),
-        legend=tuple(dict.fromkeys(line for shot in shots for line in shot.film.legend)),
+        legend=legend,
         pace="step",
         spotlight=False,
     )
@@ -47,6 +48,8 @@ def _join(shots: Sequence[Shot], forms: Sequence[Sequence[Frame]]) -> Iterator[F
     pairs = zip(shots, forms, strict=True)
     chosen = [(shot, frame) for shot, frames in pairs if (frame := shot.pick(frames))]
     titles = [shot.film.title for shot in shots]
+    height = max((frame.scene.height for _, frame in chosen), default=0)
+    stages = tuple(shot.stage for shot, _ in chosen)
     time_us = 0
     for number, (shot, frame) in enumerate(chosen):
         # Without a prefix, the player would turn a shape into its namesake in the next picture.
@@ -55,10 +58,10 @@ def _join(shots: Sequence[Shot], forms: Sequence[Sequence[Frame]]) -> Iterator[F
         scene = replace(
             frame.scene,
             shapes=tuple(freeze_shape(shape, frame.time_us, prefix) for shape in shapes),
-            height=max(each.scene.height for _, each in chosen),
+            height=height,
             axis=None,
             focus=None,
-            stages=tuple(each.stage for each, _ in chosen),
+            stages=stages,
             stage=number,
         )
         time_us = max(time_us, frame.time_us)

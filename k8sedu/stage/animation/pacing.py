@@ -42,11 +42,14 @@ LONGEST_MOVE_MS = 1_400
 MOVE_TO_STOP_MS = (700, LONGEST_MOVE_MS)
 MOVE_ON_AXIS_MS = (8, 900)
 ROUTINE_MOVE_MS = (8, 60)
+_EARLY_MOVE_MS = (150, 500)
+_EARLY_REPEATS = 8
+"""The first few steps of a kind are not routine yet, so they play more slowly."""
 SENTENCE_LETTER_MS = 45
 """A walkthrough's sentences are new to the reader, and none of them can be skimmed."""
 FLIGHT_MS = 600
 WAIT_MS = (600, 3_000)
-"""The shortest and the longest way between two sentences, apart from the flights on it."""
+"""The minimum and maximum duration of the transition between two sentences, without flights."""
 LONGEST_WAY_MS = 5_000
 SAMPLE = 100
 """A long film's fullest picture is estimated from this many steps."""
@@ -103,8 +106,8 @@ def estimate_stops(document: Document) -> Iterator[Stop]:
         if document.pace == "step":
             move_ms = GLIDE_MS if is_before_stop else GLIDE_MS // 3
         else:
-            least, most = MOVE_TO_STOP_MS if is_before_stop else routine_ms
-            move_ms = round(min(max(_plain_ms(document, number), least), most))
+            limits_ms = MOVE_TO_STOP_MS if is_before_stop else routine_ms
+            move_ms = round(_clamp_ms(_plain_ms(document, number), limits_ms))
         yield Stop(READ_MS[1] if number in turns else 0, move_ms)
     yield Stop(READ_MS[1], _after_last(document))
 
@@ -114,9 +117,12 @@ def reading_ms(caption: str | Words) -> int:
     """Return the reading time of a caption, in the language in which it takes longer. A Chinese
     character counts as three letters.
     """
-    return min(
-        max(READ_START_MS + READ_LETTER_MS * _count_letters(caption), READ_MS[0]), READ_MS[1]
-    )
+    return round(_clamp_ms(READ_START_MS + READ_LETTER_MS * _count_letters(caption), READ_MS))
+
+
+def _clamp_ms(duration_ms: float, limits_ms: tuple[int, int]) -> float:
+    min_ms, max_ms = limits_ms
+    return min(max(duration_ms, min_ms), max_ms)
 
 
 def _count_letters(caption: str | Words) -> int:
@@ -139,7 +145,7 @@ def _time_way(document: Document, frames: Sequence[Frame]) -> list[int]:
     if document.pace == "step":
         return [GLIDE_MS if number else 0 for number in range(len(frames) - 1)]
     whole_us = max(frames[-1].time_us - frames[0].time_us, 1)
-    wait_ms = min(max(whole_us / 1000 * document.slowdown, WAIT_MS[0]), WAIT_MS[1])
+    wait_ms = _clamp_ms(whole_us / 1000 * document.slowdown, WAIT_MS)
     moves = []
     for frame, after in pairwise(frames):
         gap_us = after.time_us - frame.time_us
@@ -172,9 +178,8 @@ def _captioned_steps(document: Document) -> frozenset[int]:
         )
     turns = _turning_points(document)
     counts = Counter(frame.kind for frame in frames)
-    routine = {
-        kind for kind, count in counts.items() if count > max(8, ROUTINE_SHARE * len(frames))
-    }
+    routine_threshold = max(_EARLY_REPEATS, ROUTINE_SHARE * len(frames))
+    routine = {kind for kind, count in counts.items() if count > routine_threshold}
     steps = [0]
     ever = {frames[0].kind}
     lately = set[str]()
@@ -215,15 +220,14 @@ def _ways(document: Document, steps: frozenset[int]) -> Iterator[int]:
         if document.pace == "step":
             yield GLIDE_MS if number in steps or len(frames) <= SHORT_FILM else GLIDE_MS // 3
             continue
-        least, most = ROUTINE_MOVE_MS
+        limits_ms = ROUTINE_MOVE_MS
         if number in steps:
-            least, most = MOVE_TO_STOP_MS
+            limits_ms = MOVE_TO_STOP_MS
         elif after.scene.axis is not None:  # a playhead must not race over routine steps
-            least, most = MOVE_ON_AXIS_MS
-        elif seen[after.kind] <= 8:
-            least = 150
-            most = 500
-        yield round(min(max(_plain_ms(document, number - 1), least), most))
+            limits_ms = MOVE_ON_AXIS_MS
+        elif seen[after.kind] <= _EARLY_REPEATS:
+            limits_ms = _EARLY_MOVE_MS
+        yield round(_clamp_ms(_plain_ms(document, number - 1), limits_ms))
 
 
 def _after_last(document: Document) -> int:
@@ -265,7 +269,7 @@ def find_telling_sentence(walkthrough: Document) -> int:
 
 def _size(shapes: tuple[Shape, ...], known: dict[int, int]) -> int:
     """Return the number of shapes, including those in groups. Frames share most of their groups, so
-    `known` keeps their sizes.
+    their sizes are cached.
     """
     size = len(shapes)
     for shape in shapes:
@@ -286,4 +290,5 @@ class Length(NamedTuple):
 def length(document: Document) -> Length:
     """Return the number of stops and the duration at speed 1."""
     stop_list = stops(document)
-    return Length(sum(stop.read_ms > 0 for stop in stop_list), sum(map(sum, stop_list)))
+    total_ms = sum(stop.read_ms + stop.move_ms for stop in stop_list)
+    return Length(sum(stop.read_ms > 0 for stop in stop_list), total_ms)

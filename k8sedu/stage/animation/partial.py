@@ -32,13 +32,15 @@ def with_parts(film: Document, visible: frozenset[str], before: Document | None 
 
     if TITLE not in visible:  # the scrubber would tell what happens, too
         film = replace(film, bands=(), marks=(), jumps=())
-    return replace(
-        film,
-        frames=mask(film.frames, before.frames if before else None),
-        phone=film.phone and mask(film.phone, before.phone if before else None),
-        lecture=film.lecture and with_parts(replace(film.lecture, parts=film.parts), visible),
-        close_ups=film.close_ups and cache(partial(_mask_close_ups, film.close_ups, visible)),
-    )
+    page = mask(film.frames, before.frames if before else None)
+    phone = lecture = close_ups = None
+    if film.phone:
+        phone = mask(film.phone, before.phone if before else None)
+    if film.lecture:
+        lecture = with_parts(replace(film.lecture, parts=film.parts), visible)
+    if film.close_ups:
+        close_ups = cache(partial(_mask_close_ups, film.close_ups, visible))
+    return replace(film, frames=page, phone=phone, lecture=lecture, close_ups=close_ups)
 
 
 def _mask_close_ups(

@@ -13,6 +13,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
+from math import ceil
 from typing import NamedTuple
 
 from k8sedu.language import Words, both, say, separated
@@ -64,17 +65,24 @@ def side_by_side(
     frames = FramesOnDemand(times_us, page.draw_frame)
     title = title or separated(labels, Words(" vs. ", " 对比 "))
     slides = _find_slides(documents, frames)
+    short_version = lecture(title, slides) if slides else None
+    phone_frames = FramesOnDemand(times_us, phone.draw_frame) if is_narrow else None
+    marks = tuple(sorted(_label_marks(films), key=lambda mark: mark.time_us))
+    legend = tuple(dict.fromkeys(line for film in documents for line in film.legend))
+    is_timed = any(film.pace == "time" for film in documents)
+    slowdown = min(film.slowdown for film in documents)
+    end_us = max(film.last_us for film in documents)
     return Document(
         title=title,
         frames=frames,
-        lecture=lecture(title, slides) if slides else None,
-        phone=FramesOnDemand(times_us, phone.draw_frame) if is_narrow else None,
-        marks=tuple(sorted(_label_marks(films), key=lambda mark: mark.time_us)),
-        legend=tuple(dict.fromkeys(line for film in documents for line in film.legend)),
-        pace="time" if any(film.pace == "time" for film in documents) else "step",
+        lecture=short_version,
+        phone=phone_frames,
+        marks=marks,
+        legend=legend,
+        pace="time" if is_timed else "step",
         spotlight=False,
-        slowdown=min(film.slowdown for film in documents),
-        end_us=max(film.last_us for film in documents),
+        slowdown=slowdown,
+        end_us=end_us,
         language=documents[0].language,
         theme=documents[0].theme,
     )
@@ -82,8 +90,8 @@ def side_by_side(
 
 def _count_columns(cells: int) -> int:
     """Screens are wide, so a second row shrinks the letters more than a fourth column."""
-    rows = -(-cells // MOST_COLUMNS)
-    return -(-cells // rows)
+    rows = ceil(cells / MOST_COLUMNS)
+    return ceil(cells / rows)
 
 
 def _find_slides(films: Sequence[Document], frames: FramesOnDemand) -> list[Frame]:
@@ -110,6 +118,7 @@ def _label_marks(films: Sequence[tuple[str, Document]]) -> Iterator[Mark]:
 
 def _merge_steps(films: Sequence[Document]) -> Iterator[_Instant]:
     """Yield the steps of all films in order. Steps at the same time happen together."""
+    # (Time, position among a film's steps at that time) → the number of a film → its step.
     turns: defaultdict[tuple[int, int], dict[int, int]] = defaultdict(dict)
     for number, film in enumerate(films):
         earlier: Counter[int] = Counter()
@@ -153,7 +162,7 @@ class _Grid:
         news = {self._labels[number]: self._frames[number][steps[number]] for number in moving}
         news = {label: frame for label, frame in news.items() if frame.is_key} or news
         width, height = self._cell
-        rows = -(-len(steps) // self._columns)
+        rows = ceil(len(steps) / self._columns)
         scene = Scene(
             shapes=tuple(shapes),
             caption=_join_captions(news, self._labels),

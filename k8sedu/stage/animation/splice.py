@@ -67,35 +67,43 @@ def continued(before: Document, rest: Document, *, kept: int) -> Document:
         return rest
     fork_us = rest.frames[0].time_us
     earlier = {jump.label: jump.steps for jump in before.jumps}
+    frames = _joined(before.frames, kept, rest.frames)
+    phone = _joined(before.phone, kept, rest.phone) if before.phone and rest.phone else None
+    bands = _bands(before.bands, rest.bands, fork_us)
+    marks = tuple(mark for mark in before.marks if mark.time_us < fork_us)
+    marks += tuple(mark for mark in rest.marks if mark.time_us >= fork_us)
+    jumps = tuple(_jump(earlier.get(jump.label, ()), kept, jump) for jump in rest.jumps)
+    start = None if rest.start is None else kept + rest.start
+    until = None if rest.until is None else kept + rest.until
     return replace(
         rest,
-        frames=_joined(before.frames, kept, rest.frames),
-        phone=before.phone and rest.phone and _joined(before.phone, kept, rest.phone),
-        bands=_bands(before.bands, rest.bands, fork_us),
-        marks=(
-            *(mark for mark in before.marks if mark.time_us < fork_us),
-            *(mark for mark in rest.marks if mark.time_us >= fork_us),
-        ),
-        jumps=tuple(_jump(earlier.get(jump.label, ()), kept, jump) for jump in rest.jumps),
-        start=None if rest.start is None else kept + rest.start,
-        until=None if rest.until is None else kept + rest.until,
+        frames=frames,
+        phone=phone,
+        bands=bands,
+        marks=marks,
+        jumps=jumps,
+        start=start,
+        until=until,
     )
 
 
 def beginning_of(film: Document, time_us: int) -> Document:
     """Return a film up to a time, for watching only."""
     kept = film.step_at(time_us) + 1
+    phone = _joined(film.phone, kept, ()) if film.phone else None
+    marks = tuple(mark for mark in film.marks if mark.time_us <= time_us)
+    start = None if film.start is None else min(film.start, kept - 1)
     return replace(
         film,
         frames=_joined(film.frames, kept, ()),
-        phone=film.phone and _joined(film.phone, kept, ()),
+        phone=phone,
         bands=_bands(film.bands, (), time_us),
-        marks=tuple(mark for mark in film.marks if mark.time_us <= time_us),
+        marks=marks,
         jumps=(),
         menus={},
         controls=(),
         end_us=time_us,
-        start=film.start and min(film.start, kept - 1),
+        start=start,
         until=None,
         lecture=None,
     )
@@ -135,11 +143,19 @@ def _bands(before: Sequence[Band], rest: Sequence[Band], fork_us: int) -> tuple[
     late = [band for band in rest if band.end_us > fork_us]
     if early and early[-1].end_us >= fork_us:
         last = early.pop()
-        if late and late[0].start_us <= fork_us and late[0][2:] == last[2:]:
+        if late and late[0].start_us <= fork_us and _look_alike(late[0], last):
             late[0] = late[0]._replace(start_us=last.start_us)
         else:
             early.append(last._replace(end_us=fork_us))
     return (*early, *late)
+
+
+def _look_alike(band: Band, other_band: Band) -> bool:
+    return (band.text, band.role, band.faint) == (
+        other_band.text,
+        other_band.role,
+        other_band.faint,
+    )
 
 
 def _jump(earlier: tuple[int, ...], kept: int, jump: Jump) -> Jump:

@@ -65,28 +65,44 @@ def choose_steps(points: Sequence[Point], *, aim: int = MOST_STEPS) -> list[Poin
     ['**put 0**', '**put 29.** (28 similar steps skipped)']
     """
     ordered = sorted(points, key=lambda point: point.place)
-    needed = [number for number, point in enumerate(ordered) if point.role != "detail"]
-    skipped = dict.fromkeys(needed, 0)
-    answered = {}
-    if len(needed) > aim:
-        answered = {a: b for a, b in pairwise(needed) if _answers(ordered[b], ordered[a])}
-        needed = sorted(set(needed).difference(answered))
-        skipped = dict.fromkeys(needed, 0)
-    if len(needed) > aim:
-        topics = [_topic(ordered[number]) for number in needed]
-        skipped = {needed[position]: count for position, count in _fold(topics)}
+    # The position of each selected point → the number of points that are folded into it.
+    selected, result_by_line = _select_required(ordered, aim)
     details = [number for number, point in enumerate(ordered) if point.role == "detail"]
     # A folded point repeats an earlier one, which has already shown the cause.
-    causes = {ordered[number].cause for number, count in skipped.items() if not count}
-    skipped |= {number: 0 for number in details if ordered[number].place in causes}
-    lines = [line for line, result in answered.items() if skipped.get(result) == 0]
-    spare = [n for n in (*lines, *_take_turns(ordered, details)) if n not in skipped]
-    skipped |= dict.fromkeys(spare[: max(aim - len(skipped), 0)], 0)
-    return [ordered[number]._replace(skipped=skipped[number]) for number in sorted(skipped)]
+    causes = {ordered[number].cause for number, count in selected.items() if not count}
+    selected |= {number: 0 for number in details if ordered[number].place in causes}
+    # Any free steps go first to the lines that were dropped, and then to details.
+    lines = [line for line, result in result_by_line.items() if selected.get(result) == 0]
+    optional = [n for n in (*lines, *_take_turns(ordered, details)) if n not in selected]
+    free_steps = max(aim - len(selected), 0)
+    selected |= dict.fromkeys(optional[:free_steps], 0)
+    return [ordered[number]._replace(skipped=selected[number]) for number in sorted(selected)]
+
+
+def _select_required(points: Sequence[Point], aim: int) -> tuple[dict[int, int], dict[int, int]]:
+    """Select all points but the details. If they are too many, drop each line that its result can
+    stand for, and then fold repetitions.
+
+    Return, by position, the fold count of each selected point, and the result of each dropped line.
+    """
+    required = [number for number, point in enumerate(points) if point.role != "detail"]
+    result_by_line: dict[int, int] = {}
+    if len(required) > aim:
+        result_by_line = {
+            line: result
+            for line, result in pairwise(required)
+            if _answers(points[result], points[line])
+        }
+        required = [number for number in required if number not in result_by_line]
+    if len(required) <= aim:
+        return dict.fromkeys(required, 0), result_by_line
+    topics = [_topic(points[number]) for number in required]
+    return {required[position]: count for position, count in _fold(topics)}, result_by_line
 
 
 def _answers(result: Point, line: Point) -> bool:
-    return line.role == "line" != result.role and line.subject == result.subject != ""
+    has_same_subject = line.subject != "" and line.subject == result.subject
+    return line.role == "line" and result.role != "line" and has_same_subject
 
 
 def _topic(point: Point) -> str:
