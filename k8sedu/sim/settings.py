@@ -99,7 +99,7 @@ def _read_time(name: str, text: str) -> Any:
     raise SimulationError(f"{name} is {short(text)}, expected a number, or a time such as '1.5s'.")
 
 
-def _drop_point(value: Any, plain: Any) -> Any:
+def _restore_integer(value: Any, plain: Any) -> Any:
     """Return NumPy's 3.0 as 3: `linspace` and a row of a DataFrame turn integers into floats."""
     is_whole = hasattr(value, "dtype") and isinstance(plain, float) and plain.is_integer()
     return int(plain) if is_whole else plain
@@ -117,13 +117,13 @@ def round_ms(time_ms: float) -> float:
 def number(least: float = 0, most: float = math.inf, *, is_whole: bool = False) -> Rule:
     """Return the rule for a number or a time in this range."""
     bounds = f"{least} or more" if most == math.inf else f"{least} to {most}"
-    wanted = "a whole number" if is_whole else "a number"
+    expectation = "a whole number" if is_whole else "a number"
 
     def read(name: str, value: Any) -> Any:
-        plain = _drop_point(value, real(name, value, wanted=wanted))
+        plain = _restore_integer(value, real(name, value, wanted=expectation))
         if is_whole and _unit_us(name) == 1_000:
             plain = round_ms(plain)
-        expect(not is_whole or plain == int(plain), f"{name} is {plain}", wanted)
+        expect(not is_whole or plain == int(plain), f"{name} is {plain}", expectation)
         expect(least <= plain <= most, f"{name} is {plain}", bounds)
         return int(plain) if is_whole else plain
 
@@ -162,7 +162,7 @@ def span(end: Rule, *, is_pair: bool = False) -> Rule:
         if not isinstance(to_plain(value), tuple | list):
             only_value = end(name, value)
             return (only_value, only_value) if is_pair else only_value
-        ends = tuple(end(name, each) for each in value)
+        ends = tuple(end(name, bound) for bound in value)
         is_valid = len(ends) == 2 and ends[0] <= ends[1]
         expect(is_valid, f"{name} is {short(ends)}", "a time, or two with the shorter one first")
         return ends
@@ -182,11 +182,11 @@ def choice(names: Collection[Any]) -> Rule:
     """Return the rule for one of these values."""
 
     def read(name: str, value: Any) -> Any:
-        listed = ", ".join(str(each) for each in names if each != "")
+        options_text = ", ".join(str(option) for option in names if option != "")
         plain = to_plain(value)
         is_valid = isinstance(plain, str | int | float) and plain in names
-        expect(is_valid, f"{name} is {short(plain)}", f"one of {listed}")
-        return next(each for each in names if each == plain)
+        expect(is_valid, f"{name} is {short(plain)}", f"one of {options_text}")
+        return next(option for option in names if option == plain)
 
     return read
 
@@ -197,8 +197,8 @@ def instance(kind: type) -> Rule:
     def read(name: str, value: Any) -> Any:
         plain = read_value(name, value)
         check_numbers(**{name: plain})
-        wanted = f"a value of type {kind.__name__}"
-        expect(isinstance(plain, kind), f"{name} is {short(value)}", wanted)
+        expectation = f"a value of type {kind.__name__}"
+        expect(isinstance(plain, kind), f"{name} is {short(value)}", expectation)
         return plain
 
     return read
@@ -218,7 +218,7 @@ def group_of(rule: Rule) -> Rule:
 
 def read_seed(name: str, value: Any) -> Any:
     """The rule for a seed. Programs of earlier releases also use texts, floats and None."""
-    plain = _drop_point(value, to_plain(value))
+    plain = _restore_integer(value, to_plain(value))
     check_numbers(**{name: plain})
     is_valid = isinstance(plain, int | float | str | tuple | None)
     expect(is_valid, f"{name} is {short(value)}", "a whole number")
@@ -291,16 +291,16 @@ class Reader:
             def read_and_run(*args: P.args, **kwargs: P.kwargs) -> Trace:
                 for name in kwargs:
                     if name not in defaults:
-                        meant = _OTHER_NAMES.get(name, name)
-                        end = expected(meant if meant in defaults else name, defaults)
-                        sentence = f"unknown setting {name!r}{end}"
+                        synonym = _OTHER_NAMES.get(name, name)
+                        advice = expected(synonym if synonym in defaults else name, defaults)
+                        sentence = f"unknown setting {name!r}{advice}"
                         raise _create_unknown_error(self.error, sentence)
                 values = self.read(kwargs, defaults)
-                given = dict(zip(positional, args, strict=False)) | values
-                for sentence in _find_slips(given, short_ms):
+                arguments = dict(zip(positional, args, strict=False)) | values
+                for sentence in _find_likely_mistakes(arguments, short_ms):
                     warn_user(sentence, SettingWarning, through=_WRAPPERS)
                 run = simulate(*args, **values)
-                for sentence in _find_unused(run, needs, given, defaults):
+                for sentence in _find_unused(run, needs, arguments, defaults):
                     warn_user(sentence, SettingWarning, through=_WRAPPERS)
                 warn_of_violation(run[-1])
                 return run
@@ -310,28 +310,28 @@ class Reader:
         return decorate
 
 
-def _create_unknown_error(own: type[K8sEduError], sentence: str) -> K8sEduError:
+def _create_unknown_error(model_error: type[K8sEduError], sentence: str) -> K8sEduError:
     """Return an UnknownParameterError that is also the model's own error, as programs expect."""
-    if issubclass(UnknownParameterError, own):
+    if issubclass(UnknownParameterError, model_error):
         return UnknownParameterError(sentence)
-    members = {"__reduce__": lambda _: (_create_unknown_error, (own, sentence))}
-    error_class = type("UnknownParameterError", (UnknownParameterError, own), members)
+    members = {"__reduce__": lambda _: (_create_unknown_error, (model_error, sentence))}
+    error_class = type("UnknownParameterError", (UnknownParameterError, model_error), members)
     error: K8sEduError = error_class(sentence)
     return error
 
 
-def _find_slips(given: Mapping[str, Any], short_ms: float) -> Iterator[str]:
+def _find_likely_mistakes(arguments: Mapping[str, Any], short_ms: float) -> Iterator[str]:
     """Yield a sentence for each valid argument that probably means something else."""
-    seed = given.get("seed", 0)
+    seed = arguments.get("seed", 0)
     if seed is None:
         yield "seed=None is one fixed seed, not a random one; pass a number for each run."
     elif isinstance(seed, float) and seed.is_integer():
         yield f"seed={seed} gives another run than seed={seed:.0f}; pass an int."
-    duration = to_plain(given.get("duration"))
+    duration = to_plain(arguments.get("duration"))
     if isinstance(duration, int | float) and 0 < duration < short_ms:
         yield f"duration={duration:g} means {duration:g} ms; for seconds, write '{duration:g}s'."
-    scripts = [given.get(name) for name in ("script", "workload", "manifests")]
-    lines = [line for each in scripts for line in (each if type(each) is list else [each])]
+    scripts = [arguments.get(name) for name in ("script", "workload", "manifests")]
+    lines = [line for script in scripts for line in (script if type(script) is list else [script])]
     text = "\n".join(line for line in lines if isinstance(line, str))
     times = [match[1] for match in _LINE_TIME.finditer(text)]
     if times and all(time.replace(".", "").isdecimal() for time in times):
@@ -341,20 +341,20 @@ def _find_slips(given: Mapping[str, Any], short_ms: float) -> Iterator[str]:
 
 
 def _find_unused(
-    run: Trace, needs: Iterable[Need], given: Mapping[str, Any], defaults: Mapping[str, Any]
+    run: Trace, needs: Iterable[Need], arguments: Mapping[str, Any], defaults: Mapping[str, Any]
 ) -> Iterator[str]:
     """Yield a sentence for each setting that the user has changed in vain."""
     reported = set()
     for need in needs:
         for name in need.names.split():
-            is_open = name not in reported and _is_changed(name, given, defaults)
-            if is_open and not need.is_met(run, {**defaults, **given}):
+            needs_check = name not in reported and _is_changed(name, arguments, defaults)
+            if needs_check and not need.is_met(run, {**defaults, **arguments}):
                 reported.add(name)
                 yield f"{name}= has no effect, because {need.otherwise}."
 
 
-def _is_changed(name: str, given: Mapping[str, Any], defaults: Mapping[str, Any]) -> bool:
+def _is_changed(name: str, arguments: Mapping[str, Any], defaults: Mapping[str, Any]) -> bool:
     group, _, field = name.rpartition(".")
-    if hasattr(given.get(group), "_asdict"):
-        return _is_changed(field, given[group]._asdict(), given[group]._field_defaults)
-    return name in given and given[name] != defaults.get(name)
+    if hasattr(arguments.get(group), "_asdict"):
+        return _is_changed(field, arguments[group]._asdict(), arguments[group]._field_defaults)
+    return name in arguments and arguments[name] != defaults.get(name)

@@ -84,8 +84,8 @@ def build_series(
     """
     if order.template:
         load_template(order.template)  # refuse an unsuitable one before the notebooks run
-    decks = [_arrange(_load_notebook(path, order, told, runs), order) for path in paths]
-    deck, page = _render(_join(decks) if len(decks) > 1 else decks[0], order)
+    decks = [_arrange_slides(_load_notebook(path, order, told, runs), order) for path in paths]
+    deck, page = _render_deck(_join_decks(decks) if len(decks) > 1 else decks[0], order)
     write_whole(order.html, page)
     return deck
 
@@ -99,7 +99,7 @@ def _load_notebook(
         return run_for_deck(path, language=order.language, told=on_progress, runs=runs)
 
 
-def _join(decks: Sequence[Deck]) -> Deck:
+def _join_decks(decks: Sequence[Deck]) -> Deck:
     # The id of a slide is its address, and two notebooks may have the same ids.
     slides = tuple(
         replace(slide, cell=f"part{number}-{slide.cell}")
@@ -122,15 +122,15 @@ def made(notebook: Notebook, order: Order) -> tuple[Deck, str]:
     """Return the deck of an executed notebook, and its HTML. If `order` requires it, measure the
     deck first.
     """
-    return _render(_arrange(notebook, order), order)
+    return _render_deck(_arrange_slides(notebook, order), order)
 
 
-def _arrange(notebook: Notebook, order: Order) -> Deck:
+def _arrange_slides(notebook: Notebook, order: Order) -> Deck:
     branding = branding_of(notebook, logo=order.logo, footer=order.footer)
     return deck_of(notebook, theme=order.theme, language=order.language, branding=branding)
 
 
-def _render(deck: Deck, order: Order) -> tuple[Deck, str]:
+def _render_deck(deck: Deck, order: Order) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
     needs_browser = order.strict or order.pdf or order.pptx or order.handout
     if not (order.measured or needs_browser):
@@ -155,7 +155,7 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
 
 def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Deck:
     remarks: list[str] = []
-    with _visit(html, browser) as visit:
+    with _open_in_browser(html, browser) as visit:
         try:
             visit.check(str(order.html))
         except BrowserError as error:  # such as an output's script that needs Jupyter
@@ -174,14 +174,14 @@ def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Dec
         remarks += handout.name_unmarked_answers(deck)
         questions = handout.without_answers(deck)
         page = html_of(questions, theme=order.theme, notes=False, targets=order.targets)
-        with _visit(page, browser) as visit:
+        with _open_in_browser(page, browser) as visit:
             paper.prepare(visit.page)
             paper.save(visit.page, order.handout)
     if order.pptx:
-        on_template, on_pptx = _save_pptx(deck, html, order, order.pptx, browser)
-        remarks += on_pptx
+        template_deck, pptx_remarks = _save_pptx(deck, html, order, order.pptx, browser)
+        remarks += pptx_remarks
         if order.template:
-            remarks += fit.name_further_splits(on_template, fitted, order.template)
+            remarks += fit.name_further_splits(template_deck, fitted, order.template)
     return replace(fitted, remarks=(*fitted.remarks, *remarks))
 
 
@@ -190,7 +190,9 @@ def _save_pptx(
 ) -> tuple[Deck, list[str]]:
     """Return the deck as it is fitted to a template's room for content, and remarks."""
     template = load_template(order.template, order.theme)
-    with _visit(powerpoint.lay_out(html, template), browser, scale_factor=FINENESS) as visit:
+    with _open_in_browser(
+        powerpoint.lay_out(html, template), browser, scale_factor=FINENESS
+    ) as visit:
         fitted = fit.fitted_deck(visit.page, deck)
         paper.prepare(visit.page)
         return fitted, powerpoint.save(
@@ -199,7 +201,7 @@ def _save_pptx(
 
 
 @contextmanager
-def _visit(html: str, browser: Any, *, scale_factor: float = 1) -> Iterator[Visit]:
+def _open_in_browser(html: str, browser: Any, *, scale_factor: float = 1) -> Iterator[Visit]:
     """Open a deck in print layout."""
     context = browser.new_context(
         viewport={"width": 1280, "height": 720}, device_scale_factor=scale_factor

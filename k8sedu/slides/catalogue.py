@@ -87,16 +87,16 @@ def found(name: str, language: str | None = None) -> Path:
     file = current(Path(name))
     if file.is_file():
         return in_language(file, language)
-    known = {
+    files_by_name = {
         alias.removesuffix(".ipynb"): lesson.file
         for lesson in LESSONS
         for alias in (lesson.name, lesson.former_file, lesson.file)
         if alias and lesson.ready
     }
-    known |= {lecture.name: lecture.file for lecture in LECTURES}
-    if name not in known:
+    files_by_name |= {lecture.name: lecture.file for lecture in LECTURES}
+    if name not in files_by_name:
         raise NotebookError(
             f"{name!r} is neither a file nor a built-in deck; pass a notebook or one of"
             f" {', '.join(names())}"
         )
-    return in_language(lessons.home() / known[name], language)
+    return in_language(lessons.home() / files_by_name[name], language)

@@ -35,11 +35,11 @@ class Clicks(NamedTuple):
 @lru_cache(maxsize=32)
 def read_clicks(player: str) -> Clicks:
     """Return the steps of the animation in a player's HTML."""
-    whole = read_page_part(player)
-    film = whole.get("lecture") or whole
+    document = read_page_part(player)
+    film = document.get("lecture") or document
     frames = film.get("frames", ())
-    first = (whole.get("start") or 0) if film is whole else 0
+    first_stop = (document.get("start") or 0) if film is document else 0
     pauses = {number for number, (read_ms, _) in enumerate(film.get("stops", ())) if read_ms}
-    later = sorted(number for number in {*pauses, len(frames) - 1} if number > first)
+    later_stops = sorted(number for number in {*pauses, len(frames) - 1} if number > first_stop)
     answer = next((number for number, frame in enumerate(frames) if "answer" in frame), None)
-    return Clicks((first, *later), "is_walkthrough" in film, answer)
+    return Clicks((first_stop, *later_stops), "is_walkthrough" in film, answer)

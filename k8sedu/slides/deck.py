@@ -54,7 +54,7 @@ def html_of(
             need.
         targets: the targets of links to other notebooks; a link without a target becomes text.
     """
-    slides = linked(without_network(_sections(deck, notes=notes)), targets or {})
+    slides = linked(without_network(_render_slides(deck, notes=notes)), targets or {})
     parts = [
         _render_head(deck, theme),
         f'<body data-jp-theme-light="{"false" if theme == "dark" else "true"}">',
@@ -67,7 +67,9 @@ def html_of(
 
 def _render_head(deck: Deck, theme: Theme) -> str:
     language = "zh-Hans" if deck.language == "zh" else "en"
-    style = "\n".join([variables(theme), _read("web/pages/prose.css"), _read("slides/deck.css")])
+    style = "\n".join(
+        [variables(theme), _read_resource("web/pages/prose.css"), _read_resource("slides/deck.css")]
+    )
     return (
         f'<!doctype html>\n<html lang="{language}" data-theme="{theme}">\n'
         '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width,'
@@ -85,21 +87,23 @@ def _render_scripts(deck: Deck, slides_html: str, *, notes: bool) -> list[str]:
         scripts.append(f"<script>{reveal.notes_script()}</script>")
     if deck.films:
         scripts.append(players())
-    return [*scripts, charts.script(slides_html), f"<script>{_script()}</script>"]
+    return [*scripts, charts.script(slides_html), f"<script>{_bundle_modules()}</script>"]
 
 
-def _script() -> str:
+def _bundle_modules() -> str:
     """Join the deck's modules into a plain script, which a site can also load from a USB drive."""
-    modules = "".join(_read(f"slides/{name}.js") for name in ("split", "fit", "steps", "deck"))
+    modules = "".join(
+        _read_resource(f"slides/{name}.js") for name in ("split", "fit", "steps", "deck")
+    )
     script = re.sub(r"(?m)^(?:import .*|export )", "", modules)
     return f"(() => {{\n{script}}})();"
 
 
-def _read(name: str) -> str:
+def _read_resource(name: str) -> str:
     return (files("k8sedu") / name).read_text(encoding="utf-8")
 
 
-def _sections(deck: Deck, *, notes: bool) -> str:
+def _render_slides(deck: Deck, *, notes: bool) -> str:
     """Return the slides. Subslides are in the same column as their slide."""
     stacks: list[list[Slide]] = []
     for slide in deck.slides:
@@ -107,10 +111,10 @@ def _sections(deck: Deck, *, notes: bool) -> str:
             stacks[-1].append(slide)
         else:
             stacks.append([slide])
-    drawn = [[_section(slide, deck, notes=notes) for slide in stack] for stack in stacks]
+    rendered = [[_render_slide(slide, deck, notes=notes) for slide in stack] for stack in stacks]
     return "\n".join(
         stack[0] if len(stack) == 1 else "<section>\n" + "\n".join(stack) + "\n</section>"
-        for stack in drawn
+        for stack in rendered
     )
 
 
@@ -125,7 +129,7 @@ def _is_title(slide: Slide, deck: Deck) -> bool:
     return slide.level == 1 and is_short and "<li" not in html and not MORE.search(html)
 
 
-def _kind(slide: Slide, deck: Deck) -> str:
+def _choose_layout(slide: Slide, deck: Deck) -> str:
     """Return the layout of a slide."""
     if _is_title(slide, deck):
         return "title"
@@ -150,39 +154,39 @@ def _render_notes(slide: Slide, language: str) -> str:
     return f'<aside class="notes">{"".join(notes)}</aside>' if notes else ""
 
 
-def _section(slide: Slide, deck: Deck, *, notes: bool) -> str:
-    body = _in_order(_columns(slide.blocks))
+def _render_slide(slide: Slide, deck: Deck, *, notes: bool) -> str:
+    body = _number_fragments(_render_columns(slide.blocks))
     if slide.question and not any(block.kind == "film" or block.fragment for block in slide.blocks):
         body += '<span class="fragment"></span>'  # the answer waits for a key
     # In an address, reveal.js would take an id of digits for the number of a slide.
     name = f"cell-{slide.cell}" if slide.cell.isdigit() else slide.cell
     branding = Branding(deck.logo, deck.footer).html()
     content = f'{_render_heading(slide)}<div class="body">{body}</div>{branding}'
-    sheet = f'<div class="sheet {_kind(slide, deck)}">{content}</div>'
+    sheet = f'<div class="sheet {_choose_layout(slide, deck)}">{content}</div>'
     aside = _render_notes(slide, deck.language) if notes else ""
     return f'<section id="{escape(name, quote=True)}">{sheet}{aside}</section>'
 
 
-def _in_order(html: str) -> str:
+def _number_fragments(html: str) -> str:
     """Number the fragments from top to bottom: those of cells, and those in an author's own HTML.
     reveal.js would show all numbered ones first.
     """
-    places: dict[str, int] = {}
+    indexes: dict[str, int] = {}
 
-    def numbered(found: re.Match[str]) -> str:
-        place = places.setdefault(found["step"] or f"at {found.start()}", len(places))
-        return f'{found["start"]} data-fragment-index="{place}"'
+    def add_index(match: re.Match[str]) -> str:
+        index = indexes.setdefault(match["step"] or f"at {match.start()}", len(indexes))
+        return f'{match["start"]} data-fragment-index="{index}"'
 
     fragment = (
         r"""(?P<start><\w+(?![^>]*data-fragment-index)[^>]*\sclass=["'][^"']*\bfragment\b[^"']*["'])"""
         r'(?: data-step="(?P<step>\d+)")?'
     )
-    return re.sub(fragment, numbered, html) if "fragment" in html else html
+    return re.sub(fragment, add_index, html) if "fragment" in html else html
 
 
-def _columns(blocks: list[Block]) -> str:
+def _render_columns(blocks: list[Block]) -> str:
     columns = [
-        [_drawn(block) for block in blocks if block.column == number]
+        [_render_block(block) for block in blocks if block.column == number]
         for number in sorted({block.column for block in blocks})
     ]
     if len(columns) < 2:
@@ -198,18 +202,20 @@ def _columns(blocks: list[Block]) -> str:
     return f'<div class="columns" style="grid-template-columns: {shares}">{inner}</div>'
 
 
-def _drawn(block: Block) -> str:
-    start = f'<div class="{block.kind}"'
+def _render_block(block: Block) -> str:
+    opening_tag = f'<div class="{block.kind}"'
     if block.fragment:
         step = f' data-step="{block.step}"' if block.step else ""
-        start = f'<div class="{block.kind} fragment"{step}'
+        opening_tag = f'<div class="{block.kind} fragment"{step}'
     if block.kind == "film":
-        marks = {
+        attributes = {
             "stops": " ".join(map(str, block.stops or block.clicks.stops)),
             "still": None if block.still is None else int(block.still),
             "answer": block.clicks.answer,
         }
-        data = "".join(f' data-{key}="{mark}"' for key, mark in marks.items() if mark is not None)
+        data = "".join(
+            f' data-{key}="{value}"' for key, value in attributes.items() if value is not None
+        )
         film = block.html.replace(' data-live="true"', "")  # a lab would ask to run its notebook
-        return f'{start}{data}><div class="frame">{film}</div></div>'
-    return f"{start}>{block.html}</div>"
+        return f'{opening_tag}{data}><div class="frame">{film}</div></div>'
+    return f"{opening_tag}>{block.html}</div>"

@@ -45,15 +45,17 @@ def fitted_deck(page: Any, deck: Deck) -> Deck:
     """
     slides = list(deck.slides)
     remarks = list(deck.remarks)
-    for full in page.evaluate(OVERFLOWING):
+    for overflow in page.evaluate(OVERFLOWING):
         added_count = len(slides) - len(deck.slides)
-        number = full["slide"] + added_count
+        number = overflow["slide"] + added_count
         slide = slides[number - 1]
         slides[number:number] = [
             replace(slide, cell=f"{slide.cell}-part-{part}", again=True, blocks=[])
-            for part in range(2, full["parts"] + 1)
+            for part in range(2, overflow["parts"] + 1)
         ]
-        remarks.append(f"slide {number} {full['title']!r} (cell {full['cell']!r}) {_outcome(full)}")
+        remarks.append(
+            f"slide {number} {overflow['title']!r} (cell {overflow['cell']!r}) {_describe_fitting(overflow)}"
+        )
     return replace(deck, slides=tuple(slides), remarks=tuple(remarks))
 
 
@@ -68,19 +70,21 @@ def measure_labels(page: Any, fitted: Deck) -> list[SmallestLabel]:
 
 def name_further_splits(on_template: Deck, on_screen: Deck, template: Path) -> list[str]:
     """Return a remark on the slides that only a template's content area has split."""
-    known = {slide.cell for slide in on_screen.slides}
-    titles = {repr(slide.title): None for slide in on_template.slides if slide.cell not in known}
+    screen_cells = {slide.cell for slide in on_screen.slides}
+    titles = {
+        repr(slide.title): None for slide in on_template.slides if slide.cell not in screen_cells
+    }
     return [f"split to fit {template.name}: {', '.join(titles)}"] if titles else []
 
 
-def _outcome(full: dict[str, Any]) -> str:
+def _describe_fitting(overflow: dict[str, Any]) -> str:
     changes = []
-    if full["parts"] > 1:
-        changes.append(f"was split into {full['parts']} slides")
-    if full["scale"] < 1:
-        changes.append(f"has content that was scaled to {int(full['scale'] * 100)}%")
-    if full["rest"]:
-        changes.append(f"is {full['rest']}")
+    if overflow["parts"] > 1:
+        changes.append(f"was split into {overflow['parts']} slides")
+    if overflow["scale"] < 1:
+        changes.append(f"has content that was scaled to {int(overflow['scale'] * 100)}%")
+    if overflow["rest"]:
+        changes.append(f"is {overflow['rest']}")
     return " and ".join(changes) or "is too full for a title slide, so it has the ordinary layout"
 
 

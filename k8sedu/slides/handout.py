@@ -22,18 +22,23 @@ def without_answers(deck: Deck) -> Deck:
     slides = []
     has_answer_as_heading = False
     # The code of a walkthrough contains all its sentences.
-    cells = {
-        block.cell for slide in deck.slides for block in slide.blocks if _answers(block, slide)
+    answer_cells = {
+        block.cell
+        for slide in deck.slides
+        for block in slide.blocks
+        if _leads_to_answer(block, slide)
     }
     for slide in deck.slides:
         # A slide without a heading of its own repeats the last one.
         repeats_answer = slide.again and has_answer_as_heading
         if not slide.again:
             has_answer_as_heading = bool(slide.question) or slide.is_answer
-        rest = _withhold_answers(slide, cells)
-        is_emptied = not rest.blocks and (slide.again or _has_only_code(slide, cells))
+        handout_slide = _withhold_answers(slide, answer_cells)
+        is_emptied = not handout_slide.blocks and (
+            slide.again or _has_only_code(slide, answer_cells)
+        )
         if not (slide.is_answer or repeats_answer or is_emptied):
-            slides.append(rest)
+            slides.append(handout_slide)
     return replace(deck, slides=tuple(slides))
 
 
@@ -49,12 +54,12 @@ def name_unmarked_answers(deck: Deck) -> list[str]:
 
 
 def _needs_answer_mark(block: Block, slide: Slide) -> bool:
-    if not _answers(block, slide) or block.is_answer or block.fragment:
+    if not _leads_to_answer(block, slide) or block.is_answer or block.fragment:
         return False
     return block.clicks.answer is None and len(block.clicks.question) > 1
 
 
-def _answers(block: Block, slide: Slide) -> bool:
+def _leads_to_answer(block: Block, slide: Slide) -> bool:
     """Return whether a block is a walkthrough that leads to an answer."""
     return block.clicks.answer is not None or (block.clicks.is_walkthrough and bool(slide.question))
 
@@ -67,31 +72,33 @@ def _has_only_code(slide: Slide, cells: set[str]) -> bool:
     return len(slide.blocks) == 1 and _is_code_of(slide.blocks[0], cells)
 
 
-def _withhold_answers(slide: Slide, cells: set[str]) -> Slide:
+def _withhold_answers(slide: Slide, answer_cells: set[str]) -> Slide:
     blocks = [
         block
         for block in slide.blocks
-        if not (block.is_answer or block.kind == "answer" or _is_code_of(block, cells))
+        if not (block.is_answer or block.kind == "answer" or _is_code_of(block, answer_cells))
     ]
     blocks += slide.handout_blocks
     marked_steps = [block.step for block in blocks if block.clicks.answer is not None]
     if not (slide.question or marked_steps):
-        return replace(slide, blocks=[_hide(MARK, block) for block in blocks])
+        return replace(slide, blocks=[_hide_elements(MARK, block) for block in blocks])
     # The fragments before a marked sentence belong to the question.
     last_step = min(marked_steps, default=0)
-    facts = [
+    question_blocks = [
         _keep_question(block)
         for block in blocks
         if (not block.fragment or 0 < block.step <= last_step) and block.clicks.answer != 0
     ]
-    return replace(slide, heading=slide.question or slide.heading, question="", blocks=facts)
+    return replace(
+        slide, heading=slide.question or slide.heading, question="", blocks=question_blocks
+    )
 
 
 def _keep_question(block: Block) -> Block:
     if block.clicks.is_walkthrough:
         return replace(block, still=None, stops=block.clicks.question)
-    return replace(_hide(FRAGMENT, block), still=0)
+    return replace(_hide_elements(FRAGMENT, block), still=0)
 
 
-def _hide(classes: re.Pattern[str], block: Block) -> Block:
+def _hide_elements(classes: re.Pattern[str], block: Block) -> Block:
     return replace(block, html=classes.sub("withheld ", block.html))

@@ -107,42 +107,46 @@ class _Sheet:
 
     def slides(self, notes: str) -> Iterator[Slide]:
         """Yield a slide for each press of the clicker."""
-        clicks = list(self._clicks())
+        clicks = list(self._generate_clicks())
         has_film = any(isinstance(part, _Film) for _, part in self.parts)
         if self.question and len(clicks) == 1 and not has_film:
             clicks.append((-1, {}, "fade"))  # as in the deck, the answer waits for a click
-        for number, (fragment, places, transition) in enumerate(clicks, 1):
-            is_answered = number == len(clicks) or self._shows_answer(fragment, places)
+        for number, (fragment, film_positions, transition) in enumerate(clicks, 1):
+            is_answered = number == len(clicks) or self._shows_answer(fragment, film_positions)
             items = list(self.question if self.question and not is_answered else self.heading)
-            for index, (revealed, part) in enumerate(self.parts):
-                if revealed <= fragment:
-                    items += part.items(places.get(index, 0)) if isinstance(part, _Film) else [part]
-            latest = {item.name: self._in_placeholder(item) for item in items}
+            for index, (revealed_at, part) in enumerate(self.parts):
+                if revealed_at <= fragment:
+                    items += (
+                        part.items(film_positions.get(index, 0))
+                        if isinstance(part, _Film)
+                        else [part]
+                    )
+            latest = {item.name: self._assign_placeholder(item) for item in items}
             yield Slide(list(latest.values()), notes, transition, self.layout)
 
-    def _shows_answer(self, fragment: int, places: Mapping[int, int]) -> bool:
-        for index, (revealed, part) in enumerate(self.parts):
-            if isinstance(part, _Film) and revealed <= fragment:
-                step = part.pictures.steps[places.get(index, 0)]
+    def _shows_answer(self, fragment: int, film_positions: Mapping[int, int]) -> bool:
+        for index, (revealed_at, part) in enumerate(self.parts):
+            if isinstance(part, _Film) and revealed_at <= fragment:
+                step = part.pictures.steps[film_positions.get(index, 0)]
                 if part.pictures.shows_answer(step):
                     return True
         return False
 
-    def _in_placeholder(self, item: Item) -> Item:
+    def _assign_placeholder(self, item: Item) -> Item:
         if isinstance(item, TextBox) and item.name in self.placeholders:
             return replace(item, placeholder=self.placeholders[item.name])
         return item
 
-    def _clicks(self) -> Iterator[tuple[int, dict[int, int], Transition]]:
+    def _generate_clicks(self) -> Iterator[tuple[int, dict[int, int], Transition]]:
         """Yield the last visible fragment, how far each film has come, and the transition."""
-        places: dict[int, int] = {}
-        for fragment in sorted({-1, *(revealed for revealed, _ in self.parts)}):
-            yield fragment, dict(places), "none" if fragment < 0 else "fade"
-            for index, (revealed, part) in enumerate(self.parts):
-                if revealed == fragment and isinstance(part, _Film):
-                    for place in range(1, len(part.pictures.steps)):
-                        places[index] = place
-                        yield fragment, dict(places), part.pictures.transition
+        film_positions: dict[int, int] = {}
+        for fragment in sorted({-1, *(revealed_at for revealed_at, _ in self.parts)}):
+            yield fragment, dict(film_positions), "none" if fragment < 0 else "fade"
+            for index, (revealed_at, part) in enumerate(self.parts):
+                if revealed_at == fragment and isinstance(part, _Film):
+                    for position in range(1, len(part.pictures.steps)):
+                        film_positions[index] = position
+                        yield fragment, dict(film_positions), part.pictures.transition
 
 
 def lay_out(html: str, template: Template) -> str:
@@ -156,10 +160,10 @@ def lay_out(html: str, template: Template) -> str:
         # Our colors for text may be unreadable on another background.
         "" if template.is_own else ".sheet { --accent: var(--ink); --muted: var(--ink) }",
     ]
-    for name, layout in _layouts(template).items():
+    for name, layout in _index_layouts(template).items():
         body = (*layout.bodies, *template.content.bodies)[0]
         size = body.size / zoom
-        margins = f"--title: {_margins(layout.title.box, zoom)}; --room: {_margins(body.box, zoom)}"
+        margins = f"--title: {_format_margins(layout.title.box, zoom)}; --room: {_format_margins(body.box, zoom)}"
         growth = max(1, size / LARGEST_TYPE)
         leading = LEADING * max(1, body.spacing)
         rules.append(
@@ -169,7 +173,7 @@ def lay_out(html: str, template: Template) -> str:
     return html.replace("</style></head>", f"{' '.join(rules)}</style></head>", 1)
 
 
-def _layouts(template: Template) -> dict[str, Layout]:
+def _index_layouts(template: Template) -> dict[str, Layout]:
     return {"plain": template.content, "title": template.opening, "part": template.section}
 
 
@@ -179,7 +183,7 @@ def _find_zoom(template: Template) -> float:
     return max(width / WIDTH, height / HEIGHT)
 
 
-def _margins(box: Box, zoom: float) -> str:
+def _format_margins(box: Box, zoom: float) -> str:
     x, y, width, height = (length / zoom for length in box)
     sides = (y, WIDTH - x - width, HEIGHT - y - height, x)
     return " ".join(f"{max(side, 0)}px" for side in sides)
@@ -208,17 +212,19 @@ def save(
     slides: list[Slide] = []
     remarks: list[str] = []
     labels: list[SmallestLabel] = []
-    for number, (slide, found) in enumerate(zip(deck.slides, survey, strict=True)):
-        said = "\n\n".join(map(_lines, slide.notes)) if notes else ""
-        clicks = list(_Reader(page, number, theme, template).sheet(found).slides(said))
+    for number, (slide, slide_survey) in enumerate(zip(deck.slides, survey, strict=True)):
+        speaker_notes = "\n\n".join(map(_convert_notes_to_text, slide.notes)) if notes else ""
+        clicks = list(
+            _Reader(page, number, theme, template).sheet(slide_survey).slides(speaker_notes)
+        )
         sizes = [min(_measure_labels(click.items), default=math.inf) for click in clicks]
         smallest = min(sizes)
         labels.append(SmallestLabel(len(slides) + sizes.index(smallest) + 1, slide.title, smallest))
         slides += clicks
         remarks += [
-            f"slide {number + 1}: {target.name} has only a picture of its <{each['played']}>"
-            for each in found["items"]
-            if each.get("played")
+            f"slide {number + 1}: {target.name} has only a picture of its <{element['played']}>"
+            for element in slide_survey["items"]
+            if element.get("played")
         ]
     data = presentation(
         slides, title=deck.title, language=deck.language, theme=theme, template=template
@@ -236,13 +242,13 @@ def _measure_labels(items: Iterable[Item]) -> Iterator[float]:
             yield item.mark.style.size * item.scale
 
 
-def _lines(html: str) -> str:
+def _convert_notes_to_text(html: str) -> str:
     """Return speaker notes as text, with a line for each paragraph or list item."""
-    lines = (plain(part) for part in END_OF_LINE.split(_with_markers(html)))
+    lines = (plain(part) for part in END_OF_LINE.split(_add_list_markers(html)))
     return "\n".join(filter(None, lines)).replace(INDENT, "    ")
 
 
-def _with_markers(html: str) -> str:
+def _add_list_markers(html: str) -> str:
     """Write out the numbers, bullets and indentation that a browser adds to list items."""
     lists: list[Iterator[str]] = []
 
@@ -274,31 +280,33 @@ class _Reader:
 
     def sheet(self, survey: Found) -> _Sheet:
         # Morph keeps an item in place if it has the same name on the next slide.
-        named = {f"!!{each['kind']} {index}": each for index, each in enumerate(survey["items"])}
-        texts = [name for name, found in named.items() if found.get("is_prose")]
-        texts += [name for name, found in named.items() if found["kind"] == "film"]
-        layout = _layouts(self.template)[survey["layout"]]
+        elements = {
+            f"!!{element['kind']} {index}": element for index, element in enumerate(survey["items"])
+        }
+        texts = [name for name, element in elements.items() if element.get("is_prose")]
+        texts += [name for name, element in elements.items() if element["kind"] == "film"]
+        layout = _index_layouts(self.template)[survey["layout"]]
         if layout is self.template.content and len(texts) > 1:
             layout = self.template.two_contents
         # The further placeholders of a title slide are for a name or a date.
         bodies = layout.bodies if survey["layout"] == "plain" else layout.bodies[:1]
         sheet = _Sheet(layout, placeholders=dict(zip(texts, bodies, strict=False)))
-        content = [name for name, found in named.items() if found.get("is_content")]
-        for name, found in named.items():
-            if found.get("is_footer") and self.template.content.footer:
+        content = [name for name, element in elements.items() if element.get("is_content")]
+        for name, element in elements.items():
+            if element.get("is_footer") and self.template.content.footer:
                 if layout.footer:  # a title slide often has none
-                    words = self.plain_text(found["paragraphs"][0], layout.footer, name)
-                    sheet.parts.append((-1, words))
-            elif found["kind"] == "heading":
-                sheet.heading = self.heading(found, layout.title)
-                if found["question"]:
-                    sheet.question = [self.plain_text(found["question"], layout.title, "!!title")]
-            elif found["kind"] == "text":
+                    footer = self.plain_text(element["paragraphs"][0], layout.footer, name)
+                    sheet.parts.append((-1, footer))
+            elif element["kind"] == "heading":
+                sheet.heading = self.heading(element, layout.title)
+                if element["question"]:
+                    sheet.question = [self.plain_text(element["question"], layout.title, "!!title")]
+            elif element["kind"] == "text":
                 is_alone = content == texts == [name] and bool(bodies)
-                sheet.parts += self.text(found, name, bodies[0].box if is_alone else None)
+                sheet.parts += self.text(element, name, bodies[0].box if is_alone else None)
             else:
                 readers = {"film": self.film, "table": self.table, "picture": self.picture}
-                sheet.parts.append((found["fragment"], readers[found["kind"]](found, name)))
+                sheet.parts.append((element["fragment"], readers[element["kind"]](element, name)))
         return sheet
 
     def plain_text(self, found: Found, own: Placeholder, name: str) -> TextBox:
@@ -318,26 +326,36 @@ class _Reader:
 
     def paragraph(self, found: Found, left: float = 0) -> Paragraph:
         """Return a paragraph of a box that begins at `left`."""
-        runs = tuple(Run(**_known(Run, run), font=self.font) for run in found["runs"])
+        runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in found["runs"])
         indent = found.get("left", left) - left
-        return Paragraph(**_known(Paragraph, found) | {"runs": runs, "left": indent})
+        return Paragraph(**_pick_fields(Paragraph, found) | {"runs": runs, "left": indent})
 
     def text(self, found: Found, name: str, room: Box | None) -> Iterator[tuple[int, Item]]:
         """Yield a text again for each fragment that adds paragraphs to it."""
         box = Box(*found["box"])
-        first = found["fragment"]
-        paragraphs = [(each.get("fragment", first), each) for each in found["paragraphs"]]
-        for last in sorted({first, *(fragment for fragment, _ in paragraphs)}):
-            words = tuple(self.paragraph(each, box.x) for at, each in paragraphs if at <= last)
-            values = _known(TextBox, found) | {"box": room or box, "paragraphs": words}
-            yield last, TextBox(name, **values)
+        first_fragment = found["fragment"]
+        paragraphs = [
+            (paragraph.get("fragment", first_fragment), paragraph)
+            for paragraph in found["paragraphs"]
+        ]
+        for last_fragment in sorted({first_fragment, *(fragment for fragment, _ in paragraphs)}):
+            visible = tuple(
+                self.paragraph(paragraph, box.x)
+                for revealed_at, paragraph in paragraphs
+                if revealed_at <= last_fragment
+            )
+            values = _pick_fields(TextBox, found) | {"box": room or box, "paragraphs": visible}
+            yield last_fragment, TextBox(name, **values)
 
     def table(self, found: Found, name: str) -> Item:
-        def cell(each: Found) -> Cell:
-            words = self.paragraph(each["paragraph"])
-            return Cell(**_known(Cell, each) | {"box": Box(*each["box"]), "paragraph": words})
+        def read_cell(surveyed_cell: Found) -> Cell:
+            paragraph = self.paragraph(surveyed_cell["paragraph"])
+            return Cell(
+                **_pick_fields(Cell, surveyed_cell)
+                | {"box": Box(*surveyed_cell["box"]), "paragraph": paragraph}
+            )
 
-        return Table(name, tuple(map(cell, found["cells"])), found["has_header"])
+        return Table(name, tuple(map(read_cell, found["cells"])), found["has_header"])
 
     def picture(self, found: Found, name: str) -> Item:
         box = Box(*found["box"])
@@ -365,29 +383,36 @@ class _Reader:
         body = self.template.content.bodies[0]
         size = min(found["caption_size"], max(body.size, SMALLEST_CAPTION))
         line_width = width / (BOLD if self.template.is_own else WIDER_FONT)
-        rows = (len(wrap(text, line_width, size)) for text in pages.captions if text)
-        below = min(max(rows, default=0) * size * NATURAL_LEADING * body.spacing, height / 2)
+        line_counts = (len(wrap(text, line_width, size)) for text in pages.captions if text)
+        caption_height = min(
+            max(line_counts, default=0) * size * NATURAL_LEADING * body.spacing, height / 2
+        )
         # The caption is at the foot of the content area, and the picture gets all the rest.
-        caption = Box(x, y + height - below, width, below)
-        room = Box(x + RIM, y + RIM, width - 2 * RIM, height - below - CAPTION_GAP - 2 * RIM)
-        pictures = Pictures(pages, room, prefix=f"{name.rpartition(' ')[2]}/")
+        caption = Box(x, y + height - caption_height, width, caption_height)
+        picture_area = Box(
+            x + RIM, y + RIM, width - 2 * RIM, height - caption_height - CAPTION_GAP - 2 * RIM
+        )
+        pictures = Pictures(pages, picture_area, prefix=f"{name.rpartition(' ')[2]}/")
         return _Film(pictures, name, caption, size, self.font)
 
 
-def _fit_size(text: str, own: Placeholder) -> float:
+def _fit_size(text: str, placeholder: Placeholder) -> float:
     """Return the largest font size at which a text fits a placeholder, up to that one's own.
     PowerPoint shrinks a text only after someone edits it.
     """
-    text = text.upper() if own.has_capitals else text
-    size = own.size
+    text = text.upper() if placeholder.has_capitals else text
+    size = placeholder.size
     while size > SMALLEST_TITLE:
-        lines = len(wrap(text, own.box.width / BOLD, size))
-        if lines == 1 or lines * size * NATURAL_LEADING * own.spacing <= own.box.height:
+        lines = len(wrap(text, placeholder.box.width / BOLD, size))
+        if (
+            lines == 1
+            or lines * size * NATURAL_LEADING * placeholder.spacing <= placeholder.box.height
+        ):
             break
         size -= 1
     return size
 
 
-def _known(kind: type[Any], found: Found) -> dict[str, Any]:
+def _pick_fields(kind: type[Any], element: Found) -> dict[str, Any]:
     """Return the values that are fields of a dataclass."""
-    return {each.name: found[each.name] for each in fields(kind) if each.name in found}
+    return {member.name: element[member.name] for member in fields(kind) if member.name in element}

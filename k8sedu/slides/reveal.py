@@ -33,11 +33,11 @@ def folder() -> Path:
     """
     spec = find_spec("sphinx_revealjs")
     package_paths = spec.submodule_search_locations if spec else None
-    for place in map(Path, package_paths or []):
-        if (place / FOLDER / "dist" / "reveal.js").is_file():
-            return place / FOLDER
-        for found in sorted(place.glob("**/dist/reveal.js")):
-            return found.parent.parent
+    for package in map(Path, package_paths or []):
+        if (package / FOLDER / "dist" / "reveal.js").is_file():
+            return package / FOLDER
+        for script_path in sorted(package.glob("**/dist/reveal.js")):
+            return script_path.parent.parent
     raise NotebookError(
         f"reveal.js, which turns pages into slides, was not found: {for_extra('slides')}"
     )
@@ -51,16 +51,16 @@ def script() -> str:
 
 def notes_script() -> str:
     """Return the plugin for the speaker view, which opens when the lecturer presses S."""
-    return inlined(_file(*NOTES))
+    return inlined(_find_file(*NOTES))
 
 
 def style() -> str:
     """Return the style sheet of reveal.js."""
-    sheets = _file("dist/reset.css"), _file("dist/reveal.css")
+    sheets = _find_file("dist/reset.css"), _find_file("dist/reveal.css")
     return "".join(sheet.read_text(encoding="utf-8") for sheet in sheets)
 
 
-def _file(*names: str) -> Path:
+def _find_file(*names: str) -> Path:
     """Return the first of these files that the installed reveal.js has."""
     for name in names:
         if (folder() / name).is_file():

@@ -152,13 +152,13 @@ def deck_of(
     """Arrange the cells of a notebook with outputs on slides."""
     language = language or notebook.language
     contents = contents_of(notebook, theme=theme, language=language, left_out=("skip", *LEFT_OUT))
-    by_hand = any(content.cell.says("slide", "subslide") for content in contents)
+    is_manual = any(content.cell.says("slide", "subslide") for content in contents)
     pieces = [
         piece
         for content in contents
-        for piece in _pieces(content, notebook.code_language, is_manual=by_hand)
+        for piece in _convert_cell(content, notebook.code_language, is_manual=is_manual)
     ]
-    slides = _gathered(pieces, is_manual=by_hand)
+    slides = _group_into_slides(pieces, is_manual=is_manual)
     # The browser's tab and a handout's properties show the title before the answer is due.
     question = next((slide.question for slide in slides if slide.heading), "")
     for number, slide in enumerate(slides):
@@ -176,23 +176,23 @@ def deck_of(
 def _postpone_answer(slides: Sequence[Slide]) -> None:
     """Let the slides of one heading keep asking until the walkthrough that answers them."""
     question = slides[0].question
-    place = _find_answering_slide(slides)
-    for slide in slides[:place]:
+    answer_index = _find_answering_slide(slides)
+    for slide in slides[:answer_index]:
         slide.heading = question
         slide.title = plain(question)
         slide.question = ""
-    slides[place].question = question
-    slides[place].again = False
+    slides[answer_index].question = question
+    slides[answer_index].again = False
 
 
 def _find_answering_slide(slides: Sequence[Slide]) -> int:
-    blocks = [(place, block) for place, slide in enumerate(slides) for block in slide.blocks]
-    for place, block in blocks:
+    blocks = [(index, block) for index, slide in enumerate(slides) for block in slide.blocks]
+    for index, block in blocks:
         if block.clicks.answer is not None:
-            return place
-    for place, block in blocks:
+            return index
+    for index, block in blocks:
         if block.kind == "film" or block.fragment:
-            return place if block.clicks.is_walkthrough else 0
+            return index if block.clicks.is_walkthrough else 0
     return 0
 
 
@@ -201,54 +201,62 @@ def _collect_remarks(contents: Sequence[Content]) -> list[str]:
     the others.
     """
     remarks = [remark for content in contents for remark in content.remarks]
-    unnamed = {remark for remark in remarks if remark.endswith(" alternative text")}
-    if len(unnamed) < 2:
+    alt_text_remarks = {remark for remark in remarks if remark.endswith(" alternative text")}
+    if len(alt_text_remarks) < 2:
         return remarks
-    cells = [repr(each.cell.id) for each in contents if unnamed.intersection(each.remarks)]
+    cells = [
+        repr(content.cell.id)
+        for content in contents
+        if alt_text_remarks.intersection(content.remarks)
+    ]
     summary = (
         f"pictures without alternative text in {plural(len(cells), 'cell')}: {', '.join(cells)}"
     )
-    return [summary, *(remark for remark in remarks if remark not in unnamed)]
+    return [summary, *(remark for remark in remarks if remark not in alt_text_remarks)]
 
 
-def _gathered(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slide]:
+def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slide]:
     """Fill slides with the pieces, in order. Notes before the first slide go to that slide."""
     slides: list[Slide] = []
-    notes: list[str] = []
+    early_notes: list[str] = []
     column = 0
     step = 0
-    lines = 0.0
-    for piece, needed in zip(pieces, _lines_needed(pieces), strict=True):
+    used_lines = 0.0
+    for piece, needed_lines in zip(pieces, _lines_needed(pieces), strict=True):
         if piece.cell.says("notes"):
-            (slides[-1].notes if slides else notes).append(piece.notes)
+            (slides[-1].notes if slides else early_notes).append(piece.notes)
             continue
         if slides and piece.cell.says(HANDOUT_ONLY):
             slides[-1].handout_blocks = piece.blocks
             continue
         if not (piece.blocks or piece.heading):
             continue
-        is_bare = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
+        has_only_heading = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
         # A heading stays with its content, and a short fragment with what it comments on.
-        room = ROOM + 2 if piece.cell.says("fragment") else ROOM
-        full = needed is not None and lines + needed > room and not is_bare
-        opens, below = _opens(piece, is_manual=is_manual, is_full=full)
-        is_overflow = opens and not (is_manual or piece.heading)
-        if opens or not slides:
-            slides.append(_opened(piece, slides, is_subslide=below and bool(slides)))
+        max_lines = ROOM + 2 if piece.cell.says("fragment") else ROOM
+        is_full = (
+            needed_lines is not None
+            and used_lines + needed_lines > max_lines
+            and not has_only_heading
+        )
+        starts_slide, is_subslide = _decide_slide_break(piece, is_manual=is_manual, is_full=is_full)
+        is_overflow = starts_slide and not (is_manual or piece.heading)
+        if starts_slide or not slides:
+            slides.append(_start_slide(piece, slides, is_subslide=is_subslide and bool(slides)))
             slides[-1].is_answer = piece.cell.says("answer") and not is_overflow
             column = 0
             step = 0
-            lines = 0.0
+            used_lines = 0.0
         if piece.cell.says("column"):
             column += 1
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
-        waits = piece.cell.says("fragment") or (is_all_answer and slides[-1].question)
-        if waits and not is_overflow:  # turning the slide is its click
+        waits_for_click = piece.cell.says("fragment") or (is_all_answer and slides[-1].question)
+        if waits_for_click and not is_overflow:  # turning the slide is its click
             step += 1
-        lines += piece.lines
+        used_lines += piece.lines
         _add_blocks(slides[-1], piece, step=step, column=column)
     if slides:
-        slides[0].notes = notes + slides[0].notes
+        slides[0].notes = early_notes + slides[0].notes
     return slides
 
 
@@ -269,12 +277,12 @@ def _lines_needed(pieces: Sequence[Piece]) -> list[float | None]:
     """
     needed: list[float | None] = [piece.lines for piece in pieces]
     visible = [index for index, piece in enumerate(pieces) if piece.blocks or piece.heading]
-    for after, index in pairwise(reversed(visible)):
-        if _is_style_sheet(pieces[after]):
-            needed[after] = None  # its own slide would be empty
-        elif _introduces(pieces[index], pieces[after]):
-            needed[index] = pieces[index].lines + (needed[after] or 0)
-            needed[after] = None
+    for next_index, index in pairwise(reversed(visible)):
+        if _is_style_sheet(pieces[next_index]):
+            needed[next_index] = None  # its own slide would be empty
+        elif _is_introduction(pieces[index], pieces[next_index]):
+            needed[index] = pieces[index].lines + (needed[next_index] or 0)
+            needed[next_index] = None
     return needed
 
 
@@ -282,18 +290,18 @@ def _is_style_sheet(piece: Piece) -> bool:
     return not piece.lines and any("<style" in block.html for block in piece.blocks)
 
 
-def _introduces(piece: Piece, after: Piece) -> bool:
+def _is_introduction(piece: Piece, next_piece: Piece) -> bool:
     """Return whether a minor heading, or a text that ends in a colon, leads to the next piece."""
-    if piece.cell.kind != "markdown" or after.heading:
+    if piece.cell.kind != "markdown" or next_piece.heading:
         return False
     if not piece.blocks:
         return piece.level > 3
-    if piece.lines > ABOVE_FILM / 2 and any(block.kind == "film" for block in after.blocks):
+    if piece.lines > ABOVE_FILM / 2 and any(block.kind == "film" for block in next_piece.blocks):
         return False  # the film would be too small
     return bool(FINAL_COLON.search(piece.blocks[-1].html))
 
 
-def _opens(piece: Piece, *, is_manual: bool, is_full: bool) -> tuple[bool, bool]:
+def _decide_slide_break(piece: Piece, *, is_manual: bool, is_full: bool) -> tuple[bool, bool]:
     """Return whether a cell starts a slide, and whether the new slide is a subslide of the previous
     one.
     """
@@ -304,12 +312,12 @@ def _opens(piece: Piece, *, is_manual: bool, is_full: bool) -> tuple[bool, bool]
     return is_full or piece.level == 3, True
 
 
-def _opened(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) -> Slide:
+def _start_slide(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) -> Slide:
     """Return a new slide. If the cell has no heading, the slide repeats the heading of the previous
     one.
     """
     if piece.heading or not slides:
-        question, heading = _asked(piece)
+        question, heading = _split_heading(piece)
         return Slide(
             cell=piece.cell.id,
             title=plain(heading),
@@ -318,14 +326,16 @@ def _opened(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) -> Slid
             below=is_subslide,
             question=question,
         )
-    last = slides[-1]
-    return Slide(piece.cell.id, last.title, last.heading, level=2, below=is_subslide, again=True)
+    previous = slides[-1]
+    return Slide(
+        piece.cell.id, previous.title, previous.heading, level=2, below=is_subslide, again=True
+    )
 
 
-def _asked(piece: Piece) -> tuple[str, str]:
+def _split_heading(piece: Piece) -> tuple[str, str]:
     """Split a heading into question and answer. Any other arrow is part of the heading."""
-    if asks := ASKS.fullmatch(piece.heading):
-        return asks[1], asks[2]
+    if match := ASKS.fullmatch(piece.heading):
+        return match[1], match[2]
     if "question" in piece.cell.tags:
         question, _, answer = piece.heading.rpartition(FOUND)
         return question, answer
@@ -340,7 +350,7 @@ def _may_ask(slide: Slide) -> bool:
     return waits and not (slide.question or slide.again) and slide.heading.count(FOUND) == 1
 
 
-def _pieces(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
+def _convert_cell(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
     cell, results, _ = content
     if cell.says("notes"):
         yield Piece(
@@ -349,37 +359,39 @@ def _pieces(content: Content, code_language: str, *, is_manual: bool) -> Iterato
             title="",
             heading="",
             blocks=(),
-            notes="".join(one.html for one in results),
+            notes="".join(result.html for result in results),
             lines=0,
             remarks=(),
         )
     elif cell.kind == "markdown":
-        html = "".join(one.html for one in results)
-        first, *others = [html] if is_manual else _sections(html)
-        yield _prose(cell, first)
+        html = "".join(result.html for result in results)
+        first, *others = [html] if is_manual else _split_at_headings(html)
+        yield _convert_prose(cell, first)
         for number, section in enumerate(others, start=2):
-            yield _prose(_continue_cell(cell, str(number)), section)
+            yield _convert_prose(_continue_cell(cell, str(number)), section)
     elif cell.kind == "code":
-        yield from _parted(_code(cell, results, code_language))
+        yield from _split_code_piece(_convert_code_cell(cell, results, code_language))
 
 
-def _code(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
+def _convert_code_cell(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
     # A view marks the details below its film, for which a slide has no room.
     results = [result for result in results if 'class="k8sedu-details"' not in result.html[:200]]
-    results = [each for result in results for each in _separate_films(result)]
-    lines = sum(_height(result) for result in results)
+    results = [output for result in results for output in _separate_films(result)]
+    lines = sum(_estimate_output_height(result) for result in results)
     is_scrolled = cell.metadata.get("scrolled") is True or cell.says(*SCROLLED)
     if is_scrolled and lines > ROOM and all(result.kind in SCROLLABLE for result in results):
-        html = "".join(f'<div class="{each.kind}">{each.html}</div>' for each in results)
+        html = "".join(f'<div class="{output.kind}">{output.html}</div>' for output in results)
         results = [Shown("scrolled", html)]
-        lines = _height(results[0])
+        lines = _estimate_output_height(results[0])
     blocks = [
         Block(result.kind, without_data(result.html), cell.id, still=cell.metadata.get("still"))
         for result in results
         if result.kind != "fold"
     ]
     if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
-        blocks.insert(0, Block("code", coloured(_bare(cell.source), code_language), cell.id))
+        blocks.insert(
+            0, Block("code", coloured(_strip_semicolon(cell.source), code_language), cell.id)
+        )
         lines += _estimate_code_height(cell.source)
     return Piece(
         cell, level=0, title="", heading="", blocks=tuple(blocks), notes="", lines=lines, remarks=()
@@ -391,11 +403,13 @@ def _separate_films(result: Shown) -> list[Shown]:
     films = ONE_FILM.findall(result.html) if result.kind == "film" else []
     if len(films) < 2:
         return [result]
-    alone = (re.sub(r' data-clock="[^"]*"', "", film).replace(PLAYER, "") for film in films)
-    return [result._replace(html=film) for film in alone]
+    standalone_films = (
+        re.sub(r' data-clock="[^"]*"', "", film).replace(PLAYER, "") for film in films
+    )
+    return [result._replace(html=film) for film in standalone_films]
 
 
-def _parted(piece: Piece) -> Iterator[Piece]:
+def _split_code_piece(piece: Piece) -> Iterator[Piece]:
     """Yield a cell in pieces. An answer gets a slide of its own below the other outputs, and so
     does a film below long code, because it would be too small for the last row.
     """
@@ -406,31 +420,35 @@ def _parted(piece: Piece) -> Iterator[Piece]:
         return
     code, *results = others
     lines = piece.cell.source.count("\n") + 1
-    if code.kind == "code" and lines > ABOVE_FILM and any(one.kind == "film" for one in results):
+    if (
+        code.kind == "code"
+        and lines > ABOVE_FILM
+        and any(block.kind == "film" for block in results)
+    ):
         yield replace(piece, blocks=(code,), lines=_CODE_LINE_HEIGHT * lines)
-        yield _below(piece, "film", tuple(results), lines=ROOM)
+        yield _make_subslide(piece, "film", tuple(results), lines=ROOM)
     else:
-        yield from _by_picture(replace(piece, blocks=others))
+        yield from _split_at_pictures(replace(piece, blocks=others))
     if answers:
-        yield _below(piece, "answer", answers, lines=0)
+        yield _make_subslide(piece, "answer", answers, lines=0)
 
 
-def _by_picture(piece: Piece) -> Iterator[Piece]:
+def _split_at_pictures(piece: Piece) -> Iterator[Piece]:
     """Yield a piece, with a subslide for each further picture or film, because two do not fit above
     each other. A picture whose author has set its size stays where it is.
     """
     starts = [
-        place
-        for place, block in enumerate(piece.blocks)
+        index
+        for index, block in enumerate(piece.blocks)
         if block.kind in {"picture", "film"} and "data-sized" not in block.html
     ]
     ends = [*starts[1:], len(piece.blocks)]
     yield replace(piece, blocks=piece.blocks[: ends[0]])
     for number, (start, end) in enumerate(pairwise(ends), start=2):
-        yield _below(piece, f"picture-{number}", piece.blocks[start:end], lines=ROOM)
+        yield _make_subslide(piece, f"picture-{number}", piece.blocks[start:end], lines=ROOM)
 
 
-def _below(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) -> Piece:
+def _make_subslide(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) -> Piece:
     """Return some blocks of a cell as a subslide."""
     cell = _continue_cell(piece.cell, name, "subslide")
     return replace(piece, cell=cell, blocks=blocks, lines=lines, remarks=())
@@ -438,18 +456,18 @@ def _below(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) 
 
 def _continue_cell(cell: Cell, name: str, *tags: str) -> Cell:
     """Return a further part of a cell. It has its own place, but is an answer if the cell is."""
-    kept = cell.tags & {"answer"}
-    return replace(cell, id=f"{cell.id}-{name}", metadata={"tags": [*tags, *kept]})
+    inherited_tags = cell.tags & {"answer"}
+    return replace(cell, id=f"{cell.id}-{name}", metadata={"tags": [*tags, *inherited_tags]})
 
 
-def _bare(source: str) -> str:
+def _strip_semicolon(source: str) -> str:
     """Return the code without the semicolon at its end, which only prevents Jupyter from printing a
     value.
     """
     return source.rstrip().removesuffix(";")
 
 
-def _sections(html: str) -> list[str]:
+def _split_at_headings(html: str) -> list[str]:
     """Split the HTML of a cell before each heading that is not inside another element."""
     sections = [""]
     for part in re.split(r"(?=<h[123]>)", html):
@@ -463,17 +481,17 @@ def _sections(html: str) -> list[str]:
     return [closed(section) for section in sections]
 
 
-def _prose(cell: Cell, html: str) -> Piece:
+def _convert_prose(cell: Cell, html: str) -> Piece:
     # A formula that only defines macros leaves an empty paragraph.
     html = re.sub(r"<p>\s*</p>\n?", "", html)
     # Move an anchor before the heading into the heading.
     html = re.sub(r"\A<p>(<a (?:id|name)=[^>]*></a>)</p>\s*(<h\d>)", r"\2\1", html)
     level = 0
     heading = ""
-    if found := HEADING.match(html):
-        level = int(found[1])
-        heading = found[2]
-        html = html[found.end() :]
+    if match := HEADING.match(html):
+        level = int(match[1])
+        heading = match[2]
+        html = html[match.end() :]
     blocks = (Block("prose", html, cell.id),) if html.strip() else ()
     return Piece(
         cell,
@@ -482,7 +500,7 @@ def _prose(cell: Cell, html: str) -> Piece:
         heading=heading,
         blocks=blocks,
         notes="",
-        lines=_text_height(html),
+        lines=_estimate_text_height(html),
         remarks=(),
     )
 
@@ -492,7 +510,7 @@ def plain_paragraph(html: str) -> str:
     return html.strip().removeprefix("<p>").removesuffix("</p>")
 
 
-def _text_height(html: str) -> float:
+def _estimate_text_height(html: str) -> float:
     """Return the estimated height of prose, in lines of a slide."""
     html = re.sub(r"(?s)<(script|style)\b.*?</\1>", "", html)
     rows = [plain(row) for row in re.split(r"</(?:p|li|tr|h\d|pre)>", html)]
@@ -503,15 +521,15 @@ def _text_height(html: str) -> float:
     return float(lines + _CODE_LINE_HEIGHT * code + 9 * pictures + formulas)
 
 
-def _height(one: Shown) -> float:
+def _estimate_output_height(output: Shown) -> float:
     """Return the estimated height of an output in lines of a slide."""
-    if one.kind in {"film", "picture", "chart", "scrolled"}:
-        return 15.0 if one.kind == "film" else 11.0
-    if one.kind == "table":
-        return 0.9 * one.html.count("<tr")
-    if one.kind in {"prose", "formula", "html", "missing"}:
-        return _text_height(one.html)
-    return _estimate_code_height(one.html)
+    if output.kind in {"film", "picture", "chart", "scrolled"}:
+        return 15.0 if output.kind == "film" else 11.0
+    if output.kind == "table":
+        return 0.9 * output.html.count("<tr")
+    if output.kind in {"prose", "formula", "html", "missing"}:
+        return _estimate_text_height(output.html)
+    return _estimate_code_height(output.html)
 
 
 def _estimate_code_height(text: str) -> float:

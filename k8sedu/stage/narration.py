@@ -64,9 +64,9 @@ def list_names(picture: object, at: str | float = "end") -> dict[str, list[str]]
         at: a time of an animation.
     """
     film = _read_picture(picture)
-    place = Playhead(film, None).move_to(at)
+    position = Playhead(film, None).move_to(at)
     names: dict[str, list[str]] = {part: [] for part in film.parts.names}
-    for label in Picture(film.frames[place.frame].scene, film.parts, place.time_us).labels:
+    for label in Picture(film.frames[position.frame].scene, film.parts, position.time_us).labels:
         if label.text and (text := label.text.in_(film.language).strip()):
             parts = ", ".join(sorted(film.parts.owners(label.shape.id)))
             names.setdefault(parts or "all", []).append(text)

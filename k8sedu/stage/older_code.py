@@ -29,7 +29,9 @@ def most_telling(
     ('crash', 'vote', 'lead')
     """
     ranked = [
-        (place, number) for number, step in enumerate(steps) if (place := rank(step)) is not None
+        (step_rank, number)
+        for number, step in enumerate(steps)
+        if (step_rank := rank(step)) is not None
     ]
     selected = [number for _, number in sorted(ranked)[:most]]
     return tuple(steps[number] for number in sorted(selected))
@@ -71,8 +73,8 @@ class Ranking:
     def of(self, kind: str) -> int | None:
         """Return the rank of the next step of this kind, and count it."""
         rank = self._ranks.get(kind)
-        seen = self._seen[kind]
-        if rank is None or seen >= self._max_counts.get(kind, MOST_STEPS):
+        repeat_count = self._seen[kind]
+        if rank is None or repeat_count >= self._max_counts.get(kind, MOST_STEPS):
             return None
         self._seen[kind] += 1
-        return rank + 2 * seen
+        return rank + 2 * repeat_count

@@ -167,17 +167,17 @@ def with_period(film: Callable[..., Document]) -> Callable[..., Document]:
 
 def chart_in_microseconds(view: WholeChartT) -> WholeChartT:
     """Declare a chart of the whole run whose x is in microseconds."""
-    vars(view)["as_chart"] = DeclaredChart(_in_seconds(view, takes_period=False))
+    vars(view)["as_chart"] = DeclaredChart(_adapt_to_seconds(view, takes_period=False))
     return view
 
 
 def cluster_chart(view: ClusterChartT) -> ClusterChartT:
     """Declare a chart whose x is in microseconds, and whose period is `start_s` to `end_s`."""
-    vars(view)["as_chart"] = DeclaredChart(_in_seconds(view, takes_period=True))
+    vars(view)["as_chart"] = DeclaredChart(_adapt_to_seconds(view, takes_period=True))
     return view
 
 
-def _in_seconds(view: Callable[..., Axes], *, takes_period: bool) -> ChartView:
+def _adapt_to_seconds(view: Callable[..., Axes], *, takes_period: bool) -> ChartView:
     def draw(
         run: Trace, /, *, start_ms: float | None = None, end_ms: float | None = None, **options: Any
     ) -> Axes:
@@ -189,9 +189,9 @@ def _in_seconds(view: Callable[..., Axes], *, takes_period: bool) -> ChartView:
             options["start_s"] = start_s
         if takes_period and end_s is not None:
             options["end_s"] = end_s
-        earlier = options["ax"].get_children() if "ax" in options else []
+        existing_artists = options["ax"].get_children() if "ax" in options else []
         ax = view(run, **options)
-        convert_to_seconds(ax, keep=earlier, language=options.get("language"))
+        convert_to_seconds(ax, keep=existing_artists, language=options.get("language"))
         ax.set_xlim(start_s, end_s)
         return ax
 

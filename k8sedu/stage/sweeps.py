@@ -58,7 +58,7 @@ def sweep(
     if workers is not None:
         workers = whole(1, WORKERS.most)("workers", workers)
     axes = {name: _list_values(name, values) for name, values in settings.items()}
-    grid = Grid(partial(_measure, function), axes)
+    grid = Grid(partial(_run_trial, function), axes)
     TRIALS.check("the number of combinations", grid.size)
     return _build_table(grid, call_all(grid, executor=executor, workers=workers, progress=progress))
 
@@ -70,19 +70,19 @@ def _list_values(name: str, values: Any) -> Sequence[Any]:
     if is_group or is_scalar or hasattr(values, "_fields"):
         return [values]
     # Stop just past the limit: the values may come from an endless generator.
-    listed = list(islice(values, TRIALS.most + 1))
-    if not listed:
+    items = list(islice(values, TRIALS.most + 1))
+    if not items:
         raise SweepError(f"{name} has no values, expected at least one")
-    if len(listed) > TRIALS.most:
+    if len(items) > TRIALS.most:
         raise TRIALS.error(f"{name} has more than {TRIALS.most:,} values")
     if isinstance(values, Set):  # its order differs between processes
-        listed.sort(
+        items.sort(
             key=lambda value: (0, value) if isinstance(value, int | float) else (1, repr(value))
         )
-    return values if isinstance(values, range) else listed
+    return values if isinstance(values, range) else items
 
 
-def _measure(function: Callable[..., Any], /, **settings: Any) -> Rows:
+def _run_trial(function: Callable[..., Any], /, **settings: Any) -> Rows:
     """Call the user's function, and return its result as rows."""
     result = function(**settings)
     if isinstance(result, pd.Series):
@@ -123,23 +123,25 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
     if any(isinstance(rows, pd.DataFrame) for rows in results):
         tables = [pd.DataFrame(rows) for rows in results]
         # The columns of an empty table have no types, and would turn numbers into objects.
-        measured = pd.concat([each for each in tables if len(each)] or tables, ignore_index=True)
+        result_table = pd.concat(
+            [part for part in tables if len(part)] or tables, ignore_index=True
+        )
     else:
-        measured = pd.DataFrame([row for rows in results for row in rows])
-    if len(measured) and measured.columns.empty:
-        measured["result"] = np.nan
-    numbers = np.repeat(np.arange(grid.size), [len(rows) for rows in results])
-    table = pd.DataFrame(index=measured.index)
+        result_table = pd.DataFrame([row for rows in results for row in rows])
+    if len(result_table) and result_table.columns.empty:
+        result_table["result"] = np.nan
+    call_numbers = np.repeat(np.arange(grid.size), [len(rows) for rows in results])
+    table = pd.DataFrame(index=result_table.index)
     stride = grid.size
     for name, values in grid.axes.items():
         stride //= len(values)
         # A call's number has one digit for each setting, and the last setting varies fastest.
-        positions = numbers // stride % len(values)
+        positions = call_numbers // stride % len(values)
         table[name] = _to_column(values).take(positions).set_axis(table.index)
-        if name in measured and measured[name].tolist() == table[name].tolist():
-            del measured[name]
+        if name in result_table and result_table[name].tolist() == table[name].tolist():
+            del result_table[name]
     names = {name: f"result_{name}" for name in grid.axes}
-    return pd.concat([table, measured.rename(columns=names)], axis="columns")
+    return pd.concat([table, result_table.rename(columns=names)], axis="columns")
 
 
 def _to_column(values: Sequence[Any]) -> pd.Series[Any]:

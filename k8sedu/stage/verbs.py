@@ -55,20 +55,20 @@ def walkthrough(
         name = min(unsupported)
         raise VerbError(f"a walkthrough has no option {name!r}; use show= and hide= of Say")
     with doing(DRAWING), collector_asleep():
-        chosen = (
+        resolved_view = (
             find_view(run, view, "animation", "chart")
             if view
             else find_view(run, None, "animation")
         )
-        said = read_sentences(sentences)
-        if chosen.form == "chart":
-            has_moments = any(sentence.at is not None for sentence in said)
-            film = _film_chart(run, chosen, options, is_growing=has_moments)
+        narration = read_sentences(sentences)
+        if resolved_view.form == "chart":
+            has_moments = any(sentence.at is not None for sentence in narration)
+            film = _film_chart(run, resolved_view, options, is_growing=has_moments)
         else:
-            film = draw_film(run, chosen, options)
+            film = draw_film(run, resolved_view, options)
         start_us = round(options["start_ms"] * 1000) if "start_ms" in options else None
         end_us = round(options["end_ms"] * 1000) if "end_ms" in options else None
-        film = walk_through(film, said, run, title=title, start_us=start_us, end_us=end_us)
+        film = walk_through(film, narration, run, title=title, start_us=start_us, end_us=end_us)
         return _open_player(run, film)
 
 
@@ -99,10 +99,10 @@ def draw_film(run: Trace, view: Chosen, options: dict[str, Any]) -> Document:
     view.check_options(options)
     options = dict(options)
     title = options.pop("title", None)
-    choice = _pop_parts(options)
+    part_options = _pop_parts(options)
     film = animation_of(view.function)(run, **options)
-    if choice:
-        film = with_parts(film, film.parts.choose(**choice))
+    if part_options:
+        film = with_parts(film, film.parts.choose(**part_options))
     return film if title is None else with_title(film, title)
 
 
@@ -120,16 +120,16 @@ def plot(run: Trace, view: str | None, options: dict[str, Any]) -> Axes:
     at = options.pop("at", None)
     if at is None and options.keys() & {"parts", "hide"}:
         at = options.get("end_ms", end_of(run) / 1000)  # only an animation's picture has parts
-    chosen = find_picture(run, view, at)
+    resolved_view = find_picture(run, view, at)
     ax = options.pop("ax", None)
     ordinary_axes.check_axes(ax)
     theme = options["theme"] = ordinary_axes.choose_theme(ax, options.get("theme"))
     with doing(DRAWING), collector_asleep(), ordinary_axes.closing_on_error():
         ax = ordinary_axes.sized_axes(ax, options.pop("figsize", None), theme=theme)
-        if chosen.form == "chart":
-            ax = _draw_chart(run, chosen, options if ax is None else options | {"ax": ax})
+        if resolved_view.form == "chart":
+            ax = _draw_chart(run, resolved_view, options if ax is None else options | {"ax": ax})
         else:
-            ax = _draw_moment(run, chosen, at, ax, options)
+            ax = _draw_moment(run, resolved_view, at, ax, options)
     ordinary_axes.yield_title(ax)
     return ax
 
@@ -174,26 +174,26 @@ def _draw_moment(
     stills = verbs_of(run.system).views[view.name].stills
     if stills and options.keys() <= {*COMMON["animation"], *PERIOD}:
         view = view._replace(function=resolve_name(stills))
-    choice = _pop_parts(options)
+    part_options = _pop_parts(options)
     film = draw_film(run, view, options)
     time_us = film.last_us if at_us is None else at_us
     moment = at if isinstance(at, Step) else time_us
-    visible = film.parts.choose(**choice)
+    visible = film.parts.choose(**part_options)
 
     def draw_still(frames: Sequence[Frame]) -> Frame:
         still = frame_for(replace(film, frames=frames), moment)
         return (
             still._replace(scene=crop_to_parts(still.scene, film.parts, visible))
-            if choice
+            if part_options
             else still
         )
 
     frame = draw_still(film.frames)
     if ax and film.phone and letter_size_pt(frame.scene, ax) < SMALLEST_PT:
         # A paper's column is as narrow as a phone.
-        narrow = draw_still(film.phone)
-        frame = max(frame, narrow, key=lambda each: letter_size_pt(each.scene, ax))
-    drawn = figure(
+        phone_frame = draw_still(film.phone)
+        frame = max(frame, phone_frame, key=lambda candidate: letter_size_pt(candidate.scene, ax))
+    result_ax = figure(
         frame.scene,
         frame.time_us,
         ax=ax,
@@ -202,9 +202,9 @@ def _draw_moment(
         language=film.language,
     )
     if frame.scene.axis is not None:
-        left_us, right_us = drawn.get_xlim()
-        drawn.set_xlim(left_us / 1e6, right_us / 1e6)
+        left_us, right_us = result_ax.get_xlim()
+        result_ax.set_xlim(left_us / 1e6, right_us / 1e6)
     if ax is None:
-        fix_margins(drawn)
-    fit_title(drawn, is_given=ax is not None)
-    return drawn
+        fix_margins(result_ax)
+    fit_title(result_ax, is_given=ax is not None)
+    return result_ax

@@ -55,14 +55,14 @@ def split_at_lists(markdown: str) -> list[tuple[str, str]]:
     [('Two roles:', '- leader\n\n- follower'), ('Both vote.', '')]
     """
     passages = []
-    before: list[str] = []
+    introduction: list[str] = []
     for block in BLOCK.findall(markdown):
         if LIST.match(block):
-            passages.append(("\n\n".join(before), block))
-            before = []
+            passages.append(("\n\n".join(introduction), block))
+            introduction = []
         else:
-            before.append(block)
-    return [*passages, ("\n\n".join(before), "")]
+            introduction.append(block)
+    return [*passages, ("\n\n".join(introduction), "")]
 
 
 def shorten_list(items: str, room: int) -> str:
@@ -93,15 +93,15 @@ def group_exhibits(markdown: str) -> list[tuple[str, str]]:
     [('They meet if:', '$$R > 1$$\n\n![Sets](a.svg)')]
     """
     groups: list[tuple[str, str]] = []
-    for before, block in pairwise(["", *BLOCK.findall(markdown)]):
+    for previous_block, block in pairwise(["", *BLOCK.findall(markdown)]):
         if not EXHIBIT.search(block):
             continue
-        are_figures = FIGURE.match(before) and FIGURE.match(block)
+        are_figures = FIGURE.match(previous_block) and FIGURE.match(block)
         if are_figures and len(IMAGE.findall(groups[-1][1] + block)) <= 1:
             sentence, earlier = groups.pop()
             groups.append((sentence, f"{earlier}\n\n{block}"))
         else:
-            sentence = find_last_sentence(before)
+            sentence = find_last_sentence(previous_block)
             introduces = FIGURE.match(block) or sentence.endswith((":", "："))
             groups.append((sentence if introduces else "", block))
     return groups
@@ -123,8 +123,10 @@ def split_sentences(paragraph: str) -> list[str]:
 def spoken_sentences(markdown: str) -> list[str]:
     """Return the sentences of a text, without those about using the notebook."""
     paragraphs, _ = split_blocks(markdown)
-    sentences = (each for paragraph in paragraphs for each in split_sentences(paragraph))
-    return [each for each in sentences if "**" in each or not FOR_READERS.search(each)]
+    sentences = (sentence for paragraph in paragraphs for sentence in split_sentences(paragraph))
+    return [
+        sentence for sentence in sentences if "**" in sentence or not FOR_READERS.search(sentence)
+    ]
 
 
 def find_last_sentence(markdown: str) -> str:

@@ -50,40 +50,42 @@ class Lecturer:
             if isinstance(step, Question):
                 self._report_question(step, is_new=is_new)
             elif is_new:
-                _demonstrate(step)
+                _demonstrate_task(step)
 
     def _report_question(self, question: Question, *, is_new: bool) -> None:
         fields = {"question": question.id, "values": _write_values(question.values or {})}
         if is_new and question.lab_pause:
             lab, pause_us = question.lab_pause
             show_film(draw_lab(lab, 0, pause_us), is_lab=True)
-            _publish("question", question.id, question.source, **fields)
+            _publish_part("question", question.id, question.source, **fields)
             show_film(draw_lab(lab, pause_us, lab.film.last_us))
         elif is_new:
-            _publish("question", question.id, question.source, **fields)
+            _publish_part("question", question.id, question.source, **fields)
         if question.values is not None and question.id not in self._answered:
             self._answered.add(question.id)
-            _publish("answer", question.id, question.source, **fields)
+            _publish_part("answer", question.id, question.source, **fields)
 
 
-def _demonstrate(task: Task) -> None:
+def _demonstrate_task(task: Task) -> None:
     subject = task.subject
     text = task.card.card["source"]
     terminal: list[tuple[str, str]] = []
     code = ""
     if isinstance(subject, Explorer):
         show_player(subject)
-        _publish("task", task.id, text)
+        _publish_part("task", task.id, text)
         terminal = _solve_in_lab(task, subject)
     else:
-        start = "\n\n".join(each for each in task.own_code if subject in assigned_names(each))
+        starter_code = "\n\n".join(
+            source for source in task.own_code if subject in assigned_names(source)
+        )
         has_picture = show_run(task, task.names.get(str(subject)), is_lab=True)
-        _publish("task", task.id, text, code="" if has_picture else start)
-        _solve(task)
+        _publish_part("task", task.id, text, code="" if has_picture else starter_code)
+        _solve_silently(task)
         lines = parts(text).text("solution").splitlines()
         if task.slide is None and show_run(task, task.names.get(str(subject))):
             # The unchanged lines only set up the run.
-            lines = [line for line in lines if line not in start.splitlines()]
+            lines = [line for line in lines if line not in starter_code.splitlines()]
         elif str(subject) in task.names and (printed := show_result(task, "\n".join(lines))):
             terminal = [("", printed)]
         code = "\n".join(lines)
@@ -91,10 +93,10 @@ def _demonstrate(task: Task) -> None:
     if not verdict.is_done:
         sys.stderr.write("the task is not solved by its own solution\n")
     values = _write_values(verdict.values)
-    _publish("solution", task.id, text, values=values, code=code, terminal=terminal)
+    _publish_part("solution", task.id, text, values=values, code=code, terminal=terminal)
 
 
-def _solve(task: Task) -> None:
+def _solve_silently(task: Task) -> None:
     # `problems` solves the task only once, even if an answer waits for the same task.
     with redirect_stdout(StringIO()):
         _ = task.problems
@@ -103,15 +105,17 @@ def _solve(task: Task) -> None:
 def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
     """Show the result of the solution, and return its settings and commands with outputs."""
     terminal: list[tuple[str, str]] = []
-    earlier = len(lab.events)
+    earlier_event_count = len(lab.events)
     digest = lab.run_digest
 
     def record_command() -> None:
         event = lab.events[-1]
-        prompt = next((each for each in lab.film.controls if isinstance(each, Prompt)), None)
+        prompt = next(
+            (control for control in lab.film.controls if isinstance(control, Prompt)), None
+        )
         if prompt is not None and (event.action == TOLD or event.control == prompt.id):
-            words = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
-            terminal.append(("; ".join(map(str, words)), in_language(prompt.printed, None)))
+            commands = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
+            terminal.append(("; ".join(map(str, commands)), in_language(prompt.printed, None)))
         elif prompt is not None and lab.run_digest == digest:  # a menu item that only explains
             terminal.append(("", in_language(prompt.printed, None)))
         for control in lab.film.controls:
@@ -121,11 +125,11 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
                 terminal.append((f"{in_language(control.label, None)}: {value}", ""))
 
     lab.listeners.append(record_command)
-    _solve(task)
+    _solve_silently(task)
     lab.listeners.remove(record_command)
     # Commands that only read change nothing in the picture.
     if not any(output for _, output in terminal) or lab.run_digest != digest:
-        start_us = min((event.time_us for event in lab.events[earlier:]), default=0)
+        start_us = min((event.time_us for event in lab.events[earlier_event_count:]), default=0)
         end_us = lab.film.frames[lab.pause_step].time_us
         # A new setting repeats the whole run.
         period = (start_us, end_us) if start_us < end_us else (0, lab.film.last_us)
@@ -139,6 +143,6 @@ def _write_values(values: Mapping[str, object]) -> dict[str, str]:
     return {name: unescape(with_values("{it}", {"it": value})) for name, value in values.items()}
 
 
-def _publish(kind: str, step: str, text: str, **more: object) -> None:
-    part = {"kind": kind, "step": step, "text": text, **more}
+def _publish_part(kind: str, step: str, text: str, **fields: object) -> None:
+    part = {"kind": kind, "step": step, "text": text, **fields}
     display({"text/plain": ""}, raw=True, metadata={"part": part})

@@ -99,25 +99,25 @@ class _Outline:
         opening = paragraphs[0] if paragraphs else ""
         self._add_cell(part.cell, f"# {self.heading}\n\n{subtitle or opening}", "slide")
         self._add_cell(part.cell, body, "notes")
-        rest = body.replace(opening, "", 1)
-        _, exhibits = prose.split_blocks(rest)
-        if part.cues or "**" in rest or exhibits:
-            self.lead.append(replace(part, text=rest))
+        remaining_text = body.replace(opening, "", 1)
+        _, exhibits = prose.split_blocks(remaining_text)
+        if part.cues or "**" in remaining_text or exhibits:
+            self.lead.append(replace(part, text=remaining_text))
 
     def add(self, part: Part) -> None:
         if part.kind == "picture":
             self.pictures[part.cell] = part
         if part.kind in {"question", "task"}:
-            self._pose(part)
+            self._add_prompt(part)
             self.unanswered += 1
         elif part.kind in {"answer", "solution"}:
-            results = [each for each in self.lead if each.cell == part.cell]
-            self.lead = [each for each in self.lead if each.cell != part.cell]
+            results = [earlier for earlier in self.lead if earlier.cell == part.cell]
+            self.lead = [earlier for earlier in self.lead if earlier.cell != part.cell]
             self.explain_lead()
             if part.kind == "answer":
-                self._answer(part, results)
+                self._add_answer(part, results)
             else:
-                self._demonstrate(part, results)
+                self._add_demonstration(part, results)
             self.unanswered -= 1
         else:
             _, heading, _ = heading_of(part.text)
@@ -140,13 +140,13 @@ class _Outline:
             elif part.kind == "text" and self.lead and self.lead[0].is_walkthrough:
                 self._explain_before_walkthrough(part)
             elif part.output and self._next_text_needs_picture():
-                self._explain(self.lead.pop(0), part)
+                self._add_text_slides(self.lead.pop(0), part)
             elif part.output:
                 self._add_slide(part, self.heading, "", part)
             elif _takes_picture(part) and self.lead and self.lead[0].output:
-                self._explain(part, self.lead.pop(0))
+                self._add_text_slides(part, self.lead.pop(0))
             else:
-                self._explain(part, None)
+                self._add_text_slides(part, None)
 
     def _next_text_needs_picture(self) -> bool:
         """Return whether a text comes next that neither names a picture nor is followed by one."""
@@ -158,15 +158,15 @@ class _Outline:
         """A walkthrough fills its slide, so the text before it is mostly spoken."""
         _, _, body = heading_of(part.text)
         if part.cues or prose.key_sentences(body) or prose.group_exhibits(body):
-            self._explain(part, None)
+            self._add_text_slides(part, None)
         else:
             self.notes.append(body)
 
-    def _explain(self, part: Part, neighbor: Part | None) -> None:
+    def _add_text_slides(self, part: Part, neighbor: Part | None) -> None:
         """Add the slides of a text; `neighbor` is the picture next to it in the source."""
         _, heading, body = heading_of(part.text)
-        _, own_heading, cues = heading_of("\n".join(part.cues))
-        self.heading = own_heading or self.heading
+        _, cue_heading, cues = heading_of("\n".join(part.cues))
+        self.heading = cue_heading or self.heading
         has_content = cues or prose.key_sentences(body) or prose.group_exhibits(body)
         if part.kind == "notes" or not body or not (has_content or heading or neighbor):
             self._add_cell(part.cell, body, "notes")
@@ -175,81 +175,89 @@ class _Outline:
             return
         self.notes.append(body)
         picture = neighbor
-        if chosen := self.pictures.get(part.picture):
-            picture = chosen if part.plays else chosen.still
-        *lists, (rest, _) = prose.split_at_lists(body)
+        if named_picture := self.pictures.get(part.picture):
+            picture = named_picture if part.plays else named_picture.still
+        *lists, (remaining_text, _) = prose.split_at_lists(body)
         if cues:  # the author's words replace the lists, too
-            rest = "\n\n".join([*(before for before, _ in lists), rest])
+            remaining_text = "\n\n".join(
+                [*(introduction for introduction, _ in lists), remaining_text]
+            )
             lists = []
-        for before, items in lists:
-            self._add_list(part, before, items)
-        exhibits = [] if chosen else prose.group_exhibits(rest)
-        keys = cues.splitlines() or prose.key_sentences(rest)
-        if not (keys or lists):
-            keys = prose.opening_sentences(rest, LINE * (2 if picture or exhibits else 3))
-        self._add_words(part, keys, exhibits, picture)
+        for introduction, items in lists:
+            self._add_list(part, introduction, items)
+        exhibits = [] if named_picture else prose.group_exhibits(remaining_text)
+        sentences = cues.splitlines() or prose.key_sentences(remaining_text)
+        if not (sentences or lists):
+            sentences = prose.opening_sentences(
+                remaining_text, LINE * (2 if picture or exhibits else 3)
+            )
+        self._add_sentences(part, sentences, exhibits, picture)
 
-    def _add_list(self, part: Part, before: str, items: str) -> None:
+    def _add_list(self, part: Part, introduction: str, items: str) -> None:
         """Add a list below the sentence that announces it."""
-        keys = prose.key_sentences(before)
-        exhibits = prose.group_exhibits(before)
-        last = prose.find_last_sentence(before)
-        if last not in "".join(keys):
-            keys.append(last)
-        above = prose.take_last(keys, 0 if exhibits else 2 * LINE)
-        self._add_words(part, keys[: len(keys) - len(above)], exhibits, None)
+        sentences = prose.key_sentences(introduction)
+        exhibits = prose.group_exhibits(introduction)
+        announcement = prose.find_last_sentence(introduction)
+        if announcement not in "".join(sentences):
+            sentences.append(announcement)
+        above = prose.take_last(sentences, 0 if exhibits else 2 * LINE)
+        self._add_sentences(part, sentences[: len(sentences) - len(above)], exhibits, None)
         # A list without an introduction is a summary, which is already as short as it can be.
-        if before:
+        if introduction:
             items = prose.shorten_list(items, LIST_ROOM - sum(map(prose.width_of, above)))
         self._add_slide(part, self.heading, "\n\n".join([*above, items]).strip())
 
-    def _add_words(
-        self, part: Part, keys: list[str], exhibits: list[tuple[str, str]], picture: Part | None
+    def _add_sentences(
+        self,
+        part: Part,
+        sentences: list[str],
+        exhibits: list[tuple[str, str]],
+        picture: Part | None,
     ) -> None:
         """Spread sentences over slides: first above the exhibits, and then above the picture."""
         is_picture_shown = False
-        while keys or exhibits:
-            first = prose.take_first(keys, LINE * (3 if picture or exhibits else 5) - 30)
-            keys = keys[len(first) :]
-            words = "\n\n".join(first)
+        while sentences or exhibits:
+            batch = prose.take_first(sentences, LINE * (3 if picture or exhibits else 5) - 30)
+            sentences = sentences[len(batch) :]
+            text = "\n\n".join(batch)
             if exhibits:
                 introduction, exhibit = exhibits.pop(0)
-                if not part.cues and introduction not in "".join([*first, *keys]):
-                    words = f"{words}\n\n{introduction}".strip()
-                self._add_slide(part, self.heading, words, exhibit=exhibit)
+                if not part.cues and introduction not in "".join([*batch, *sentences]):
+                    text = f"{text}\n\n{introduction}".strip()
+                self._add_slide(part, self.heading, text, exhibit=exhibit)
             else:
-                self._add_slide(part, self.heading, words, picture)
+                self._add_slide(part, self.heading, text, picture)
                 picture = picture.still if picture else None  # an animation plays only once
                 is_picture_shown = True
         if picture and not is_picture_shown:
             self._add_slide(part, self.heading, "", picture)
 
-    def _pose(self, part: Part) -> None:
+    def _add_prompt(self, part: Part) -> None:
         """Add a question or a task with its facts."""
-        marked = read_marks(part.text)
+        markup = read_marks(part.text)
         heading, facts = _split_prompt(part)
-        _, exhibits = prose.split_blocks(marked.body)
-        is_listed = bool(part.code) and part.code.count("\n") < MOST_LINES
-        situation = self._take_situation(part, shows_code=is_listed)
+        _, exhibits = prose.split_blocks(markup.body)
+        shows_code = bool(part.code) and part.code.count("\n") < MOST_LINES
+        situation = self._take_situation(part, shows_code=shows_code)
         has_picture = situation is not None and situation.kind == "picture"
-        room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
-        before, exhibit = self._take_facts(
-            room, can_show_exhibit=not (situation or exhibits or part.code)
+        width = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
+        context, exhibit = self._take_facts(
+            width, can_show_exhibit=not (situation or exhibits or part.code)
         )
         self.explain_lead()
-        words = prose.join(facts if part.cues else [*before, *facts])
-        self.notes += [marked.body]
-        self.notes += [item.whole for item in marked.under("hint")]
+        text = prose.join(facts if part.cues else [*context, *facts])
+        self.notes += [markup.body]
+        self.notes += [item.whole for item in markup.under("hint")]
         if part.kind == "question":
             exhibit = "\n\n".join(exhibits) or exhibit
             still = situation.still if situation else None
-            self._add_slide(part, heading, words, still, exhibit, below=write_choices(marked))
+            self._add_slide(part, heading, text, still, exhibit, below=write_choices(markup))
         elif situation is None:
-            listing = write_listing(part.code) if is_listed else exhibit
-            self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits) or listing)
-        elif words or part.cell in self.spelled_out:  # else the demonstration opens with the task
+            listing = write_listing(part.code) if shows_code else exhibit
+            self._add_slide(part, heading, text, exhibit="\n\n".join(exhibits) or listing)
+        elif text or part.cell in self.spelled_out:  # else the demonstration opens with the task
             exhibit = "" if part.cues else "\n\n".join(exhibits)
-            self._add_slide(part, heading, words, situation.still, exhibit)
+            self._add_slide(part, heading, text, situation.still, exhibit)
         else:
             self.unposed[part.cell] = situation.still.output
 
@@ -268,7 +276,7 @@ class _Outline:
             return self.pictures.get(part.picture, situation)
         return situation
 
-    def _take_facts(self, room: int, *, can_show_exhibit: bool) -> tuple[list[str], str]:
+    def _take_facts(self, width: int, *, can_show_exhibit: bool) -> tuple[list[str], str]:
         """Return the last sentences and the last exhibit before a question. The rest of that text
         keeps its own slide.
         """
@@ -280,13 +288,13 @@ class _Outline:
         if any(map(prose.FIGURE.match, exhibits[:-1] if can_show_exhibit else exhibits)):
             return [], ""  # the words belong to a formula or a picture on their own slide
         sentences = prose.spoken_sentences(body)
-        paragraphs = [prose.join(prose.spoken_sentences(each)) for each in paragraphs]
+        paragraphs = [prose.join(prose.spoken_sentences(paragraph)) for paragraph in paragraphs]
         # Drop the paragraphs up to the last bold term, unless the slide has room for everything.
-        fits = can_show_exhibit and prose.width_of("".join(paragraphs)) <= room - LINE
+        fits = can_show_exhibit and prose.width_of("".join(paragraphs)) <= width - LINE
         min_paragraphs = 1 if can_show_exhibit else 0
         while not fits and len(paragraphs) > min_paragraphs and "**" in "".join(paragraphs):
             paragraphs.pop(0)
-        facts = prose.take_last(paragraphs, room)
+        facts = prose.take_last(paragraphs, width)
         has_exhibit = bool(exhibits)
         exhibit = exhibits.pop() if exhibits and can_show_exhibit else ""
         if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
@@ -298,34 +306,46 @@ class _Outline:
             facts = list(map(prose.close_colons, facts))
         return facts, exhibit
 
-    def _answer(self, part: Part, results: Sequence[Part]) -> None:
-        marked = read_marks(part.text)
-        replies = [f"- {item.text}: {item.more}" for item in marked.items if item.mark[0] == "("]
-        self.notes += [marked.answer, "\n".join(replies)]
-        paragraphs, exhibits = prose.split_blocks(marked.answer)
+    def _add_answer(self, part: Part, results: Sequence[Part]) -> None:
+        markup = read_marks(part.text)
+        replies = [f"- {item.text}: {item.more}" for item in markup.items if item.mark[0] == "("]
+        self.notes += [markup.answer, "\n".join(replies)]
+        paragraphs, exhibits = prose.split_blocks(markup.answer)
         heading = self._choose_answer_heading(part, paragraphs)
-        rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
-        first, *later = [each for each in rest if each.strip()] or [""]
+        body = (
+            passage.replace(heading, "") if "**" in heading else passage for passage in paragraphs
+        )
+        opening, *later_paragraphs = [passage for passage in body if passage.strip()] or [""]
         # A list keeps the sentence that announces it.
-        lists = prose.split_at_lists(marked.answer)[:-1]
-        announced = [each for before, _ in lists for each in prose.spoken_sentences(before)[-1:]]
-        for sentence in announced:
-            later = [each.replace("\n", " ").removesuffix(sentence) for each in later]
+        lists = prose.split_at_lists(markup.answer)[:-1]
+        announcements = [
+            passage
+            for introduction, _ in lists
+            for passage in prose.spoken_sentences(introduction)[-1:]
+        ]
+        for sentence in announcements:
+            later_paragraphs = [
+                passage.replace("\n", " ").removesuffix(sentence) for passage in later_paragraphs
+            ]
         line_count = 2 if results else 4
         if prose.width_of(heading) > HEADING_LINE:
             line_count -= 1
-        room = LINE * line_count
-        words = prose.summarize(first, room)
-        if exhibits or (marked.answer and not results):
-            words = prose.join(
-                [words, *(each for each in announced if each not in heading + words)]
+        width = LINE * line_count
+        text = prose.summarize(opening, width)
+        if exhibits or (markup.answer and not results):
+            text = prose.join(
+                [text, *(passage for passage in announcements if passage not in heading + text)]
             )
-            self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits))
-            words = prose.summarize(later.pop(0), room) if later and results else ""
+            self._add_slide(part, heading, text, exhibit="\n\n".join(exhibits))
+            text = (
+                prose.summarize(later_paragraphs.pop(0), width)
+                if later_paragraphs and results
+                else ""
+            )
         for result in results:  # the words sum up all results, and may be untrue of a single one
-            self._add_slide(part, heading, words if result is results[-1] else "", result)
+            self._add_slide(part, heading, text if result is results[-1] else "", result)
         self._add_notes(part)
-        for paragraph in (each for each in later if "**" in each):
+        for paragraph in (passage for passage in later_paragraphs if "**" in passage):
             still = results[-1].still if results else None
             self._add_slide(part, self.heading, prose.summarize(paragraph, 2 * LINE), still)
 
@@ -337,16 +357,16 @@ class _Outline:
         finding = next((paragraph for paragraph in paragraphs if "**" in paragraph), "")
         return next(filter(_is_headline, prose.spoken_sentences(finding)), self.heading)
 
-    def _demonstrate(self, part: Part, results: Sequence[Part]) -> None:
-        marked = read_marks(part.text)
-        done = marked.text("done")
-        self.notes += [marked.text("solution"), done]
-        lists = (items for _, items in prose.split_at_lists(done))
-        finding = "\n\n".join([prose.summarize(done, 2 * LINE - 15), *lists]).strip()
+    def _add_demonstration(self, part: Part, results: Sequence[Part]) -> None:
+        markup = read_marks(part.text)
+        success_text = markup.text("done")
+        self.notes += [markup.text("solution"), success_text]
+        lists = (items for _, items in prose.split_at_lists(success_text))
+        finding = "\n\n".join([prose.summarize(success_text, 2 * LINE - 15), *lists]).strip()
         heading, _ = _split_prompt(part)
-        listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
+        listings = [write_listing(dedent(match["code"])) for match in CODE.finditer(part.code)]
         commands = dict.fromkeys(command for command, _ in part.terminal if command)
-        words = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
+        command_line = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
         solution = "\n\n".join(listings)
         if not results:
             transcript = _write_transcript(part.terminal) if part.terminal else ""
@@ -356,21 +376,21 @@ class _Outline:
             self._add_solution(part, heading, solution)
             solution = ""
         for result in results:
-            self._add_slide(part, heading, words, result, solution)
+            self._add_slide(part, heading, command_line, result, solution)
         self._add_cell(part.cell, wrap("cue finding", finding), "fragment", "answer")
 
     def _add_solution(
         self, part: Part, heading: str, code: str, output: str = "", finding: str = ""
     ) -> None:
         """Add code and its output to the slide of their task if they fit, or else to new slides."""
-        whole = f"{code}\n\n{output}".strip()
-        if part.code and self.lines + whole.count("\n") <= MOST_LINES - 4:
-            solved = wrap("cue finding", f"{whole}\n\n{finding}")
+        combined = f"{code}\n\n{output}".strip()
+        if part.code and self.lines + combined.count("\n") <= MOST_LINES - 4:
+            solved = wrap("cue finding", f"{combined}\n\n{finding}")
             self._add_cell(part.cell, solved, "fragment", "answer")
             self._add_notes(part)
             return
-        listings = _split_listing(whole)
-        if code and output and whole.count("\n") > MOST_LINES:
+        listings = _split_listing(combined)
+        if code and output and combined.count("\n") > MOST_LINES:
             listings = [*_split_listing(code), output]
         for listing in listings[:-1]:
             self._add_slide(part, heading, "", exhibit=listing)
@@ -380,7 +400,7 @@ class _Outline:
         self,
         part: Part,
         heading: str,
-        words: str,
+        text: str,
         figure: Part | None = None,
         exhibit: str = "",
         *,
@@ -389,24 +409,26 @@ class _Outline:
         title = heading.replace("**", "").replace("， ", "，").rstrip(".。:： ")
         if prose.LIST.fullmatch(exhibit):  # a list is set like the words above it
             is_posed = part.kind in {"question", "task"}  # its answer may depend on every word
-            words += "\n\n" + (exhibit if is_posed else prose.shorten_list(exhibit, LIST_ROOM))
+            text += "\n\n" + (exhibit if is_posed else prose.shorten_list(exhibit, LIST_ROOM))
             exhibit = ""
         lines = exhibit.splitlines()
-        is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
+        fits_in_column = (
+            len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
+        )
         self.used_headings.add(heading)
         tags = ("answer",) if self.unanswered and part.kind not in {"question", "task"} else ()
         heading_tags = () if part.cell in self.unposed else tags
         self._add_cell(part.cell, f"## {title}", "slide", *heading_tags)
         if situation := self.unposed.pop(part.cell, None):
             self._add_output(part.cell, situation, [HANDOUT_ONLY])
-        if is_beside and (words or figure or part.kind != "solution"):
+        if fits_in_column and (text or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)
-            self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column", *tags)
-            self.lines = 4 * prose.width_of(words) // LINE
+            self._add_cell(part.cell, wrap("cue", prose.close_colons(text)), "column", *tags)
+            self.lines = 4 * prose.width_of(text) // LINE
         else:
-            self._add_cell(part.cell, wrap("cue", words), *tags)
+            self._add_cell(part.cell, wrap("cue", text), *tags)
             self._add_cell(part.cell, exhibit, *tags)
-            self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
+            self.lines = len(lines) + 2 * prose.width_of(title + text) // LINE
         if figure is not None and figure.output is not None:
             if tags:
                 self.answer_pictures.add(figure.cell)
@@ -444,17 +466,17 @@ def _is_headline(sentence: str) -> bool:
 def _split_prompt(part: Part) -> tuple[str, list[str]]:
     """Return the sentence that asks a question or sets a task, and the other sentences."""
     body = read_marks(part.text).body
-    written = prose.spoken_sentences(body) or [""]
-    sentences = prose.spoken_sentences("\n\n".join(part.cues)) or written
+    body_sentences = prose.spoken_sentences(body) or [""]
+    sentences = prose.spoken_sentences("\n\n".join(part.cues)) or body_sentences
 
     def bold_width(sentence: str) -> int:
         bold_passages = sentence.split("**")[1::2]
         return prose.width_of("".join(bold_passages))
 
     # The prompt is the sentence with the most bold text; in a tie, the last one.
-    candidates = sentences if any(map(bold_width, sentences)) else written
+    candidates = sentences if any(map(bold_width, sentences)) else body_sentences
     prompt = max(reversed(candidates), key=bold_width)
-    return RUN_IT.sub("", prompt), [each for each in sentences if each != prompt]
+    return RUN_IT.sub("", prompt), [sentence for sentence in sentences if sentence != prompt]
 
 
 def _split_listing(listing: str) -> list[str]:
@@ -463,16 +485,19 @@ def _split_listing(listing: str) -> list[str]:
         return [listing]
     fence, *lines, _ = listing.splitlines()
     size = ceil(len(lines) / ceil(len(lines) / MOST_LINES))
-    return ["\n".join([fence, *lines[at : at + size], "```"]) for at in range(0, len(lines), size)]
+    return [
+        "\n".join([fence, *lines[start : start + size], "```"])
+        for start in range(0, len(lines), size)
+    ]
 
 
 def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
     """Return commands with their outputs. A long output keeps its end, where the events are."""
-    room = max(MOST_LINES // len(terminal) - 4, 2)
+    max_lines = max(MOST_LINES // len(terminal) - 4, 2)
     lines = []
     for command, output in terminal:
         printed = output.splitlines()
         if command:
             lines.append(f"$ {command}")
-        lines += ["…", *printed[-room:]] if len(printed) > room + 1 else printed
+        lines += ["…", *printed[-max_lines:]] if len(printed) > max_lines + 1 else printed
     return "\n".join(["```text", *lines, "```"])

@@ -74,12 +74,14 @@ def read_parts(
     unsolved = {cell.id for task in lesson.sections for cell in cells_to_edit(lesson, task)}
     parts: list[Part] = []
     for cell in notebook.cells:
-        blank = Part(kind="text", cell=cell.id)
+        base_part = Part(kind="text", cell=cell.id)
         is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT)
         is_notes = cell.says("notes")
         if section := sections.get(cell.id):
-            blank = replace(blank, cues=section.cues.get(language, ()), picture=section.picture)
-            blank = replace(blank, plays=f"animation={section.picture}" in section.options)
+            base_part = replace(
+                base_part, cues=section.cues.get(language, ()), picture=section.picture
+            )
+            base_part = replace(base_part, plays=f"animation={section.picture}" in section.options)
             # A lecturer's copy of the notebook may be older than these options.
             is_notes |= "notes" in section.options
             if "task" in section.calls:  # its cell is always marked `skip`, for other programs
@@ -90,20 +92,22 @@ def read_parts(
             continue
         if cell.kind == "markdown":
             kind = "notes" if is_notes else "text"
-            parts.append(replace(blank, kind=kind, text=cell.source))
+            parts.append(replace(base_part, kind=kind, text=cell.source))
         elif cell.id in unsolved:  # an animation shows the problem, such as a counterexample
             parts += [
-                each
-                for each in _read_outputs(blank, outputs.get(cell.id, ()))
-                if "steps" in each.marks
+                part
+                for part in _read_outputs(base_part, outputs.get(cell.id, ()))
+                if "steps" in part.marks
             ]
-        elif results := list(_read_outputs(blank, outputs.get(cell.id, ()))):
+        elif results := list(_read_outputs(base_part, outputs.get(cell.id, ()))):
             parts += results
-        elif parts and parts[-1].kind == "text" and _is_subject(cell):
+        elif parts and parts[-1].kind == "text" and _is_discussed_code(cell):
             parts[-1] = replace(parts[-1], text=f"{parts[-1].text}\n\n{write_listing(cell.source)}")
     # The outputs may be older than the words; see `running`.
     texts = {
-        each.id: lesson.text(each, language) for each in lesson.sections if only_poses_text(each)
+        section.id: lesson.text(section, language)
+        for section in lesson.sections
+        if only_poses_text(section)
     }
     parts = [
         replace(part, text=_fill_in(texts.get(part.step, part.text), part.values))
@@ -111,7 +115,7 @@ def read_parts(
         else part
         for part in parts
     ]
-    return list(_with_answers(parts))
+    return list(_add_missing_answers(parts))
 
 
 def only_poses_text(step: Section) -> bool:
@@ -127,7 +131,7 @@ def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
     return unescape(with_values(escaped, values))
 
 
-def _with_answers(parts: Sequence[Part]) -> Iterator[Part]:
+def _add_missing_answers(parts: Sequence[Part]) -> Iterator[Part]:
     """Yield the parts. A question without a `reveal` is followed by its explanation."""
     answered = {part.question for part in parts if part.kind == "answer"}
     for part in parts:
@@ -145,7 +149,7 @@ def write_listing(code: str) -> str:
     return f"```python\n{code}\n```"
 
 
-def _is_subject(cell: Cell) -> bool:
+def _is_discussed_code(cell: Cell) -> bool:
     """Return whether a cell is a manifest or a definition, which the text above it discusses. All
     other code only sets up a run.
     """
@@ -153,12 +157,12 @@ def _is_subject(cell: Cell) -> bool:
     return bool(is_listing) and not cell.says(*HIDDEN_INPUT)
 
 
-def _read_outputs(blank: Part, outputs: Sequence[Output]) -> Iterator[Part]:
+def _read_outputs(base_part: Part, outputs: Sequence[Output]) -> Iterator[Part]:
     for output in outputs:
         html = output.get("data", {}).get("text/html", "")
         if fields := output.get("metadata", {}).get("part"):
-            yield replace(blank, **fields)
+            yield replace(base_part, **fields)
         elif not any(mark in html for mark in (CARD, FOLD, 'class="k8sedu-details"')):
-            for result in unfinished(Cell(blank.cell, "code", "", outputs=(output,)), "light"):
+            for result in unfinished(Cell(base_part.cell, "code", "", outputs=(output,)), "light"):
                 kind = "picture" if result.kind in {"film", "picture", "chart"} else "printout"
-                yield replace(blank, kind=kind, output=output)
+                yield replace(base_part, kind=kind, output=output)

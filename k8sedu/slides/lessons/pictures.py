@@ -52,16 +52,16 @@ def draw_lab(lab: Explorer, start_us: int, end_us: int) -> Document:
 
 def show_film(film: Document, *, is_lab: bool = False) -> None:
     """Display the short version of a film, which starts at its beginning and has no controls."""
-    short = replace(film.lecture or film, start=None, until=None, plays=False, phone=None)
-    short = _drop_repeats(replace(short, controls=(), notice=""))
-    last = short.frames[-1]
-    marks = {"still": _draw_still(last, film), "is_lab": is_lab, "steps": len(short.frames)}
+    slides = replace(film.lecture or film, start=None, until=None, plays=False, phone=None)
+    slides = _drop_repeats(replace(slides, controls=(), notice=""))
+    last = slides.frames[-1]
+    metadata = {"still": _draw_still(last, film), "is_lab": is_lab, "steps": len(slides.frames)}
     if film.is_walkthrough:
-        marks |= {"is_walkthrough": True, "title": in_language(film.title, None)}
+        metadata |= {"is_walkthrough": True, "title": in_language(film.title, None)}
     elif last.scene.width in (SLIDE.width, WIDTH):
         # The player fills a slide only with a `lecture`, and the film around it is never seen.
-        short = Document(title=short.title, frames=(last,), lecture=short)
-    display({"text/html": page_part(short)}, raw=True, metadata=marks)
+        slides = Document(title=slides.title, frames=(last,), lecture=slides)
+    display({"text/html": page_part(slides)}, raw=True, metadata=metadata)
 
 
 def _drop_repeats(film: Document) -> Document:
@@ -70,14 +70,14 @@ def _drop_repeats(film: Document) -> Document:
         return film
     frames = (frame._replace(scene=replace(frame.scene, description=())) for frame in film.frames)
     stills = [_draw_still(frame, film) for frame in frames]
-    kept = [n for n, still in enumerate(stills) if not n or still != stills[n - 1]]
-    return film if len(kept) == len(stills) else with_steps(film, kept)
+    changed_steps = [n for n, still in enumerate(stills) if not n or still != stills[n - 1]]
+    return film if len(changed_steps) == len(stills) else with_steps(film, changed_steps)
 
 
 def write_table(table: pd.DataFrame) -> str:
     """Return a table with one row of headings, in the deck's language."""
-    known = (*(term.name for term in terms()), *HEADINGS)
-    headings: dict[str | int, str] = {each.en: each.in_() for each in known}
+    translations = (*(term.name for term in terms()), *HEADINGS)
+    headings: dict[str | int, str] = {heading.en: heading.in_() for heading in translations}
     # The other labels of rows are data, such as the names of nodes.
     table = table.rename(columns=headings, index={"total": headings["total"]})
     table = table.rename_axis(index=headings, columns=headings)
@@ -107,17 +107,19 @@ def _find_edited_slides(player: Player) -> Document | None:
     origin = player.unedited
     if origin is None or player.film.lecture is not None or player.film.is_walkthrough:
         return None
-    whole = origin.film
-    short = draw_lab(origin, 0, whole.last_us) if isinstance(origin, Explorer) else whole
-    short = short.lecture or short
-    slides = {(each.time_us, each.kind, each.actor): each for each in short.frames}
+    full_film = origin.film
+    short_film = (
+        draw_lab(origin, 0, full_film.last_us) if isinstance(origin, Explorer) else full_film
+    )
+    short_film = short_film.lecture or short_film
+    slides = {(frame.time_us, frame.kind, frame.actor): frame for frame in short_film.frames}
     frames = []
     for frame in player.film.frames:
         slide = slides.get((frame.time_us, frame.kind, frame.actor))
-        if slide is None and frame.time_us == whole.frames[-1].time_us:
-            slide = short.frames[-1]
+        if slide is None and frame.time_us == full_film.frames[-1].time_us:
+            slide = short_film.frames[-1]
         elif slide is None and len(player.film.frames) == 1:
-            slide = short.frame_at(frame.time_us - 1)  # a later one could give an answer away
+            slide = short_film.frame_at(frame.time_us - 1)  # a later one could give an answer away
         if slide is not None:
             frames.append(slide._replace(scene=replace(slide.scene, caption=frame.scene.caption)))
     return None if slide is None else lecture(player.film.title, frames)

@@ -54,24 +54,24 @@ def show_run(task: Task, run: object, *, is_lab: bool = False) -> bool:
 
 def _finish_cell(task: Task, solution: str) -> object:
     """Run the task's code that follows what the solution replaces, and return its last value."""
-    solved = {task.subject}
+    solved_names = {task.subject}
     for block in CODE.finditer(solution):
-        solved.update(assigned_names(dedent(block["code"])))
+        solved_names.update(assigned_names(dedent(block["code"])))
     try:
         statements = ast.parse("\n".join(task.own_code)).body
     except SyntaxError:  # IPython's own syntax, such as %time
         return None
-    rest: list[ast.stmt] = []
+    trailing_statements: list[ast.stmt] = []
     for statement in reversed(statements):
         code = ast.unparse(statement)
-        if solved & assigned_names(code) and not re.match(r"\w+\.(?:play|plot)\(", code):
+        if solved_names & assigned_names(code) and not re.match(r"\w+\.(?:play|plot)\(", code):
             break
-        rest.insert(0, statement)
-    if not rest or not isinstance(rest[-1], ast.Expr):
+        trailing_statements.insert(0, statement)
+    if not trailing_statements or not isinstance(trailing_statements[-1], ast.Expr):
         return None
-    *steps, last = map(ast.unparse, rest)
-    exec("\n".join(steps), task.names)  # the lesson's own code
-    value = eval(last, task.names)
+    *setup, expression = map(ast.unparse, trailing_statements)
+    exec("\n".join(setup), task.names)  # the lesson's own code
+    value = eval(expression, task.names)
     return None if task.own_code[-1].endswith(";") else value
 
 

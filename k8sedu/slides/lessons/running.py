@@ -48,14 +48,17 @@ def run_for_deck(
         lesson = lesson_cells.source_of(notebook)
     code = [cell for cell in notebook.cells if _has_code(cell)]
     inputs: list[object] = [(cell.source, cell.tags & RUN_TAGS) for cell in code]
-    last_inputs, ran = runs.get(path, (None, ()))
+    last_inputs, executed_cells = runs.get(path, (None, ()))
     if lesson is None:
         if inputs == last_inputs:
-            return _with_outputs(notebook, ran)
+            return _attach_outputs(notebook, executed_cells)
         # The file may be saved again at any time, so only the run knows which code it has seen.
         notebook = execute(path, language=language, is_deck=True, told=told)
-        ran = [cell for cell in notebook.cells if _has_code(cell)]
-        runs[path] = [(cell.source, cell.tags & RUN_TAGS) for cell in ran], ran
+        executed_cells = [cell for cell in notebook.cells if _has_code(cell)]
+        runs[path] = (
+            [(cell.source, cell.tags & RUN_TAGS) for cell in executed_cells],
+            executed_cells,
+        )
         return notebook
     language = lesson_cells.language_of(notebook)
     steps = (section for section in lesson.sections if section.kind == "step")
@@ -65,11 +68,13 @@ def run_for_deck(
         for number, cell in enumerate(code):
             cells.append(_code_cell(cell.id, cell.source) | {"metadata": cell.metadata})
             cells.append(_code_cell(f"{cell.id[:40]}-solution-{number}", "_lecturer.report()"))
-        ran = execute(notebook.path, language=language, is_deck=True, told=told, cells=cells).cells
-        runs[path] = inputs, ran
+        executed_cells = execute(
+            notebook.path, language=language, is_deck=True, told=told, cells=cells
+        ).cells
+        runs[path] = inputs, executed_cells
     # After the cell that creates the lecturer, the lesson's cells alternate with their reports.
-    triples = zip(code, ran[1::2], ran[2::2], strict=True)
-    outputs = {cell.id: (*done.outputs, *report.outputs) for cell, done, report in triples}
+    triples = zip(code, executed_cells[1::2], executed_cells[2::2], strict=True)
+    outputs = {cell.id: (*result.outputs, *report.outputs) for cell, result, report in triples}
     return lecture_of(notebook, outputs, lesson, language)
 
 
@@ -83,8 +88,8 @@ def _has_code(cell: Cell) -> bool:
     return cell.kind == "code" and bool(cell.source.strip())
 
 
-def _with_outputs(notebook: Notebook, ran: Sequence[Cell]) -> Notebook:
-    outputs = (cell.outputs for cell in ran)
+def _attach_outputs(notebook: Notebook, executed_cells: Sequence[Cell]) -> Notebook:
+    outputs = (cell.outputs for cell in executed_cells)
     cells = (
         replace(cell, outputs=next(outputs) if _has_code(cell) else (), has_run=True)
         for cell in notebook.cells

@@ -263,7 +263,7 @@ class Document:
                 f" {len(self.frames)} as on a page"
             )
         if not isinstance(self.frames, CheckedFrames):
-            _check(self.frames)
+            _check_frames(self.frames)
 
     @property
     def last_us(self) -> int:
@@ -331,7 +331,7 @@ class LazyFrames(CheckedFrames):
         assert len(frames) == self._length, (
             f"drew {plural(len(frames), 'frame')}, not {self._length}"
         )
-        _check(frames)
+        _check_frames(frames)
         return frames
 
     def __len__(self) -> int:
@@ -382,14 +382,14 @@ class FramesOnDemand(CheckedFrames):
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:
         with collector_asleep():
-            frames = with_progress(map(self._frame, range(len(self))), len(self))
-        _check(frames)
+            frames = with_progress(map(self._draw_cached, range(len(self))), len(self))
+        _check_frames(frames)
         if not self.is_long:  # a long film may have to release its frames
             # A lab would otherwise keep all its earlier runs alive.
             self._draw = frames.__getitem__
         return frames
 
-    def _frame(self, step: int) -> Frame:
+    def _draw_cached(self, step: int) -> Frame:
         frame = self.drawn.get(step)
         if frame is None:
             register_release(self.release)
@@ -403,7 +403,11 @@ class FramesOnDemand(CheckedFrames):
     def __getitem__(self, index: Any) -> Any:
         """Return a frame, or a tuple of frames for a slice."""
         steps = range(len(self))[index]  # resolves slices and negative indexes
-        return tuple(map(self._frame, steps)) if isinstance(steps, range) else self._frame(steps)
+        return (
+            tuple(map(self._draw_cached, steps))
+            if isinstance(steps, range)
+            else self._draw_cached(steps)
+        )
 
     def __iter__(self) -> Iterator[Frame]:
         """Draw all frames, and yield them in order."""
@@ -438,7 +442,7 @@ def map_scenes(frames: Sequence[Frame], change: Callable[[int, Scene], Scene]) -
     return tuple(map(draw, steps))
 
 
-def _check(frames: Sequence[Frame]) -> None:
+def _check_frames(frames: Sequence[Frame]) -> None:
     """Raise an error if the order or the sizes of frames are not valid."""
     for index, (before, after) in enumerate(pairwise(frames), start=1):
         if after.time_us < before.time_us:
@@ -446,12 +450,12 @@ def _check(frames: Sequence[Frame]) -> None:
                 f"frame {index} is at {after.time_us} µs, before frame {index - 1} at"
                 f" {before.time_us} µs"
             )
-        if _paper(after.scene) != _paper(before.scene):
+        if _read_dimensions(after.scene) != _read_dimensions(before.scene):
             raise DocumentError(
-                f"frame {index} has the size {_paper(after.scene)}, expected"
-                f" {_paper(before.scene)} as in the frame before"
+                f"frame {index} has the size {_read_dimensions(after.scene)}, expected"
+                f" {_read_dimensions(before.scene)} as in the frame before"
             )
 
 
-def _paper(scene: Scene) -> tuple[float, float, float, float]:
+def _read_dimensions(scene: Scene) -> tuple[float, float, float, float]:
     return scene.width, scene.height, scene.card_width, scene.card_height

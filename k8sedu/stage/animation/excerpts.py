@@ -42,23 +42,23 @@ def cut_film(
         raise DocumentError(f"start_ms is {start_ms}, expected a time before end_ms, {end_ms}")
     # Several frames can have the time of the start, and all of them belong to the period.
     first = min(film.steps_before(start_us), film.step_at(start_us))
-    kept = range(first, film.step_at(end_us) + 1)
+    steps = range(first, film.step_at(end_us) + 1)
 
-    times_us = [max(film.time_of(step), start_us) for step in kept]
+    times_us = [max(film.time_of(step), start_us) for step in steps]
 
     def cut(frames: Sequence[Frame]) -> FramesOnDemand:
         redraw = find_redraw(frames)
 
-        def draw_kept(number: int) -> Frame:
-            return frames[kept[number]]._replace(time_us=times_us[number])
+        def draw_step(number: int) -> Frame:
+            return frames[steps[number]]._replace(time_us=times_us[number])
 
-        def redraw_kept(staging: Staging, number: int) -> Frame:
+        def redraw_step(staging: Staging, number: int) -> Frame:
             assert redraw is not None
-            return redraw(staging, kept[number])._replace(time_us=times_us[number])
+            return redraw(staging, steps[number])._replace(time_us=times_us[number])
 
-        return FramesOnDemand(times_us, draw_kept, redraw_kept if redraw else None)
+        return FramesOnDemand(times_us, draw_step, redraw_step if redraw else None)
 
-    excerpt = _cut_scrubber(film, kept, start_us=start_us, end_us=end_us)
+    excerpt = _cut_scrubber(film, steps, start_us=start_us, end_us=end_us)
     lecture = _cut_lecture(film.lecture, start_us=start_us, end_us=end_us)
     return replace(
         excerpt,
@@ -103,11 +103,11 @@ def with_captions(film: Document, captions: Mapping[int, str | Words]) -> Docume
         result = list(frames)
         for first, caption in sorted(captions.items()):
             # The frames on the way repeat the caption. In a walkthrough, they lead up to its step.
-            way = range(first, -1, -1) if film.is_walkthrough else range(first, len(frames))
-            for number in way:
+            neighbors = range(first, -1, -1) if film.is_walkthrough else range(first, len(frames))
+            for number in neighbors:
                 frame = frames[number]
-                is_next = frame.is_key or frame.scene.caption != frames[first].scene.caption
-                if number != first and is_next:
+                has_own_caption = frame.is_key or frame.scene.caption != frames[first].scene.caption
+                if number != first and has_own_caption:
                     break
                 scene = replace(frame.scene, caption=caption)
                 result[number] = frame._replace(scene=scene, is_key=number == first)
@@ -118,17 +118,17 @@ def with_captions(film: Document, captions: Mapping[int, str | Words]) -> Docume
     return replace(film, frames=rewrite(film.frames), phone=phone, lecture=slides)
 
 
-def _cut_scrubber(film: Document, kept: Sequence[int], *, start_us: int, end_us: int) -> Document:
+def _cut_scrubber(film: Document, steps: Sequence[int], *, start_us: int, end_us: int) -> Document:
     bands = (
         band._replace(start_us=max(band.start_us, start_us), end_us=min(band.end_us, end_us))
         for band in film.bands
     )
     jumps = (
-        jump._replace(steps=tuple(kept.index(step) for step in jump.steps if step in kept))
+        jump._replace(steps=tuple(steps.index(step) for step in jump.steps if step in steps))
         for jump in film.jumps
     )
     marks = tuple(mark for mark in film.marks if start_us <= mark.time_us <= end_us)
-    key_steps = frozenset(kept.index(step) for step in film.key_steps if step in kept)
+    key_steps = frozenset(steps.index(step) for step in film.key_steps if step in steps)
     return replace(
         film,
         bands=tuple(band for band in bands if band.start_us < band.end_us),
@@ -140,7 +140,7 @@ def _cut_scrubber(film: Document, kept: Sequence[int], *, start_us: int, end_us:
 
 def _cut_lecture(lecture: Document | None, *, start_us: int, end_us: int) -> Document | None:
     """Cut the short version. If it skips the whole period, slides show the full version."""
-    if lecture is None or not any(start_us <= each.time_us <= end_us for each in lecture.frames):
+    if lecture is None or not any(start_us <= frame.time_us <= end_us for frame in lecture.frames):
         return None
     return cut_film(lecture, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
@@ -188,10 +188,12 @@ def frame_for(film: Document, moment: Step | int) -> Frame:
         # Of several frames with the same time, prefer the one that is about this step.
         same_time = range(film.steps_before(time_us), film.step_at(time_us) + 1)
         candidates = (film.frames[number] for number in same_time)
-        own = [
-            each for each in candidates if (each.kind, each.actor) == (moment.kind, moment.actor)
+        matching = [
+            candidate
+            for candidate in candidates
+            if (candidate.kind, candidate.actor) == (moment.kind, moment.actor)
         ]
-        frame = own[-1] if own else frame
+        frame = matching[-1] if matching else frame
     if film.pace == "step" and frame.scene.axis is None:
         return frame
     return frame._replace(time_us=max(frame.time_us, min(time_us, film.last_us)))

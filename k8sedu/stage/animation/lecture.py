@@ -82,11 +82,11 @@ def arriving(before: Scene, after: Scene, starts: dict[str, Place]) -> Scene:
     starting positions. The player then moves them to their places, and changes the caption only
     after that.
     """
-    scene = picture([_from(shape, starts) for shape in after.shapes], before.caption)
+    scene = picture([_move_to_start(shape, starts) for shape in after.shapes], before.caption)
     return replace(scene, description=after.description)
 
 
-def _from(shape: Shape, starts: dict[str, Place]) -> Shape:
+def _move_to_start(shape: Shape, starts: dict[str, Place]) -> Shape:
     if shape.id not in starts or not isinstance(shape, Group):
         return shape
     x, y = starts[shape.id]
@@ -115,8 +115,8 @@ def value(
     """Draw a value as a word in a box that is centered at `at`. The box has a full color if the
     value is settled; otherwise, it is pale with a dashed edge.
     """
-    high = 54.0
-    bounds = -w / 2, -high / 2, w, high
+    height = 54.0
+    bounds = -w / 2, -height / 2, w, height
     fill = role if is_settled else f"tint:{role}"
     ink = f"on:{role}" if is_settled else "ink"
     box = Rect(f"{name}/box", *bounds, r=8, fill=fill, stroke=role, width=3, dashed=not is_settled)
@@ -135,10 +135,10 @@ def clock(at: Place, passed_us: int) -> Group:
     ['7.6 s', '42 s', '5 min 53 s']
     """
     seconds = round(passed_us / 1e6, 1 if passed_us < 10_000_000 else None)
-    minutes, rest = divmod(round(seconds), 60)
+    minutes, extra_seconds = divmod(round(seconds), 60)
     text = Words(f"{seconds:g} s", f"{seconds:g} 秒")
     if minutes:
-        text = Words(f"{minutes} min {rest} s", f"{minutes} 分 {rest} 秒")
+        text = Words(f"{minutes} min {extra_seconds} s", f"{minutes} 分 {extra_seconds} 秒")
     parts = (
         Icon("clock/icon", 0, 0, "clock", size=30, fill="muted"),
         bold_text("clock/text", 24, 0, text, size=26),
@@ -162,11 +162,11 @@ def tally(
     """
     x, y = at
     count, size = share
-    words = both(text)
+    label = both(text)
     dot_pitch = 34
     text_gap = 16
-    wide = dot_pitch * size + text_gap + max(text_width(words.en, 32), text_width(words.zh, 32))
-    left = x - wide / 2
+    width = dot_pitch * size + text_gap + max(text_width(label.en, 32), text_width(label.zh, 32))
+    left = x - width / 2
     for number in range(size):
         dot_x = left + 15 + dot_pitch * number
         fill = role if number < count else "paper"
@@ -200,15 +200,19 @@ def block(
     evicted, so its box is empty and has a dashed edge.
     """
     x, y, w, h = box
-    rise = 18 if below and h >= 84 else 0
+    line_offset = 18 if below and h >= 84 else 0
     ink = f"on:{role}" if role else "ink"
     edge: dict[str, Any] = {} if role else {"stroke": "bad", "width": 3, "dashed": True}
-    room = w - 10
+    max_width = w - 10
     outline = Rect(f"{name}/box", 0, 0, w, h, r=8, fill=role or "paper", **edge)
-    title = fit(text, room, size)
-    label = Label(f"{name}/text", w / 2, h / 2 - rise, title, size=size, weight=600, fill=ink)
+    title = fit(text, max_width, size)
+    label = Label(
+        f"{name}/text", w / 2, h / 2 - line_offset, title, size=size, weight=600, fill=ink
+    )
     parts: list[Shape] = [outline, label]
-    if rise:
-        words = fit(below, room, SMALLEST)
-        parts.append(Label(f"{name}/below", w / 2, h / 2 + rise, words, size=SMALLEST, fill=ink))
+    if line_offset:
+        subtitle = fit(below, max_width, SMALLEST)
+        parts.append(
+            Label(f"{name}/below", w / 2, h / 2 + line_offset, subtitle, size=SMALLEST, fill=ink)
+        )
     return Group(name, x, y, tuple(parts), layer=1)

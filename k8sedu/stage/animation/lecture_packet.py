@@ -113,39 +113,47 @@ def rules(shown: Sequence[Rule | None], *, has_halo: bool = True) -> Iterator[Sh
         if rule is None:
             continue
         y = row_y(number, len(shown))
-        high = min(148.0, (HEIGHT - 20 - TOP) / len(shown) - 14)
+        height = min(148.0, (HEIGHT - 20 - TOP) / len(shown) - 14)
         if rule.state == "fits":
             if has_halo:
-                yield halo_box("halo", (RULES_X, y - high / 2, RULES_W, high), "orange")
-            yield from _fitting(rule, y, high)
+                yield halo_box("halo", (RULES_X, y - height / 2, RULES_W, height), "orange")
+            yield from _draw_matching_rule(rule, y, height)
         else:
-            yield from _other(rule, y)
+            yield from _draw_unmatched_rule(rule, y)
 
 
-def _fitting(rule: Rule, y: float, high: float) -> Iterator[Shape]:
-    own = f"rule/{rule.name}"
-    yield Rect(own, RULES_X, y - high / 2, RULES_W, high, r=14, fill="orange", layer=1)
+def _draw_matching_rule(rule: Rule, y: float, height: float) -> Iterator[Shape]:
+    shape_id = f"rule/{rule.name}"
+    yield Rect(shape_id, RULES_X, y - height / 2, RULES_W, height, r=14, fill="orange", layer=1)
     left = RULES_X + 24
-    half = 0.22 * high if rule.target else 0.0
-    room = RULES_W - 48
-    size = 42 if high > 120 else 34
+    line_offset = 0.22 * height if rule.target else 0.0
+    max_width = RULES_W - 48
+    size = 42 if height > 120 else 34
     yield body_text(
-        f"{own}/text",
+        f"{shape_id}/text",
         left,
-        y - half,
-        fit(rule.text, room, size),
+        y - line_offset,
+        fit(rule.text, max_width, size),
         size=size,
         weight=700,
         fill="on:orange",
         layer=2,
     )
     if rule.target:
-        yield Icon(f"{own}/arrow", left + 18, y + half, "arrow", size=34, fill="on:orange", layer=2)
+        yield Icon(
+            f"{shape_id}/arrow",
+            left + 18,
+            y + line_offset,
+            "arrow",
+            size=34,
+            fill="on:orange",
+            layer=2,
+        )
         yield body_text(
-            f"{own}/target",
+            f"{shape_id}/target",
             left + 52,
-            y + half,
-            fit(rule.target, room - 52, 32),
+            y + line_offset,
+            fit(rule.target, max_width - 52, 32),
             size=32,
             weight=700,
             fill="on:orange",
@@ -153,27 +161,27 @@ def _fitting(rule: Rule, y: float, high: float) -> Iterator[Shape]:
         )
 
 
-def _other(rule: Rule, y: float) -> Iterator[Shape]:
-    own = f"rule/{rule.name}"
-    is_out = rule.state == "passed"
+def _draw_unmatched_rule(rule: Rule, y: float) -> Iterator[Shape]:
+    shape_id = f"rule/{rule.name}"
+    is_passed = rule.state == "passed"
     yield Rect(
-        own,
+        shape_id,
         RULES_X,
         y - 36,
         RULES_W,
         72,
         r=10,
         fill="paper",
-        stroke="grey" if is_out else "ink",
+        stroke="grey" if is_passed else "ink",
         width=2,
-        dashed=is_out,
+        dashed=is_passed,
         layer=1,
     )
-    ink = "muted" if is_out else "ink"
+    ink = "muted" if is_passed else "ink"
     left = RULES_X + 24
     middle = RULES_X + 210
     yield body_text(
-        f"{own}/text",
+        f"{shape_id}/text",
         left,
         y,
         fit(rule.text, 170 if rule.short else RULES_W - 48, 30),
@@ -182,9 +190,9 @@ def _other(rule: Rule, y: float) -> Iterator[Shape]:
         layer=2,
     )
     if rule.short:
-        yield Icon(f"{own}/arrow", middle + 14, y, "arrow", size=30, fill=ink, layer=2)
+        yield Icon(f"{shape_id}/arrow", middle + 14, y, "arrow", size=30, fill=ink, layer=2)
         yield body_text(
-            f"{own}/target",
+            f"{shape_id}/target",
             middle + 46,
             y,
             fit(rule.short, RULES_W - 280, 30),
@@ -196,11 +204,11 @@ def _other(rule: Rule, y: float) -> Iterator[Shape]:
 
 def program(shown: Program, y: float, high: float = PROGRAM_H) -> Iterator[Shape]:
     """Draw a program that can answer. Its box is filled when the packet has reached it."""
-    own = f"program/{shown.name}"
+    shape_id = f"program/{shown.name}"
     ink = "on:blue" if shown.is_lit else "ink"
     stroke = "bad" if shown.is_dead else "blue"
     yield Rect(
-        own,
+        shape_id,
         PROGRAM_X - PROGRAM_W / 2,
         y - high / 2,
         PROGRAM_W,
@@ -214,11 +222,11 @@ def program(shown: Program, y: float, high: float = PROGRAM_H) -> Iterator[Shape
     )
     name_y = y - _SHIFT_PER_LINE * len(shown.lines)
     name = fit(shown.name, PROGRAM_W - 20, 34)
-    yield Label(f"{own}/name", PROGRAM_X, name_y, name, size=34, weight=700, fill=ink, layer=2)
+    yield Label(f"{shape_id}/name", PROGRAM_X, name_y, name, size=34, weight=700, fill=ink, layer=2)
     for number, line in enumerate(shown.lines):
         line_y = name_y + _LINE_PITCH * (number + 1)
         text = fit(line, PROGRAM_W - 16, 26)
-        yield Label(f"{own}/{number}", PROGRAM_X, line_y, text, size=26, fill=ink, layer=2)
+        yield Label(f"{shape_id}/{number}", PROGRAM_X, line_y, text, size=26, fill=ink, layer=2)
 
 
 def way(name: str, start: Place, end: Place, *, role: str = "orange") -> Group:

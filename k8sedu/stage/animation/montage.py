@@ -23,35 +23,37 @@ class Shot(NamedTuple):
 
     def pick(self, frames: Sequence[Frame]) -> Frame | None:
         """Return the frame among those of one form, if it has one."""
-        return next((each for each in reversed(frames) if self.kind in {"", each.kind}), None)
+        return next((frame for frame in reversed(frames) if self.kind in {"", frame.kind}), None)
 
 
 def montage(title: Words, shots: Sequence[Shot]) -> Document:
     """Return an animation with a still of each shot that exists."""
-    page = tuple(_join(shots, [shot.film.frames for shot in shots]))
+    page = tuple(_join_shots(shots, [shot.film.frames for shot in shots]))
     phones = [shot.film.phone or shot.film.frames for shot in shots]
-    slides = _join(shots, [(shot.film.lecture or shot.film).frames for shot in shots])
-    plain = [each._replace(scene=replace(each.scene, stages=(), stage=0)) for each in slides]
+    slides = _join_shots(shots, [(shot.film.lecture or shot.film).frames for shot in shots])
+    slide_frames = [
+        frame._replace(scene=replace(frame.scene, stages=(), stage=0)) for frame in slides
+    ]
     legend = tuple(dict.fromkeys(line for shot in shots for line in shot.film.legend))
     return Document(
         title=title,
         frames=page,
-        phone=LazyFrames(len(page), lambda: _join(shots, phones)),
-        lecture=lecture(title, plain),
+        phone=LazyFrames(len(page), lambda: _join_shots(shots, phones)),
+        lecture=lecture(title, slide_frames),
         legend=legend,
         pace="step",
         spotlight=False,
     )
 
 
-def _join(shots: Sequence[Shot], forms: Sequence[Sequence[Frame]]) -> Iterator[Frame]:
+def _join_shots(shots: Sequence[Shot], forms: Sequence[Sequence[Frame]]) -> Iterator[Frame]:
     pairs = zip(shots, forms, strict=True)
-    chosen = [(shot, frame) for shot, frames in pairs if (frame := shot.pick(frames))]
+    stills = [(shot, frame) for shot, frames in pairs if (frame := shot.pick(frames))]
     titles = [shot.film.title for shot in shots]
-    height = max((frame.scene.height for _, frame in chosen), default=0)
-    stages = tuple(shot.stage for shot, _ in chosen)
+    height = max((frame.scene.height for _, frame in stills), default=0)
+    stages = tuple(shot.stage for shot, _ in stills)
     time_us = 0
-    for number, (shot, frame) in enumerate(chosen):
+    for number, (shot, frame) in enumerate(stills):
         # Without a prefix, the player would turn a shape into its namesake in the next picture.
         prefix = f"{titles.index(shot.film.title)}/"
         shapes = (shape for shape in frame.scene.shapes if shape.id != "axis/playhead")

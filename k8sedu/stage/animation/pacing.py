@@ -86,30 +86,30 @@ def stops(document: Document) -> tuple[Stop, ...]:
     """
     if document.is_walkthrough:
         return tuple(_walkthrough_stops(document))
-    keys = {number for number, frame in enumerate(document.frames) if frame.is_key}
-    steps = _captioned_steps(document) | keys
-    ways = [*_ways(document, steps), _after_last(document)]
+    key_steps = {number for number, frame in enumerate(document.frames) if frame.is_key}
+    steps = _captioned_steps(document) | key_steps
+    moves_ms = [*_time_transitions(document, steps), _time_ending(document)]
     reading = (
         reading_ms(frame.scene.caption) if number in steps else 0
         for number, frame in enumerate(document.frames)
     )
-    return tuple(Stop(read, way) for read, way in zip(reading, ways, strict=True))
+    return tuple(Stop(read_ms, move_ms) for read_ms, move_ms in zip(reading, moves_ms, strict=True))
 
 
 def estimate_stops(document: Document) -> Iterator[Stop]:
     """Yield the timing of a long film, which stops at turning points. Only one frame is drawn."""
-    turns = _turning_points(document)
+    turning_points = _turning_points(document)
     has_axis = document.frames[0].scene.axis is not None
     routine_ms = MOVE_ON_AXIS_MS if has_axis else ROUTINE_MOVE_MS
     for number in range(len(document.frames) - 1):
-        is_before_stop = number + 1 in turns
+        is_before_stop = number + 1 in turning_points
         if document.pace == "step":
             move_ms = GLIDE_MS if is_before_stop else GLIDE_MS // 3
         else:
             limits_ms = MOVE_TO_STOP_MS if is_before_stop else routine_ms
-            move_ms = round(_clamp_ms(_plain_ms(document, number), limits_ms))
-        yield Stop(READ_MS[1] if number in turns else 0, move_ms)
-    yield Stop(READ_MS[1], _after_last(document))
+            move_ms = round(_clamp_ms(_unclamped_ms(document, number), limits_ms))
+        yield Stop(READ_MS[1] if number in turning_points else 0, move_ms)
+    yield Stop(READ_MS[1], _time_ending(document))
 
 
 @lru_cache(maxsize=512)  # each form of a film has the same captions
@@ -135,24 +135,24 @@ def _walkthrough_stops(document: Document) -> Iterator[Stop]:
     sentences = [number for number, frame in enumerate(frames) if frame.is_key or not number]
     for first, after in pairwise([*sentences, len(frames)]):
         read_ms = READ_START_MS + SENTENCE_LETTER_MS * _count_letters(frames[first].scene.caption)
-        moves = _time_way(document, frames[first : after + 1])
+        moves = _time_sentence_transitions(document, frames[first : after + 1])
         for number, move_ms in zip(range(first, after), [*moves, 0], strict=False):
             yield Stop(read_ms if number == first else 0, move_ms)
 
 
-def _time_way(document: Document, frames: Sequence[Frame]) -> list[int]:
+def _time_sentence_transitions(document: Document, frames: Sequence[Frame]) -> list[int]:
     """Return the transitions between two sentences, slow enough to follow each message."""
     if document.pace == "step":
         return [GLIDE_MS if number else 0 for number in range(len(frames) - 1)]
-    whole_us = max(frames[-1].time_us - frames[0].time_us, 1)
-    wait_ms = _clamp_ms(whole_us / 1000 * document.slowdown, WAIT_MS)
+    total_us = max(frames[-1].time_us - frames[0].time_us, 1)
+    wait_ms = _clamp_ms(total_us / 1000 * document.slowdown, WAIT_MS)
     moves = []
-    for frame, after in pairwise(frames):
-        gap_us = after.time_us - frame.time_us
-        flown = (min(gap_us / flight_us, 1) for flight_us in _flights_us(frame))
-        moves.append(max(wait_ms * gap_us / whole_us, FLIGHT_MS * max(flown, default=0)))
-    hurry = max(sum(moves) / LONGEST_WAY_MS, 1)
-    return [round(move_ms / hurry) for move_ms in moves]
+    for frame, next_frame in pairwise(frames):
+        gap_us = next_frame.time_us - frame.time_us
+        flight_shares = (min(gap_us / flight_us, 1) for flight_us in _flights_us(frame))
+        moves.append(max(wait_ms * gap_us / total_us, FLIGHT_MS * max(flight_shares, default=0)))
+    speedup = max(sum(moves) / LONGEST_WAY_MS, 1)
+    return [round(move_ms / speedup) for move_ms in moves]
 
 
 def _flights_us(frame: Frame) -> Iterator[int]:
@@ -176,21 +176,25 @@ def _captioned_steps(document: Document) -> frozenset[int]:
             for number, caption in enumerate(captions)
             if not number or caption != captions[number - 1]
         )
-    turns = _turning_points(document)
+    turning_points = _turning_points(document)
     counts = Counter(frame.kind for frame in frames)
     routine_threshold = max(_EARLY_REPEATS, ROUTINE_SHARE * len(frames))
-    routine = {kind for kind, count in counts.items() if count > routine_threshold}
+    routine_kinds = {kind for kind, count in counts.items() if count > routine_threshold}
     steps = [0]
-    ever = {frames[0].kind}
-    lately = set[str]()
+    seen_kinds = {frames[0].kind}
+    recent_kinds = set[str]()
     for number, frame in enumerate(frames[1:], start=1):
-        if number in turns and _plain_ms(document, number - 1) > LONGEST_MOVE_MS:
-            lately.clear()
-        is_new = frame.kind not in ever or (frame.kind not in routine and frame.kind not in lately)
-        if (number in turns or is_new) and frame.scene.caption != frames[steps[-1]].scene.caption:
+        if number in turning_points and _unclamped_ms(document, number - 1) > LONGEST_MOVE_MS:
+            recent_kinds.clear()
+        is_new = frame.kind not in seen_kinds or (
+            frame.kind not in routine_kinds and frame.kind not in recent_kinds
+        )
+        if (number in turning_points or is_new) and frame.scene.caption != frames[
+            steps[-1]
+        ].scene.caption:
             steps.append(number)
-        ever.add(frame.kind)
-        lately.add(frame.kind)
+        seen_kinds.add(frame.kind)
+        recent_kinds.add(frame.kind)
     return frozenset(steps)
 
 
@@ -198,8 +202,10 @@ def _turning_points(document: Document) -> frozenset[int]:
     """Return the steps that have a mark or are the target of a button. If this is true of nearly
     all steps, return none.
     """
-    marked = {mark.time_us for mark in document.marks}
-    numbers = {step for step in range(len(document.frames)) if document.time_of(step) in marked}
+    mark_times_us = {mark.time_us for mark in document.marks}
+    numbers = {
+        step for step in range(len(document.frames)) if document.time_of(step) in mark_times_us
+    }
     numbers |= {
         step
         for jump in document.jumps
@@ -209,34 +215,34 @@ def _turning_points(document: Document) -> frozenset[int]:
     return frozenset(numbers)
 
 
-def _ways(document: Document, steps: frozenset[int]) -> Iterator[int]:
+def _time_transitions(document: Document, stop_steps: frozenset[int]) -> Iterator[int]:
     """Return the durations of the transitions. They follow `slowdown` within limits, and are faster
     where the film does not stop.
     """
     frames = document.frames
-    seen: Counter[str] = Counter()
-    for number, after in enumerate(frames[1:], start=1):
-        seen[after.kind] += 1
+    kind_counts: Counter[str] = Counter()
+    for number, next_frame in enumerate(frames[1:], start=1):
+        kind_counts[next_frame.kind] += 1
         if document.pace == "step":
-            yield GLIDE_MS if number in steps or len(frames) <= SHORT_FILM else GLIDE_MS // 3
+            yield GLIDE_MS if number in stop_steps or len(frames) <= SHORT_FILM else GLIDE_MS // 3
             continue
         limits_ms = ROUTINE_MOVE_MS
-        if number in steps:
+        if number in stop_steps:
             limits_ms = MOVE_TO_STOP_MS
-        elif after.scene.axis is not None:  # a playhead must not race over routine steps
+        elif next_frame.scene.axis is not None:  # a playhead must not race over routine steps
             limits_ms = MOVE_ON_AXIS_MS
-        elif seen[after.kind] <= _EARLY_REPEATS:
+        elif kind_counts[next_frame.kind] <= _EARLY_REPEATS:
             limits_ms = _EARLY_MOVE_MS
-        yield round(_clamp_ms(_plain_ms(document, number - 1), limits_ms))
+        yield round(_clamp_ms(_unclamped_ms(document, number - 1), limits_ms))
 
 
-def _after_last(document: Document) -> int:
+def _time_ending(document: Document) -> int:
     """Return how long the film plays after its last step, when messages may still be moving."""
-    left = (document.last_us - document.frames[-1].time_us) / 1000 * document.slowdown
-    return round(min(left, LONGEST_MOVE_MS)) if document.pace == "time" else 0
+    remaining_ms = (document.last_us - document.frames[-1].time_us) / 1000 * document.slowdown
+    return round(min(remaining_ms, LONGEST_MOVE_MS)) if document.pace == "time" else 0
 
 
-def _plain_ms(document: Document, number: int) -> float:
+def _unclamped_ms(document: Document, number: int) -> float:
     """Return the duration of a transition at the film's slowdown, without limits."""
     return (document.time_of(number + 1) - document.time_of(number)) / 1000 * document.slowdown
 
@@ -250,33 +256,35 @@ def poster(document: Document) -> int:
         return 0
     if document.plays and document.start is None:
         return len(document.frames) - 1
-    known: dict[int, int] = {}
+    size_cache: dict[int, int] = {}
     sample = document.frames[:: max(len(document.frames) // SAMPLE, 1)]
-    enough = max(_size(frame.scene.shapes, known) for frame in sample) / 2
-    sizes = (_size(frame.scene.shapes, known) for frame in document.frames)
-    return next(number for number, size in enumerate(sizes) if size >= enough)
+    min_size = max(_count_shapes(frame.scene.shapes, size_cache) for frame in sample) / 2
+    sizes = (_count_shapes(frame.scene.shapes, size_cache) for frame in document.frames)
+    return next(number for number, size in enumerate(sizes) if size >= min_size)
 
 
 def find_telling_sentence(walkthrough: Document) -> int:
     """Return the step of the last of the fullest sentences, before any answer."""
     frames = list(takewhile(lambda frame: not frame.is_answer, walkthrough.frames))
-    known: dict[int, int] = {}
+    size_cache: dict[int, int] = {}
     sentences = [step for step, frame in enumerate(frames) if frame.is_key]
     return max(
-        reversed(sentences), key=lambda step: _size(frames[step].scene.shapes, known), default=0
+        reversed(sentences),
+        key=lambda step: _count_shapes(frames[step].scene.shapes, size_cache),
+        default=0,
     )
 
 
-def _size(shapes: tuple[Shape, ...], known: dict[int, int]) -> int:
+def _count_shapes(shapes: tuple[Shape, ...], size_cache: dict[int, int]) -> int:
     """Return the number of shapes, including those in groups. Frames share most of their groups, so
     their sizes are cached.
     """
     size = len(shapes)
     for shape in shapes:
         if type(shape) is Group:
-            if id(shape) not in known:
-                known[id(shape)] = _size(shape.shapes, known)
-            size += known[id(shape)]
+            if id(shape) not in size_cache:
+                size_cache[id(shape)] = _count_shapes(shape.shapes, size_cache)
+            size += size_cache[id(shape)]
     return size
 
 

@@ -27,8 +27,8 @@ def with_parts(film: Document, visible: frozenset[str], before: Document | None 
     """
     key_steps = find_key_steps(film) if is_long(film) else []
 
-    def mask(frames: Sequence[Frame], known: Sequence[Frame] | None) -> Sequence[Frame]:
-        return _mask_frames(frames, Mask(film.parts, visible), known or (), key_steps)
+    def mask(frames: Sequence[Frame], previous_frames: Sequence[Frame] | None) -> Sequence[Frame]:
+        return _mask_frames(frames, Mask(film.parts, visible), previous_frames or (), key_steps)
 
     if TITLE not in visible:  # the scrubber would tell what happens, too
         film = replace(film, bands=(), marks=(), jumps=())
@@ -48,7 +48,7 @@ def _mask_close_ups(
 ) -> Mapping[str, Document]:
     """A close-up's title and caption would say what those of the animation withhold."""
     hidden = {TITLE, CAPTION} - visible
-    return {name: with_parts(each, each.parts.choose(hide=hidden)) for name, each in draw().items()}
+    return {name: with_parts(film, film.parts.choose(hide=hidden)) for name, film in draw().items()}
 
 
 def crop_to_parts(scene: Scene, parts: Parts, visible: frozenset[str]) -> Scene:
@@ -105,10 +105,10 @@ class _MaskedFrames(FramesOnDemand):
         scene = self._sample.get(step)
         if scene is None:
             scene = self.mask.apply(self.source[step].scene)
-            viewport = None if viewport is None else self._widen(viewport, scene)
+            viewport = None if viewport is None else self._widen_viewport(viewport, scene)
         return self.source[step]._replace(scene=replace(scene, viewport=viewport))
 
-    def _widen(self, viewport: Box, scene: Scene) -> Box:
+    def _widen_viewport(self, viewport: Box, scene: Scene) -> Box:
         """Return the viewport, or a larger one if a shape reaches beyond its margin."""
         new_shapes = tuple(shape for shape in scene.shapes if id(shape) not in self._fitting)
         if not is_inside(replace(scene, shapes=new_shapes), viewport):
@@ -118,19 +118,22 @@ class _MaskedFrames(FramesOnDemand):
 
 
 def _mask_frames(
-    frames: Sequence[Frame], mask: Mask, known: Sequence[Frame], key_steps: Collection[int]
+    frames: Sequence[Frame],
+    mask: Mask,
+    previous_frames: Sequence[Frame],
+    key_steps: Collection[int],
 ) -> Sequence[Frame]:
     """Mask each piece of a spliced film once, so that the player can still send patches."""
-    done = {
-        id(each.source): each
-        for each, _ in pieces_of(known)
-        if isinstance(each, _MaskedFrames) and each.mask.visible == mask.visible
+    masked_by_source = {
+        id(old_piece.source): old_piece
+        for old_piece, _ in pieces_of(previous_frames)
+        if isinstance(old_piece, _MaskedFrames) and old_piece.mask.visible == mask.visible
     }
     pieces = []
     masked = None
     for piece, length in pieces_of(frames):
         # A lab may continue the film that it shows, which is masked already.
         source = piece.source if isinstance(piece, _MaskedFrames) else piece
-        masked = done.get(id(source)) or _MaskedFrames(source, mask, masked, key_steps)
+        masked = masked_by_source.get(id(source)) or _MaskedFrames(source, mask, masked, key_steps)
         pieces.append(Piece(masked, length))
     return Spliced(pieces) if isinstance(frames, Spliced) else pieces[0].frames

@@ -96,12 +96,18 @@ def _count_columns(cells: int) -> int:
 
 def _find_slides(films: Sequence[Document], frames: FramesOnDemand) -> list[Frame]:
     """Return the key frames. Only those at the time of a slide have to be drawn for that."""
-    wanted = {slide.time_us for film in films if film.lecture for slide in film.lecture.frames}
-    candidates = (frames[n] for n, time_us in enumerate(frames.times_us) if time_us in wanted)
-    return [frame._replace(scene=_for_slide(frame.scene)) for frame in candidates if frame.is_key]
+    slide_times_us = {
+        slide.time_us for film in films if film.lecture for slide in film.lecture.frames
+    }
+    candidates = (
+        frames[n] for n, time_us in enumerate(frames.times_us) if time_us in slide_times_us
+    )
+    return [
+        frame._replace(scene=_adapt_to_slide(frame.scene)) for frame in candidates if frame.is_key
+    ]
 
 
-def _for_slide(scene: Scene) -> Scene:
+def _adapt_to_slide(scene: Scene) -> Scene:
     """Center a tall picture on paper as wide as a slide. Its caption, which speaks of several runs,
     keeps only their bold sentences, or it would take the picture's room.
     """
@@ -119,17 +125,17 @@ def _label_marks(films: Sequence[tuple[str, Document]]) -> Iterator[Mark]:
 def _merge_steps(films: Sequence[Document]) -> Iterator[_Instant]:
     """Yield the steps of all films in order. Steps at the same time happen together."""
     # (Time, position among a film's steps at that time) → the number of a film → its step.
-    turns: defaultdict[tuple[int, int], dict[int, int]] = defaultdict(dict)
+    steps_by_instant: defaultdict[tuple[int, int], dict[int, int]] = defaultdict(dict)
     for number, film in enumerate(films):
-        earlier: Counter[int] = Counter()
+        step_counts: Counter[int] = Counter()
         for step in range(len(film.frames)):
             time_us = film.time_of(step)
-            turns[time_us, earlier[time_us]][number] = step
-            earlier[time_us] += 1
-    shown = dict.fromkeys(range(len(films)), -1)
-    for (time_us, _), steps in sorted(turns.items()):
-        shown |= steps
-        yield _Instant(time_us, tuple(shown.values()), tuple(steps))
+            steps_by_instant[time_us, step_counts[time_us]][number] = step
+            step_counts[time_us] += 1
+    current_steps = dict.fromkeys(range(len(films)), -1)
+    for (time_us, _), steps in sorted(steps_by_instant.items()):
+        current_steps |= steps
+        yield _Instant(time_us, tuple(current_steps.values()), tuple(steps))
 
 
 class _Grid:
@@ -159,19 +165,23 @@ class _Grid:
         register_release(self._moved.clear)
         time_us, steps, moving = self._instants[place]
         shapes = (shape for cell in enumerate(steps) for shape in self._draw_cell(*cell, time_us))
-        news = {self._labels[number]: self._frames[number][steps[number]] for number in moving}
-        news = {label: frame for label, frame in news.items() if frame.is_key} or news
+        new_frames = {
+            self._labels[number]: self._frames[number][steps[number]] for number in moving
+        }
+        new_frames = {
+            label: frame for label, frame in new_frames.items() if frame.is_key
+        } or new_frames
         width, height = self._cell
         rows = ceil(len(steps) / self._columns)
         scene = Scene(
             shapes=tuple(shapes),
-            caption=_join_captions(news, self._labels),
+            caption=_join_captions(new_frames, self._labels),
             width=self._columns * width - GAP,
             height=rows * height - GAP,
             card_width=0,
             description=tuple(self._describe_cells(steps)),
         )
-        return next(iter(news.values()))._replace(scene=scene, reached=None)
+        return next(iter(new_frames.values()))._replace(scene=scene, reached=None)
 
     def _describe_cells(self, steps: Sequence[int]) -> Iterator[StateRow]:
         scenes = {n: self._frames[n][step].scene for n, step in enumerate(steps) if step >= 0}
@@ -190,19 +200,23 @@ class _Grid:
         row, column = divmod(number, self._columns)
         x = column * width
         y = row * height
-        own = f"run/{number}"
+        cell_id = f"run/{number}"
         # A film whose first step is still to come has nothing true to show.
         scene = self._frames[number][step].scene if step >= 0 else Scene(shapes=())
-        head = _draw_head(own, self._labels[number], both(scene.title or film.title), width - GAP)
-        yield Group(own, x, y, tuple(head))
+        head = _draw_head(
+            cell_id, self._labels[number], both(scene.title or film.title), width - GAP
+        )
+        yield Group(cell_id, x, y, tuple(head))
         # The timers and messages of a shorter run must stop at its end.
         is_over = time_us >= film.last_us
         for shape in scene.shapes:
             key = number, id(shape), is_over
             if key not in self._moved:
-                prefix = f"{own}/picture/"
+                prefix = f"{cell_id}/picture/"
                 copy = (
-                    freeze_shape(shape, film.last_us, prefix) if is_over else _rename(shape, prefix)
+                    freeze_shape(shape, film.last_us, prefix)
+                    if is_over
+                    else _prefix_ids(shape, prefix)
                 )
                 # One group for each shape keeps its layer, and lets frames share what is unchanged.
                 moved = Group(f"at/{copy.id}", x, y + HEAD, (copy,), layer=shape.layer)
@@ -210,30 +224,30 @@ class _Grid:
             yield self._moved[key][1]
 
 
-def _draw_head(own: str, label: str, headline: Words, width: float) -> Iterator[Shape]:
+def _draw_head(cell_id: str, label: str, headline: Words, width: float) -> Iterator[Shape]:
     yield bold_text(
-        f"{own}/label", 0, LABEL_Y, fit(label, width / BOLD, LABEL_SIZE), size=LABEL_SIZE
+        f"{cell_id}/label", 0, LABEL_Y, fit(label, width / BOLD, LABEL_SIZE), size=LABEL_SIZE
     )
-    yield Line(f"{own}/rule", 0, RULE_Y, width, RULE_Y, width=1)
-    english, chinese = (_two_lines(text, width) for text in headline)
+    yield Line(f"{cell_id}/rule", 0, RULE_Y, width, RULE_Y, width=1)
+    english, chinese = (_wrap_in_two_lines(text, width) for text in headline)
     for y, en, zh in zip(HEADLINE_YS, english, chinese, strict=True):
         if en or zh:
-            yield body_text(f"{own}/headline/{y}", 0, y, Words(en, zh))
+            yield body_text(f"{cell_id}/headline/{y}", 0, y, Words(en, zh))
 
 
-def _two_lines(text: str, width: float) -> tuple[str, str]:
+def _wrap_in_two_lines(text: str, width: float) -> tuple[str, str]:
     first = next(iter(wrap(text, width, LETTER)), "")
     return first, fit(text.removeprefix(first).strip(), width)
 
 
-def _rename(shape: Shape, prefix: str) -> Shape:
+def _prefix_ids(shape: Shape, prefix: str) -> Shape:
     if isinstance(shape, Group):
-        parts = tuple(_rename(part, prefix) for part in shape.shapes)
+        parts = tuple(_prefix_ids(part, prefix) for part in shape.shapes)
         return replace(shape, id=prefix + shape.id, shapes=parts)
     return replace(shape, id=prefix + shape.id)
 
 
-def _whole_caption(scene: Scene) -> Words:
+def _complete_caption(scene: Scene) -> Words:
     """A caption without a bold beginning gives only the reason for what its title says."""
     caption = both(scene.caption)
     if "**" in caption.en or not scene.title:
@@ -241,12 +255,12 @@ def _whole_caption(scene: Scene) -> Words:
     return say("**{title}.** {why}", "**{title}。**{why}", title=scene.title, why=caption)
 
 
-def _join_captions(news: Mapping[str, Frame], labels: Sequence[str]) -> str | Words:
+def _join_captions(new_frames: Mapping[str, Frame], labels: Sequence[str]) -> str | Words:
     """Say what happens in which run. What happens in all of them needs no label."""
     runs_by_caption: defaultdict[Words, list[str]] = defaultdict(list)
-    for label, frame in news.items():
+    for label, frame in new_frames.items():
         if frame.scene.caption:
-            runs_by_caption[_whole_caption(frame.scene)].append(label)
+            runs_by_caption[_complete_caption(frame.scene)].append(label)
     sentences = []
     for caption, runs in runs_by_caption.items():
         if len(runs) == len(labels):

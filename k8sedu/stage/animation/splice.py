@@ -37,11 +37,11 @@ class Spliced(CheckedFrames):
 
     def __getitem__(self, index: Any) -> Any:
         """Return a frame, or a tuple of frames for a slice."""
-        place = range(len(self))[index]
-        if isinstance(place, range):
-            return tuple(self[number] for number in place)
-        piece = bisect_right(self._starts, place) - 1
-        return self.pieces[piece].frames[place - self._starts[piece]]
+        position = range(len(self))[index]
+        if isinstance(position, range):
+            return tuple(self[number] for number in position)
+        piece = bisect_right(self._starts, position) - 1
+        return self.pieces[piece].frames[position - self._starts[piece]]
 
     def __iter__(self) -> Iterator[Frame]:
         """Yield the frames in order."""
@@ -66,13 +66,15 @@ def continued(before: Document, rest: Document, *, kept: int) -> Document:
     if not kept:
         return rest
     fork_us = rest.frames[0].time_us
-    earlier = {jump.label: jump.steps for jump in before.jumps}
-    frames = _joined(before.frames, kept, rest.frames)
-    phone = _joined(before.phone, kept, rest.phone) if before.phone and rest.phone else None
-    bands = _bands(before.bands, rest.bands, fork_us)
+    earlier_jump_steps = {jump.label: jump.steps for jump in before.jumps}
+    frames = _splice_frames(before.frames, kept, rest.frames)
+    phone = _splice_frames(before.phone, kept, rest.phone) if before.phone and rest.phone else None
+    bands = _splice_bands(before.bands, rest.bands, fork_us)
     marks = tuple(mark for mark in before.marks if mark.time_us < fork_us)
     marks += tuple(mark for mark in rest.marks if mark.time_us >= fork_us)
-    jumps = tuple(_jump(earlier.get(jump.label, ()), kept, jump) for jump in rest.jumps)
+    jumps = tuple(
+        _splice_jump(earlier_jump_steps.get(jump.label, ()), kept, jump) for jump in rest.jumps
+    )
     start = None if rest.start is None else kept + rest.start
     until = None if rest.until is None else kept + rest.until
     return replace(
@@ -89,15 +91,15 @@ def continued(before: Document, rest: Document, *, kept: int) -> Document:
 
 def beginning_of(film: Document, time_us: int) -> Document:
     """Return a film up to a time, for watching only."""
-    kept = film.step_at(time_us) + 1
-    phone = _joined(film.phone, kept, ()) if film.phone else None
+    frame_count = film.step_at(time_us) + 1
+    phone = _splice_frames(film.phone, frame_count, ()) if film.phone else None
     marks = tuple(mark for mark in film.marks if mark.time_us <= time_us)
-    start = None if film.start is None else min(film.start, kept - 1)
+    start = None if film.start is None else min(film.start, frame_count - 1)
     return replace(
         film,
-        frames=_joined(film.frames, kept, ()),
+        frames=_splice_frames(film.frames, frame_count, ()),
         phone=phone,
-        bands=_bands(film.bands, (), time_us),
+        bands=_splice_bands(film.bands, (), time_us),
         marks=marks,
         jumps=(),
         menus={},
@@ -126,21 +128,25 @@ def pieces_of(frames: Sequence[Frame]) -> tuple[Piece, ...]:
     return frames.pieces if isinstance(frames, Spliced) else (Piece(frames, len(frames)),)
 
 
-def _joined(before: Sequence[Frame], kept: int, rest: Sequence[Frame]) -> Spliced:
+def _splice_frames(
+    before: Sequence[Frame], prefix_length: int, continuation: Sequence[Frame]
+) -> Spliced:
     pieces = []
     for piece in pieces_of(before):
-        if piece.length >= kept:
-            pieces.append(Piece(piece.frames, kept))
+        if piece.length >= prefix_length:
+            pieces.append(Piece(piece.frames, prefix_length))
             break
         pieces.append(piece)
-        kept -= piece.length
-    return Spliced([*pieces, *pieces_of(rest)])
+        prefix_length -= piece.length
+    return Spliced([*pieces, *pieces_of(continuation)])
 
 
-def _bands(before: Sequence[Band], rest: Sequence[Band], fork_us: int) -> tuple[Band, ...]:
+def _splice_bands(
+    before: Sequence[Band], continuation: Sequence[Band], fork_us: int
+) -> tuple[Band, ...]:
     """Return the bands of both films. A band that lasts through the fork stays one band."""
     early = [band for band in before if band.start_us < fork_us]
-    late = [band for band in rest if band.end_us > fork_us]
+    late = [band for band in continuation if band.end_us > fork_us]
     if early and early[-1].end_us >= fork_us:
         last = early.pop()
         if late and late[0].start_us <= fork_us and _look_alike(late[0], last):
@@ -158,6 +164,6 @@ def _look_alike(band: Band, other_band: Band) -> bool:
     )
 
 
-def _jump(earlier: tuple[int, ...], kept: int, jump: Jump) -> Jump:
-    steps = earlier[: bisect_right(earlier, kept - 1)]
-    return jump._replace(steps=(*steps, *(kept + step for step in jump.steps)))
+def _splice_jump(earlier_steps: tuple[int, ...], prefix_length: int, jump: Jump) -> Jump:
+    steps = earlier_steps[: bisect_right(earlier_steps, prefix_length - 1)]
+    return jump._replace(steps=(*steps, *(prefix_length + step for step in jump.steps)))

@@ -73,7 +73,7 @@ def choose_steps(points: Sequence[Point], *, aim: int = MOST_STEPS) -> list[Poin
     selected |= {number: 0 for number in details if ordered[number].place in causes}
     # Any free steps go first to the lines that were dropped, and then to details.
     lines = [line for line, result in result_by_line.items() if selected.get(result) == 0]
-    optional = [n for n in (*lines, *_take_turns(ordered, details)) if n not in selected]
+    optional = [n for n in (*lines, *_interleave_topics(ordered, details)) if n not in selected]
     free_steps = max(aim - len(selected), 0)
     selected |= dict.fromkeys(optional[:free_steps], 0)
     return [ordered[number]._replace(skipped=selected[number]) for number in sorted(selected)]
@@ -91,25 +91,27 @@ def _select_required(points: Sequence[Point], aim: int) -> tuple[dict[int, int],
         result_by_line = {
             line: result
             for line, result in pairwise(required)
-            if _answers(points[result], points[line])
+            if _is_result_of(points[result], points[line])
         }
         required = [number for number in required if number not in result_by_line]
     if len(required) <= aim:
         return dict.fromkeys(required, 0), result_by_line
-    topics = [_topic(points[number]) for number in required]
-    return {required[position]: count for position, count in _fold(topics)}, result_by_line
+    topics = [_make_topic_key(points[number]) for number in required]
+    return {
+        required[position]: count for position, count in _fold_repetitions(topics)
+    }, result_by_line
 
 
-def _answers(result: Point, line: Point) -> bool:
+def _is_result_of(result: Point, line: Point) -> bool:
     has_same_subject = line.subject != "" and line.subject == result.subject
     return line.role == "line" and result.role != "line" and has_same_subject
 
 
-def _topic(point: Point) -> str:
+def _make_topic_key(point: Point) -> str:
     return f"{point.role} {point.topic or point.caption.en}"
 
 
-def _fold(topics: Sequence[str]) -> Iterator[tuple[int, int]]:
+def _fold_repetitions(topics: Sequence[str]) -> Iterator[tuple[int, int]]:
     """Yield each position that stays, with the number of those folded into it. A repetition keeps
     the first and the last point of each topic.
     """
@@ -139,12 +141,12 @@ def _end_of_repetition(topics: Sequence[str], start: int) -> int:
     return end
 
 
-def _take_turns(points: Sequence[Point], numbers: Sequence[int]) -> list[int]:
+def _interleave_topics(points: Sequence[Point], numbers: Sequence[int]) -> list[int]:
     """Return the first of each topic among these points, and then the second of each."""
-    seen: Counter[str] = Counter()
+    topic_counts: Counter[str] = Counter()
     turns = []
     for number in numbers:
-        topic = _topic(points[number])
-        turns.append((seen[topic], number))
-        seen[topic] += 1
+        topic = _make_topic_key(points[number])
+        turns.append((topic_counts[topic], number))
+        topic_counts[topic] += 1
     return [number for turn, number in sorted(turns) if turn < MOST_ALIKE]
