@@ -215,7 +215,7 @@ def save(
     for number, (slide, slide_survey) in enumerate(zip(deck.slides, survey, strict=True)):
         speaker_notes = "\n\n".join(map(_convert_notes_to_text, slide.notes)) if notes else ""
         clicks = list(
-            _Reader(page, number, theme, template).sheet(slide_survey).slides(speaker_notes)
+            _Reader(page, number, theme, template).read_sheet(slide_survey).slides(speaker_notes)
         )
         sizes = [min(_measure_labels(click.items), default=math.inf) for click in clicks]
         smallest = min(sizes)
@@ -278,7 +278,7 @@ class _Reader:
         self.template = template
         self.font = template.content.bodies[0].font
 
-    def sheet(self, survey: Found) -> _Sheet:
+    def read_sheet(self, survey: Found) -> _Sheet:
         # Morph keeps an item in place if it has the same name on the next slide.
         elements = {
             f"!!{element['kind']} {index}": element for index, element in enumerate(survey["items"])
@@ -295,42 +295,48 @@ class _Reader:
         for name, element in elements.items():
             if element.get("is_footer") and self.template.content.footer:
                 if layout.footer:  # a title slide often has none
-                    footer = self.plain_text(element["paragraphs"][0], layout.footer, name)
+                    footer = self.read_plain_text(element["paragraphs"][0], layout.footer, name)
                     sheet.parts.append((-1, footer))
             elif element["kind"] == "heading":
-                sheet.heading = self.heading(element, layout.title)
+                sheet.heading = self.read_heading(element, layout.title)
                 if element["question"]:
-                    sheet.question = [self.plain_text(element["question"], layout.title, "!!title")]
+                    sheet.question = [
+                        self.read_plain_text(element["question"], layout.title, "!!title")
+                    ]
             elif element["kind"] == "text":
                 is_alone = content == texts == [name] and bool(bodies)
-                sheet.parts += self.text(element, name, bodies[0].box if is_alone else None)
+                sheet.parts += self.read_text(element, name, bodies[0].box if is_alone else None)
             else:
-                readers = {"film": self.film, "table": self.table, "picture": self.picture}
+                readers = {
+                    "film": self.read_film,
+                    "table": self.read_table,
+                    "picture": self.read_picture,
+                }
                 sheet.parts.append((element["fragment"], readers[element["kind"]](element, name)))
         return sheet
 
-    def plain_text(self, found: Found, own: Placeholder, name: str) -> TextBox:
+    def read_plain_text(self, found: Found, own: Placeholder, name: str) -> TextBox:
         """Return a title or a footer in the style of its placeholder, but smaller if necessary."""
-        runs = self.paragraph(found).runs
+        runs = self.read_paragraph(found).runs
         size = _fit_size("".join(run.text for run in runs), own)
         runs = tuple(replace(run, size=size, color=None, is_bold=False) for run in runs)
         return TextBox(name, own.box, (Paragraph(runs),), placeholder=own)
 
-    def heading(self, found: Found, own: Placeholder) -> list[Item]:
-        title = self.plain_text(found["paragraphs"][0], own, "!!title")
+    def read_heading(self, found: Found, own: Placeholder) -> list[Item]:
+        title = self.read_plain_text(found["paragraphs"][0], own, "!!title")
         if not found["picture"]:
             return [title]
         # A heading with a formula is a picture. Above the slide, its text still names the slide.
         above = title.box._replace(y=-2 * title.box.height)
-        return [replace(title, box=above), self.picture(found["picture"], "heading")]
+        return [replace(title, box=above), self.read_picture(found["picture"], "heading")]
 
-    def paragraph(self, found: Found, left: float = 0) -> Paragraph:
+    def read_paragraph(self, found: Found, left: float = 0) -> Paragraph:
         """Return a paragraph of a box that begins at `left`."""
         runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in found["runs"])
         indent = found.get("left", left) - left
         return Paragraph(**_pick_fields(Paragraph, found) | {"runs": runs, "left": indent})
 
-    def text(self, found: Found, name: str, room: Box | None) -> Iterator[tuple[int, Item]]:
+    def read_text(self, found: Found, name: str, room: Box | None) -> Iterator[tuple[int, Item]]:
         """Yield a text again for each fragment that adds paragraphs to it."""
         box = Box(*found["box"])
         first_fragment = found["fragment"]
@@ -340,16 +346,16 @@ class _Reader:
         ]
         for last_fragment in sorted({first_fragment, *(fragment for fragment, _ in paragraphs)}):
             visible = tuple(
-                self.paragraph(paragraph, box.x)
+                self.read_paragraph(paragraph, box.x)
                 for revealed_at, paragraph in paragraphs
                 if revealed_at <= last_fragment
             )
             values = _pick_fields(TextBox, found) | {"box": room or box, "paragraphs": visible}
             yield last_fragment, TextBox(name, **values)
 
-    def table(self, found: Found, name: str) -> Item:
+    def read_table(self, found: Found, name: str) -> Item:
         def read_cell(surveyed_cell: Found) -> Cell:
-            paragraph = self.paragraph(surveyed_cell["paragraph"])
+            paragraph = self.read_paragraph(surveyed_cell["paragraph"])
             return Cell(
                 **_pick_fields(Cell, surveyed_cell)
                 | {"box": Box(*surveyed_cell["box"]), "paragraph": paragraph}
@@ -357,7 +363,7 @@ class _Reader:
 
         return Table(name, tuple(map(read_cell, found["cells"])), found["has_header"])
 
-    def picture(self, found: Found, name: str) -> Item:
+    def read_picture(self, found: Found, name: str) -> Item:
         box = Box(*found["box"])
         alt = found["alt"][:LONGEST_ALT]
         if "data" in found:
@@ -376,7 +382,7 @@ class _Reader:
         )
         return Picture(name, Box(*(length * zoom for length in box)), data, alt)
 
-    def film(self, found: Found, name: str) -> _Film:
+    def read_film(self, found: Found, name: str) -> _Film:
         options = Options(theme=self.theme, short=found["is_short"], step=found["still"])
         pages = Pages(decode(json.loads(found["film"])), options)
         x, y, width, height = found["box"]

@@ -54,7 +54,7 @@ def lecture_of(
         outline.add_title(parts.pop(0), subtitle)
     for part in parts:
         outline.add(part)
-    outline.explain_lead()
+    outline.flush_pending()
     attachments = {name: data for cell in notebook.cells for name, data in cell.attachments.items()}
     # A slide may use a LaTeX macro whose definition has moved to the notes after it.
     cells = [
@@ -79,17 +79,17 @@ class _Outline:
         self.used_headings = {title}
         self.pictures = {part.cell: part for part in reversed(parts) if part.kind == "picture"}
         """The latest picture of each cell. For a cell ahead it is the first, without the answer."""
-        self.spelled_out = {part.cell for part in parts if part.code or part.terminal}
+        self.written_solutions = {part.cell for part in parts if part.code or part.terminal}
         """The tasks whose solution is written above its animation."""
-        self.lead: list[Part] = []
+        self.pending: list[Part] = []
         """The texts and pictures that have no slide yet."""
         self.notes: list[str] = []
         """The speaker notes for the next slide."""
-        self.unanswered = 0
+        self.open_prompts = 0
         """While a question or a task is open, other slides may give its answer away."""
         self.answer_pictures: set[str] = set()
-        self.unposed: dict[str, Output | None] = {}
-        """A task that only its demonstration's heading sets → the picture before its solution."""
+        self.merged_tasks: dict[str, Output | None] = {}
+        """A task that shares its demonstration's slide → the picture before its solution."""
         self.lines = 0
         """The estimated height of the last slide."""
 
@@ -102,34 +102,34 @@ class _Outline:
         remaining_text = body.replace(opening, "", 1)
         _, exhibits = prose.split_blocks(remaining_text)
         if part.cues or "**" in remaining_text or exhibits:
-            self.lead.append(replace(part, text=remaining_text))
+            self.pending.append(replace(part, text=remaining_text))
 
     def add(self, part: Part) -> None:
         if part.kind == "picture":
             self.pictures[part.cell] = part
         if part.kind in {"question", "task"}:
             self._add_prompt(part)
-            self.unanswered += 1
+            self.open_prompts += 1
         elif part.kind in {"answer", "solution"}:
-            results = [earlier for earlier in self.lead if earlier.cell == part.cell]
-            self.lead = [earlier for earlier in self.lead if earlier.cell != part.cell]
-            self.explain_lead()
+            results = [earlier for earlier in self.pending if earlier.cell == part.cell]
+            self.pending = [earlier for earlier in self.pending if earlier.cell != part.cell]
+            self.flush_pending()
             if part.kind == "answer":
                 self._add_answer(part, results)
             else:
                 self._add_demonstration(part, results)
-            self.unanswered -= 1
+            self.open_prompts -= 1
         else:
             _, heading, _ = heading_of(part.text)
             if heading:
-                self.explain_lead()
+                self.flush_pending()
                 self.heading = heading
-            self.lead.append(part)
+            self.pending.append(part)
 
-    def explain_lead(self) -> None:
+    def flush_pending(self) -> None:
         """Give the waiting texts and pictures their slides."""
-        while self.lead:
-            part = self.lead.pop(0)
+        while self.pending:
+            part = self.pending.pop(0)
             if part.kind == "facts":
                 self.notes.append(part.text)
             elif part.is_walkthrough:
@@ -137,22 +137,22 @@ class _Outline:
                 is_used = self.heading in self.used_headings
                 title = part.marks.get("title") if is_used else None
                 self._add_slide(part, title or self.heading, "", part)
-            elif part.kind == "text" and self.lead and self.lead[0].is_walkthrough:
+            elif part.kind == "text" and self.pending and self.pending[0].is_walkthrough:
                 self._explain_before_walkthrough(part)
             elif part.output and self._next_text_needs_picture():
-                self._add_text_slides(self.lead.pop(0), part)
+                self._add_text_slides(self.pending.pop(0), part)
             elif part.output:
                 self._add_slide(part, self.heading, "", part)
-            elif _takes_picture(part) and self.lead and self.lead[0].output:
-                self._add_text_slides(part, self.lead.pop(0))
+            elif _takes_picture(part) and self.pending and self.pending[0].output:
+                self._add_text_slides(part, self.pending.pop(0))
             else:
                 self._add_text_slides(part, None)
 
     def _next_text_needs_picture(self) -> bool:
         """Return whether a text comes next that neither names a picture nor is followed by one."""
-        if not self.lead or not _takes_picture(self.lead[0]):
+        if not self.pending or not _takes_picture(self.pending[0]):
             return False
-        return len(self.lead) == 1 or not self.lead[1].output
+        return len(self.pending) == 1 or not self.pending[1].output
 
     def _explain_before_walkthrough(self, part: Part) -> None:
         """A walkthrough fills its slide, so the text before it is mostly spoken."""
@@ -171,7 +171,7 @@ class _Outline:
         if part.kind == "notes" or not body or not (has_content or heading or neighbor):
             self._add_cell(part.cell, body, "notes")
             if neighbor:
-                self.lead.insert(0, neighbor)
+                self.pending.insert(0, neighbor)
             return
         self.notes.append(body)
         picture = neighbor
@@ -244,7 +244,7 @@ class _Outline:
         context, exhibit = self._take_facts(
             width, can_show_exhibit=not (situation or exhibits or part.code)
         )
-        self.explain_lead()
+        self.flush_pending()
         text = prose.join(facts if part.cues else [*context, *facts])
         self.notes += [markup.body]
         self.notes += [item.whole for item in markup.under("hint")]
@@ -255,23 +255,25 @@ class _Outline:
         elif situation is None:
             listing = write_listing(part.code) if shows_code else exhibit
             self._add_slide(part, heading, text, exhibit="\n\n".join(exhibits) or listing)
-        elif text or part.cell in self.spelled_out:  # else the demonstration opens with the task
+        elif (
+            text or part.cell in self.written_solutions
+        ):  # else the demonstration opens with the task
             exhibit = "" if part.cues else "\n\n".join(exhibits)
             self._add_slide(part, heading, text, situation.still, exhibit)
         else:
-            self.unposed[part.cell] = situation.still.output
+            self.merged_tasks[part.cell] = situation.still.output
 
     def _take_situation(self, part: Part, *, shows_code: bool) -> Part | None:
         """Return the figure that a question or a task is about. A still picture directly before it,
         or a lab, then needs no slide of its own.
         """
-        figures = [earlier for earlier in self.lead if earlier.output]
+        figures = [earlier for earlier in self.pending if earlier.output]
         situation = figures[-1] if figures and not shows_code else None
         if situation is not None:
             is_still = situation.marks.get("steps", 1) <= 2 and not situation.is_walkthrough
-            if is_still and situation is self.lead[-1]:
-                self.lead.pop()
-        self.lead = [earlier for earlier in self.lead if not earlier.marks.get("is_lab")]
+            if is_still and situation is self.pending[-1]:
+                self.pending.pop()
+        self.pending = [earlier for earlier in self.pending if not earlier.marks.get("is_lab")]
         if part.kind == "question" and part.picture:
             return self.pictures.get(part.picture, situation)
         return situation
@@ -280,9 +282,9 @@ class _Outline:
         """Return the last sentences and the last exhibit before a question. The rest of that text
         keeps its own slide.
         """
-        if not self.lead or self.lead[-1].kind != "text":
+        if not self.pending or self.pending[-1].kind != "text":
             return [], ""
-        text = self.lead[-1]
+        text = self.pending[-1]
         _, _, body = heading_of(text.text)
         paragraphs, exhibits = prose.split_blocks(body)
         if any(map(prose.FIGURE.match, exhibits[:-1] if can_show_exhibit else exhibits)):
@@ -298,7 +300,7 @@ class _Outline:
         has_exhibit = bool(exhibits)
         exhibit = exhibits.pop() if exhibits and can_show_exhibit else ""
         if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
-            self.lead[-1] = replace(text, kind="facts")
+            self.pending[-1] = replace(text, kind="facts")
         # A colon stays only if its exhibit still follows it, below the last paragraph.
         if exhibit:
             facts[:-1] = map(prose.close_colons, facts[:-1])
@@ -416,10 +418,10 @@ class _Outline:
             len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
         )
         self.used_headings.add(heading)
-        tags = ("answer",) if self.unanswered and part.kind not in {"question", "task"} else ()
-        heading_tags = () if part.cell in self.unposed else tags
+        tags = ("answer",) if self.open_prompts and part.kind not in {"question", "task"} else ()
+        heading_tags = () if part.cell in self.merged_tasks else tags
         self._add_cell(part.cell, f"## {title}", "slide", *heading_tags)
-        if situation := self.unposed.pop(part.cell, None):
+        if situation := self.merged_tasks.pop(part.cell, None):
             self._add_output(part.cell, situation, [HANDOUT_ONLY])
         if fits_in_column and (text or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)

@@ -40,35 +40,37 @@ def _name_entry_in_chinese(match: re.Match[str]) -> str:
     return f"{command(match[2]) or '空条目'}（任期 {match[1]}）"
 
 
-def _in_chinese(text: str) -> Words:
+def _make_translation(text: str) -> Words:
     return Words("", text)
 
 
 MESSAGES = {
-    "{a} leads term {t}, but {b} was leader of that term already.": _in_chinese(
+    "{a} leads term {t}, but {b} was leader of that term already.": _make_translation(
         "{a} 成为任期 {t} 的领导者，但 {b} 早已是这个任期的领导者。"
     ),
-    "{a} changed its log while it was leader of term {t}.": _in_chinese(
+    "{a} changed its log while it was leader of term {t}.": _make_translation(
         "{a} 在担任任期 {t} 的领导者时改动了自己的日志。"
     ),
-    'index {i}, term {t} is "{x}" on {a} and "{y}" elsewhere.': _in_chinese(
+    'index {i}, term {t} is "{x}" on {a} and "{y}" elsewhere.': _make_translation(
         "索引 {i}、任期 {t} 的条目，在 {a} 上是 {x}，在别处是 {y}。"
     ),
     "the entry before index {i}, term {t} is of term {x} on {a} and of term {y} elsewhere.": (
-        _in_chinese("索引 {i}（任期 {t}）的前一个条目，在 {a} 上属于任期 {x}，在别处属于任期 {y}。")
+        _make_translation(
+            "索引 {i}（任期 {t}）的前一个条目，在 {a} 上属于任期 {x}，在别处属于任期 {y}。"
+        )
     ),
     "{a} became leader of term {t} without entry {i} of term {u}, which was committed in term"
-    " {v}.": _in_chinese(
+    " {v}.": _make_translation(
         "{a} 当选任期 {t} 的领导者，却没有索引 {i} 的条目（任期 {u}），而它在任期 {v} 已经提交。"
     ),
     "{a} committed entry {i} of term {u} in term {t}, but {b} became leader of term {v} without"
-    " it.": _in_chinese(
+    " it.": _make_translation(
         "{a} 在任期 {t} 提交了索引 {i} 的条目（任期 {u}），但 {b} 没有它也当选了任期 {v} 的领导者。"
     ),
-    "{a} applied {x} at index {i}, where {y} had been applied.": _in_chinese(
+    "{a} applied {x} at index {i}, where {y} had been applied.": _make_translation(
         "{a} 在索引 {i} 执行了{x}，而那里执行过的是{y}。"
     ),
-    'no order of the requests explains the answer to "{request} → {answer}".': _in_chinese(
+    'no order of the requests explains the answer to "{request} → {answer}".': _make_translation(
         "无论请求按什么顺序执行，{request} 都不应得到回复 {answer}。"
     ),
 }
