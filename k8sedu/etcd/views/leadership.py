@@ -74,6 +74,8 @@ class Incident(NamedTuple):
     icon: str
     verb: str = ""
     """The word for it in a script, such as crash, block or loss."""
+    group_count: int = 0
+    """The number of groups that a partition names."""
 
     @property
     def id(self) -> str:
@@ -206,4 +208,5 @@ def read_incident(step: Step) -> Incident:
         text=text,
         icon=icon,
         verb=verb,
+        group_count=len(step.detail.get("groups", ())),
     )

@@ -77,8 +77,8 @@ def narrate_fault(fault: Incident, remark: Words | None) -> Caption:
     """Return the caption of a line that is not a request."""
     headline = remark or fault.text
     # Capitalize the headline, unless it may begin with a name such as n1.
-    may_begin_with_name = remark or fault.actor or fault.kind == "partition"
-    if not may_begin_with_name or headline.en.startswith("partition "):
+    names_cut_off_nodes = fault.kind == "partition" and fault.group_count < 2
+    if not (remark or fault.actor or names_cut_off_nodes):
         headline = headline._replace(en=headline.en[0].upper() + headline.en[1:])
     return Caption(headline, CONSEQUENCES.get(fault.kind, UNNOTICED))
 
