@@ -152,38 +152,37 @@ class Table:
         stream = map(_plain, lines)
         head = list(islice(stream, HEADER_LINES))
         if not "".join(head).strip():
-            raise TableError(
-                f"{where} is empty, expected a table with the columns"
-                f" {', '.join(c.name for c in columns if c.is_needed)}"
-            )
+            required = ", ".join(column.name for column in columns if column.is_needed)
+            raise TableError(f"{where} is empty, expected a table with the columns {required}")
         self.separator, self.header_line, self.header = _header(head, columns)
-        self._places = _places(columns, self.header)
+        self._positions = _places(columns, self.header)
         self._refuse_slips()
-        if lacking := _lacking(columns, self._places):
+        if lacking := _lacking(columns, self._positions):
             met = ", ".join(filter(None, self.header))
             raise TableError(
                 f"{where}, line {self.header_line}: the column {lacking!r} is missing; the header"
                 f" has only {met}"
             )
         self._refuse_twins()
-        here = [column for column in columns if column.name in self._places]
-        self._numbers = [
+        here = [column for column in columns if column.name in self._positions]
+        self._numeric_columns = [
             (column.name, column.kind == "whole") for column in here if column.kind != "text"
         ]
-        self._absent = {column.name: "" for column in columns if column.name not in self._places}
-        self._width = len(self.header) - next(
-            (at for at, name in enumerate(reversed(self.header)) if name), 0
-        )
-        self._least = self._width if least is None else least
+        self._absent_fields = {
+            column.name: "" for column in columns if column.name not in self._positions
+        }
+        unnamed_at_end = next((at for at, name in enumerate(reversed(self.header)) if name), 0)
+        self._width = len(self.header) - unnamed_at_end
+        self._min_fields = self._width if least is None else least
         self._lines = chain(head[self.header_line :], stream)
 
     def _refuse_slips(self) -> None:
         """Raise an error for a misspelled or repeated column; otherwise its values would be lost
         without a warning.
         """
-        absent = [column.name for column in self.columns if column.name not in self._places]
+        absent = [column.name for column in self.columns if column.name not in self._positions]
         for place, name in enumerate(self.header):
-            meant = nearest(name, absent) if name and place not in self._places.values() else ""
+            meant = nearest(name, absent) if name and place not in self._positions.values() else ""
             if meant and abs(len(folded(meant)) - len(folded(name))) <= MOST_LETTERS_OFF:
                 raise TableError(
                     f"{self.where}, line {self.header_line}: unknown column {name!r}; did you mean"
@@ -192,7 +191,7 @@ class Table:
 
     def _refuse_twins(self) -> None:
         names = [folded(name) for name in self.header]
-        for place in self._places.values():
+        for place in self._positions.values():
             if names.count(names[place]) > 1:
                 met = (
                     f"{self.where}, line {self.header_line}: the column {self.header[place]!r}"
@@ -202,20 +201,25 @@ class Table:
 
     def __iter__(self) -> Iterator[tuple[int, Row | CellError]]:
         """Yield each row with the number of its first line. Missing columns have empty fields."""
-        held: tuple[int, list[str]] | None = None
+        # A row that looks like a sum is held back until the next row shows that it is not the last.
+        held_line = 0
+        held_fields: list[str] | None = None
         for line, fields in self._rows():
             if isinstance(fields, CellError):
                 yield line, fields
                 continue
-            if held:
-                yield held[0], self._row(held[1])
-            held = (line, fields) if self._may_be_sum(fields) else None
-            if held is None:
+            if held_fields is not None:
+                yield held_line, self._row(held_fields)
+            if self._may_be_sum(fields):
+                held_line = line
+                held_fields = fields
+            else:
+                held_fields = None
                 yield line, self._row(fields)
-        if held:
-            name = next(filter(None, held[1]))
+        if held_fields is not None:
+            name = next(filter(None, held_fields))
             self.notes.append(
-                f"{self.where}, line {held[0]}: skipped the row {name!r}, because it is a sum of"
+                f"{self.where}, line {held_line}: skipped the row {name!r}, because it is a sum of"
                 " the others"
             )
 
@@ -226,32 +230,30 @@ class Table:
         )
         width = self._width
         most = len(self.header)
-        first, *_ = header = [name.casefold() for name in self.header]
+        header = [name.casefold() for name in self.header]
+        first, *_ = header
         while True:
             line = self.header_line + reader.line_num + 1
             try:
                 fields = next(reader, None)
             except csv.Error as error:
-                yield (
-                    line,
-                    CellError(
-                        "1",
-                        f"a broken row ({error})",
-                        f"{width} fields with {SEPARATORS[self.separator]} between them",
-                    ),
-                )
+                expected = f"{width} fields with {SEPARATORS[self.separator]} between them"
+                yield line, CellError("1", f"a broken row ({error})", expected)
                 continue
             if fields is None:
                 return
+            # The first test is a shortcut for ordinary rows. A repeated header is skipped.
             if width <= len(fields) <= most and fields[0] and fields[0].casefold() != first:
                 yield line, fields
             elif not _is_empty(fields) and [field.strip().casefold() for field in fields] != header:
                 yield line, self._measured(fields)
 
     def _measured(self, fields: list[str]) -> list[str] | CellError:
-        if len(fields) < self._least:
+        if len(fields) < self._min_fields:
             return CellError(
-                self.header[len(fields)], f"only {plural(len(fields), 'field')}", str(self._least)
+                self.header[len(fields)],
+                f"only {plural(len(fields), 'field')}",
+                str(self._min_fields),
             )
         if any(map(str.strip, fields[len(self.header) :])):
             return CellError(
@@ -269,15 +271,14 @@ class Table:
         return (
             first[:1].casefold() in _FIRST_LETTERS
             and folded(first) in TOTALS
-            and bool(self._numbers)
+            and bool(self._numeric_columns)
         )
 
     def _row(self, fields: list[str]) -> Row | CellError:
-        fields = (
-            fields + [""] * (self._width - len(fields)) if len(fields) < self._width else fields
-        )
-        row = {name: fields[place].strip() for name, place in self._places.items()}
-        for name, is_whole in self._numbers:
+        if len(fields) < self._width:
+            fields = fields + [""] * (self._width - len(fields))
+        row = {name: fields[place].strip() for name, place in self._positions.items()}
+        for name, is_whole in self._numeric_columns:
             value = row[name]
             if value and not (value.isdigit() and value.isascii()):
                 try:
@@ -288,7 +289,7 @@ class Table:
                         repr(value),
                         f"{' or '.join(error.readings)}: remove the ambiguous separator",
                     )
-        return {**self._absent, **row} if self._absent else row
+        return {**self._absent_fields, **row} if self._absent_fields else row
 
     def _number(self, text: str, *, is_whole: bool) -> str:
         """Normalize a number. Other texts are returned unchanged, so that the caller can report
@@ -330,18 +331,24 @@ def _header(head: list[str], columns: Sequence[Column]) -> tuple[str, int, list[
     """Return the separator, the last line of the header, and the column names. The header is the
     row with all required and most optional columns.
     """
-    best: tuple[tuple[bool, int], tuple[str, int, list[str]]] = ((False, 0), (",", 1, []))
+    best_rank = (False, 0)
+    best_separator = ","
+    best_line = 1
+    best_names: list[str] = []
     for separator in SEPARATORS:
         reader = csv.reader(head, delimiter=separator, skipinitialspace=True)
         for fields in _as_far_as_possible(reader):
             names = [field.strip() for field in fields]
             places = _places(columns, names)
             rank = not _lacking(columns, places), len(places)
-            if rank > best[0] or not best[1][2]:
-                best = rank, (separator, reader.line_num, names)
+            if rank > best_rank or not best_names:
+                best_rank = rank
+                best_separator = separator
+                best_line = reader.line_num
+                best_names = names
             if len(places) == len(columns):
-                return best[1]
-    return best[1]
+                return best_separator, best_line, best_names
+    return best_separator, best_line, best_names
 
 
 def _lacking(columns: Sequence[Column], found: dict[str, int]) -> str:

@@ -84,13 +84,8 @@ def refuse_others(start: bytes, name: str) -> None:
     for beginning, description in _OTHERS:
         if start.startswith(beginning):
             raise TextInputError(f"{name} is {description}.")
-    if (
-        start[:200]
-        .removeprefix(codecs.BOM_UTF8)
-        .lstrip()
-        .lower()
-        .startswith((b"<!doctype html", b"<html"))
-    ):
+    head = start[:200].removeprefix(codecs.BOM_UTF8).lstrip().lower()
+    if head.startswith((b"<!doctype html", b"<html")):
         raise TextInputError(
             f"{name} is a web page; save the text itself, for example with GitHub's “Download raw"
             " file” button."
@@ -170,9 +165,8 @@ def plain_lines(text: str) -> str:
     >>> plain_lines("a\r\nb\rc\n\x1a")
     'a\nb\nc\n'
     """
-    text = _COLOURS.sub("", text) if "\x1b" in text else text
-    return (
-        text.replace("\r\n", "\n").replace("\r", "\n").removesuffix("\x1a")
-        if "\r" in text or text.endswith("\x1a")
-        else text
-    )
+    if "\x1b" in text:
+        text = _COLOURS.sub("", text)
+    if "\r" in text or text.endswith("\x1a"):
+        return text.replace("\r\n", "\n").replace("\r", "\n").removesuffix("\x1a")
+    return text

@@ -51,7 +51,7 @@ def mathml(tex: str, *, is_displayed: bool = False) -> str | None:
     """Return a formula as a `math` element, or None if it is malformed or not supported."""
     formula = _Formula(tex)
     try:
-        content = formula.lines("")
+        content = formula.read_lines("")
     except (ValueError, RecursionError):
         return None
     start = '<math display="block">' if is_displayed else "<math>"
@@ -72,7 +72,7 @@ class _Formula:
     def _take(self) -> str:
         return self._tokens.popleft() if self._peek() else ""
 
-    def lines(self, end: str, kind: str = "aligned") -> str:
+    def read_lines(self, end: str, kind: str = "aligned") -> str:
         """Read up to the token `end`. Several lines or columns become a table."""
         rows = [[self._row()]]
         while (token := self._take()) != end:
@@ -112,7 +112,11 @@ class _Formula:
         if scripts:
             has_limits = name in ("sum", "prod", "bigcup", "bigcap", *_WITH_LIMITS)
             below, above = ("under", "over") if has_limits else ("sub", "sup")
-            tag = f"m{below * ('_' in scripts)}{above * ('^' in scripts)}"
+            tag = "m"
+            if "_" in scripts:
+                tag += below
+            if "^" in scripts:
+                tag += above
             base = f"<{tag}>{base}{scripts.get('_', '')}{scripts.get('^', '')}</{tag}>"
         return base
 
@@ -129,7 +133,10 @@ class _Formula:
         depth = 1
         while self._tokens:
             token = self._tokens.popleft()
-            depth += (token == "{") - (token == "}")
+            if token == "{":
+                depth += 1
+            elif token == "}":
+                depth -= 1
             if not depth:
                 return "".join(parts)
             if token == "$" or re.match(r"\\[A-Za-z]", token):
@@ -195,9 +202,10 @@ class _Formula:
             raise ValueError(name)
         if name == "array":
             self._text()  # the alignment of the columns
-        table = self.lines("\\end", name)
+        table = self.read_lines("\\end", name)
         self._text()
-        return _fenced(_TABLES[name][0], table, _TABLES[name][1])
+        brackets = _TABLES[name]
+        return _fenced(brackets[0], table, brackets[1])
 
 
 def _named(name: str) -> str:
@@ -226,7 +234,8 @@ def _leaf(text: str) -> str:
     if text.isalpha() or text in "∞∅/.%":
         return f"<mi>{text}</mi>"
     fixed = ' stretchy="false"' if text in "()[]{}|‖⌊⌋⌈⌉⟨⟩" else ""
-    return f"<mo{fixed}>{escape(text.replace('-', '−').replace(chr(39), '′'))}</mo>"
+    operator = text.replace("-", "−").replace("'", "′")
+    return f"<mo{fixed}>{escape(operator)}</mo>"
 
 
 def _fenced(left: str, content: str, right: str) -> str:

@@ -74,13 +74,13 @@ def read(text: str, *, point_is_decimal: bool | None = None) -> Decimal | None:
         return None
     sign, digits, exponent = match.groups()
     plain = _with_point(
-        digits, text, is_short=exponent is not None, point_is_decimal=point_is_decimal
+        digits, text, has_exponent=exponent is not None, point_is_decimal=point_is_decimal
     )
     return None if plain is None else Decimal(f"{sign}{plain}E{exponent or 0}")
 
 
 def _with_point(
-    digits: str, text: str, *, is_short: bool, point_is_decimal: bool | None
+    digits: str, text: str, *, has_exponent: bool, point_is_decimal: bool | None
 ) -> str | None:
     """Return the digits with only a decimal point, or None if the separators are not valid."""
     marks = [sign for sign in digits if sign in ".,"]
@@ -91,8 +91,10 @@ def _with_point(
         if len(set(marks)) == 1:
             return re.sub("[.,]", "", digits) if _GROUPS.fullmatch(digits) else None
         return f"{re.sub('[.,]', '', head)}.{tail}" if _GROUPS.fullmatch(head) else None
-    if is_short or len(tail) != 3 or len(head) > 3 or head.startswith("0"):
+    # A single separator can separate thousands only in a number of the form 4.000 or 123,456.
+    if has_exponent or len(tail) != 3 or len(head) > 3 or head.startswith("0"):
         return f"{head}.{tail}"
     if point_is_decimal is None:
         raise AmbiguousNumberError(text, (f"{head}.{tail}".rstrip("0").rstrip("."), head + tail))
-    return f"{head}.{tail}" if (marks == ["."]) == point_is_decimal else head + tail
+    is_decimal_separator = (marks == ["."]) == point_is_decimal
+    return f"{head}.{tail}" if is_decimal_separator else head + tail

@@ -94,7 +94,7 @@ def script_of(word: str) -> str:
 def is_misspelled(word: str, page: str = "") -> bool:
     """Return whether a word cannot be a name in a text with this code page."""
     word = _ATTACHED.sub("", word[:MOST_LETTERS])
-    if re.search("[\u3040-\ud7a3]", word):
+    if re.search("[\u3040-\ud7a3]", word):  # Japanese, Chinese or Korean
         word = _WITH_LATIN.sub("", word)
     if word.isascii():
         return False
@@ -114,6 +114,7 @@ def _is_misspelled_latin(word: str) -> bool:
     if any(letter.isupper() and not letter.isascii() for letter in inner):
         return True
     lower = word.replace("İ", "i").lower()
+    # Between two consonants, these letters are vowels that the wrong code page has garbled.
     if re.search("[b-df-hjkmnp-tv-xz][šžľ][b-df-hj-np-tv-xz]", lower):
         return True
     return not any(language.fullmatch(lower) for language in _LANGUAGES)

@@ -16,11 +16,10 @@ TYPES = {bool: "boolean", int: "Int64", float: "Float64", str: "string"}
 
 def data_frame(steps: Sequence[Any]) -> pd.DataFrame:
     """Return one row per step; see `Trace.to_dataframe`."""
-    columns = {
-        "time_ms": pd.Series([step.time_ms for step in steps], dtype="float64"),
-        "kind": pd.Series([step.kind for step in steps], dtype="string"),
-        "actor": pd.Series([step.actor for step in steps], dtype="string"),
-    }
+    columns: dict[str, pd.Series[Any]] = {}
+    columns["time_ms"] = pd.Series([step.time_ms for step in steps], dtype="float64")
+    columns["kind"] = pd.Series([step.kind for step in steps], dtype="string")
+    columns["actor"] = pd.Series([step.actor for step in steps], dtype="string")
     # Unlike a set, a dict keeps the keys in the order of their first occurrence.
     keys = dict.fromkeys(key for step in steps for key in step.detail)
     for key in keys:

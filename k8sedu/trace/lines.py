@@ -39,6 +39,7 @@ COLUMNS = ["index", "time_us", "kind", "actor", "detail", "frame"]
 Row = tuple[int, int, str, str, Frozen, Frozen | None]
 
 _encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
+_sorting_encoder = json.JSONEncoder(sort_keys=True, separators=(",", ":"), allow_nan=False)
 
 
 class TraceFormatError(K8sEduError, ValueError):
@@ -134,6 +135,20 @@ def check_value(value: object, where: str) -> None:
             f"{where} is {short(value)}, expected None, a bool, a finite number, a string, a tuple"
             " or a mapping"
         )
+
+
+def encode_canonical(value: object, where: str) -> bytes:
+    """Return a value as a line of JSON with sorted keys, for a digest.
+
+    Raises:
+        TraceValueError: the value cannot be saved; the message names its position.
+    """
+    try:
+        return _sorting_encoder.encode(value).encode() + b"\n"
+    except (TypeError, ValueError):
+        # The error of `json` does not say where the value is; this check does.
+        check_value(value, where)
+        raise
 
 
 def _encode_trace(header: Mapping[str, Any], rows: Iterable[Row]) -> Iterator[bytes]:

@@ -85,9 +85,9 @@ def warn_of_unit(name: str, moment: Any, time_us: int, *, most_us: float) -> Non
 
 def end_of(run: Timed) -> int:
     """Return the end of a run in microseconds. Its last step can be earlier."""
-    planned_us = run.parameters.get("duration_us") or 1000 * (
-        run.parameters.get("duration_ms") or 0
-    )
+    planned_us = run.parameters.get("duration_us")
+    if not planned_us:
+        planned_us = 1000 * (run.parameters.get("duration_ms") or 0)
     return max(run.duration_us, round(planned_us))
 
 

@@ -11,7 +11,6 @@ asked for, and searches these.
 from __future__ import annotations
 
 import hashlib
-import json
 import os
 import stat
 import sys
@@ -232,11 +231,15 @@ class Trace:
         return self._find_step(read_time_us("time_ms", time_ms))
 
     def _read_us(self, name: str, moment: Moment, *, near: tuple[int, ...] = (0, 1)) -> int:
+        """Read a moment in microseconds, and warn if the user probably meant milliseconds.
+
+        A time was probably taken from the run if a step lies in the range of offsets `near`, so
+        there is no warning then. An empty `near` turns the warning off.
+        """
         # Views also ask for negative and infinite times.
         is_bare = isinstance(moment, int | float)
         time_us: Any = moment if is_bare else read_time_us(name, moment, unit_us=1)
         if near and 0 < time_us * 1000 <= self.duration_us:
-            # A time that is `near` that of a step was taken from the run, and is no slip.
             first = bisect_left(self.steps, time_us + near[0], key=_TIME)
             if self.steps[first].time_us > time_us + near[-1]:
                 warn_of_unit(name, moment, time_us, most_us=time_us)
@@ -506,11 +509,10 @@ class Trace:
         Raises:
             TraceValueError: a detail holds a value that cannot be saved as text.
         """
-        digest = hashlib.sha256(
-            _canonical_json([self.system, self.seed, self.parameters], "the header")
-        )
+        header = [self.system, self.seed, self.parameters]
+        digest = hashlib.sha256(lines.encode_canonical(header, "the header"))
         for step in self.steps:
-            digest.update(_canonical_json(_event(step), f"step {step.index}, detail"))
+            digest.update(lines.encode_canonical(_event(step), f"step {step.index}, detail"))
         return digest.hexdigest()
 
     def save(self, path: str | os.PathLike[str]) -> None:
@@ -582,14 +584,3 @@ def _raise_no_attribute(value: Step | Trace, name: str) -> NoReturn:
 
 if not TYPE_CHECKING:  # a type checker would accept every attribute
     Step.__getattr__ = Trace.__getattr__ = _raise_no_attribute
-
-_encoder = json.JSONEncoder(sort_keys=True, separators=(",", ":"), allow_nan=False)
-
-
-def _canonical_json(value: object, where: str) -> bytes:
-    try:
-        return _encoder.encode(value).encode() + b"\n"
-    except (TypeError, ValueError):
-        # The error of `json` does not say where the value is; this check does.
-        lines.check_value(value, where)
-        raise

@@ -75,14 +75,13 @@ def summary(run: Run, digest: str) -> str:
         run.system, run.seed, count, duration, steps=inflected(count, "step")
     )
     settings = [f"{key} = {short(value)}" for key, value in run.parameters.items()]
-    parts = [
-        f"<p><b>{escape(title)}</b></p>",
-        *_incidents(run, by_kind.get("violation", [])),
-        f"<p>{NEXT.in_()}{' · '.join(map(_code, _example_calls(run.system, by_kind)))}</p>",
-        *_list_views(run.system),
-        *_tables(list(by_kind.values())),
-        _collapsible(PARAMETERS.in_(), "<br>".join(map(_code, [*settings, f"digest = {digest}"]))),
-    ]
+    parts = [f"<p><b>{escape(title)}</b></p>", *_incidents(run, by_kind.get("violation", []))]
+    examples = " · ".join(map(_code, _example_calls(run.system, by_kind)))
+    parts.append(f"<p>{NEXT.in_()}{examples}</p>")
+    parts.extend(_list_views(run.system))
+    parts.extend(_tables(list(by_kind.values())))
+    settings_html = "<br>".join(map(_code, [*settings, f"digest = {digest}"]))
+    parts.append(_collapsible(PARAMETERS.in_(), settings_html))
     return f"<div {LEFT}>{''.join(parts)}</div>"
 
 

@@ -33,10 +33,10 @@ def _submit(detail: Frozen, actor: str) -> Words:
             f"**{actor} 把服务更新为 {detail.image}**（第 {detail.version} 版）。槽位逐个更换。",
         )
     if "order" in detail:
+        tasks = f"{detail.replicas} × {detail.image}"
         return Words(
-            f"**{actor} creates the service {detail.job}:** {detail.replicas} × {detail.image}. The"
-            " managers start its tasks.",
-            f"**{actor} 创建服务 {detail.job}：** {detail.replicas} × {detail.image}。管理者启动它的任务。",
+            f"**{actor} creates the service {detail.job}:** {tasks}. The managers start its tasks.",
+            f"**{actor} 创建服务 {detail.job}：** {tasks}。管理者启动它的任务。",
         )
     tasks = "one container" if detail.tasks == 1 else f"{detail.tasks} containers"
     return Words(
@@ -118,31 +118,31 @@ def _manager_up(detail: Frozen, actor: str) -> Words:
 
 
 def _refresh(detail: Frozen, actor: str) -> Words:
+    containers = plural(detail.containers, "container")
+    hosts = plural(detail.known, "host")
     return Words(
-        f"**{actor} reports {plural(detail.containers, 'container')}.** The manager knows"
-        f" {plural(detail.known, 'host')} again.",
+        f"**{actor} reports {containers}.** The manager knows {hosts} again.",
         f"**{actor} 上报 {detail.containers} 个容器。** 管理者重新掌握了 {detail.known} 台主机。",
     )
 
 
 def _engine_lost(detail: Frozen, _: str) -> Words:
-    nothing = Words("It does nothing: rescheduling is off.", "它什么也不做：默认不重新调度。")
-    does = (
-        Words("It starts them on other hosts.", "它在其他主机上启动它们。")
-        if detail.policy
-        else nothing
-    )
+    if detail.policy:
+        does = Words("It starts them on other hosts.", "它在其他主机上启动它们。")
+    else:
+        does = Words("It does nothing: rescheduling is off.", "它什么也不做：默认不重新调度。")
+    containers = plural(detail.containers, "container")
     return Words(
-        f"**The manager notices that {detail.machine} is gone,** and"
-        f" {plural(detail.containers, 'container')} with it. {does.en}",
+        f"**The manager notices that {detail.machine} is gone,** and {containers} with it."
+        f" {does.en}",
         f"**管理者发现 {detail.machine} 已失效，** 同时失去 {detail.containers} 个容器。{does.zh}",
     )
 
 
 def _leader(detail: Frozen, actor: str) -> Words:
+    tasks = plural(detail.tasks, "task")
     return Words(
-        f"**{actor} leads in term {detail.term}.** It knows {plural(detail.tasks, 'task')} from"
-        " the log and continues.",
+        f"**{actor} leads in term {detail.term}.** It knows {tasks} from the log and continues.",
         f"**{actor} 在任期 {detail.term} 领导。** 它从日志里知道 {detail.tasks} 个任务，继续工作。",
     )
 
@@ -158,6 +158,8 @@ def _leader_lost(detail: Frozen, actor: str) -> Words:
 
 
 def _node(state: Words) -> Say:
+    """Return a caption function. `state` must close the bold text that the node's name opens."""
+
     def say(_: Frozen, actor: str) -> Words:
         return Words(f"**{actor} {state.en}", f"**{actor} {state.zh}")
 

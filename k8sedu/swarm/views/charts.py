@@ -49,7 +49,8 @@ def version_timeline(
         theme=theme,
     )
     with charts.style(theme):
-        times, below = [time_us for time_us, _ in points], [0] * len(points)
+        times = [time_us for time_us, _ in points]
+        below = [0] * len(points)
         for version in versions:
             above = [
                 low + counts.get(version, 0) for low, (_, counts) in zip(below, points, strict=True)
@@ -81,7 +82,7 @@ def version_timeline(
             text = " " + SHORT[step.detail.status].in_(language)
             ax.text(
                 step.time_us,
-                top * (1.06 + 0.12 * (number % 2)),
+                top * (1.06 + 0.12 * (number % 2)),  # two heights, so that neighbors do not overlap
                 text,
                 fontsize=10,
                 va="bottom",
@@ -109,7 +110,7 @@ def slot_timeline(
     """
     _expect_swarm_mode(trace.step(0))
     spans = list(_spans(trace, service))
-    rows = sorted({(span.slot, span.node if not span.slot else "") for span, *_ in spans})
+    rows = sorted({_find_row(task) for task, *_ in spans})
     ax = charts.axes(
         ax,
         title=Words(f"{service}: the tasks of each slot", f"{service}：每个槽位的任务").in_(
@@ -120,7 +121,7 @@ def slot_timeline(
     )
     with charts.style(theme):
         for task, start_us, run_us, end_us, state in spans:
-            row = rows.index((task.slot, task.node if not task.slot else ""))
+            row = rows.index(_find_row(task))
             shade = colour(ROLES[(task.version - 1) % len(ROLES)], theme)
             ax.barh(
                 row,
@@ -196,26 +197,15 @@ def task_table(trace: Trace, service: str, *, at_ms: float | None = None) -> pd.
     """
     step = trace[-1] if at_ms is None else trace.at_ms(at_ms)
     _expect_swarm_mode(step)
-    tasks = [
-        (task_id, task)
-        for task_id, task in step.expect_frame().more.tasks.items()
-        if task.service == service
-    ]
-    tasks.sort(
-        key=lambda pair: (pair[1].slot, pair[1].node if not pair[1].slot else "", -int(pair[0][1:]))
-    )
-    rows = [
-        (
-            task.name,
-            slot,
-            task.version,
-            task.node,
-            task.desired.capitalize(),
-            task.state.capitalize(),
-            task.message,
-        )
-        for slot, task in tasks
-    ]
+    tasks = step.expect_frame().more.tasks
+    task_ids = [task_id for task_id, task in tasks.items() if task.service == service]
+    # An ID is a letter followed by a serial number, so the newest task has the highest number.
+    task_ids.sort(key=lambda task_id: (*_find_row(tasks[task_id]), -int(task_id[1:])))
+    rows = []
+    for task_id in task_ids:
+        task = tasks[task_id]
+        states = task.desired.capitalize(), task.state.capitalize()
+        rows.append((task.name, task_id, task.version, task.node, *states, task.message))
     return pd.DataFrame(
         rows, columns=["name", "id", "version", "node", "desired_state", "current_state", "message"]
     )
@@ -231,6 +221,11 @@ def _expect_swarm_mode(step: Step) -> None:
         )
 
 
+def _find_row(task: Frozen) -> tuple[int, str]:
+    """Return the key of a task's row: its slot, or its node if the service is global."""
+    return task.slot, "" if task.slot else task.node
+
+
 def _mode(trace: Trace) -> str:
     return str(trace.parameters.get("mode", ""))
 
@@ -242,11 +237,11 @@ def _pictured(trace: Trace) -> list[Step]:
 
 
 def _running(frame: Frozen | None, service: str) -> dict[int, int]:
+    if frame is None:
+        return {}
     counts: dict[int, int] = {}
-    for task in frame.more.tasks.values() if frame is not None else ():
-        alive = task.state == "running" and (
-            not task.node or frame is None or frame.machines[task.node].up
-        )
+    for task in frame.more.tasks.values():
+        alive = task.state == "running" and (not task.node or frame.machines[task.node].up)
         if task.service == service and alive:
             counts[task.version] = counts.get(task.version, 0) + 1
     return counts
@@ -288,6 +283,7 @@ def _reigns(trace: Trace) -> Iterator[tuple[int, int, list[str], str]]:
 
 
 def _reign(frame: Frozen | None) -> tuple[list[str], str]:
+    """Return the managers that are up, and the leader (empty if there is none)."""
     if frame is None:
         return [], ""
     more = frame.more

@@ -86,13 +86,10 @@ def _group(frame: Frozen) -> Iterator[Shape]:
     managers = list(frame.more.managers.items())
     gap = QUEUE_WIDTH / max(len(managers), 1)
     for number, (name, manager) in enumerate(managers):
+        x = 8 + gap * (number + 0.5)
+        radius = min(20.0, gap / 2 - 3)
         yield from _manager(
-            name,
-            manager,
-            8 + gap * (number + 0.5),
-            FOOT + 38,
-            min(20.0, gap / 2 - 3),
-            leads=name == frame.more.leader,
+            name, manager, x, FOOT + 38, radius, is_leader=name == frame.more.leader
         )
     leader = frame.more.leader
     if not frame.more.quorum:
@@ -109,7 +106,7 @@ def _group(frame: Frozen) -> Iterator[Shape]:
 
 
 def _manager(
-    name: str, manager: Frozen, x: float, y: float, r: float, *, leads: bool
+    name: str, manager: Frozen, x: float, y: float, r: float, *, is_leader: bool
 ) -> Iterator[Shape]:
     number = name.rpartition("-")[2]
     role = term_role(manager.term)
@@ -117,16 +114,18 @@ def _manager(
         (Words("role", "角色"), manager.role or "–"),
         (Words("term", "任期"), str(manager.term)),
     )
+    fill_while_up = role if is_leader else "paper"
+    label = Words(f"manager {name}", f"管理者 {name}")
     yield Circle(
         f"manager/{name}",
         x,
         y,
         r,
-        fill=(role if leads else "paper") if manager.up else "card",
+        fill=fill_while_up if manager.up else "card",
         stroke=role if manager.up else "grey",
         width=2.5,
         dashed=not manager.up,
-        label=Words(f"manager {name}", f"管理者 {name}"),
+        label=label,
         details=details,
     )
     if not manager.up:
@@ -139,10 +138,10 @@ def _manager(
         number,
         size=LETTERS,
         weight=600,
-        fill=f"on:{role}" if leads else "ink",
+        fill=f"on:{role}" if is_leader else "ink",
         layer=2,
     )
-    if leads:
+    if is_leader:
         yield Icon(f"manager/{name}/crown", x, y - r - 8, "crown", size=15, fill="orange", layer=2)
 
 
@@ -154,9 +153,9 @@ def _unsure(frame: Frozen) -> Iterator[Shape]:
         node = frame.more.nodes.get(name)
         if node is None:
             continue
-        word = WORDS.get(node.availability) or (
-            WORDS.get(node.status) if frame.machines[name].up else None
-        )
+        word = WORDS.get(node.availability)
+        if word is None and frame.machines[name].up:
+            word = WORDS.get(node.status)
         if word is not None:
             yield from remark(f"node/{name}/state", box, word, "orange")
 
@@ -176,8 +175,8 @@ def _classic(frame: Frozen) -> Iterator[Shape]:
     more = frame.more
     title = Words("manager", "管理者（manager）")
     yield bold_text("managers/title", 8, FOOT - 14, title, size=LETTERS)
-    look = ("tint:blue", "blue") if more.manager else ("card", "grey")
-    box = Rect("manager", 8, FOOT, QUEUE_WIDTH, 48, r=8, fill=look[0], stroke=look[1], width=2)
+    fill, stroke = ("tint:blue", "blue") if more.manager else ("card", "grey")
+    box = Rect("manager", 8, FOOT, QUEUE_WIDTH, 48, r=8, fill=fill, stroke=stroke, width=2)
     if not more.manager:
         yield replace(box, dashed=True)
         x = 8 + QUEUE_WIDTH / 2
@@ -186,9 +185,11 @@ def _classic(frame: Frozen) -> Iterator[Shape]:
         below = Words("running tasks continue", "运行中的照常运行")
         yield body_text("managers/state", 8, FOOT + 66, below, size=LETTERS)
     else:
+        known_count = len(more.known)
+        host_count = len(frame.machines)
         known = Words(
-            f"knows {len(more.known)} of {plural(len(frame.machines), 'host')}",
-            f"已知 {len(more.known)}/{len(frame.machines)} 台主机",
+            f"knows {known_count} of {plural(host_count, 'host')}",
+            f"已知 {known_count}/{host_count} 台主机",
         )
         rows = TextRow("strategy", more.strategy, 15, weight=600), TextRow("known", known, 34)
         yield from named_box(box, *rows, size=LETTERS)

@@ -201,13 +201,9 @@ def _tasks(mesh: Mesh) -> dict[str, tuple[Point, str]]:
         for number, (task, role) in enumerate(mine):
             row, column = divmod(number, 2)
             columns = min(2, len(mine) - 2 * row)
-            positions[task] = (
-                (
-                    x + width * (column + 0.5) / columns,
-                    TASK_Y - 16 + 40 * row if len(mine) > 2 else TASK_Y,
-                ),
-                role,
-            )
+            task_x = x + width * (column + 0.5) / columns
+            task_y = TASK_Y - 16 + 40 * row if len(mine) > 2 else TASK_Y
+            positions[task] = ((task_x, task_y), role)
     return positions
 
 
@@ -231,8 +227,10 @@ def _client(mesh: Mesh) -> Iterator[Shape]:
 def _network(mesh: Mesh) -> Iterator[Shape]:
     """Yield the network that connects all nodes."""
     boxes = list(_boxes(mesh).values())
-    left = boxes[0][0] - 8
-    right = boxes[-1][0] + boxes[-1][1] + 8
+    first_x, _ = boxes[0]
+    last_x, last_width = boxes[-1]
+    left = first_x - 8
+    right = last_x + last_width + 8
     yield Rect(
         "ingress",
         left,
@@ -273,20 +271,12 @@ def _node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iter
     is_beside = widest(label, weight=600) + widest(address) + 24 <= width
     place = (x, TOP, width, BOTTOM - TOP)
     opacity = 1.0 if is_up else 0.6
-    yield from named_box(
-        Rect(
-            own,
-            *place,
-            r=8,
-            fill="card",
-            stroke="line",
-            dashed=not is_up,
-            opacity=opacity,
-            label=name,
-        ),
-        TextRow("name", label, 40 if is_up else BOTTOM - TOP - 14, left=10, weight=600),
-        TextRow("address", address, 40 if is_beside else 58, right=10, fill="muted"),
+    box = Rect(
+        own, *place, r=8, fill="card", stroke="line", dashed=not is_up, opacity=opacity, label=name
     )
+    name_row = TextRow("name", label, 40 if is_up else BOTTOM - TOP - 14, left=10, weight=600)
+    address_row = TextRow("address", address, 40 if is_beside else 58, right=10, fill="muted")
+    yield from named_box(box, name_row, address_row)
     if not is_up:
         at = x + width / 2, TASK_Y
         yield Icon(f"{own}/cross", *at, "cross", size=30, fill="muted", layer=4)
@@ -295,20 +285,10 @@ def _node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iter
     port_width = min(64.0, (width - 12) / max(len(ports), 1))
     for number, (port, role) in enumerate(ports):
         left = x + width / 2 + port_width * (number - len(ports) / 2)
-        yield from named_box(
-            Rect(
-                f"{own}/port/{port}",
-                left + 2,
-                TOP - 11,
-                port_width - 4,
-                22,
-                r=11,
-                fill=role,
-                layer=4,
-            ),
-            TextRow("text", f":{port}", weight=600, fill=f"on:{role}"),
-            size=LETTERS,
-        )
+        port_bounds = left + 2, TOP - 11, port_width - 4, 22
+        port_box = Rect(f"{own}/port/{port}", *port_bounds, r=11, fill=role, layer=4)
+        port_row = TextRow("text", f":{port}", weight=600, fill=f"on:{role}")
+        yield from named_box(port_box, port_row, size=LETTERS)
     middle = x + width / 2
     yield Line(f"{own}/way", middle, TOP + 52, middle, INGRESS_Y - 17, layer=1)
 

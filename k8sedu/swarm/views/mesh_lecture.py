@@ -106,17 +106,15 @@ def _picture(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
     role = "green" if kind == "answer" else "orange"
     port = _port(mesh, route)
     side = Words("from", "来自") if kind == "answer" else Words("to", "去往")
-    card = (
-        label_mesh(mesh).rewrite(Words(f"{side.en} {route.entered}", f"{side.zh} {route.entered}")),
-        Words(f"port {port}", f"端口 {port}"),
-    )
+    peer = Words(f"{side.en} {route.entered}", f"{side.zh} {route.entered}")
+    card = (label_mesh(mesh).rewrite(peer), Words(f"port {port}", f"端口 {port}"))
     yield from client(Words("client", "客户端"), card, role=role)
     if kind in {"ask", "answer"}:
         box = (CLIENT_X - CARD_W / 2, CARD_Y - CARD_H / 2, CARD_W, CARD_H)
         yield halo_box("halo", box, role)
     for name, y in rows.items():
         is_lit = name == route.entered and kind != "ask"
-        yield from _node(mesh, name, (y, min(112.0, pitch - 12)), port, is_lit=is_lit)
+        yield from _node(mesh, name, (y, min(112.0, pitch - 12)), port, is_highlighted=is_lit)
     if kind == "ask" or route.entered not in rows:
         return
     y = rows[route.entered]
@@ -129,7 +127,8 @@ def _picture(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
         if kind == "choose":
             yield halo_box("halo", (x, task_y - 27, TASK_W, 54), "blue")
     for name, start, end in ends:
-        yield way(name, *((end, start) if kind == "answer" else (start, end)), role=role)
+        tail, head = (end, start) if kind == "answer" else (start, end)
+        yield way(name, tail, head, role=role)
 
 
 def _port(mesh: Mesh, route: Route) -> int:
@@ -157,10 +156,11 @@ def _task_place(mesh: Mesh, route: Route) -> int | None:
 
 
 def _node(
-    mesh: Mesh, name: str, span: tuple[float, float], port: int, *, is_lit: bool
+    mesh: Mesh, name: str, span: tuple[float, float], port: int, *, is_highlighted: bool
 ) -> Iterator[Shape]:
     """Draw a node as a row: its name, the published port, and its tasks."""
-    (y, high), own = span, f"node/{name}"
+    y, high = span
+    own = f"node/{name}"
     is_down = name in mesh.down
     yield Rect(
         own,
@@ -188,7 +188,7 @@ def _node(
         PORT_W,
         Words(f"port {port}", f"端口 {port}"),
         role="orange",
-        is_settled=is_lit,
+        is_settled=is_highlighted,
     )
     for number, task in enumerate(_tasks(mesh, name)):
         at = (TASK_X + (TASK_W + 8) * number + TASK_W / 2, y)

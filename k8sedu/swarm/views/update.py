@@ -100,33 +100,20 @@ def update_film(
             if task.service == name
         }
     )
-    keys = {point.place for point in choose_update_steps(steps, name)}
-    frames = tuple(
-        Frame(
-            step.time_us,
-            step.kind,
-            step.actor,
-            update_scene(step.frame, name, versions, caption=captions.caption(step)),
-            reached=step.index + 1,
-            is_key=place in keys,
-        )
-        for place, step in enumerate(steps)
-        if step.frame is not None
-    )
+    frames = tuple(_build_frames(steps, name, versions))
     changed = tuple(
         number for number, frame in enumerate(frames) if frame.kind in {"update_status", "fail"}
     )
     title = Words(f"The service {name}: a rolling update", f"服务 {name}：滚动更新")
+    failure = Words("a task fails", "任务失败")
+    marks = tuple(Mark(step.time_us, "cross", failure) for step in steps if step.kind == "fail")
+    jumps = (Jump(Words("turn", "转折"), changed),) if changed else ()
     return Document(
         title=title,
         frames=frames,
         bands=tuple(_bands(steps, name)),
-        marks=tuple(
-            Mark(step.time_us, "cross", Words("a task fails", "任务失败"))
-            for step in steps
-            if step.kind == "fail"
-        ),
-        jumps=(Jump(Words("turn", "转折"), changed),) if changed else (),
+        marks=marks,
+        jumps=jumps,
         legend=LEGEND,
         pace="step",
         end_us=steps[-1].time_us + 1_000_000,
@@ -156,7 +143,19 @@ def update_scene(
     return Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=HEIGHT, card_width=0)
 
 
+def _build_frames(steps: list[Step], service: str, versions: Sequence[int]) -> Iterator[Frame]:
+    key_positions = {point.place for point in choose_update_steps(steps, service)}
+    for position, step in enumerate(steps):
+        if step.frame is not None:
+            scene = update_scene(step.frame, service, versions, caption=captions.caption(step))
+            is_key = position in key_positions
+            yield Frame(
+                step.time_us, step.kind, step.actor, scene, reached=step.index + 1, is_key=is_key
+            )
+
+
 def _service(trace: Trace, name: str) -> str:
+    """Return the service to show: the named one, else the first updated, else the first created."""
     if (
         trace.system != "swarm"
         or trace.parameters.get("mode") != "swarm"
@@ -194,6 +193,7 @@ def _steps(trace: Trace, service: str) -> list[Step]:
 
 def _concerns(step: Step, service: str) -> bool:
     name = step.detail.get("task", step.detail.get("service", step.detail.get("job", "")))
+    # The names of tasks and jobs start with the service's name: web.1, web/1, web@2.
     return not name or name.split(".")[0].split("/")[0].split("@")[0] == service
 
 
@@ -206,9 +206,8 @@ def _bands(steps: list[Step], service: str) -> Iterator[Band]:
     ]
     if not turns:  # without a leader among the managers, the update never begins
         return
-    for (start_us, status), end_us in zip(
-        turns, [*(time_us for time_us, _ in turns[1:]), steps[-1].time_us], strict=True
-    ):
+    end_times_us = [*(time_us for time_us, _ in turns[1:]), steps[-1].time_us]
+    for (start_us, status), end_us in zip(turns, end_times_us, strict=True):
         yield Band(
             start_us, end_us, SHORT[status], BANDS[status], faint=status.endswith("completed")
         )
@@ -238,13 +237,18 @@ def _heads(versions: Sequence[int], tasks: list[tuple[str, Frozen]]) -> Iterator
         yield Rect(f"head/{version}/line", x, 38, width, 4, r=2, fill=_role(version))
 
 
+def _find_row(task: Frozen) -> tuple[int, str]:
+    """Return the key of a task's row: its slot, or its node if the service is global."""
+    return task.slot, "" if task.slot else task.node
+
+
 def _rows(tasks: list[tuple[str, Frozen]], versions: list[int], frame: Frozen) -> Iterator[Shape]:
-    places = sorted({(task.slot, "" if task.slot else task.node) for _, task in tasks})[:ROWS]
+    places = sorted({_find_row(task) for _, task in tasks})[:ROWS]
     height = min(56.0, (HEIGHT - TOP - 8) / max(len(places), 1))
     labels = label_nodes(frame)
-    for row, place in enumerate(places):
+    for row, (slot, node) in enumerate(places):
         y = TOP + height * row
-        name = str(place[0]) if place[0] else place[1]
+        name = str(slot) if slot else node
         yield bold_text(
             f"slot/{name}", 12, y + height / 2, labels[name], label=labels.tooltip(name)
         )
@@ -252,15 +256,15 @@ def _rows(tasks: list[tuple[str, Frozen]], versions: list[int], frame: Frozen) -
             f"slot/{name}/line", 12, y + height, PANEL - 40, y + height, stroke="line", width=1
         )
         for number, version in enumerate(versions):
-            mine = [pair for pair in tasks if pair[1].version == version]
             here = [
-                pair
-                for pair in mine
-                if (pair[1].slot, "" if pair[1].slot else pair[1].node) == place
+                (task_id, task)
+                for task_id, task in tasks
+                if task.version == version and _find_row(task) == (slot, node)
             ]
             if here:
                 x, width = _column(number, len(versions))
-                yield from _pill(pill(*here[-1], frame), x, y + 5, width, height - 10)
+                newest_id, newest = here[-1]
+                yield from _pill(pill(newest_id, newest, frame), x, y + 5, width, height - 10)
 
 
 def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
@@ -303,6 +307,15 @@ def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
 def _pill(drawn: Pill, x: float, y: float, w: float, h: float) -> Iterator[Shape]:
     grey = drawn.role == "grey"
     own = f"task/{drawn.task_id}"
+    if drawn.is_full:
+        fill = drawn.role
+        ink = f"on:{drawn.role}"
+    elif grey:
+        fill = "card"
+        ink = "muted"
+    else:
+        fill = f"tint:{drawn.role}"
+        ink = "ink"
     box = Rect(
         own,
         x,
@@ -310,14 +323,13 @@ def _pill(drawn: Pill, x: float, y: float, w: float, h: float) -> Iterator[Shape
         w,
         h,
         r=min(10, h / 2),
-        fill=drawn.role if drawn.is_full else "card" if grey else f"tint:{drawn.role}",
+        fill=fill,
         stroke="line" if grey else drawn.role,
         width=2,
         dashed=drawn.is_dashed,
         layer=1,
         opacity=0.6 if grey else 1.0,
     )
-    ink = f"on:{drawn.role}" if drawn.is_full else "muted" if grey else "ink"
     yield from named_box(box, TextRow("text", drawn.text, fill=ink))
     if drawn.icon:
         place = x + 16, y + h / 2
@@ -344,11 +356,12 @@ def _panel(
         TextRow("name", name, 24, left=16, weight=600, size=16),
         TextRow("image", service.image, 24, right=16, fill="muted"),
     ]
-    lines: tuple[tuple[Words, str | Words], ...] = (
+    leader = frame.more.leader or Words("nobody", "无")
+    lines: list[tuple[Words, str | Words]] = [
         (Words("desired", "期望"), target),
         (Words("failed so far", "至今失败"), failed),
-        (Words("leader", "领导者"), frame.more.leader or Words("nobody", "无")),
-    )
+        (Words("leader", "领导者"), leader),
+    ]
     for number, (label, value) in enumerate(lines):
         top = 160 + 28 * number
         rows.append(TextRow(f"line/{number}", label, top, left=16, fill="muted"))

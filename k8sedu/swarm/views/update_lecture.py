@@ -169,13 +169,17 @@ def _picture(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]
         labels = label_names(frame.machines, pitch - 8, 28)
     for number, slot in enumerate(slots):
         x = 20 + pitch * (number + 0.5)
-        name = str(slot[0]) if slot[0] else slot[1]
-        label = Words(f"slot {name}", f"槽位 {name}") if wide > 110 and slot[0] else labels[name]
+        slot_number, node = slot
+        name = str(slot_number) if slot_number else node
+        label = (
+            Words(f"slot {name}", f"槽位 {name}") if wide > 110 and slot_number else labels[name]
+        )
         yield Label(f"slot/{name}", x, 60, label, size=28, label=labels.tooltip(name))
         task = newest.get(slot)
         if task is None:
             continue
-        running += task.state == "running"
+        if task.state == "running":
+            running += 1
         yield from _task(f"slot/{name}/task", task, x, wide)
         if step.kind == "task_state" and task.name == step.detail.task:
             role = _role(task) if _moment(step) == "running" else "vermillion"
