@@ -132,24 +132,24 @@ def readings(data: bytes, usual: tuple[str, ...] = ()) -> tuple[Reading, ...]:
         data: a text that is not in UTF-8.
         usual: code pages that are more likely than others for this kind of text.
     """
-    sample = _sample(data)
-    guesses = _guesses(sample)
+    sample = _sample_non_ascii_cells(data)
+    guesses = _detect_encodings(sample)
     # Several encodings may give the same text, so the text identifies a guess.
-    confidences = {_decoded(sample, page): confidence for page, confidence in reversed(guesses)}
-    found: dict[str, Reading] = {}
+    confidences = {_try_decode(sample, page): confidence for page, confidence in reversed(guesses)}
+    readings_by_text: dict[str, Reading] = {}
     unlisted = [page for page, confidence in guesses[:1] if confidence >= LEAST_CONFIDENCE]
     for page in dict.fromkeys((*usual, *PAGES, *unlisted)):
-        text = _decoded(sample, page)
-        if not text or text in found or not _decoded(data, page):
+        text = _try_decode(sample, page)
+        if not text or text in readings_by_text or not _try_decode(data, page):
             continue
         words = words_of(text)
         misspelled = sum(is_misspelled(word, page) for word in words)
         # The detector gives no confidence at all to some readings of a single name.
-        score = (confidences.get(text, 0) + 0.005) * _weight(words, page, usual)
-        found[text] = Reading(page, text, misspelled, score)
+        score = (confidences.get(text, 0) + 0.005) * _compute_prior_weight(words, page, usual)
+        readings_by_text[text] = Reading(page, text, misspelled, score)
     plausible = (
         reading
-        for reading in found.values()
+        for reading in readings_by_text.values()
         if reading.misspelled <= len(words_of(reading.text)) / 2
     )
     return tuple(sorted(plausible, key=lambda reading: (reading.misspelled, -reading.score)))
@@ -172,10 +172,13 @@ def equal_page(data: bytes, page: str) -> str:
     >>> equal_page("Dvořák".encode("cp1250"), "cp1250")
     ''
     """
-    text = _decoded(_sample(data), page)
-    own = next((reading for reading in readings(data) if reading.text == text), None)
+    text = _try_decode(_sample_non_ascii_cells(data), page)
+    page_reading = next((reading for reading in readings(data) if reading.text == text), None)
     others = (other for other in readings(data) if other.text != text)
-    return next((other.page for other in others if own is None or other.is_close_to(own)), "")
+    return next(
+        (other.page for other in others if page_reading is None or other.is_close_to(page_reading)),
+        "",
+    )
 
 
 def page_named(name: str) -> str:
@@ -206,16 +209,16 @@ def named(encoding: str) -> Iterator[None]:
     Raises:
         TextInputError: there is no such encoding.
     """
-    before = NAMED_PAGE.set(page_named(encoding))
+    token = NAMED_PAGE.set(page_named(encoding))
     try:
         yield
     finally:
-        NAMED_PAGE.reset(before)
+        NAMED_PAGE.reset(token)
 
 
-def _weight(words: Sequence[str], page: str, usual: Sequence[str]) -> float:
+def _compute_prior_weight(words: Sequence[str], page: str, usual_pages: Sequence[str]) -> float:
     """Return how likely these words are in a list of names, which the detector cannot know."""
-    weight = USUAL_WEIGHT if page in usual else WEIGHTS.get(page, UNLISTED_WEIGHT)
+    weight = USUAL_WEIGHT if page in usual_pages else WEIGHTS.get(page, UNLISTED_WEIGHT)
     if page in FAMILY_NAME_FIRST:
         # Without words, the text has only punctuation, which is a letter in the other code pages.
         share = family_name_share(words) if words else 0.75
@@ -224,7 +227,7 @@ def _weight(words: Sequence[str], page: str, usual: Sequence[str]) -> float:
     return weight * main_language_share(words) * 0.3 ** min(uncapitalized, 2)
 
 
-def _sample(data: bytes) -> bytes:
+def _sample_non_ascii_cells(data: bytes) -> bytes:
     """Return the different cells that are not ASCII. Ids and addresses would only dilute them."""
     sample = bytearray()
     for cell in dict.fromkeys(_CELLS.findall(data)):
@@ -233,7 +236,7 @@ def _sample(data: bytes) -> bytes:
     return bytes(sample)
 
 
-def _guesses(sample: bytes) -> list[tuple[str, float]]:
+def _detect_encodings(sample: bytes) -> list[tuple[str, float]]:
     """Return the detector's encodings, each with its confidence, the most likely one first."""
     try:
         import chardet
@@ -243,7 +246,7 @@ def _guesses(sample: bytes) -> list[tuple[str, float]]:
     return [(guess["encoding"], guess["confidence"]) for guess in guesses if guess["encoding"]]
 
 
-def _decoded(data: bytes, page: str) -> str:
+def _try_decode(data: bytes, page: str) -> str:
     """Return the decoded text, or an empty string if a byte is not valid in this code page."""
     try:
         text = data.decode(page)

@@ -24,7 +24,7 @@ _CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]
 
 def escaped(text: str) -> str:
     """Return the text with its control characters as escapes, except for tabs and line breaks."""
-    return _CONTROLS.sub(_escape, text)
+    return _CONTROLS.sub(_escape_character, text)
 
 
 def one_line(text: str) -> str:
@@ -45,10 +45,10 @@ def escaped_in(value: Any) -> Any:
     if isinstance(value, str):
         return value if value.isprintable() else escaped(value)
     if isinstance(value, dict):
-        return {escaped_in(key): escaped_in(inner) for key, inner in value.items()}
-    return [escaped_in(inner) for inner in value] if isinstance(value, list | tuple) else value
+        return {escaped_in(key): escaped_in(item) for key, item in value.items()}
+    return [escaped_in(item) for item in value] if isinstance(value, list | tuple) else value
 
 
-def _escape(match: re.Match[str]) -> str:
+def _escape_character(match: re.Match[str]) -> str:
     code = ord(match[0])
     return f"\\x{code:02x}" if code < 256 else f"\\u{code:04x}"

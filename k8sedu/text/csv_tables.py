@@ -51,19 +51,19 @@ MISSING = frozenset({"", "nan", "na", "null", "none", "nil", "nat"})
 TOTALS = frozenset(
     {"total", "totals", "grandtotal", "sum", "summe", "gesamt", "合计", "总计", "合計", "總計"}
 )
-_FIRST_LETTERS = frozenset(word[0] for word in TOTALS)
+_TOTAL_INITIALS = frozenset(word[0] for word in TOTALS)
 _SUM = re.compile(
     rf"(?:{'|'.join(TOTALS)}|average|mean|durchschnitt|mittelwert|moyenne|promedio|平均分?|人数)(?:\W.*)?",
     re.IGNORECASE,
 )
-_UNSEEN = dict.fromkeys(
+_ZERO_WIDTH = dict.fromkeys(
     map(
         ord,
         "\u00ad\u200b\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\u2066\u2067\u2068\u2069\ufeff",
     )
 )
 """Zero-width characters, which are often copied from emails and web pages."""
-_KEPT = re.compile(r'''(?<![^,;\t|])(?:"=""([^"\n]*)"""|="([^"\n]*)")(?=[,;\t|\s]|$)''')
+_TEXT_FORMULA = re.compile(r'''(?<![^,;\t|])(?:"=""([^"\n]*)"""|="([^"\n]*)")(?=[,;\t|\s]|$)''')
 """Matches a value written as a formula, ="0012", which prevents a spreadsheet from converting it to
 a number.
 """
@@ -149,73 +149,77 @@ class Table:
         self.columns = columns
         self.notes: list[str] = []
         """Notes on skipped rows; complete after all rows are read."""
-        stream = map(_plain, lines)
+        stream = map(_normalize_line, lines)
         head = list(islice(stream, HEADER_LINES))
         if not "".join(head).strip():
             required = ", ".join(column.name for column in columns if column.is_needed)
             raise TableError(f"{where} is empty, expected a table with the columns {required}")
-        self.separator, self.header_line, self.header = _header(head, columns)
-        self._positions = _places(columns, self.header)
-        self._refuse_slips()
-        if lacking := _lacking(columns, self._positions):
-            met = ", ".join(filter(None, self.header))
+        self.separator, self.header_line, self.header = _find_header(head, columns)
+        self._positions = _locate_columns(columns, self.header)
+        self._reject_misspelled_columns()
+        if missing := _find_missing_column(columns, self._positions):
+            header_text = ", ".join(filter(None, self.header))
             raise TableError(
-                f"{where}, line {self.header_line}: the column {lacking!r} is missing; the header"
-                f" has only {met}"
+                f"{where}, line {self.header_line}: the column {missing!r} is missing; the header"
+                f" has only {header_text}"
             )
-        self._refuse_twins()
-        here = [column for column in columns if column.name in self._positions]
+        self._reject_duplicate_columns()
+        present = [column for column in columns if column.name in self._positions]
         self._numeric_columns = [
-            (column.name, column.kind == "whole") for column in here if column.kind != "text"
+            (column.name, column.kind == "whole") for column in present if column.kind != "text"
         ]
         self._absent_fields = {
             column.name: "" for column in columns if column.name not in self._positions
         }
-        unnamed_at_end = next((at for at, name in enumerate(reversed(self.header)) if name), 0)
+        unnamed_at_end = next(
+            (index for index, name in enumerate(reversed(self.header)) if name), 0
+        )
         self._width = len(self.header) - unnamed_at_end
         self._min_fields = self._width if least is None else least
         self._lines = chain(head[self.header_line :], stream)
 
-    def _refuse_slips(self) -> None:
+    def _reject_misspelled_columns(self) -> None:
         """Raise an error for a misspelled or repeated column; otherwise its values would be lost
         without a warning.
         """
         absent = [column.name for column in self.columns if column.name not in self._positions]
-        for place, name in enumerate(self.header):
-            meant = nearest(name, absent) if name and place not in self._positions.values() else ""
-            if meant and abs(len(folded(meant)) - len(folded(name))) <= MOST_LETTERS_OFF:
+        for position, name in enumerate(self.header):
+            suggestion = (
+                nearest(name, absent) if name and position not in self._positions.values() else ""
+            )
+            if suggestion and abs(len(folded(suggestion)) - len(folded(name))) <= MOST_LETTERS_OFF:
                 raise TableError(
                     f"{self.where}, line {self.header_line}: unknown column {name!r}; did you mean"
-                    f" {meant!r}?"
+                    f" {suggestion!r}?"
                 )
 
-    def _refuse_twins(self) -> None:
+    def _reject_duplicate_columns(self) -> None:
         names = [folded(name) for name in self.header]
-        for place in self._positions.values():
-            if names.count(names[place]) > 1:
-                met = (
-                    f"{self.where}, line {self.header_line}: the column {self.header[place]!r}"
+        for position in self._positions.values():
+            if names.count(names[position]) > 1:
+                problem = (
+                    f"{self.where}, line {self.header_line}: the column {self.header[position]!r}"
                     " appears twice"
                 )
-                raise TableError(f"{met}; column names must be unique")
+                raise TableError(f"{problem}; column names must be unique")
 
     def __iter__(self) -> Iterator[tuple[int, Row | CellError]]:
         """Yield each row with the number of its first line. Missing columns have empty fields."""
         # A row that looks like a sum is held back until the next row shows that it is not the last.
         held_line = 0
         held_fields: list[str] | None = None
-        for line, fields in self._rows():
+        for line, fields in self._read_fields():
             if isinstance(fields, CellError):
                 yield line, fields
                 continue
             if held_fields is not None:
-                yield held_line, self._row(held_fields)
+                yield held_line, self._build_row(held_fields)
             if self._may_be_sum(fields):
                 held_line = line
                 held_fields = fields
             else:
                 held_fields = None
-                yield line, self._row(fields)
+                yield line, self._build_row(fields)
         if held_fields is not None:
             name = next(filter(None, held_fields))
             self.notes.append(
@@ -223,15 +227,15 @@ class Table:
                 " the others"
             )
 
-    def _rows(self) -> Iterator[tuple[int, list[str] | CellError]]:
+    def _read_fields(self) -> Iterator[tuple[int, list[str] | CellError]]:
         """Yield the fields of each non-empty row, or an error if their number is wrong."""
         reader = csv.reader(
             self._lines, delimiter=self.separator, skipinitialspace=True, strict=True
         )
         width = self._width
-        most = len(self.header)
+        max_fields = len(self.header)
         header = [name.casefold() for name in self.header]
-        first, *_ = header
+        first_name, *_ = header
         while True:
             line = self.header_line + reader.line_num + 1
             try:
@@ -243,12 +247,16 @@ class Table:
             if fields is None:
                 return
             # The first test is a shortcut for ordinary rows. A repeated header is skipped.
-            if width <= len(fields) <= most and fields[0] and fields[0].casefold() != first:
+            if (
+                width <= len(fields) <= max_fields
+                and fields[0]
+                and fields[0].casefold() != first_name
+            ):
                 yield line, fields
             elif not _is_empty(fields) and [field.strip().casefold() for field in fields] != header:
-                yield line, self._measured(fields)
+                yield line, self._check_field_count(fields)
 
-    def _measured(self, fields: list[str]) -> list[str] | CellError:
+    def _check_field_count(self, fields: list[str]) -> list[str] | CellError:
         if len(fields) < self._min_fields:
             return CellError(
                 self.header[len(fields)],
@@ -269,20 +277,20 @@ class Table:
         """
         first = next(filter(None, fields), "")
         return (
-            first[:1].casefold() in _FIRST_LETTERS
+            first[:1].casefold() in _TOTAL_INITIALS
             and folded(first) in TOTALS
             and bool(self._numeric_columns)
         )
 
-    def _row(self, fields: list[str]) -> Row | CellError:
+    def _build_row(self, fields: list[str]) -> Row | CellError:
         if len(fields) < self._width:
             fields = fields + [""] * (self._width - len(fields))
-        row = {name: fields[place].strip() for name, place in self._positions.items()}
+        row = {name: fields[position].strip() for name, position in self._positions.items()}
         for name, is_whole in self._numeric_columns:
             value = row[name]
             if value and not (value.isdigit() and value.isascii()):
                 try:
-                    row[name] = self._number(value, is_whole=is_whole)
+                    row[name] = self._normalize_number(value, is_whole=is_whole)
                 except AmbiguousNumberError as error:
                     return CellError(
                         name,
@@ -291,27 +299,27 @@ class Table:
                     )
         return {**self._absent_fields, **row} if self._absent_fields else row
 
-    def _number(self, text: str, *, is_whole: bool) -> str:
+    def _normalize_number(self, text: str, *, is_whole: bool) -> str:
         """Normalize a number. Other texts are returned unchanged, so that the caller can report
         them.
 
         Integers with a point as thousands separator also occur in tables with commas, because
         LibreOffice lets users choose the field separator.
         """
-        is_known = self.separator == "," and ("," in text or not is_whole)
-        number = read(text, point_is_decimal=True if is_known else None)
+        has_decimal_point = self.separator == "," and ("," in text or not is_whole)
+        number = read(text, point_is_decimal=True if has_decimal_point else None)
         if number is None or (is_whole and number != number.to_integral_value()):
             return text
         return f"{number.to_integral_value() if is_whole else number:f}"
 
 
-def _plain(line: str) -> str:
+def _normalize_line(line: str) -> str:
     """Normalize a line: compose accents, remove zero-width characters, and convert formulas that
     contain only text.
     """
     if '="' in line:
-        line = _KEPT.sub(lambda found: f'"{found[1] or found[2] or ""}"', line)
-    return line if line.isascii() else unicodedata.normalize("NFC", line).translate(_UNSEEN)
+        line = _TEXT_FORMULA.sub(lambda match: f'"{match[1] or match[2] or ""}"', line)
+    return line if line.isascii() else unicodedata.normalize("NFC", line).translate(_ZERO_WIDTH)
 
 
 # -- the header ------------------------------------------------------------------------------------
@@ -323,11 +331,11 @@ def columns_found(lines: Iterable[str], columns: Sequence[Column]) -> int:
     >>> columns_found(["Our pods", "name;cpu"], [Column("name"), Column("cpu"), Column("memory")])
     2
     """
-    _, _, names = _header(list(islice(lines, HEADER_LINES)), columns)
-    return len(_places(columns, names))
+    _, _, names = _find_header(list(islice(lines, HEADER_LINES)), columns)
+    return len(_locate_columns(columns, names))
 
 
-def _header(head: list[str], columns: Sequence[Column]) -> tuple[str, int, list[str]]:
+def _find_header(head: list[str], columns: Sequence[Column]) -> tuple[str, int, list[str]]:
     """Return the separator, the last line of the header, and the column names. The header is the
     row with all required and most optional columns.
     """
@@ -337,27 +345,27 @@ def _header(head: list[str], columns: Sequence[Column]) -> tuple[str, int, list[
     best_names: list[str] = []
     for separator in SEPARATORS:
         reader = csv.reader(head, delimiter=separator, skipinitialspace=True)
-        for fields in _as_far_as_possible(reader):
+        for fields in _read_until_error(reader):
             names = [field.strip() for field in fields]
-            places = _places(columns, names)
-            rank = not _lacking(columns, places), len(places)
+            positions = _locate_columns(columns, names)
+            rank = not _find_missing_column(columns, positions), len(positions)
             if rank > best_rank or not best_names:
                 best_rank = rank
                 best_separator = separator
                 best_line = reader.line_num
                 best_names = names
-            if len(places) == len(columns):
+            if len(positions) == len(columns):
                 return best_separator, best_line, best_names
     return best_separator, best_line, best_names
 
 
-def _lacking(columns: Sequence[Column], found: dict[str, int]) -> str:
+def _find_missing_column(columns: Sequence[Column], positions: dict[str, int]) -> str:
     return next(
-        (column.name for column in columns if column.is_needed and column.name not in found), ""
+        (column.name for column in columns if column.is_needed and column.name not in positions), ""
     )
 
 
-def _as_far_as_possible(reader: Iterator[list[str]]) -> Iterator[list[str]]:
+def _read_until_error(reader: Iterator[list[str]]) -> Iterator[list[str]]:
     """Yield the rows until one cannot be parsed."""
     try:
         yield from (fields for fields in reader if not _is_empty(fields))
@@ -365,20 +373,23 @@ def _as_far_as_possible(reader: Iterator[list[str]]) -> Iterator[list[str]]:
         return
 
 
-def _places(columns: Sequence[Column], names: list[str]) -> dict[str, int]:
+def _locate_columns(columns: Sequence[Column], names: list[str]) -> dict[str, int]:
     """Return column name → position for all existing columns, using the best of their alternative
     names.
     """
-    spelled = [folded(name) for name in names]
+    folded_names = [folded(name) for name in names]
     matches = (
-        (column.name, next((name for name in _called(column) if name in spelled), ""))
+        (
+            column.name,
+            next((name for name in _fold_column_names(column) if name in folded_names), ""),
+        )
         for column in columns
     )
-    return {column: spelled.index(name) for column, name in matches if name}
+    return {column: folded_names.index(name) for column, name in matches if name}
 
 
 @lru_cache(maxsize=256)
-def _called(column: Column) -> tuple[str, ...]:
+def _fold_column_names(column: Column) -> tuple[str, ...]:
     """Return a column's normalized names."""
     return tuple(map(folded, (column.name, *column.others)))
 

@@ -18,14 +18,14 @@ from collections.abc import Iterable, Iterator
 
 from k8sedu.errors import K8sEduError
 
-_MARKS = (
+_BYTE_ORDER_MARKS = (
     (codecs.BOM_UTF8, "utf-8-sig"),
     (codecs.BOM_UTF32_LE, "utf-32"),  # before UTF-16, because it starts with the same bytes
     (codecs.BOM_UTF32_BE, "utf-32"),
     (codecs.BOM_UTF16_LE, "utf-16"),
     (codecs.BOM_UTF16_BE, "utf-16"),
 )
-_OTHERS = (
+_NON_TEXT_SIGNATURES = (
     (b"\x1f\x8b", "compressed with gzip; decompress it first"),
     (b"PK\x03\x04", "a workbook or a ZIP archive; save the sheet as “CSV UTF-8”, or unpack it"),
     (b"\xd0\xcf\x11\xe0", "an older workbook (.xls) or document; save the sheet as “CSV UTF-8”"),
@@ -39,10 +39,10 @@ _OTHERS = (
     ),
     (b"{\\rtf", "a document with formatting (RTF); save it as plain text"),
 )
-_COLOURS = re.compile(r"\x1b\[[0-9;]*m")
+_COLOR_CODES = re.compile(r"\x1b\[[0-9;]*m")
 """Matches terminal color codes, which some programs also write to files.
 """
-_NO_LETTER = re.compile("[\udc80-\udcff]")
+_UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 
 
 class TextInputError(K8sEduError, ValueError):
@@ -59,18 +59,18 @@ def encoding_of(start: bytes) -> str:
     ... )
     ('utf-16', 'utf-16-be', 'utf-8')
     """
-    for mark, encoding in _MARKS:
+    for mark, encoding in _BYTE_ORDER_MARKS:
         if start.startswith(mark):
             return encoding
     head = start[:200]
-    zeros_first = head[0::2].count(0)
-    zeros_second = head[1::2].count(0)
+    even_zeros = head[0::2].count(0)
+    odd_zeros = head[1::2].count(0)
     if (
         len(head) > 3
-        and max(zeros_first, zeros_second) > len(head) // 5
-        and min(zeros_first, zeros_second) == 0
+        and max(even_zeros, odd_zeros) > len(head) // 5
+        and min(even_zeros, odd_zeros) == 0
     ):
-        return "utf-16-be" if zeros_first else "utf-16-le"
+        return "utf-16-be" if even_zeros else "utf-16-le"
     return "utf-8"
 
 
@@ -81,8 +81,8 @@ def refuse_others(start: bytes, name: str) -> None:
     Raises:
         TextInputError: the file has such a format.
     """
-    for beginning, description in _OTHERS:
-        if start.startswith(beginning):
+    for signature, description in _NON_TEXT_SIGNATURES:
+        if start.startswith(signature):
             raise TextInputError(f"{name} is {description}.")
     head = start[:200].removeprefix(codecs.BOM_UTF8).lstrip().lower()
     if head.startswith((b"<!doctype html", b"<html")):
@@ -135,13 +135,13 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
         TextInputError: a line uses a code page or is not text.
     """
     for number, line in enumerate(lines, 1):
-        if not line.isascii() and (mark := _NO_LETTER.search(line)):
-            raise foreign_letter(name, number, ord(mark[0]) - 0xDC00)
+        if not line.isascii() and (match := _UNDECODED_BYTE.search(line)):
+            raise foreign_letter(name, number, ord(match[0]) - 0xDC00)
         if "\0" in line:
             raise TextInputError(
                 f"{name}, line {number}: this is not text, because it contains null bytes"
             )
-        yield _COLOURS.sub("", line) if "\x1b" in line else line
+        yield _COLOR_CODES.sub("", line) if "\x1b" in line else line
 
 
 def foreign_letter(name: str, line: int, byte: int) -> TextInputError:
@@ -166,7 +166,7 @@ def plain_lines(text: str) -> str:
     'a\nb\nc\n'
     """
     if "\x1b" in text:
-        text = _COLOURS.sub("", text)
+        text = _COLOR_CODES.sub("", text)
     if "\r" in text or text.endswith("\x1a"):
         return text.replace("\r\n", "\n").replace("\r", "\n").removesuffix("\x1a")
     return text

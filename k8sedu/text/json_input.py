@@ -51,8 +51,8 @@ def is_too_deep(value: Any) -> bool:
     """
     level = [value] if isinstance(value, dict | list) else []
     for _ in range(DEPTH.most):
-        inside = [part.values() if isinstance(part, dict) else part for part in level]
-        level = [item for part in inside for item in part if isinstance(item, dict | list)]
+        children = [part.values() if isinstance(part, dict) else part for part in level]
+        level = [item for part in children for item in part if isinstance(item, dict | list)]
         if not level:
             return False
     return True

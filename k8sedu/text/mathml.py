@@ -38,77 +38,85 @@ _FUNCTIONS = _WITH_LIMITS | {
 _SPACES = {",": 0.17, ":": 0.22, ";": 0.28, " ": 0.25, "!": 0, "quad": 1, "qquad": 2}
 _ACCENTS = {"hat": "^", "widehat": "^", "bar": "¯", "overline": "‾", "vec": "→", "tilde": "~"}
 _ACCENTS |= {"dot": "˙", "ddot": "¨"}
-_TEXTS = {"text", "textrm", "textbf", "textit", "texttt", "mbox", "operatorname"}
-_TEXTS |= {"mathrm", "mathit", "mathsf", "mathtt"}
+_TEXT_COMMANDS = {"text", "textrm", "textbf", "textit", "texttt", "mbox", "operatorname"}
+_TEXT_COMMANDS |= {"mathrm", "mathit", "mathsf", "mathtt"}
 _FONTS = {"mathbb": "DOUBLE-STRUCK", "mathcal": "SCRIPT", "mathbf": "BOLD", "boldsymbol": "BOLD"}
 _IGNORED = re.compile(r"(?:display|text)style|(?:no)?limits|[bB]igg?[lr]?|nonumber|notag")
-_TABLES = {"pmatrix": "()", "bmatrix": "[]", "vmatrix": "||", "cases": "{.", "matrix": ".."}
-_TABLES |= dict.fromkeys(("align", "aligned", "equation", "gather", "split", "array"), "..")
-_ENDS = ("", "}", "&", "\\\\", "\\end", "\\right")
+_ENVIRONMENT_BRACKETS = {
+    "pmatrix": "()",
+    "bmatrix": "[]",
+    "vmatrix": "||",
+    "cases": "{.",
+    "matrix": "..",
+}
+_ENVIRONMENT_BRACKETS |= dict.fromkeys(
+    ("align", "aligned", "equation", "gather", "split", "array"), ".."
+)
+_ROW_ENDS = ("", "}", "&", "\\\\", "\\end", "\\right")
 
 
 def mathml(tex: str, *, is_displayed: bool = False) -> str | None:
     """Return a formula as a `math` element, or None if it is malformed or not supported."""
-    formula = _Formula(tex)
+    parser = _FormulaParser(tex)
     try:
-        content = formula.read_lines("")
+        content = parser.read_lines("")
     except (ValueError, RecursionError):
         return None
     start = '<math display="block">' if is_displayed else "<math>"
     return f"{start}{content}</math>"
 
 
-class _Formula:
+class _FormulaParser:
     """The unread tokens of a formula. Each method reads one construct, or raises ValueError."""
 
     def __init__(self, tex: str) -> None:
         self._tokens = deque(_TOKEN.findall(tex))
 
-    def _peek(self) -> str:
+    def _peek_token(self) -> str:
         while self._tokens and self._tokens[0].isspace():
             self._tokens.popleft()
         return self._tokens[0] if self._tokens else ""
 
-    def _take(self) -> str:
-        return self._tokens.popleft() if self._peek() else ""
+    def _take_token(self) -> str:
+        return self._tokens.popleft() if self._peek_token() else ""
 
     def read_lines(self, end: str, kind: str = "aligned") -> str:
         """Read up to the token `end`. Several lines or columns become a table."""
-        rows = [[self._row()]]
-        while (token := self._take()) != end:
+        rows = [[self._read_row()]]
+        while (token := self._take_token()) != end:
             if token == "\\\\":
                 rows.append([])
             elif token != "&":
                 raise ValueError(token)
-            rows[-1].append(self._row())
+            rows[-1].append(self._read_row())
         if len(rows) == len(rows[0]) == 1:
             return rows[0][0]
         cells = ("".join(f"<mtd>{cell}</mtd>" for cell in row) for row in rows)
         content = "".join(f"<mtr>{row}</mtr>" for row in cells)
         return f'<mtable class="{kind}">{content}</mtable>'
 
-    def _row(self, end: str = "") -> str:
+    def _read_row(self, end: str = "") -> str:
         parts = []
-        while self._peek() not in (*_ENDS, end):
-            parts.append(self._with_scripts())
+        while self._peek_token() not in (*_ROW_ENDS, end):
+            parts.append(self._read_atom_with_scripts())
         return f"<mrow>{''.join(parts)}</mrow>"
 
-    def _closed(self, end: str) -> str:
-        row = self._row(end)
-        if self._take() != end:
+    def _read_row_through(self, end: str) -> str:
+        row = self._read_row(end)
+        if self._take_token() != end:
             raise ValueError(end)
         return row
 
-    def _with_scripts(self) -> str:
-        name = self._peek().removeprefix("\\")
-        base = "<mrow></mrow>" if self._peek() in ("_", "^") else self._atom()
+    def _read_atom_with_scripts(self) -> str:
+        name = self._peek_token().removeprefix("\\")
+        base = "<mrow></mrow>" if self._peek_token() in ("_", "^") else self._read_atom()
         scripts: dict[str, str] = {}
-        while self._peek() in ("_", "^", "\\limits"):
-            sign = self._take()
+        while self._peek_token() in ("_", "^", "\\limits"):
+            sign = self._take_token()
             if sign in scripts:
                 raise ValueError(sign)
             if sign != "\\limits":
-                scripts[sign] = self._argument()
+                scripts[sign] = self._read_argument()
         if scripts:
             has_limits = name in ("sum", "prod", "bigcup", "bigcap", *_WITH_LIMITS)
             below, above = ("under", "over") if has_limits else ("sub", "sup")
@@ -120,14 +128,14 @@ class _Formula:
             base = f"<{tag}>{base}{scripts.get('_', '')}{scripts.get('^', '')}</{tag}>"
         return base
 
-    def _argument(self) -> str:
-        if self._peek()[:1].isdecimal():  # \frac12 has two arguments
-            self._tokens.extendleft(reversed(self._take()))
-        return self._atom()
+    def _read_argument(self) -> str:
+        if self._peek_token()[:1].isdecimal():  # \frac12 has two arguments
+            self._tokens.extendleft(reversed(self._take_token()))
+        return self._read_atom()
 
-    def _text(self) -> str:
+    def _read_text(self) -> str:
         """Read an argument as text."""
-        if (token := self._take()) != "{":
+        if (token := self._take_token()) != "{":
             return token
         parts: list[str] = []
         depth = 1
@@ -144,81 +152,89 @@ class _Formula:
             parts.append(token.removeprefix("\\"))
         raise ValueError(token)
 
-    def _atom(self) -> str:
-        token = self._take()
-        if token in (*_ENDS, "_", "^", "\\"):
+    def _read_atom(self) -> str:
+        token = self._take_token()
+        if token in (*_ROW_ENDS, "_", "^", "\\"):
             raise ValueError(token)
         if token == "{":
-            return self._closed("}")
+            return self._read_row_through("}")
         if token == "~":
-            return self._command(" ")
-        return self._command(token[1:]) if token.startswith("\\") else _leaf(token)
+            return self._read_command(" ")
+        return self._read_command(token[1:]) if token.startswith("\\") else _render_leaf(token)
 
-    def _command(self, name: str) -> str:
+    def _read_command(self, name: str) -> str:
         if name in ("frac", "dfrac", "tfrac"):
-            return f"<mfrac>{self._argument()}{self._argument()}</mfrac>"
+            return f"<mfrac>{self._read_argument()}{self._read_argument()}</mfrac>"
         if name == "binom":
-            pair = f'<mfrac linethickness="0">{self._argument()}{self._argument()}</mfrac>'
-            return _fenced("(", pair, ")")
+            pair = (
+                f'<mfrac linethickness="0">{self._read_argument()}{self._read_argument()}</mfrac>'
+            )
+            return _enclose_in_brackets("(", pair, ")")
         if name in _ACCENTS:
-            return f'<mover accent="true">{self._argument()}<mo>{_ACCENTS[name]}</mo></mover>'
-        if name in _TEXTS:
-            return f"<mtext>{escape(self._text()).replace(' ', '&#160;')}</mtext>"
+            return f'<mover accent="true">{self._read_argument()}<mo>{_ACCENTS[name]}</mo></mover>'
+        if name in _TEXT_COMMANDS:
+            return f"<mtext>{escape(self._read_text()).replace(' ', '&#160;')}</mtext>"
         if name in _FONTS:
-            return f"<mi>{escape(''.join(_in_font(name, sign) for sign in self._text()))}</mi>"
+            return f"<mi>{escape(''.join(_apply_font(name, letter) for letter in self._read_text()))}</mi>"
         if name == "left":
-            return _fenced(self._fence(), self._closed("\\right"), self._fence())
+            return _enclose_in_brackets(
+                self._read_delimiter(), self._read_row_through("\\right"), self._read_delimiter()
+            )
         if name == "boxed":
-            return f'<mrow class="boxed">{self._argument()}</mrow>'
+            return f'<mrow class="boxed">{self._read_argument()}</mrow>'
         if name == "pmod":
-            return _fenced("(", _named("mod") + self._argument(), ")")
-        return self._construct(name)
+            return _enclose_in_brackets(
+                "(", _render_simple_command("mod") + self._read_argument(), ")"
+            )
+        return self._read_other_command(name)
 
-    def _construct(self, name: str) -> str:
-        if name in ("overset", "stackrel", "xrightarrow") and self._peek() != "[":
-            above = self._argument()
-            base = "<mo>→</mo>" if name == "xrightarrow" else self._argument()
+    def _read_other_command(self, name: str) -> str:
+        if name in ("overset", "stackrel", "xrightarrow") and self._peek_token() != "[":
+            above = self._read_argument()
+            base = "<mo>→</mo>" if name == "xrightarrow" else self._read_argument()
             return f"<mover>{base}{above}</mover>"
         if name == "not":
-            return _leaf(normalize("NFC", self._fence() + "\N{COMBINING LONG SOLIDUS OVERLAY}"))
+            return _render_leaf(
+                normalize("NFC", self._read_delimiter() + "\N{COMBINING LONG SOLIDUS OVERLAY}")
+            )
         if name == "sqrt":
-            return self._root()
-        return self._environment() if name == "begin" else _named(name)
+            return self._read_root()
+        return self._read_environment() if name == "begin" else _render_simple_command(name)
 
-    def _fence(self) -> str:
-        token = self._take()
-        return _symbol(token[1:]) if token.startswith("\\") else token
+    def _read_delimiter(self) -> str:
+        token = self._take_token()
+        return _look_up_symbol(token[1:]) if token.startswith("\\") else token
 
-    def _root(self) -> str:
-        if self._peek() != "[":
-            return f"<msqrt>{self._argument()}</msqrt>"
-        self._take()
-        degree = self._closed("]")
-        return f"<mroot>{self._argument()}{degree}</mroot>"
+    def _read_root(self) -> str:
+        if self._peek_token() != "[":
+            return f"<msqrt>{self._read_argument()}</msqrt>"
+        self._take_token()
+        degree = self._read_row_through("]")
+        return f"<mroot>{self._read_argument()}{degree}</mroot>"
 
-    def _environment(self) -> str:
-        name = self._text().removesuffix("*")
-        if name not in _TABLES:
+    def _read_environment(self) -> str:
+        name = self._read_text().removesuffix("*")
+        if name not in _ENVIRONMENT_BRACKETS:
             raise ValueError(name)
         if name == "array":
-            self._text()  # the alignment of the columns
+            self._read_text()  # the alignment of the columns
         table = self.read_lines("\\end", name)
-        self._text()
-        brackets = _TABLES[name]
-        return _fenced(brackets[0], table, brackets[1])
+        self._read_text()
+        brackets = _ENVIRONMENT_BRACKETS[name]
+        return _enclose_in_brackets(brackets[0], table, brackets[1])
 
 
-def _named(name: str) -> str:
+def _render_simple_command(name: str) -> str:
     """Return a command that has no arguments."""
     if name in _SPACES:
         return f'<mspace width="{_SPACES[name]}em"></mspace>'
     if name in _FUNCTIONS:
         limits = ' movablelimits="true"' if name in _WITH_LIMITS else ""
         return f'<mo lspace="0.17em" rspace="0.17em"{limits}>{name.removeprefix("b")}</mo>'
-    return "<mrow></mrow>" if _IGNORED.fullmatch(name) else _leaf(_symbol(name))
+    return "<mrow></mrow>" if _IGNORED.fullmatch(name) else _render_leaf(_look_up_symbol(name))
 
 
-def _symbol(name: str) -> str:
+def _look_up_symbol(name: str) -> str:
     if name in ("{", "}", "%", "$", "&", "#", "_"):
         return name
     # HTML's `not` is ¬, whereas LaTeX's strikes out the next symbol.
@@ -228,28 +244,30 @@ def _symbol(name: str) -> str:
     return symbol
 
 
-def _leaf(text: str) -> str:
+def _render_leaf(text: str) -> str:
     if text[0].isdecimal():
         return f"<mn>{text}</mn>"
     if text.isalpha() or text in "∞∅/.%":
         return f"<mi>{text}</mi>"
-    fixed = ' stretchy="false"' if text in "()[]{}|‖⌊⌋⌈⌉⟨⟩" else ""
+    attribute = ' stretchy="false"' if text in "()[]{}|‖⌊⌋⌈⌉⟨⟩" else ""
     operator = text.replace("-", "−").replace("'", "′")
-    return f"<mo{fixed}>{escape(operator)}</mo>"
+    return f"<mo{attribute}>{escape(operator)}</mo>"
 
 
-def _fenced(left: str, content: str, right: str) -> str:
+def _enclose_in_brackets(left: str, content: str, right: str) -> str:
     """Put brackets of the content's height around it. A period stands for no bracket."""
-    before, after = ("" if sign == "." else f"<mo>{escape(sign)}</mo>" for sign in (left, right))
+    before, after = (
+        "" if bracket == "." else f"<mo>{escape(bracket)}</mo>" for bracket in (left, right)
+    )
     return f"<mrow>{before}{content}{after}</mrow>"
 
 
-def _in_font(command: str, sign: str) -> str:
+def _apply_font(command: str, letter: str) -> str:
     """Return a letter in a mathematical font. Unicode has older names for some, such as ℕ."""
-    name = f"{_FONTS[command]} {'CAPITAL' if sign.isupper() else 'SMALL'} {sign.upper()}"
-    for known in (f"MATHEMATICAL {name}", name):
+    name = f"{_FONTS[command]} {'CAPITAL' if letter.isupper() else 'SMALL'} {letter.upper()}"
+    for unicode_name in (f"MATHEMATICAL {name}", name):
         try:
-            return lookup(known)
+            return lookup(unicode_name)
         except KeyError:
             continue
-    return sign
+    return letter

@@ -20,12 +20,12 @@ from decimal import Decimal
 from k8sedu.errors import K8sEduError
 
 LONGEST = 60
-_TYPED = str.maketrans("０１２３４５６７８９．，＋－−", "0123456789.,+--")
+_TO_ASCII = str.maketrans("０１２３４５６７８９．，＋－−", "0123456789.,+--")
 """Full-width characters from Chinese and Japanese input methods, and the typographic minus sign.
 """
-_SPACED = re.compile(r"([+-]?[0-9]{1,3})((?:[\s'’_][0-9]{3})+)(?=[.,]|$)")
+_SPACED_THOUSANDS = re.compile(r"([+-]?[0-9]{1,3})((?:[\s'’_][0-9]{3})+)(?=[.,]|$)")
 _NUMBER = re.compile(r"([+-]?)([0-9]+(?:[.,][0-9]+)*)(?:[eE]([+-]?[0-9]{1,3}))?")
-_GROUPS = re.compile(r"[0-9]{1,3}(?:([.,])[0-9]{3})(?:\1[0-9]{3})*")
+_PUNCTUATED_THOUSANDS = re.compile(r"[0-9]{1,3}(?:([.,])[0-9]{3})(?:\1[0-9]{3})*")
 
 
 class AmbiguousNumberError(K8sEduError, ValueError):
@@ -66,35 +66,37 @@ def read(text: str, *, point_is_decimal: bool | None = None) -> Decimal | None:
     """
     if len(text) > LONGEST:
         return None
-    typed = text.strip().translate(_TYPED)
-    if spaced := _SPACED.match(typed):
-        typed = re.sub(r"[\s'’_]", "", spaced[0]) + typed[spaced.end() :]
-    match = _NUMBER.fullmatch(typed)
+    normalized = text.strip().translate(_TO_ASCII)
+    if spaced := _SPACED_THOUSANDS.match(normalized):
+        normalized = re.sub(r"[\s'’_]", "", spaced[0]) + normalized[spaced.end() :]
+    match = _NUMBER.fullmatch(normalized)
     if match is None:
         return None
     sign, digits, exponent = match.groups()
-    plain = _with_point(
+    mantissa = _normalize_separators(
         digits, text, has_exponent=exponent is not None, point_is_decimal=point_is_decimal
     )
-    return None if plain is None else Decimal(f"{sign}{plain}E{exponent or 0}")
+    return None if mantissa is None else Decimal(f"{sign}{mantissa}E{exponent or 0}")
 
 
-def _with_point(
+def _normalize_separators(
     digits: str, text: str, *, has_exponent: bool, point_is_decimal: bool | None
 ) -> str | None:
     """Return the digits with only a decimal point, or None if the separators are not valid."""
-    marks = [sign for sign in digits if sign in ".,"]
-    if not marks:
+    separators = [character for character in digits if character in ".,"]
+    if not separators:
         return digits
-    head, _, tail = digits.rpartition(marks[-1])
-    if len(marks) > 1:
-        if len(set(marks)) == 1:
-            return re.sub("[.,]", "", digits) if _GROUPS.fullmatch(digits) else None
-        return f"{re.sub('[.,]', '', head)}.{tail}" if _GROUPS.fullmatch(head) else None
+    head, _, tail = digits.rpartition(separators[-1])
+    if len(separators) > 1:
+        if len(set(separators)) == 1:
+            return re.sub("[.,]", "", digits) if _PUNCTUATED_THOUSANDS.fullmatch(digits) else None
+        return (
+            f"{re.sub('[.,]', '', head)}.{tail}" if _PUNCTUATED_THOUSANDS.fullmatch(head) else None
+        )
     # A single separator can separate thousands only in a number of the form 4.000 or 123,456.
     if has_exponent or len(tail) != 3 or len(head) > 3 or head.startswith("0"):
         return f"{head}.{tail}"
     if point_is_decimal is None:
         raise AmbiguousNumberError(text, (f"{head}.{tail}".rstrip("0").rstrip("."), head + tail))
-    is_decimal_separator = (marks == ["."]) == point_is_decimal
+    is_decimal_separator = (separators == ["."]) == point_is_decimal
     return f"{head}.{tail}" if is_decimal_separator else head + tail

@@ -30,21 +30,23 @@ MOST_LETTERS = 100
 """Only this many letters of a word are checked, so that a huge cell takes little time."""
 SCRIPTS = ("LATIN", "CJK", "HANGUL", "HALFWIDTH", "CYRILLIC", "GREEK", "HEBREW", "ARABIC", "THAI")
 _JAPANESE = ("HIRAGANA", "KATAKANA", "KATAKANA-HIRAGANA", "IDEOGRAPHIC")
-_WIDE = "\u3000\xa0、，。：；！？（）【】・"
-_SIGNS = "·–—„“”«»…€°§"
+_WIDE_PUNCTUATION = "\u3000\xa0、，。：；！？（）【】・"
+_PUNCTUATION = "·–—„“”«»…€°§"
 """Punctuation that separates words. Between two Latin letters, it is part of a garbled word."""
 _WORDS = re.compile(
     r"(?:[A-Za-z@^`{|}~\\\[\]]"  # these signs can be the second byte of a Chinese character
-    rf"|[^\x00-\x7f{_WIDE}{_SIGNS}]"
-    rf"|(?<=[A-Za-z])[{_SIGNS}](?=[A-Za-z]))+"
+    rf"|[^\x00-\x7f{_WIDE_PUNCTUATION}{_PUNCTUATION}]"
+    rf"|(?<=[A-Za-z])[{_PUNCTUATION}](?=[A-Za-z]))+"
 )
-_ATTACHED = re.compile(
+_NAME_AFFIXES = re.compile(
     r"\b(?:[OoDdLl]|[Dd][ae]ll)[’´`](?=\w)|(?<=\w{4})’s$|(?<=[\u0400-\u04ff])’(?=\w)|^[MN][ªº]$"
 )
 """Matches what names may contain besides letters, as in O’Brien, Мар’яна and Mª."""
-_WITH_LATIN = re.compile(r"[A-Z]+(?![a-z])|[A-Za-z]+(?=[^A-Za-z]{2})|(?<=[^A-Za-z]{2})[A-Za-z]+")
+_EMBEDDED_LATIN = re.compile(
+    r"[A-Z]+(?![a-z])|[A-Za-z]+(?=[^A-Za-z]{2})|(?<=[^A-Za-z]{2})[A-Za-z]+"
+)
 """Matches Latin letters that may be part of an East Asian word, as in A班 and Python课程."""
-_NAMES = {
+_NAME_PATTERNS = {
     "Croatian, Slovenian": r"(?:[a-zčćšž]|đ(?!$))+",
     "Czech": r"(?:[a-záčéíňóšťúýž]|(?<=[dnt])ě$|ě(?!$)|ď(?!s)|ř(?!r|e$)|(?<!^)ů)+",
     "Danish, Norwegian": r"(?:[a-zåéö]|ø(?![áíý])|(?<![aeiou])æ(?!$))+",
@@ -70,7 +72,7 @@ _NAMES = {
 """Language → the pattern of its names: their letters, and the positions of letters that the wrong
 code page produces elsewhere (`ñ` before a vowel, `ã` before o and e).
 """
-_LANGUAGES = tuple(re.compile(form) for form in _NAMES.values())
+_LANGUAGES = tuple(re.compile(form) for form in _NAME_PATTERNS.values())
 
 
 def words_of(text: str) -> list[str]:
@@ -84,7 +86,9 @@ def script_of(word: str) -> str:
     >>> [script_of(word) for word in ("Jörg", "山田さくら", "Иван", "J鰎g", "M¸ller")]
     ['LATIN', 'CJK', 'CYRILLIC', '', '']
     """
-    if not word[:1].isalpha() or any(unicodedata.category(sign)[0] not in "LM" for sign in word):
+    if not word[:1].isalpha() or any(
+        unicodedata.category(character)[0] not in "LM" for character in word
+    ):
         return ""
     scripts = {unicodedata.name(letter, "?").split()[0] for letter in word} - {"COMBINING"}
     scripts = {"CJK" if script in _JAPANESE else script for script in scripts}
@@ -93,9 +97,9 @@ def script_of(word: str) -> str:
 
 def is_misspelled(word: str, page: str = "") -> bool:
     """Return whether a word cannot be a name in a text with this code page."""
-    word = _ATTACHED.sub("", word[:MOST_LETTERS])
+    word = _NAME_AFFIXES.sub("", word[:MOST_LETTERS])
     if re.search("[\u3040-\ud7a3]", word):  # Japanese, Chinese or Korean
-        word = _WITH_LATIN.sub("", word)
+        word = _EMBEDDED_LATIN.sub("", word)
     if word.isascii():
         return False
     script = script_of(word)
@@ -110,8 +114,8 @@ def _is_misspelled_latin(word: str) -> bool:
     if len(word) > 2 and not any(map(str.isascii, word)):
         return True
     # A word may join names, as McDonald does, but hardly at a letter with an accent.
-    inner = word[1:] if not word.replace("ß", "").isupper() else ""
-    if any(letter.isupper() and not letter.isascii() for letter in inner):
+    after_initial = word[1:] if not word.replace("ß", "").isupper() else ""
+    if any(letter.isupper() and not letter.isascii() for letter in after_initial):
         return True
     lower = word.replace("İ", "i").lower()
     # Between two consonants, these letters are vowels that the wrong code page has garbled.

@@ -35,7 +35,9 @@ def command_lines(words: list[str], system: str) -> list[str]:
     line = " ".join(quoted(word, system) for word in words)
     if system != "win32" or not any(map(_SPECIAL_IN_POWERSHELL.search, words)):
         return [line]
-    return _labeled(" ".join(quoted(_for_powershell(word), system) for word in words), line)
+    return _label_by_shell(
+        " ".join(quoted(_escape_for_powershell(word), system) for word in words), line
+    )
 
 
 def variable_lines(name: str, value: str, system: str) -> list[str]:
@@ -48,14 +50,16 @@ def variable_lines(name: str, value: str, system: str) -> list[str]:
     """
     if system != "win32":
         return [f"export {name}={shlex.quote(value)}"]
-    return _labeled(f'$Env:{name} = "{_for_powershell(value)}"', f'set "{name}={value}"')
+    return _label_by_shell(
+        f'$Env:{name} = "{_escape_for_powershell(value)}"', f'set "{name}={value}"'
+    )
 
 
-def _for_powershell(text: str) -> str:
+def _escape_for_powershell(text: str) -> str:
     return _SPECIAL_IN_POWERSHELL.sub(r"`\g<0>", text)
 
 
-def _labeled(powershell: str, cmd: str) -> list[str]:
+def _label_by_shell(powershell: str, cmd: str) -> list[str]:
     """Name each line's shell in a comment, so that the whole line can be pasted."""
     return [f"{powershell}    # PowerShell", f"{cmd}    & rem cmd"]
 

@@ -44,15 +44,17 @@ def nearest(
     ('memory', 'memory', '')
     """
     typed = folded(word)
-    spelled = {folded(other): other for other in known}
+    originals = {folded(candidate): candidate for candidate in known}
     if also and typed in also:
         return also[typed]
-    begun = (
-        [other for other in spelled if other.startswith(typed)] if len(typed) >= SHORTEST else []
+    completions = (
+        [candidate for candidate in originals if candidate.startswith(typed)]
+        if len(typed) >= SHORTEST
+        else []
     )
-    mixed = [other for other in spelled if sorted(other) == sorted(typed)]
-    close = [*mixed, *begun, *get_close_matches(typed, spelled, n=1, cutoff=cutoff)]
-    return spelled[close[0]] if close else ""
+    anagrams = [candidate for candidate in originals if sorted(candidate) == sorted(typed)]
+    matches = [*anagrams, *completions, *get_close_matches(typed, originals, n=1, cutoff=cutoff)]
+    return originals[matches[0]] if matches else ""
 
 
 def intended(name: str, known: Iterable[str]) -> str:
@@ -63,7 +65,14 @@ def intended(name: str, known: Iterable[str]) -> str:
     ('become_leader', 'time_ms')
     """
     names = list(known)
-    same = (other for other in names if folded(other) in {folded(name), f"{folded(name)}s"})
-    beginning = (other for other in names if other.startswith(f"{name}_"))
-    ending = (other for other in names if other.endswith(f"_{name}"))
-    return next(same, "") or next(beginning, "") or nearest(name, names) or next(ending, "")
+    equivalents = (
+        candidate for candidate in names if folded(candidate) in {folded(name), f"{folded(name)}s"}
+    )
+    prefix_matches = (candidate for candidate in names if candidate.startswith(f"{name}_"))
+    suffix_matches = (candidate for candidate in names if candidate.endswith(f"_{name}"))
+    return (
+        next(equivalents, "")
+        or next(prefix_matches, "")
+        or nearest(name, names)
+        or next(suffix_matches, "")
+    )

@@ -32,7 +32,7 @@ def values_of(template: str, text: str) -> dict[str, str] | None:
     >>> values_of("Insufficient {resource}", "Too many pods") is None
     True
     """
-    match = _reader(template).fullmatch(text)
+    match = _compile_template(template).fullmatch(text)
     return match.groupdict() if match else None
 
 
@@ -45,15 +45,15 @@ def in_words(text: str, table: Mapping[str, Words]) -> Words | None:
     ... )
     Words(en='too little cpu', zh='cpu 不足')
     """
-    for template, words in table.items():
+    for template, translation in table.items():
         values = values_of(template, text)
         if values is not None:
-            return Words(*(phrase.format(**values) for phrase in words))
+            return Words(*(phrase.format(**values) for phrase in translation))
     return None
 
 
 @cache
-def _reader(template: str) -> re.Pattern[str]:
+def _compile_template(template: str) -> re.Pattern[str]:
     """Return the pattern of a template: its literal text, and a group for each field."""
     parts = (
         re.escape(text) + (f"(?P<{field}>.*?)" if field else "")

@@ -26,13 +26,13 @@ def data_frame(steps: Sequence[Any]) -> pd.DataFrame:
         name = key
         while name in columns:
             name = f"detail_{name}"
-        columns[name] = _column([step.detail.get(key) for step in steps])
+        columns[name] = _build_column([step.detail.get(key) for step in steps])
     table = pd.DataFrame(columns)
     table.index = pd.Index([step.index for step in steps], dtype="int64", name="step")
     return table
 
 
-def _column(values: list[Any]) -> pd.Series[Any]:
+def _build_column(values: list[Any]) -> pd.Series[Any]:
     """Return a column with the type that all its values share, or a column of objects."""
     types: set[type] = {type(value) for value in values if value is not None}
     if types == {int, float}:

@@ -40,11 +40,11 @@ class Frozen(dict[str, Any]):
 
     __slots__ = ()
 
-    def _refuse(self, *_: Any, **__: Any) -> NoReturn:
+    def _refuse_change(self, *_: Any, **__: Any) -> NoReturn:
         raise TypeError("a Frozen is immutable; .evolve(...) returns a changed copy")
 
-    __setitem__ = __delitem__ = __ior__ = __setattr__ = __delattr__ = _refuse
-    clear = pop = popitem = setdefault = update = _refuse
+    __setitem__ = __delitem__ = __ior__ = __setattr__ = __delattr__ = _refuse_change
+    clear = pop = popitem = setdefault = update = _refuse_change
 
     def __getattr__(self, name: str) -> Any:
         """Return the value of a key that is read as an attribute for the first time.

@@ -92,15 +92,15 @@ def as_seen_at(history: Iterable[Operation], now: int) -> list[Operation]:
     """Return the history as it was known at a given time: later calls are missing, and requests
     that were answered later have no answer yet.
     """
-    known = []
+    visible = []
     for operation in history:
         if operation.called > now:
             continue
         if operation.answered is not None and operation.answered <= now:
-            known.append(operation)
+            visible.append(operation)
         else:
-            known.append(operation._replace(answered=None, answer=""))
-    return known
+            visible.append(operation._replace(answered=None, answer=""))
+    return visible
 
 
 def execute(value: str, operation: Operation) -> tuple[str, str]:

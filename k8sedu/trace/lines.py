@@ -66,7 +66,7 @@ def write(
         SuffixError: the name asks for another format, such as .gif or .csv.
     """
     suffix = suffix_for("a run", path, (".jsonl", ".json", ".gz"))
-    content = b"".join(_with_checksum(_encode_trace(header, rows)))
+    content = b"".join(_append_checksum(_encode_trace(header, rows)))
     if suffix == ".gz":
         # Without a timestamp, the same run always gives the same bytes.
         content = gzip.compress(content, mtime=0)
@@ -96,17 +96,17 @@ def _read_original_bytes(path: Path) -> bytes:
     """Return a file's bytes as `write` wrote them. Changes by editors, mail programs and gzip are
     undone.
     """
-    most_bytes = TRACE_SIZE.most * MIB
-    if (size := path.stat().st_size) > most_bytes:
+    max_bytes = TRACE_SIZE.most * MIB
+    if (size := path.stat().st_size) > max_bytes:
         raise TRACE_SIZE.error(f"{path.name} has {size:,} bytes")
     data = path.read_bytes()
     # No byte order mark, no gzip header, and no Windows line ends: there is nothing to undo.
     if data.startswith(b"{") and not data.partition(b"\n")[0].endswith(b"\r"):
         return data
     try:
-        return read_text(path, most_bytes=most_bytes).encode()
+        return read_text(path, most_bytes=max_bytes).encode()
     except LimitError:
-        raise TRACE_SIZE.error(f"{path.name} unpacks to more than {most_bytes:,} bytes") from None
+        raise TRACE_SIZE.error(f"{path.name} unpacks to more than {max_bytes:,} bytes") from None
     except TextInputError:
         return data  # the reader of the trace reports the error
 
@@ -165,7 +165,7 @@ def _encode_trace(header: Mapping[str, Any], rows: Iterable[Row]) -> Iterator[by
         yield _encode_line([index, time_us, kind, actor, detail, changes])
 
 
-def _with_checksum(lines: Iterable[bytes]) -> Iterator[bytes]:
+def _append_checksum(lines: Iterable[bytes]) -> Iterator[bytes]:
     checksum = hashlib.sha256()
     for line in lines:
         checksum.update(line)

@@ -29,8 +29,8 @@ def advise_on_step(step: Any, name: str) -> str:
         paths = {key: f"step.frame.nodes[step.actor].{key}" for key in nodes[step.actor]} | paths
     paths = {key: f"step.frame.{key}" for key in frame} | paths
     paths |= {key: f"step.{key}" for key in ("time_ms", *step._fields)}
-    if known := intended(name, map(str, paths)):
-        return f"; did you mean {paths.get(known)}?"
+    if suggestion := intended(name, map(str, paths)):
+        return f"; did you mean {paths.get(suggestion)}?"
     keys = ", ".join(map(str, step.detail)) or "no keys"
     return f"; a step has {', '.join(step._fields)}, and this step.detail has {keys}"
 
@@ -45,7 +45,9 @@ def advise_on_trace(trace: Any, name: str) -> str:
         return f"; did you mean trace.parameters.{name}?"
     if call := call_of_view(trace.system, name):
         return f"; did you mean trace.{call}?"
-    return did_you_mean(name, [known for known in dir(trace) if not known.startswith("_")])
+    return did_you_mean(
+        name, [attribute for attribute in dir(trace) if not attribute.startswith("_")]
+    )
 
 
 def advise_on_search(
@@ -61,11 +63,15 @@ def advise_on_search(
             return _describe_kind_typo(system, steps, kind)
     if actor is not None:
         # Only names with the same digits are compared: node-4 is not a typo for node-1.
-        actors = [name for name in _actors(steps) if _digits(name) == _digits(actor)]
+        actors = [
+            name for name in _list_actors(steps) if _extract_digits(name) == _extract_digits(actor)
+        ]
         if sentence := _describe_typo("actor", actor, actors):
             return sentence
-    known = dict.fromkeys(str(key) for step in candidates for key in step.detail) if keys else {}
-    return next(filter(None, (_describe_typo("detail", key, known) for key in keys)), "")
+    detail_keys = (
+        dict.fromkeys(str(key) for step in candidates for key in step.detail) if keys else {}
+    )
+    return next(filter(None, (_describe_typo("detail", key, detail_keys) for key in keys)), "")
 
 
 def _describe_kind_typo(system: str, steps: Sequence[Any], kind: str) -> str:
@@ -83,14 +89,14 @@ def _describe_kind_typo(system: str, steps: Sequence[Any], kind: str) -> str:
     return sentence
 
 
-def _describe_typo(what: str, name: str, known: Collection[str]) -> str:
-    end = "" if name in known else did_you_mean(name, known)
-    return f"no step has the {what} {name!r}{end}" if end else ""
+def _describe_typo(field: str, name: str, valid_names: Collection[str]) -> str:
+    suggestion = "" if name in valid_names else did_you_mean(name, valid_names)
+    return f"no step has the {field} {name!r}{suggestion}" if suggestion else ""
 
 
-def _actors(steps: Iterable[Any]) -> Iterable[str]:
+def _list_actors(steps: Iterable[Any]) -> Iterable[str]:
     return dict.fromkeys(step.actor for step in steps)
 
 
-def _digits(name: object) -> list[str]:
+def _extract_digits(name: object) -> list[str]:
     return [letter for letter in str(name) if letter.isdigit()]

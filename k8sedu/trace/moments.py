@@ -13,7 +13,12 @@ from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.trace.frozen import short
 from k8sedu.trace.scalars import to_plain
 
-_VERBS = ("k8sedu.trace.", "k8sedu.stage.verbs", "k8sedu.stage.comparison", "k8sedu.loading.")
+_ENTRY_POINTS = (
+    "k8sedu.trace.",
+    "k8sedu.stage.verbs",
+    "k8sedu.stage.comparison",
+    "k8sedu.loading.",
+)
 """The modules that pass a user's moment on."""
 
 
@@ -60,7 +65,7 @@ def read_time_us(name: str, moment: object, *, unit_us: int = 1_000) -> int:
             return parse_time(plain.strip(), unit_us=unit_us)
     elif isinstance(time_us := getattr(plain, "time_us", None), int):
         return time_us
-    elif _is_bare(plain) and 0 <= plain * unit_us < math.inf:
+    elif _is_bare_number(plain) and 0 <= plain * unit_us < math.inf:
         return round(float(plain) * unit_us)
     raise MomentError(
         f"{name} is {short(moment)}, expected 0 or more {'milli' if unit_us > 1 else 'micro'}seconds,"
@@ -68,18 +73,18 @@ def read_time_us(name: str, moment: object, *, unit_us: int = 1_000) -> int:
     )
 
 
-def _is_bare(moment: object) -> bool:
+def _is_bare_number(moment: object) -> bool:
     plain = to_plain(moment)
     return isinstance(plain, Real) and not isinstance(plain, bool)
 
 
 def warn_of_unit(name: str, moment: Any, time_us: int, *, most_us: float) -> None:
     """Warn if a bare number means a time up to `most_us`, which is too short to be intended."""
-    if 0 < time_us <= most_us and _is_bare(moment):
+    if 0 < time_us <= most_us and _is_bare_number(moment):
         warn_user(
             f"{name}={moment} means {with_unit(time_us)}; for another unit, write a text such as"
             f" '{moment}{'s' if time_us > moment else 'ms'}'.",
-            through=_VERBS,
+            through=_ENTRY_POINTS,
         )
 
 
@@ -124,7 +129,7 @@ def read_period(run: Timed, start: object, end: object) -> dict[str, float]:
         MomentError: a moment is not in the run, or the period is empty.
     """
     # If both are bare numbers, the end shows which unit the user has in mind.
-    start_us = 0 if start is None else time_in(run, "start", start, warns=not _is_bare(end))
+    start_us = 0 if start is None else time_in(run, "start", start, warns=not _is_bare_number(end))
     end_us = end_of(run) if end is None else time_in(run, "end", end)
     period = {}
     if start is not None:

@@ -154,11 +154,11 @@ class Trace:
         """
         forked = replace(self)
         object.__setattr__(forked, "resumption", resumption)
-        shared = bisect_left(before.steps, at_us, key=_TIME)
+        shared_count = bisect_left(before.steps, at_us, key=_TIME)
         # A copy, because another thread may be searching the earlier run.
         for kind, (searched, matches) in before._kinds.copy().items():
-            kept = matches[: bisect_left(matches, at_us, key=_TIME)]
-            forked._kinds[kind] = min(searched, shared), kept
+            shared_matches = matches[: bisect_left(matches, at_us, key=_TIME)]
+            forked._kinds[kind] = min(searched, shared_count), shared_matches
         return forked
 
     def __len__(self) -> int:
@@ -259,12 +259,12 @@ class Trace:
         """
         steps = tuple(self.steps) if kind is None else self._steps_of_kind(kind)
         if actor is not None or detail:
-            wanted = detail.items()
+            required_items = detail.items()
             steps = tuple(
                 step
                 for step in steps
                 if (actor is None or step.actor == actor)
-                and (not wanted or wanted <= step.detail.items())
+                and (not required_items or required_items <= step.detail.items())
             )
         # Views often search for steps that did not occur, and must not wait for a spelling check.
         # So only callers outside k8sedu get one.
@@ -422,8 +422,8 @@ class Trace:
             theme=theme,
         )
         options |= collect_options({}, parts=parts, hide=hide) | read_period(self, start, end)
-        drawn: Axes = resolve_name("k8sedu.stage.verbs:plot")(self, view, options)
-        return drawn
+        axes: Axes = resolve_name("k8sedu.stage.verbs:plot")(self, view, options)
+        return axes
 
     @suggests_keywords
     def to_networkx(self, view: str | None = None, *, at: Moment | None = None) -> Graph[Any]:
@@ -433,10 +433,10 @@ class Trace:
             view: which graph. An unknown name lists the graphs of this run.
             at: milliseconds, a time such as "1.5s", or a step of the run; by default, the end.
         """
-        chosen = find_view(self, view, "graph")
+        grapher = find_view(self, view, "graph")
         time_us = self.duration_us if at is None else time_in(self, "at", at)
         step = at if isinstance(at, Step) else self._find_step(max(time_us, self.step(0).time_us))
-        graph: Graph[Any] = chosen.call(self, step)
+        graph: Graph[Any] = grapher.call(self, step)
         return graph
 
     def lab(self, view: str | None = None, **options: Any) -> Explorer:
@@ -497,7 +497,7 @@ class Trace:
         for ours, theirs in zip(self.steps, other.steps, strict=False):
             # A fork shares the steps of its past, which need no comparison.
             if ours is not theirs and (
-                ours.index != theirs.index or _event(ours) != _event(theirs)
+                ours.index != theirs.index or _event_of(ours) != _event_of(theirs)
             ):
                 return ours.index
         return min(len(self), len(other))
@@ -512,7 +512,7 @@ class Trace:
         header = [self.system, self.seed, self.parameters]
         digest = hashlib.sha256(lines.encode_canonical(header, "the header"))
         for step in self.steps:
-            digest.update(lines.encode_canonical(_event(step), f"step {step.index}, detail"))
+            digest.update(lines.encode_canonical(_event_of(step), f"step {step.index}, detail"))
         return digest.hexdigest()
 
     def save(self, path: str | os.PathLike[str]) -> None:
@@ -564,7 +564,7 @@ class Trace:
         return summary(self, self.digest()[:16])
 
 
-def _event(step: Step) -> tuple[int, str, str, Frozen]:
+def _event_of(step: Step) -> tuple[int, str, str, Frozen]:
     """Return what happened in a step: the fields that a digest covers."""
     return step.time_us, step.kind, step.actor, step.detail
 

@@ -27,7 +27,7 @@ def is_sequentially_consistent(history: Iterable[Operation]) -> bool:
     False
     """
     programs: dict[str, list[Operation]] = {}
-    for operation in sorted(history, key=lambda each: each.called):
+    for operation in sorted(history, key=lambda operation: operation.called):
         programs.setdefault(operation.client, []).append(operation)
     return _can_finish(programs, {})
 
@@ -39,8 +39,8 @@ def _can_finish(programs: Mapping[str, list[Operation]], store: Mapping[str, str
             continue
         first, *rest = program
         value, answer = execute(store.get(first.key, ""), first)
-        following = {**programs, client: rest}
-        if answer == first.answer and _can_finish(following, {**store, first.key: value}):
+        remaining = {**programs, client: rest}
+        if answer == first.answer and _can_finish(remaining, {**store, first.key: value}):
             return True
     # No client can go next: either all are finished, or this order is a dead end.
     return not any(programs.values())

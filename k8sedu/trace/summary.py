@@ -75,17 +75,20 @@ def summary(run: Run, digest: str) -> str:
         run.system, run.seed, count, duration, steps=inflected(count, "step")
     )
     settings = [f"{key} = {short(value)}" for key, value in run.parameters.items()]
-    parts = [f"<p><b>{escape(title)}</b></p>", *_incidents(run, by_kind.get("violation", []))]
-    examples = " · ".join(map(_code, _example_calls(run.system, by_kind)))
+    parts = [
+        f"<p><b>{escape(title)}</b></p>",
+        *_render_incidents(run, by_kind.get("violation", [])),
+    ]
+    examples = " · ".join(map(_render_code, _example_calls(run.system, by_kind)))
     parts.append(f"<p>{NEXT.in_()}{examples}</p>")
     parts.extend(_list_views(run.system))
-    parts.extend(_tables(list(by_kind.values())))
-    settings_html = "<br>".join(map(_code, [*settings, f"digest = {digest}"]))
-    parts.append(_collapsible(PARAMETERS.in_(), settings_html))
+    parts.extend(_render_kind_tables(list(by_kind.values())))
+    settings_html = "<br>".join(map(_render_code, [*settings, f"digest = {digest}"]))
+    parts.append(_render_collapsible(PARAMETERS.in_(), settings_html))
     return f"<div {LEFT}>{''.join(parts)}</div>"
 
 
-def _incidents(run: Run, violations: Sequence[Any]) -> Iterator[str]:
+def _render_incidents(run: Run, violations: Sequence[Any]) -> Iterator[str]:
     """Yield a paragraph about the planned faults, and one about a violated invariant."""
     # Systems store their planned events under different names.
     for key in ("faults", "plan", "lines"):
@@ -93,12 +96,12 @@ def _incidents(run: Run, violations: Sequence[Any]) -> Iterator[str]:
         # The commands of a private run can contain real passwords.
         if lines and isinstance(lines, tuple) and not run.is_private:
             short_lines = [shorten(str(line), LINE_LENGTH, placeholder=" …") for line in lines]
-            yield f"<p>{FAULTS.in_()}<br>{'<br>'.join(map(_code, _truncate(short_lines)))}</p>"
+            yield f"<p>{FAULTS.in_()}<br>{'<br>'.join(map(_render_code, _truncate_list(short_lines)))}</p>"
     if violations:
         step = violations[0]
         heading = VIOLATION.in_().format(_format_ms(step.time_us))
         expression = f"run[{step.index}].detail"
-        yield f"<p><b>{heading}</b>{_code(expression)}</p>"
+        yield f"<p><b>{heading}</b>{_render_code(expression)}</p>"
 
 
 def _list_views(system: str) -> Iterator[str]:
@@ -108,7 +111,7 @@ def _list_views(system: str) -> Iterator[str]:
         # `plot` can draw a moment of any animation.
         forms = view._replace(chart=view.chart or view.animation)
         verbs = ", ".join(verb for form, verb in VERB_OF.items() if getattr(forms, form))
-        by_verbs.setdefault(verbs, []).append(_code(f'"{name}"'))
+        by_verbs.setdefault(verbs, []).append(_render_code(f'"{name}"'))
     head = "".join(f"<th {LEFT}>{name.in_()}</th>" for name in VIEW_HEADS)
     rows = "".join(
         f"<tr><td {LEFT}>{' '.join(names)}</td><td {LEFT}>{verbs}</td></tr>"
@@ -118,7 +121,7 @@ def _list_views(system: str) -> Iterator[str]:
         yield f"<table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
 
 
-def _tables(kinds: list[list[Any]]) -> Iterator[str]:
+def _render_kind_tables(step_groups: list[list[Any]]) -> Iterator[str]:
     """Yield a row for each kind of step, in the order of first occurrence."""
     alignments = (LEFT, RIGHT, RIGHT, LEFT, LEFT)
     head = "".join(
@@ -126,27 +129,28 @@ def _tables(kinds: list[list[Any]]) -> Iterator[str]:
     )
     rows = [
         "".join(
-            f"<td {align}>{cell}</td>" for align, cell in zip(alignments, _row(steps), strict=True)
+            f"<td {align}>{cell}</td>"
+            for align, cell in zip(alignments, _summarize_kind(steps), strict=True)
         )
-        for steps in kinds
+        for steps in step_groups
     ]
 
-    def table(rows: list[str]) -> str:
+    def render_table(rows: list[str]) -> str:
         body = "".join(f"<tr>{row}</tr>" for row in rows)
         return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
 
     if rows:
-        yield table(rows[:MOST_ROWS])
-    if others := rows[MOST_ROWS:]:
-        yield _collapsible(MORE.in_().format(len(others)), table(others))
+        yield render_table(rows[:MOST_ROWS])
+    if hidden_rows := rows[MOST_ROWS:]:
+        yield _render_collapsible(MORE.in_().format(len(hidden_rows)), render_table(hidden_rows))
 
 
-def _row(steps: list[Any]) -> tuple[str, ...]:
+def _summarize_kind(steps: list[Any]) -> tuple[str, ...]:
     actors = sorted({step.actor for step in steps} - {""})
     keys = Counter(str(key) for step in steps for key in step.detail)
     first = steps[0]
     return (
-        _code(first.kind),
+        _render_code(first.kind),
         f"{len(steps):,}",
         _format_ms(first.time_us),
         _format_names(actors),
@@ -169,19 +173,19 @@ def _example_calls(system: str, by_kind: dict[str, list[Any]]) -> Iterator[str]:
     yield "run.to_dataframe()"
 
 
-def _truncate(names: list[str]) -> list[str]:
+def _truncate_list(names: list[str]) -> list[str]:
     return [*names[:MOST_LISTED], "…"] if len(names) > MOST_LISTED else names
 
 
 def _format_names(names: Iterable[str]) -> str:
-    return escape(", ".join(_truncate(list(names))))
+    return escape(", ".join(_truncate_list(list(names))))
 
 
-def _collapsible(title: str, html: str) -> str:
+def _render_collapsible(title: str, html: str) -> str:
     return f"<details><summary>{title}</summary>{html}</details>"
 
 
-def _code(text: str) -> str:
+def _render_code(text: str) -> str:
     return f"<code>{escape(text)}</code>"
 
 

@@ -143,17 +143,17 @@ class Chosen(NamedTuple):
         Raises:
             VerbError: it needs another option, or does not take one of these.
         """
-        what = f"the {self.form} {self.name!r}"
-        own = options_of(self.function)
-        listed = [*COMMON.get(self.form, ()), *own.listed]
-        accepted = {*listed, *own.unlisted, *(PERIOD if self.form in COMMON else ())}
+        subject = f"the {self.form} {self.name!r}"
+        declared = options_of(self.function)
+        listed = [*COMMON.get(self.form, ()), *declared.listed]
+        accepted = {*listed, *declared.unlisted, *(PERIOD if self.form in COMMON else ())}
         for name in given:
             if name not in accepted:
                 advice = expected(name, listed) if listed else "; it has no options"
-                raise VerbError(f"{what} has no option {name!r}{advice}")
-        for name in own.required:
+                raise VerbError(f"{subject} has no option {name!r}{advice}")
+        for name in declared.required:
             if name not in given:
-                raise VerbError(f"{what} needs the option {name}=")
+                raise VerbError(f"{subject} needs the option {name}=")
 
 
 def find_view(run: Run, name: str | None, *forms: Form) -> Chosen:
@@ -163,31 +163,31 @@ def find_view(run: Run, name: str | None, *forms: Form) -> Chosen:
         VerbError: the system has no such view.
     """
     verbs = verbs_of(run.system)
-    fitting: dict[str, Form] = {}
+    forms_by_view: dict[str, Form] = {}
     for form in forms:
-        for each, view in verbs.views.items():
+        for view_name, view in verbs.views.items():
             if getattr(view, form):
-                fitting.setdefault(each, form)
+                forms_by_view.setdefault(view_name, form)
     if name is None:
         preferred = verbs.default(run) if verbs.default else ""
-        name = preferred if preferred in fitting else next(iter(fitting), None)
-    if not isinstance(name, str) or name not in fitting:
-        raise VerbError(_describe_missing(run.system, name, forms[0], list(fitting)))
-    path = getattr(verbs.views[name], fitting[name])
-    return Chosen(name, fitting[name], resolve_name(path))
+        name = preferred if preferred in forms_by_view else next(iter(forms_by_view), None)
+    if not isinstance(name, str) or name not in forms_by_view:
+        raise VerbError(_describe_missing(run.system, name, forms[0], list(forms_by_view)))
+    path = getattr(verbs.views[name], forms_by_view[name])
+    return Chosen(name, forms_by_view[name], resolve_name(path))
 
 
-def _describe_missing(system: str, name: object, form: Form, fitting: list[str]) -> str:
-    for view, why in verbs_of(system).left_out.items():
+def _describe_missing(system: str, name: object, form: Form, valid_names: list[str]) -> str:
+    for view, reason in verbs_of(system).left_out.items():
         if view.rstrip("s") == str(name).rstrip("s"):
-            return f"a run of {system} has no view {name!r}, because {why}"
+            return f"a run of {system} has no view {name!r}, because {reason}"
     if form == "table":
-        fitting = ["steps", *fitting]
-    if not fitting:
+        valid_names = ["steps", *valid_names]
+    if not valid_names:
         return f"a run of {system} has no {form}; to_dataframe() lists its steps"
-    sentence = f"a run of {system} has no {form} {name!r}, expected one of {', '.join(fitting)}"
+    sentence = f"a run of {system} has no {form} {name!r}, expected one of {', '.join(valid_names)}"
     call = call_of_view(system, str(name))
-    return sentence + (f"; did you mean {call}?" if call else did_you_mean(name, fitting))
+    return sentence + (f"; did you mean {call}?" if call else did_you_mean(name, valid_names))
 
 
 def call_of_view(system: str, name: str) -> str:
@@ -226,10 +226,12 @@ def collect_options(own: Mapping[str, Any], **common: Any) -> dict[str, Any]:
             raise VerbError(
                 f"there is no option {name!r}; did you mean {name.removesuffix('_ms')!r}?"
             )
-    given = {name: value for name, value in common.items() if value is not None}
+    user_options = {name: value for name, value in common.items() if value is not None}
     for name, valid in (("language", ("en", "zh")), ("theme", ("auto", "light", "dark"))):
-        if name in given and given[name] not in valid:
-            raise VerbError(f"{name} is {given[name]!r}{expected(given[name], valid)}")
-    if not isinstance(given.get("title", ""), str | Words):
-        raise VerbError(f"title is {given['title']!r}, expected a text")
-    return {**own, **given}
+        if name in user_options and user_options[name] not in valid:
+            raise VerbError(
+                f"{name} is {user_options[name]!r}{expected(user_options[name], valid)}"
+            )
+    if not isinstance(user_options.get("title", ""), str | Words):
+        raise VerbError(f"title is {user_options['title']!r}, expected a text")
+    return {**own, **user_options}

@@ -21,11 +21,11 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "manager_down", "manager", Frozen(running=9), None)).en
     '**The manager fails.** 9 containers keep running, but docker run gets no response.'
     """
-    say = SENTENCES.get(step.kind)
-    return say(step.detail, step.actor) if say else common(step)
+    describe = SENTENCES.get(step.kind)
+    return describe(step.detail, step.actor) if describe else common(step)
 
 
-def _submit(detail: Frozen, actor: str) -> Words:
+def _describe_submission(detail: Frozen, actor: str) -> Words:
     if detail.get("order") == "update":
         return Words(
             f"**{actor} updates the service to {detail.image}** (version {detail.version}). The"
@@ -45,7 +45,7 @@ def _submit(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _place(detail: Frozen, _: str) -> Words:
+def _describe_placement(detail: Frozen, _: str) -> Words:
     if detail.get("rescheduled"):
         return Words(
             f"**{detail.task} is restarted on {detail.machine},** because it has"
@@ -59,7 +59,7 @@ def _place(detail: Frozen, _: str) -> Words:
     )
 
 
-def _refuse(detail: Frozen, _: str) -> Words:
+def _describe_refusal(detail: Frozen, _: str) -> Words:
     reasons = ", ".join(f"{count} × {reason}" for reason, count in detail.reasons.items())
     return Words(
         f"**No host for {detail.task}:** {reasons or 'the manager knows no hosts'}.",
@@ -67,14 +67,14 @@ def _refuse(detail: Frozen, _: str) -> Words:
     )
 
 
-def _finish(detail: Frozen, _: str) -> Words:
+def _describe_task_end(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} has ended on {detail.machine}.**",
         f"**{detail.task} 在 {detail.machine} 上结束。**",
     )
 
 
-def _fail(detail: Frozen, _: str) -> Words:
+def _describe_task_failure(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} fails on {detail.machine}.** A new task takes its slot after the restart"
         " delay.",
@@ -82,7 +82,7 @@ def _fail(detail: Frozen, _: str) -> Words:
     )
 
 
-def _manager_down(detail: Frozen, actor: str) -> Words:
+def _describe_manager_down(detail: Frozen, actor: str) -> Words:
     if "running" in detail:
         return Words(
             "**The manager fails.**"
@@ -90,34 +90,34 @@ def _manager_down(detail: Frozen, actor: str) -> Words:
             " run gets no response.",
             f"**管理者失效。** {detail.running} 个容器照常运行，但 docker run 得不到响应。",
         )
-    left = (
+    quorum_note = (
         Words("A majority remains.", "仍有多数派。")
         if detail.quorum
         else Words("The majority is lost.", "不再有多数派。")
     )
-    return Words(f"**{actor} fails.** {left.en}", f"**{actor} 失效。** {left.zh}")
+    return Words(f"**{actor} fails.** {quorum_note.en}", f"**{actor} 失效。** {quorum_note.zh}")
 
 
-def _no_answer(detail: Frozen, _: str) -> Words:
+def _describe_no_answer(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.tasks} × docker run failed:** {detail.message}",
         f"**{detail.tasks} 次 docker run 失败：** {detail.message}",
     )
 
 
-def _manager_up(detail: Frozen, actor: str) -> Words:
+def _describe_manager_up(detail: Frozen, actor: str) -> Words:
     if "known" in detail:
         english = "**The manager is back, but has no data.** It reads the hosts one by one."
         return Words(english, "**管理者恢复，但一无所知。** 它逐台询问主机。")
-    there = (
+    quorum_note = (
         Words("A majority is up.", "已有多数派。")
         if detail.quorum
         else Words("Still no majority.", "仍然没有多数派。")
     )
-    return Words(f"**{actor} is back.** {there.en}", f"**{actor} 恢复。** {there.zh}")
+    return Words(f"**{actor} is back.** {quorum_note.en}", f"**{actor} 恢复。** {quorum_note.zh}")
 
 
-def _refresh(detail: Frozen, actor: str) -> Words:
+def _describe_refresh(detail: Frozen, actor: str) -> Words:
     containers = plural(detail.containers, "container")
     hosts = plural(detail.known, "host")
     return Words(
@@ -126,20 +126,20 @@ def _refresh(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _engine_lost(detail: Frozen, _: str) -> Words:
+def _describe_engine_lost(detail: Frozen, _: str) -> Words:
     if detail.policy:
-        does = Words("It starts them on other hosts.", "它在其他主机上启动它们。")
+        reaction = Words("It starts them on other hosts.", "它在其他主机上启动它们。")
     else:
-        does = Words("It does nothing: rescheduling is off.", "它什么也不做：默认不重新调度。")
+        reaction = Words("It does nothing: rescheduling is off.", "它什么也不做：默认不重新调度。")
     containers = plural(detail.containers, "container")
     return Words(
         f"**The manager notices that {detail.machine} is gone,** and {containers} with it."
-        f" {does.en}",
-        f"**管理者发现 {detail.machine} 已失效，** 同时失去 {detail.containers} 个容器。{does.zh}",
+        f" {reaction.en}",
+        f"**管理者发现 {detail.machine} 已失效，** 同时失去 {detail.containers} 个容器。{reaction.zh}",
     )
 
 
-def _leader(detail: Frozen, actor: str) -> Words:
+def _describe_new_leader(detail: Frozen, actor: str) -> Words:
     tasks = plural(detail.tasks, "task")
     return Words(
         f"**{actor} leads in term {detail.term}.** It knows {tasks} from the log and continues.",
@@ -147,59 +147,65 @@ def _leader(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _leader_lost(detail: Frozen, actor: str) -> Words:
-    nobody = Words("Without a majority, no new leader can be elected.", "没有多数派，选不出新的。")
-    then = Words("The others elect a new one.", "其余的会选出新的。") if detail.quorum else nobody
+def _describe_leader_lost(detail: Frozen, actor: str) -> Words:
+    no_election = Words(
+        "Without a majority, no new leader can be elected.", "没有多数派，选不出新的。"
+    )
+    consequence = (
+        Words("The others elect a new one.", "其余的会选出新的。") if detail.quorum else no_election
+    )
     return Words(
         f"**The leader {actor} is gone.** {plural(detail.running, 'task keeps', 'tasks keep')}"
-        f" running. {then.en}",
-        f"**领导者 {actor} 失效。** {detail.running} 个任务照常运行。{then.zh}",
+        f" running. {consequence.en}",
+        f"**领导者 {actor} 失效。** {detail.running} 个任务照常运行。{consequence.zh}",
     )
 
 
-def _node(state: Words) -> Say:
+def _make_node_caption(state: Words) -> Say:
     """Return a caption function. `state` must close the bold text that the node's name opens."""
 
-    def say(_: Frozen, actor: str) -> Words:
+    def describe(_: Frozen, actor: str) -> Words:
         return Words(f"**{actor} {state.en}", f"**{actor} {state.zh}")
 
-    return say
+    return describe
 
 
-def _status(detail: Frozen, actor: str) -> Words:
+def _describe_update_status(detail: Frozen, actor: str) -> Words:
     english, chinese = STATUS[detail.status]
-    because = in_words(detail.message, FAILURES) or Words("", "")
-    return Words(f"**{actor}: {english}**{because.en}", f"**{actor}：{chinese}**{because.zh}")
+    reason = in_words(detail.message, FAILURES) or Words("", "")
+    return Words(f"**{actor}: {english}**{reason.en}", f"**{actor}：{chinese}**{reason.zh}")
 
 
-def _task_state(detail: Frozen, actor: str) -> Words:
+def _describe_task_state(detail: Frozen, actor: str) -> Words:
     english, chinese = STATES[detail.state]
-    where = f" ({actor})" if actor else ""
-    return Words(f"**{detail.task}{where} {english}**", f"**{detail.task}{where} {chinese}**")
+    node_note = f" ({actor})" if actor else ""
+    return Words(
+        f"**{detail.task}{node_note} {english}**", f"**{detail.task}{node_note} {chinese}**"
+    )
 
 
-def _desired(detail: Frozen, actor: str) -> Words:
+def _describe_desired_state(detail: Frozen, actor: str) -> Words:
     english, chinese = DESIRED.get(detail.desired, DESIRED["shutdown"])
     return Words(
         f"**{detail.task} on {actor} {english}**", f"**{actor} 上的 {detail.task} {chinese}**"
     )
 
 
-def _running(detail: Frozen, actor: str) -> Words:
+def _describe_running_task(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{detail.task} runs on {actor},** in version {detail.version}.",
         f"**{detail.task} 在 {actor} 上运行，** 版本 {detail.version}。",
     )
 
 
-def _refused_order(detail: Frozen, actor: str) -> Words:
+def _describe_refused_order(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} gets an error:** {detail.message}",
         f"**{actor} 得到一个错误：** {detail.message}",
     )
 
 
-def _scale(detail: Frozen, _: str) -> Words:
+def _describe_scaling(detail: Frozen, _: str) -> Words:
     return Words(
         f"**The desired number of tasks of {detail.service} is now {detail.replicas}.**",
         f"**{detail.service} 的期望任务数现在是 {detail.replicas}。**",
@@ -250,27 +256,27 @@ DESIRED = {
     "ready": Words("must become ready.", "被要求就绪。"),
 }
 SENTENCES: dict[str, Say] = {
-    "submit": _submit,
-    "place": _place,
-    "refuse": _refuse,
-    "finish": _finish,
-    "fail": _fail,
-    "manager_down": _manager_down,
-    "manager_up": _manager_up,
-    "no_answer": _no_answer,
-    "refresh": _refresh,
-    "engine_lost": _engine_lost,
-    "become_leader": _leader,
-    "leader_lost": _leader_lost,
-    "manager_resigned": _leader_lost,
-    "node_down": _node(NODE_DOWN),
-    "node_unknown": _node(NODE_UNKNOWN),
-    "update_status": _status,
-    "task_state": _task_state,
-    "desired_state": _desired,
-    "task_running": _running,
-    "order_refused": _refused_order,
-    "scale": _scale,
+    "submit": _describe_submission,
+    "place": _describe_placement,
+    "refuse": _describe_refusal,
+    "finish": _describe_task_end,
+    "fail": _describe_task_failure,
+    "manager_down": _describe_manager_down,
+    "manager_up": _describe_manager_up,
+    "no_answer": _describe_no_answer,
+    "refresh": _describe_refresh,
+    "engine_lost": _describe_engine_lost,
+    "become_leader": _describe_new_leader,
+    "leader_lost": _describe_leader_lost,
+    "manager_resigned": _describe_leader_lost,
+    "node_down": _make_node_caption(NODE_DOWN),
+    "node_unknown": _make_node_caption(NODE_UNKNOWN),
+    "update_status": _describe_update_status,
+    "task_state": _describe_task_state,
+    "desired_state": _describe_desired_state,
+    "task_running": _describe_running_task,
+    "order_refused": _describe_refused_order,
+    "scale": _describe_scaling,
     "start": lambda _, __: Words("**The managers and nodes start.**", "**管理者和节点启动。**"),
     "end": lambda _, __: Words("**The run ends.**", "**运行结束。**"),
 }

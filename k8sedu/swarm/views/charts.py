@@ -38,7 +38,10 @@ def version_timeline(
     update below.
     """
     _expect_swarm_mode(trace.step(0))
-    points = [(step.time_us, _running(step.frame, service)) for step in _pictured(trace)]
+    points = [
+        (step.time_us, _count_running_by_version(step.frame, service))
+        for step in _list_steps_with_frames(trace)
+    ]
     versions = sorted({version for _, counts in points for version in counts})
     ax = charts.axes(
         ax,
@@ -109,7 +112,7 @@ def slot_timeline(
     Waiting tasks are pale, and a cross marks a failure.
     """
     _expect_swarm_mode(trace.step(0))
-    spans = list(_spans(trace, service))
+    spans = list(_iterate_task_spans(trace, service))
     rows = sorted({_find_row(task) for task, *_ in spans})
     ax = charts.axes(
         ax,
@@ -122,17 +125,17 @@ def slot_timeline(
     with charts.style(theme):
         for task, start_us, run_us, end_us, state in spans:
             row = rows.index(_find_row(task))
-            shade = colour(ROLES[(task.version - 1) % len(ROLES)], theme)
+            color = colour(ROLES[(task.version - 1) % len(ROLES)], theme)
             ax.barh(
                 row,
                 (run_us or end_us) - start_us,
                 left=start_us,
                 height=0.62,
-                color=shade,
+                color=color,
                 alpha=0.35,
             )
             if run_us is not None:
-                ax.barh(row, end_us - run_us, left=run_us, height=0.62, color=shade)
+                ax.barh(row, end_us - run_us, left=run_us, height=0.62, color=color)
             if state in {"failed", "rejected"}:
                 ax.plot(
                     end_us,
@@ -157,7 +160,9 @@ def manager_timeline(
     are no new decisions.
     """
     names = (
-        list(_pictured(trace)[0].frame.more.managers) if _mode(trace) == "swarm" else ["manager"]  # type: ignore[union-attr]  # these have frames
+        list(_list_steps_with_frames(trace)[0].frame.more.managers)
+        if _read_mode(trace) == "swarm"
+        else ["manager"]  # type: ignore[union-attr]  # these have frames
     )
     ax = charts.axes(
         ax,
@@ -168,16 +173,16 @@ def manager_timeline(
         size=(7.6, 2.4),
     )
     with charts.style(theme):
-        for start_us, end_us, up, leader in _reigns(trace):
+        for start_us, end_us, live_managers, leader in _iterate_leadership_periods(trace):
             if not leader:
                 ax.axvspan(start_us, end_us, color=colour("grey", theme), alpha=0.25, linewidth=0)
             for row, name in enumerate(names):
-                if name in up:
-                    width, shade = (9, "orange") if name == leader else (2, "muted")
+                if name in live_managers:
+                    width, role = (9, "orange") if name == leader else (2, "muted")
                     ax.plot(
                         [start_us, end_us],
                         [row, row],
-                        color=colour(shade, theme),
+                        color=colour(role, theme),
                         linewidth=width,
                         solid_capstyle="butt",
                     )
@@ -226,67 +231,69 @@ def _find_row(task: Frozen) -> tuple[int, str]:
     return task.slot, "" if task.slot else task.node
 
 
-def _mode(trace: Trace) -> str:
+def _read_mode(trace: Trace) -> str:
     return str(trace.parameters.get("mode", ""))
 
 
-def _pictured(trace: Trace) -> list[Step]:
+def _list_steps_with_frames(trace: Trace) -> list[Step]:
     if trace.system != "swarm" or not len(trace) or trace[0].frame is None:
         raise ScheduleError(f"got a trace of {trace.system!r}, expected a Swarm run with frames")
     return [step for step in trace if step.frame is not None]
 
 
-def _running(frame: Frozen | None, service: str) -> dict[int, int]:
+def _count_running_by_version(frame: Frozen | None, service: str) -> dict[int, int]:
     if frame is None:
         return {}
     counts: dict[int, int] = {}
     for task in frame.more.tasks.values():
-        alive = task.state == "running" and (not task.node or frame.machines[task.node].up)
-        if task.service == service and alive:
+        is_alive = task.state == "running" and (not task.node or frame.machines[task.node].up)
+        if task.service == service and is_alive:
             counts[task.version] = counts.get(task.version, 0) + 1
     return counts
 
 
-def _spans(trace: Trace, service: str) -> Iterator[tuple[Frozen, int, int | None, int, str]]:
+def _iterate_task_spans(
+    trace: Trace, service: str
+) -> Iterator[tuple[Frozen, int, int | None, int, str]]:
     """Yield each task with the times of its assignment, start and end, and its final state."""
-    seen: dict[str, tuple[Frozen, int, int | None]] = {}
-    over: dict[str, None] = {}
-    for step in _pictured(trace):
+    spans: dict[str, tuple[Frozen, int, int | None]] = {}
+    ended_ids: dict[str, None] = {}
+    for step in _list_steps_with_frames(trace):
         for task_id, task in step.frame.more.tasks.items():  # type: ignore[union-attr]  # these have frames
-            if task.service != service or task_id in over or not task.node:
+            if task.service != service or task_id in ended_ids or not task.node:
                 continue
-            _, start_us, run_us = seen.get(task_id, (task, step.time_us, None))
+            _, start_us, run_us = spans.get(task_id, (task, step.time_us, None))
             if run_us is None and task.state == "running":
                 run_us = step.time_us
-            seen[task_id] = (task, start_us, run_us)
+            spans[task_id] = (task, start_us, run_us)
             if STATES[task.state] > STATES["running"]:
-                over[task_id] = None
+                ended_ids[task_id] = None
                 yield task, start_us, run_us, step.time_us, task.state
-    for task_id, (task, start_us, run_us) in seen.items():
-        if task_id not in over:
+    for task_id, (task, start_us, run_us) in spans.items():
+        if task_id not in ended_ids:
             yield task, start_us, run_us, trace.duration_us, task.state
 
 
-def _reigns(trace: Trace) -> Iterator[tuple[int, int, list[str], str]]:
+def _iterate_leadership_periods(trace: Trace) -> Iterator[tuple[int, int, list[str], str]]:
     """Yield the periods in which the managers do not change: start, end, the managers that are up,
     and the leader.
     """
     start_us = 0
-    known = _reign(trace[0].frame)
-    for step in _pictured(trace):
-        now = _reign(step.frame)
-        if now != known:
-            yield start_us, step.time_us, *known
+    previous = _read_managers(trace[0].frame)
+    for step in _list_steps_with_frames(trace):
+        current = _read_managers(step.frame)
+        if current != previous:
+            yield start_us, step.time_us, *previous
             start_us = step.time_us
-            known = now
-    yield start_us, trace.duration_us, *known
+            previous = current
+    yield start_us, trace.duration_us, *previous
 
 
-def _reign(frame: Frozen | None) -> tuple[list[str], str]:
+def _read_managers(frame: Frozen | None) -> tuple[list[str], str]:
     """Return the managers that are up, and the leader (empty if there is none)."""
     if frame is None:
         return [], ""
-    more = frame.more
-    if more.mode == "swarm":
-        return [name for name, manager in more.managers.items() if manager.up], more.leader
-    return (["manager"], "manager") if more.manager else ([], "")
+    swarm = frame.more
+    if swarm.mode == "swarm":
+        return [name for name, manager in swarm.managers.items() if manager.up], swarm.leader
+    return (["manager"], "manager") if swarm.manager else ([], "")

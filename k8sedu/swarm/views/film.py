@@ -52,15 +52,19 @@ def film(
         ScheduleError: the trace is not a Swarm run, or it has no frames.
     """
     expect_run_of(trace, "swarm", made_by="swarm.simulate or swarm.simulate_services")
-    whole = schedule_film(
+    schedule = schedule_film(
         trace, title=title_of(trace), language=language, theme=theme, say=caption, **more
     )
-    marks = (*whole.marks, *_marks(trace))
-    jumps = (*whole.jumps, *_jumps(whole))
-    shown = drawn_upon(
-        whole, trace, lambda frame: _group(frame) if frame.more.mode == "swarm" else _classic(frame)
+    marks = (*schedule.marks, *_build_marks(trace))
+    jumps = (*schedule.jumps, *_build_jumps(schedule))
+    with_managers = drawn_upon(
+        schedule,
+        trace,
+        lambda frame: (
+            _draw_swarm_mode(frame) if frame.more.mode == "swarm" else _draw_classic_swarm(frame)
+        ),
     )
-    return replace(shown, marks=marks, jumps=jumps, legend=(*whole.legend, *LEGEND))
+    return replace(with_managers, marks=marks, jumps=jumps, legend=(*schedule.legend, *LEGEND))
 
 
 play = player_of(film, "play")
@@ -79,16 +83,16 @@ def title_of(trace: Trace) -> Words:
 # -- swarm mode ------------------------------------------------------------------------------------
 
 
-def _group(frame: Frozen) -> Iterator[Shape]:
+def _draw_swarm_mode(frame: Frozen) -> Iterator[Shape]:
     yield bold_text(
         "managers/title", 8, FOOT - 14, Words("managers", "管理者（manager）"), size=LETTERS
     )
     managers = list(frame.more.managers.items())
-    gap = QUEUE_WIDTH / max(len(managers), 1)
+    pitch = QUEUE_WIDTH / max(len(managers), 1)
     for number, (name, manager) in enumerate(managers):
-        x = 8 + gap * (number + 0.5)
-        radius = min(20.0, gap / 2 - 3)
-        yield from _manager(
+        x = 8 + pitch * (number + 0.5)
+        radius = min(20.0, pitch / 2 - 3)
+        yield from _draw_manager(
             name, manager, x, FOOT + 38, radius, is_leader=name == frame.more.leader
         )
     leader = frame.more.leader
@@ -102,10 +106,10 @@ def _group(frame: Frozen) -> Iterator[Shape]:
         text = Words(f"{leader} leads", f"{leader} 领导")
         role = "muted"
     yield body_text("managers/state", 8, FOOT + 80, text, size=LETTERS, fill=role)
-    yield from _unsure(frame)
+    yield from _draw_node_notes(frame)
 
 
-def _manager(
+def _draw_manager(
     name: str, manager: Frozen, x: float, y: float, r: float, *, is_leader: bool
 ) -> Iterator[Shape]:
     number = name.rpartition("-")[2]
@@ -145,7 +149,7 @@ def _manager(
         yield Icon(f"manager/{name}/crown", x, y - r - 8, "crown", size=15, fill="orange", layer=2)
 
 
-def _unsure(frame: Frozen) -> Iterator[Shape]:
+def _draw_node_notes(frame: Frozen) -> Iterator[Shape]:
     """Yield a note on each node that is drained or paused, and on each running node that the
     managers consider down or whose state they do not know.
     """
@@ -153,11 +157,11 @@ def _unsure(frame: Frozen) -> Iterator[Shape]:
         node = frame.more.nodes.get(name)
         if node is None:
             continue
-        word = WORDS.get(node.availability)
-        if word is None and frame.machines[name].up:
-            word = WORDS.get(node.status)
-        if word is not None:
-            yield from remark(f"node/{name}/state", box, word, "orange")
+        note = WORDS.get(node.availability)
+        if note is None and frame.machines[name].up:
+            note = WORDS.get(node.status)
+        if note is not None:
+            yield from remark(f"node/{name}/state", box, note, "orange")
 
 
 WORDS = {
@@ -171,38 +175,38 @@ WORDS = {
 # -- classic ---------------------------------------------------------------------------------------
 
 
-def _classic(frame: Frozen) -> Iterator[Shape]:
-    more = frame.more
+def _draw_classic_swarm(frame: Frozen) -> Iterator[Shape]:
+    swarm = frame.more
     title = Words("manager", "管理者（manager）")
     yield bold_text("managers/title", 8, FOOT - 14, title, size=LETTERS)
-    fill, stroke = ("tint:blue", "blue") if more.manager else ("card", "grey")
+    fill, stroke = ("tint:blue", "blue") if swarm.manager else ("card", "grey")
     box = Rect("manager", 8, FOOT, QUEUE_WIDTH, 48, r=8, fill=fill, stroke=stroke, width=2)
-    if not more.manager:
+    if not swarm.manager:
         yield replace(box, dashed=True)
         x = 8 + QUEUE_WIDTH / 2
         y = FOOT + 24
         yield Icon("manager/cross", x, y, "cross", size=20, fill="muted", layer=2)
-        below = Words("running tasks continue", "运行中的照常运行")
-        yield body_text("managers/state", 8, FOOT + 66, below, size=LETTERS)
+        note = Words("running tasks continue", "运行中的照常运行")
+        yield body_text("managers/state", 8, FOOT + 66, note, size=LETTERS)
     else:
-        known_count = len(more.known)
+        known_count = len(swarm.known)
         host_count = len(frame.machines)
-        known = Words(
+        hosts_text = Words(
             f"knows {known_count} of {plural(host_count, 'host')}",
             f"已知 {known_count}/{host_count} 台主机",
         )
-        rows = TextRow("strategy", more.strategy, 15, weight=600), TextRow("known", known, 34)
+        rows = TextRow("strategy", swarm.strategy, 15, weight=600), TextRow("known", hosts_text, 34)
         yield from named_box(box, *rows, size=LETTERS)
     for name, machine in machine_boxes(list(frame.machines)[:MACHINES]).items():
-        yield from _host(name, machine, frame)
+        yield from _draw_host_notes(name, machine, frame)
 
 
-def _host(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
+def _draw_host_notes(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
     """Yield an eye for a host that the manager knows, crossed out if it considers the host
     unhealthy, and the number of stopped containers.
     """
-    known = frame.more.known.get(name)
-    if known is not None:
+    host_record = frame.more.known.get(name)
+    if host_record is not None:
         x = box.x + 28 + text_width(label_machines(tuple(frame.machines))[name], LETTERS)
         yield Icon(
             f"host/{name}/eye",
@@ -210,10 +214,10 @@ def _host(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
             box.y + 16,
             "eye",
             size=15,
-            fill="blue" if known.healthy else "vermillion",
+            fill="blue" if host_record.healthy else "vermillion",
             layer=3,
         )
-        if not known.healthy:
+        if not host_record.healthy:
             yield Line(
                 f"host/{name}/struck",
                 x - 8,
@@ -233,7 +237,7 @@ def _host(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
 # -- the scrubber ----------------------------------------------------------------------------------
 
 
-def _marks(trace: Trace) -> tuple[Mark, ...]:
+def _build_marks(trace: Trace) -> tuple[Mark, ...]:
     icons = {
         "manager_down": ("cross", Words("manager fails", "管理者失效")),
         "manager_up": ("restart", Words("manager is back", "管理者恢复")),
@@ -243,9 +247,9 @@ def _marks(trace: Trace) -> tuple[Mark, ...]:
     return tuple(Mark(step.time_us, *icons[step.kind]) for step in trace if step.kind in icons)
 
 
-def _jumps(whole: Document) -> tuple[Jump, ...]:
+def _build_jumps(schedule: Document) -> tuple[Jump, ...]:
     kinds = ("manager_down", "manager_up", "become_leader", "leader_lost", "refresh", "engine_lost")
-    steps = tuple(n for n, frame in enumerate(whole.frames) if frame.kind in kinds)
+    steps = tuple(n for n, frame in enumerate(schedule.frames) if frame.kind in kinds)
     return (Jump(Words("manager event", "管理者事件"), steps),) if steps else ()
 
 

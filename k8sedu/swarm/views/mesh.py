@@ -59,16 +59,16 @@ def mesh_film(
         ScheduleError: there are no requests, or too many nodes for a picture.
     """
     if not requests or len(mesh.nodes) > NODES:
-        met = f"got {plural(len(requests), 'request')} and {plural(len(mesh.nodes), 'node')}"
-        raise ScheduleError(f"{met}, expected at least 1 request and at most {NODES} nodes")
-    running = mesh.copy()
-    answered = dict[str, int]()
+        problem = f"got {plural(len(requests), 'request')} and {plural(len(mesh.nodes), 'node')}"
+        raise ScheduleError(f"{problem}, expected at least 1 request and at most {NODES} nodes")
+    mesh_copy = mesh.copy()
+    answer_counts = dict[str, int]()
     frames = list[Frame]()
     routes = []
     for node, port in requests:
-        route = running.request(node, port)
+        route = mesh_copy.request(node, port)
         routes.append(route)
-        for kind, scene in _scenes(running, route, port, answered):
+        for kind, scene in _build_request_scenes(mesh_copy, route, port, answer_counts):
             frames.append(Frame(len(frames) * STEP_US, kind, node, scene))
     title = Words(
         "Routing mesh: every node answers on the service's port",
@@ -123,47 +123,67 @@ def mesh_of(frame: Frozen) -> Mesh:
 # -- one request -----------------------------------------------------------------------------------
 
 
-def _scenes(
-    mesh: Mesh, route: Route, port: int, answered: dict[str, int]
+def _build_request_scenes(
+    mesh: Mesh, route: Route, port: int, answer_counts: dict[str, int]
 ) -> Iterator[tuple[str, Scene]]:
     """Yield the scenes of a request: the client, every hop, and the answer."""
-    here = _places(mesh)
-    start = Words(
+    positions = _locate_hops(mesh)
+    request_caption = Words(
         f"**A request to {route.entered}:{port}.** Any node can accept it.",
         f"**请求 {route.entered}:{port}。** 任何节点都可以。",
     )
-    yield "request", _scene(mesh, start, (WIDTH / 2, CLIENT_Y + 30), None, answered)
+    yield (
+        "request",
+        _build_scene(mesh, request_caption, (WIDTH / 2, CLIENT_Y + 30), None, answer_counts),
+    )
     for hop in route.hops:
-        at = here[f"{hop.place} ingress" if hop.rule == "VXLAN" else hop.place]
-        yield "hop", _scene(mesh, hop.says, at, hop, answered)
-    last = route.hops[-1]
+        position = positions[f"{hop.place} ingress" if hop.rule == "VXLAN" else hop.place]
+        yield "hop", _build_scene(mesh, hop.says, position, hop, answer_counts)
+    last_hop = route.hops[-1]
     if route.backend is None:
         return
-    answered[route.backend.name] = answered.get(route.backend.name, 0) + 1
-    back = Words(
+    answer_counts[route.backend.name] = answer_counts.get(route.backend.name, 0) + 1
+    reply_caption = Words(
         f"**The reply takes the same path back.** To the client, it comes from {route.entered}.",
         f"**应答原路返回。** 在客户端看来，它来自 {route.entered}。",
     )
-    yield "answer", _scene(mesh, back, (WIDTH / 2, CLIENT_Y + 30), last, answered, is_answer=True)
+    yield (
+        "answer",
+        _build_scene(
+            mesh, reply_caption, (WIDTH / 2, CLIENT_Y + 30), last_hop, answer_counts, is_answer=True
+        ),
+    )
 
 
-def _scene(
+def _build_scene(
     mesh: Mesh,
-    says: Words,
-    at: Point,
+    caption: Words,
+    packet_position: Point,
     hop: Hop | None,
-    answered: dict[str, int],
+    answer_counts: dict[str, int],
     *,
     is_answer: bool = False,
 ) -> Scene:
-    shapes = [*_client(mesh), *_network(mesh), *_nodes(mesh, answered)]
-    token = (
+    shapes = [
+        *_draw_client(mesh),
+        *_draw_ingress_network(mesh),
+        *_draw_nodes_and_tasks(mesh, answer_counts),
+    ]
+    token_style = (
         {"fill": "paper", "stroke": "good", "icon": "plus"}
         if is_answer
         else {"fill": "vermillion", "icon": None}
     )
     shapes.append(
-        Token("packet", *at, r=11, tail=0, layer=9, label=Words("the packet", "数据包"), **token)
+        Token(
+            "packet",
+            *packet_position,
+            r=11,
+            tail=0,
+            layer=9,
+            label=Words("the packet", "数据包"),
+            **token_style,
+        )
     )
     if hop is not None and not is_answer:
         shapes.append(
@@ -173,13 +193,13 @@ def _scene(
         )
         if hop.rule:
             shapes.append(muted_right("packet/rule", WIDTH - 12, LINE_Y, hop.rule, size=14))
-    return Scene(shapes=tuple(shapes), caption=says, width=WIDTH, height=HEIGHT, card_width=0)
+    return Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=HEIGHT, card_width=0)
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _boxes(mesh: Mesh) -> dict[str, tuple[float, float]]:
+def _lay_out_nodes(mesh: Mesh) -> dict[str, tuple[float, float]]:
     """Map each node to the left edge and the width of its box."""
     gap = 18.0
     width = min(190.0, (WIDTH - 24 - gap * (len(mesh.nodes) - 1)) / len(mesh.nodes))
@@ -187,46 +207,46 @@ def _boxes(mesh: Mesh) -> dict[str, tuple[float, float]]:
     return {name: (left + number * (width + gap), width) for number, name in enumerate(mesh.nodes)}
 
 
-def _tasks(mesh: Mesh) -> dict[str, tuple[Point, str]]:
+def _lay_out_tasks(mesh: Mesh) -> dict[str, tuple[Point, str]]:
     """Map each task to its position and to the color role of its service."""
     positions: dict[str, tuple[Point, str]] = {}
-    for name, (x, width) in _boxes(mesh).items():
-        mine = [
+    for name, (x, width) in _lay_out_nodes(mesh).items():
+        node_tasks = [
             (backend.name, ROLES[number % len(ROLES)])
             for number, published in enumerate(mesh.services.values())
             for backend in published.backends
             if backend.node == name
         ]
-        mine = list(dict.fromkeys(mine))
-        for number, (task, role) in enumerate(mine):
+        node_tasks = list(dict.fromkeys(node_tasks))
+        for number, (task, role) in enumerate(node_tasks):
             row, column = divmod(number, 2)
-            columns = min(2, len(mine) - 2 * row)
+            columns = min(2, len(node_tasks) - 2 * row)
             task_x = x + width * (column + 0.5) / columns
-            task_y = TASK_Y - 16 + 40 * row if len(mine) > 2 else TASK_Y
+            task_y = TASK_Y - 16 + 40 * row if len(node_tasks) > 2 else TASK_Y
             positions[task] = ((task_x, task_y), role)
     return positions
 
 
-def _places(mesh: Mesh) -> dict[str, Point]:
+def _locate_hops(mesh: Mesh) -> dict[str, Point]:
     """Return the positions of all hops: the nodes' ports, their parts of the network, and the
     tasks.
     """
     points: dict[str, Point] = {}
-    for name, (x, width) in _boxes(mesh).items():
+    for name, (x, width) in _lay_out_nodes(mesh).items():
         points[name] = (x + width / 2, PORT_Y)
         points[f"{name} ingress"] = (x + width / 2, INGRESS_Y)
-    points |= {task: (x, y - 30) for task, ((x, y), _) in _tasks(mesh).items()}
+    points |= {task: (x, y - 30) for task, ((x, y), _) in _lay_out_tasks(mesh).items()}
     return points
 
 
-def _client(mesh: Mesh) -> Iterator[Shape]:
+def _draw_client(mesh: Mesh) -> Iterator[Shape]:
     yield Icon("client", WIDTH / 2 - 12, CLIENT_Y, "person", size=28, fill="ink")
     yield muted_text("client/address", WIDTH / 2 + 12, CLIENT_Y, mesh.client, size=LETTERS)
 
 
-def _network(mesh: Mesh) -> Iterator[Shape]:
+def _draw_ingress_network(mesh: Mesh) -> Iterator[Shape]:
     """Yield the network that connects all nodes."""
-    boxes = list(_boxes(mesh).values())
+    boxes = list(_lay_out_nodes(mesh).values())
     first_x, _ = boxes[0]
     last_x, last_width = boxes[-1]
     left = first_x - 8
@@ -246,13 +266,13 @@ def _network(mesh: Mesh) -> Iterator[Shape]:
     yield muted_text("ingress/text", left + 14, INGRESS_Y + 30, text, size=LETTERS, layer=3)
 
 
-def _nodes(mesh: Mesh, answered: dict[str, int]) -> Iterator[Shape]:
-    for name, (x, width) in _boxes(mesh).items():
-        yield from _node(mesh, name, x, width, is_up=name not in mesh.down)
-    for task, ((x, y), role) in _tasks(mesh).items():
+def _draw_nodes_and_tasks(mesh: Mesh, answer_counts: dict[str, int]) -> Iterator[Shape]:
+    for name, (x, width) in _lay_out_nodes(mesh).items():
+        yield from _draw_node(mesh, name, x, width, is_up=name not in mesh.down)
+    for task, ((x, y), role) in _lay_out_tasks(mesh).items():
         yield Circle(f"task/{task}", x, y, 19, fill=f"tint:{role}", stroke=role, width=2, layer=3)
         yield Label(f"task/{task}/name", x, y, task.rpartition(".")[2], weight=600, layer=4)
-        count = answered.get(task, 0)
+        count = answer_counts.get(task, 0)
         yield Label(
             f"task/{task}/count",
             x,
@@ -264,33 +284,40 @@ def _nodes(mesh: Mesh, answered: dict[str, int]) -> Iterator[Shape]:
         )
 
 
-def _node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iterator[Shape]:
-    own = f"node/{name}"
+def _draw_node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iterator[Shape]:
+    shape_id = f"node/{name}"
     label = label_mesh(mesh)[name]
     address = mesh.nodes[name]
-    is_beside = widest(label, weight=600) + widest(address) + 24 <= width
-    place = (x, TOP, width, BOTTOM - TOP)
+    fits_one_line = widest(label, weight=600) + widest(address) + 24 <= width
+    bounds = (x, TOP, width, BOTTOM - TOP)
     opacity = 1.0 if is_up else 0.6
     box = Rect(
-        own, *place, r=8, fill="card", stroke="line", dashed=not is_up, opacity=opacity, label=name
+        shape_id,
+        *bounds,
+        r=8,
+        fill="card",
+        stroke="line",
+        dashed=not is_up,
+        opacity=opacity,
+        label=name,
     )
     name_row = TextRow("name", label, 40 if is_up else BOTTOM - TOP - 14, left=10, weight=600)
-    address_row = TextRow("address", address, 40 if is_beside else 58, right=10, fill="muted")
+    address_row = TextRow("address", address, 40 if fits_one_line else 58, right=10, fill="muted")
     yield from named_box(box, name_row, address_row)
     if not is_up:
-        at = x + width / 2, TASK_Y
-        yield Icon(f"{own}/cross", *at, "cross", size=30, fill="muted", layer=4)
+        center = x + width / 2, TASK_Y
+        yield Icon(f"{shape_id}/cross", *center, "cross", size=30, fill="muted", layer=4)
         return
     ports = [(port, ROLES[number % len(ROLES)]) for number, port in enumerate(mesh.services)][:3]
     port_width = min(64.0, (width - 12) / max(len(ports), 1))
     for number, (port, role) in enumerate(ports):
         left = x + width / 2 + port_width * (number - len(ports) / 2)
         port_bounds = left + 2, TOP - 11, port_width - 4, 22
-        port_box = Rect(f"{own}/port/{port}", *port_bounds, r=11, fill=role, layer=4)
+        port_box = Rect(f"{shape_id}/port/{port}", *port_bounds, r=11, fill=role, layer=4)
         port_row = TextRow("text", f":{port}", weight=600, fill=f"on:{role}")
         yield from named_box(port_box, port_row, size=LETTERS)
     middle = x + width / 2
-    yield Line(f"{own}/way", middle, TOP + 52, middle, INGRESS_Y - 17, layer=1)
+    yield Line(f"{shape_id}/way", middle, TOP + 52, middle, INGRESS_Y - 17, layer=1)
 
 
 LEGEND = (

@@ -45,8 +45,8 @@ def mesh_lecture(mesh: Mesh, routes: Sequence[Route], title: str | Words) -> Doc
         for kind in (("ask", "choose", "answer") if route.backend else ("ask", "refused"))
     ]
     points = [
-        Point(place, PARTS[kind], _says(route, kind, number), kind, subject=str(number))
-        for place, (kind, route, number) in enumerate(steps)
+        Point(position, PARTS[kind], _write_caption(route, kind, number), kind, subject=str(number))
+        for position, (kind, route, number) in enumerate(steps)
     ]
     points[0] = points[0]._replace(role="opening")
     points[-1] = points[-1]._replace(role="ending")
@@ -54,7 +54,7 @@ def mesh_lecture(mesh: Mesh, routes: Sequence[Route], title: str | Words) -> Doc
     for number, point in enumerate(choose_steps(points)):
         kind, route, _ = steps[point.place]
         scene = picture(
-            tuple(_picture(mesh, route, kind)), label_mesh(mesh).rewrite(point.full_caption)
+            tuple(_draw_slide(mesh, route, kind)), label_mesh(mesh).rewrite(point.full_caption)
         )
         frames.append(Frame(number * STEP_US, kind, route.entered, scene, is_key=True))
     return lecture(title, frames)
@@ -62,83 +62,87 @@ def mesh_lecture(mesh: Mesh, routes: Sequence[Route], title: str | Words) -> Doc
 
 def label_mesh(mesh: Mesh) -> Labels:
     """Return the labels of the nodes and the tasks, for the page and for slides."""
-    tasks = (backend.name for each in mesh.services.values() for backend in each.backends)
+    tasks = (backend.name for service in mesh.services.values() for backend in service.backends)
     return Labels(
         label_names(tasks, TASK_W - 16, 28) | label_names(mesh.nodes, 136, 30, weight=600)
     )
 
 
-def _says(route: Route, kind: str, request: int) -> Words:
-    entered = route.entered
+def _write_caption(route: Route, kind: str, request_index: int) -> Words:
+    entry_node = route.entered
     backend = route.backend
     if kind == "ask":
-        if request:
-            return Words(f"**Now a client calls {entered}.**", f"**现在客户端访问 {entered}。**")
+        if request_index:
+            return Words(
+                f"**Now a client calls {entry_node}.**", f"**现在客户端访问 {entry_node}。**"
+            )
         return Words(
-            f"**A client calls {entered}.** Does the service run there?",
-            f"**客户端访问 {entered}。**服务在那里运行吗？",
+            f"**A client calls {entry_node}.** Does the service run there?",
+            f"**客户端访问 {entry_node}。**服务在那里运行吗？",
         )
     if backend is None:
         return beginning(route.hops[-1].says)
     if kind == "answer":
         return Words(
-            f"**The reply comes from {entered}.** The client sees no other node.",
-            f"**应答来自 {entered}。**客户端看不到别的节点。",
+            f"**The reply comes from {entry_node}.** The client sees no other node.",
+            f"**应答来自 {entry_node}。**客户端看不到别的节点。",
         )
-    if backend.node == entered:
+    if backend.node == entry_node:
         return Words(
-            f"**{entered} chooses {backend.name},** which runs here.",
-            f"**{entered} 选中 {backend.name}，**它就在本节点。",
+            f"**{entry_node} chooses {backend.name},** which runs here.",
+            f"**{entry_node} 选中 {backend.name}，**它就在本节点。",
         )
     return Words(
-        f"**{entered} chooses {backend.name},** and sends the packet to {backend.node}.",
-        f"**{entered} 选中 {backend.name}，**把数据包转给 {backend.node}。",
+        f"**{entry_node} chooses {backend.name},** and sends the packet to {backend.node}.",
+        f"**{entry_node} 选中 {backend.name}，**把数据包转给 {backend.node}。",
     )
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
+def _draw_slide(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
     names = list(mesh.nodes)
     pitch = (HEIGHT - 20) / len(names)
     rows = {name: 10 + pitch * (number + 0.5) for number, name in enumerate(names)}
     role = "green" if kind == "answer" else "orange"
-    port = _port(mesh, route)
-    side = Words("from", "来自") if kind == "answer" else Words("to", "去往")
-    peer = Words(f"{side.en} {route.entered}", f"{side.zh} {route.entered}")
+    port = _find_published_port(mesh, route)
+    direction = Words("from", "来自") if kind == "answer" else Words("to", "去往")
+    peer = Words(f"{direction.en} {route.entered}", f"{direction.zh} {route.entered}")
     card = (label_mesh(mesh).rewrite(peer), Words(f"port {port}", f"端口 {port}"))
     yield from client(Words("client", "客户端"), card, role=role)
     if kind in {"ask", "answer"}:
         box = (CLIENT_X - CARD_W / 2, CARD_Y - CARD_H / 2, CARD_W, CARD_H)
         yield halo_box("halo", box, role)
     for name, y in rows.items():
-        is_lit = name == route.entered and kind != "ask"
-        yield from _node(mesh, name, (y, min(112.0, pitch - 12)), port, is_highlighted=is_lit)
+        is_highlighted = name == route.entered and kind != "ask"
+        yield from _draw_node(
+            mesh, name, (y, min(112.0, pitch - 12)), port, is_highlighted=is_highlighted
+        )
     if kind == "ask" or route.entered not in rows:
         return
     y = rows[route.entered]
-    ends = [("way/in", (CLIENT_X + CARD_W / 2, CARD_Y), (PORT_X - 4, y))]
-    place = _task_place(mesh, route)
-    if route.backend is not None and place is not None:
-        x = TASK_X + (TASK_W + 8) * place
+    arrows = [("way/in", (CLIENT_X + CARD_W / 2, CARD_Y), (PORT_X - 4, y))]
+    column = _find_backend_column(mesh, route)
+    if route.backend is not None and column is not None:
+        x = TASK_X + (TASK_W + 8) * column
         task_y = rows[route.backend.node]
-        ends.append(("way/out", (PORT_X + PORT_W, y), (x - 4, task_y)))
+        arrows.append(("way/out", (PORT_X + PORT_W, y), (x - 4, task_y)))
         if kind == "choose":
             yield halo_box("halo", (x, task_y - 27, TASK_W, 54), "blue")
-    for name, start, end in ends:
+    for name, start, end in arrows:
         tail, head = (end, start) if kind == "answer" else (start, end)
         yield way(name, tail, head, role=role)
 
 
-def _port(mesh: Mesh, route: Route) -> int:
+def _find_published_port(mesh: Mesh, route: Route) -> int:
     """Return the published port that the client called."""
-    first = route.hops[0].packet
-    known = {published.vip: port for port, published in mesh.services.items()}
-    return known.get(first.destination, first.destination_port)
+    packet = route.hops[0].packet
+    ports_by_vip = {published.vip: port for port, published in mesh.services.items()}
+    return ports_by_vip.get(packet.destination, packet.destination_port)
 
 
-def _tasks(mesh: Mesh, node: str) -> list[str]:
+def _list_node_tasks(mesh: Mesh, node: str) -> list[str]:
     names = [
         backend.name
         for published in mesh.services.values()
@@ -148,26 +152,26 @@ def _tasks(mesh: Mesh, node: str) -> list[str]:
     return list(dict.fromkeys(names))[:MOST_TASKS]
 
 
-def _task_place(mesh: Mesh, route: Route) -> int | None:
+def _find_backend_column(mesh: Mesh, route: Route) -> int | None:
     if route.backend is None:
         return None
-    tasks = _tasks(mesh, route.backend.node)
+    tasks = _list_node_tasks(mesh, route.backend.node)
     return tasks.index(route.backend.name) if route.backend.name in tasks else None
 
 
-def _node(
+def _draw_node(
     mesh: Mesh, name: str, span: tuple[float, float], port: int, *, is_highlighted: bool
 ) -> Iterator[Shape]:
     """Draw a node as a row: its name, the published port, and its tasks."""
-    y, high = span
-    own = f"node/{name}"
+    y, height = span
+    shape_id = f"node/{name}"
     is_down = name in mesh.down
     yield Rect(
-        own,
+        shape_id,
         LEFT,
-        y - high / 2,
+        y - height / 2,
         WIDE,
-        high,
+        height,
         r=16,
         fill="card",
         stroke="grey" if is_down else "muted",
@@ -177,19 +181,19 @@ def _node(
     )
     labels = label_mesh(mesh)
     yield bold_right(
-        f"{own}/name", LEFT + WIDE - 14, y, labels[name], size=30, label=labels.tooltip(name)
+        f"{shape_id}/name", LEFT + WIDE - 14, y, labels[name], size=30, label=labels.tooltip(name)
     )
     if is_down:
-        yield body_text(f"{own}/down", TASK_X, y, Words("failed", "已失效"), size=28)
+        yield body_text(f"{shape_id}/down", TASK_X, y, Words("failed", "已失效"), size=28)
         return
     yield value(
-        f"{own}/port",
+        f"{shape_id}/port",
         (PORT_X + PORT_W / 2, y),
         PORT_W,
         Words(f"port {port}", f"端口 {port}"),
         role="orange",
         is_settled=is_highlighted,
     )
-    for number, task in enumerate(_tasks(mesh, name)):
-        at = (TASK_X + (TASK_W + 8) * number + TASK_W / 2, y)
-        yield value(f"task/{task}", at, TASK_W, labels[task], role="blue", is_settled=True)
+    for number, task in enumerate(_list_node_tasks(mesh, name)):
+        center = (TASK_X + (TASK_W + 8) * number + TASK_W / 2, y)
+        yield value(f"task/{task}", center, TASK_W, labels[task], role="blue", is_settled=True)

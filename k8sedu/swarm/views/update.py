@@ -89,8 +89,8 @@ def update_film(
         ScheduleError: the trace is not a run of swarm mode, has no frames, or does not contain the
             service.
     """
-    name = _service(trace, service)
-    steps = _steps(trace, name)
+    name = _choose_service(trace, service)
+    steps = _select_steps(trace, name)
     versions = sorted(
         {
             task.version
@@ -101,17 +101,17 @@ def update_film(
         }
     )
     frames = tuple(_build_frames(steps, name, versions))
-    changed = tuple(
+    turning_points = tuple(
         number for number, frame in enumerate(frames) if frame.kind in {"update_status", "fail"}
     )
     title = Words(f"The service {name}: a rolling update", f"服务 {name}：滚动更新")
     failure = Words("a task fails", "任务失败")
     marks = tuple(Mark(step.time_us, "cross", failure) for step in steps if step.kind == "fail")
-    jumps = (Jump(Words("turn", "转折"), changed),) if changed else ()
+    jumps = (Jump(Words("turn", "转折"), turning_points),) if turning_points else ()
     return Document(
         title=title,
         frames=frames,
-        bands=tuple(_bands(steps, name)),
+        bands=tuple(_build_status_bands(steps, name)),
         marks=marks,
         jumps=jumps,
         legend=LEGEND,
@@ -136,9 +136,9 @@ def update_scene(
         (task_id, task) for task_id, task in frame.more.tasks.items() if task.service == service
     ]
     shapes = [
-        *_heads(versions, tasks),
-        *_rows(tasks, list(versions)[-COLUMNS:], frame),
-        *_panel(frame, service, versions, tasks),
+        *_draw_column_headings(versions, tasks),
+        *_draw_slot_rows(tasks, list(versions)[-COLUMNS:], frame),
+        *_draw_panel(frame, service, versions, tasks),
     ]
     return Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=HEIGHT, card_width=0)
 
@@ -154,7 +154,7 @@ def _build_frames(steps: list[Step], service: str, versions: Sequence[int]) -> I
             )
 
 
-def _service(trace: Trace, name: str) -> str:
+def _choose_service(trace: Trace, name: str) -> str:
     """Return the service to show: the named one, else the first updated, else the first created."""
     if (
         trace.system != "swarm"
@@ -171,43 +171,43 @@ def _service(trace: Trace, name: str) -> str:
         for step in trace.where("submit")
         if step.detail.get("order") == "update"
     ]
-    known = [
+    created = [
         step.detail.job for step in trace.where("submit") if step.detail.get("order") == "create"
     ]
-    chosen = name or next(iter([*updated, *known]), "")
-    if chosen not in known:
+    service = name or next(iter([*updated, *created]), "")
+    if service not in created:
         raise ScheduleError(
-            f"the trace has no service {chosen!r}{choices(known, nothing='it has no services')}"
+            f"the trace has no service {service!r}{choices(created, nothing='it has no services')}"
         )
-    return chosen
+    return service
 
 
-def _steps(trace: Trace, service: str) -> list[Step]:
+def _select_steps(trace: Trace, service: str) -> list[Step]:
     """Return the steps that affect the service, starting shortly before the first update."""
-    mine = [step for step in trace if step.kind in KINDS and _concerns(step, service)]
-    first = next(
-        (number for number, step in enumerate(mine) if step.detail.get("order") == "update"), 0
+    steps = [step for step in trace if step.kind in KINDS and _concerns_service(step, service)]
+    first_update = next(
+        (number for number, step in enumerate(steps) if step.detail.get("order") == "update"), 0
     )
-    return mine[max(0, first - 2) :]
+    return steps[max(0, first_update - 2) :]
 
 
-def _concerns(step: Step, service: str) -> bool:
+def _concerns_service(step: Step, service: str) -> bool:
     name = step.detail.get("task", step.detail.get("service", step.detail.get("job", "")))
     # The names of tasks and jobs start with the service's name: web.1, web/1, web@2.
     return not name or name.split(".")[0].split("/")[0].split("@")[0] == service
 
 
-def _bands(steps: list[Step], service: str) -> Iterator[Band]:
+def _build_status_bands(steps: list[Step], service: str) -> Iterator[Band]:
     """Yield a section of the scrubber for each status of the update."""
-    turns = [
+    changes = [
         (step.time_us, step.detail.status)
         for step in steps
         if step.kind == "update_status" and step.actor == service
     ]
-    if not turns:  # without a leader among the managers, the update never begins
+    if not changes:  # without a leader among the managers, the update never begins
         return
-    end_times_us = [*(time_us for time_us, _ in turns[1:]), steps[-1].time_us]
-    for (start_us, status), end_us in zip(turns, end_times_us, strict=True):
+    end_times_us = [*(time_us for time_us, _ in changes[1:]), steps[-1].time_us]
+    for (start_us, status), end_us in zip(changes, end_times_us, strict=True):
         yield Band(
             start_us, end_us, SHORT[status], BANDS[status], faint=status.endswith("completed")
         )
@@ -216,25 +216,29 @@ def _bands(steps: list[Step], service: str) -> Iterator[Band]:
 # -- slots -----------------------------------------------------------------------------------------
 
 
-def _role(version: int) -> str:
+def _choose_version_color(version: int) -> str:
     return ROLES[(version - 1) % len(ROLES)]
 
 
-def _column(number: int, count: int) -> tuple[float, float]:
+def _locate_column(number: int, count: int) -> tuple[float, float]:
     """Return the left edge and width of a version's column."""
     width = (PANEL - 30 - LEFT) / max(count, 2)
     return LEFT + width * number, width - 14
 
 
-def _heads(versions: Sequence[int], tasks: list[tuple[str, Frozen]]) -> Iterator[Shape]:
+def _draw_column_headings(
+    versions: Sequence[int], tasks: list[tuple[str, Frozen]]
+) -> Iterator[Shape]:
     yield bold_text("head/slot", 12, 24, Words("slot", "槽位"))
-    shown = list(versions)[-COLUMNS:]
-    for number, version in enumerate(shown):
-        x, width = _column(number, len(shown))
+    visible_versions = list(versions)[-COLUMNS:]
+    for number, version in enumerate(visible_versions):
+        x, width = _locate_column(number, len(visible_versions))
         count = sum(task.version == version and task.state == "running" for _, task in tasks)
         text = Words(f"version {version}: {count} running", f"版本 {version}：{count} 个运行")
         yield Label(f"head/{version}", x + width / 2, 24, text, weight=600, fill="ink")
-        yield Rect(f"head/{version}/line", x, 38, width, 4, r=2, fill=_role(version))
+        yield Rect(
+            f"head/{version}/line", x, 38, width, 4, r=2, fill=_choose_version_color(version)
+        )
 
 
 def _find_row(task: Frozen) -> tuple[int, str]:
@@ -242,11 +246,13 @@ def _find_row(task: Frozen) -> tuple[int, str]:
     return task.slot, "" if task.slot else task.node
 
 
-def _rows(tasks: list[tuple[str, Frozen]], versions: list[int], frame: Frozen) -> Iterator[Shape]:
-    places = sorted({_find_row(task) for _, task in tasks})[:ROWS]
-    height = min(56.0, (HEIGHT - TOP - 8) / max(len(places), 1))
+def _draw_slot_rows(
+    tasks: list[tuple[str, Frozen]], versions: list[int], frame: Frozen
+) -> Iterator[Shape]:
+    row_keys = sorted({_find_row(task) for _, task in tasks})[:ROWS]
+    height = min(56.0, (HEIGHT - TOP - 8) / max(len(row_keys), 1))
     labels = label_nodes(frame)
-    for row, (slot, node) in enumerate(places):
+    for row, (slot, node) in enumerate(row_keys):
         y = TOP + height * row
         name = str(slot) if slot else node
         yield bold_text(
@@ -256,97 +262,103 @@ def _rows(tasks: list[tuple[str, Frozen]], versions: list[int], frame: Frozen) -
             f"slot/{name}/line", 12, y + height, PANEL - 40, y + height, stroke="line", width=1
         )
         for number, version in enumerate(versions):
-            here = [
+            cell_tasks = [
                 (task_id, task)
                 for task_id, task in tasks
                 if task.version == version and _find_row(task) == (slot, node)
             ]
-            if here:
-                x, width = _column(number, len(versions))
-                newest_id, newest = here[-1]
-                yield from _pill(pill(newest_id, newest, frame), x, y + 5, width, height - 10)
+            if cell_tasks:
+                x, width = _locate_column(number, len(versions))
+                newest_id, newest = cell_tasks[-1]
+                yield from _draw_pill(pill(newest_id, newest, frame), x, y + 5, width, height - 10)
 
 
 def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
     """Return how a task is drawn, which depends on its actual and its desired state."""
-    where = label_nodes(frame)[task.node] or "–"
-    role = _role(task.version)
-    lost = bool(task.node) and task.node in frame.machines and not frame.machines[task.node].up
-    if task.state in {"failed", "rejected"} or (lost and STATES[task.state] <= STATES["running"]):
+    node_label = label_nodes(frame)[task.node] or "–"
+    role = _choose_version_color(task.version)
+    is_node_down = (
+        bool(task.node) and task.node in frame.machines and not frame.machines[task.node].up
+    )
+    if task.state in {"failed", "rejected"} or (
+        is_node_down and STATES[task.state] <= STATES["running"]
+    ):
         return Pill(
             task_id,
             "vermillion",
-            Words(f"{where} failed", f"{where} 失败"),
+            Words(f"{node_label} failed", f"{node_label} 失败"),
             is_full=False,
             is_dashed=True,
             icon="cross",
         )
     if STATES[task.state] > STATES["running"]:
-        ended = Words(f"{where} {task.state}", f"{where} {ENDED.get(task.state, task.state)}")
+        ended = Words(
+            f"{node_label} {task.state}", f"{node_label} {ENDED.get(task.state, task.state)}"
+        )
         return Pill(task_id, "grey", ended, is_full=False, is_dashed=True)
     if task.state == "running":
-        stopping = STATES[task.desired] > STATES["running"]
-        word = Words("stops", "正在停止") if stopping else Words("runs", "运行中")
+        is_stopping = STATES[task.desired] > STATES["running"]
+        state_text = Words("stops", "正在停止") if is_stopping else Words("runs", "运行中")
         return Pill(
             task_id,
             role,
-            Words(f"{where} {word.en}", f"{where} {word.zh}"),
-            is_full=not stopping,
+            Words(f"{node_label} {state_text.en}", f"{node_label} {state_text.zh}"),
+            is_full=not is_stopping,
             is_dashed=False,
         )
-    word = Words(task.state, UNDER_WAY.get(task.state, task.state))
+    state_text = Words(task.state, UNDER_WAY.get(task.state, task.state))
     return Pill(
         task_id,
         role,
-        Words(f"{where} {word.en}", f"{where} {word.zh}"),
+        Words(f"{node_label} {state_text.en}", f"{node_label} {state_text.zh}"),
         is_full=False,
         is_dashed=True,
     )
 
 
-def _pill(drawn: Pill, x: float, y: float, w: float, h: float) -> Iterator[Shape]:
-    grey = drawn.role == "grey"
-    own = f"task/{drawn.task_id}"
-    if drawn.is_full:
-        fill = drawn.role
-        ink = f"on:{drawn.role}"
-    elif grey:
+def _draw_pill(style: Pill, x: float, y: float, w: float, h: float) -> Iterator[Shape]:
+    has_ended = style.role == "grey"
+    shape_id = f"task/{style.task_id}"
+    if style.is_full:
+        fill = style.role
+        ink = f"on:{style.role}"
+    elif has_ended:
         fill = "card"
         ink = "muted"
     else:
-        fill = f"tint:{drawn.role}"
+        fill = f"tint:{style.role}"
         ink = "ink"
     box = Rect(
-        own,
+        shape_id,
         x,
         y,
         w,
         h,
         r=min(10, h / 2),
         fill=fill,
-        stroke="line" if grey else drawn.role,
+        stroke="line" if has_ended else style.role,
         width=2,
-        dashed=drawn.is_dashed,
+        dashed=style.is_dashed,
         layer=1,
-        opacity=0.6 if grey else 1.0,
+        opacity=0.6 if has_ended else 1.0,
     )
-    yield from named_box(box, TextRow("text", drawn.text, fill=ink))
-    if drawn.icon:
-        place = x + 16, y + h / 2
-        yield Icon(f"{own}/icon", *place, drawn.icon, size=13, fill="vermillion", layer=2)
+    yield from named_box(box, TextRow("text", style.text, fill=ink))
+    if style.icon:
+        center = x + 16, y + h / 2
+        yield Icon(f"{shape_id}/icon", *center, style.icon, size=13, fill="vermillion", layer=2)
 
 
 # -- the panel -------------------------------------------------------------------------------------
 
 
-def _panel(
+def _draw_panel(
     frame: Frozen, name: str, versions: Sequence[int], tasks: list[tuple[str, Frozen]]
 ) -> Iterator[Shape]:
     service = frame.more.services.get(name)
     if service is None:
         return
     role = BANDS.get(service.status, "grey")
-    words = SHORT.get(service.status, Words("no update", "没有更新"))
+    status_text = SHORT.get(service.status, Words("no update", "没有更新"))
     failed = str(sum(task.state in {"failed", "rejected"} for _, task in tasks))
     target = Words(
         f"{service.replicas} × version {service.version}",
@@ -366,15 +378,17 @@ def _panel(
         top = 160 + 28 * number
         rows.append(TextRow(f"line/{number}", label, top, left=16, fill="muted"))
         rows.append(TextRow(f"line/{number}/value", value, top, right=16, weight=600))
-    panel = PANEL, 12, WIDTH - PANEL - 8, 246
-    yield from named_box(Rect("panel", *panel, r=8, fill="card", stroke="line"), *rows)
-    place = PANEL + 16, 54, WIDTH - PANEL - 40, 28
-    status = Rect("panel/status", *place, r=14, fill=f"tint:{role}", stroke=role, width=2, layer=1)
-    yield from named_box(status, TextRow("text", words, weight=600))
-    yield from _bar(service, versions, tasks)
+    panel_bounds = PANEL, 12, WIDTH - PANEL - 8, 246
+    yield from named_box(Rect("panel", *panel_bounds, r=8, fill="card", stroke="line"), *rows)
+    status_bounds = PANEL + 16, 54, WIDTH - PANEL - 40, 28
+    status = Rect(
+        "panel/status", *status_bounds, r=14, fill=f"tint:{role}", stroke=role, width=2, layer=1
+    )
+    yield from named_box(status, TextRow("text", status_text, weight=600))
+    yield from _draw_running_bar(service, versions, tasks)
 
 
-def _bar(
+def _draw_running_bar(
     service: Frozen, versions: Sequence[int], tasks: list[tuple[str, Frozen]]
 ) -> Iterator[Shape]:
     """Yield the running tasks as a bar in the colors of their versions; the outline shows the
@@ -393,13 +407,20 @@ def _bar(
     yield muted_text("panel/serve", x, 102, Words("running tasks", "运行中的任务"))
     yield bold_right("panel/serve/count", x + width, 102, f"{sum(running.values())}/{desired}")
     yield Rect("panel/bar", x, 116, width, 22, r=4, fill="paper", stroke="line")
-    unit = width / max(desired, sum(running.values()))
+    task_width = width / max(desired, sum(running.values()))
     left = x
     for version, count in running.items():
         yield Rect(
-            f"panel/bar/{version}", left, 116, unit * count, 22, r=0, fill=_role(version), layer=1
+            f"panel/bar/{version}",
+            left,
+            116,
+            task_width * count,
+            22,
+            r=0,
+            fill=_choose_version_color(version),
+            layer=1,
         )
-        left += unit * count
+        left += task_width * count
 
 
 SHORT = {

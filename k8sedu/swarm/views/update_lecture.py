@@ -53,26 +53,31 @@ def update_lecture(steps: Sequence[Step], service: str, title: str | Words) -> D
     """Return the update of a service as slides, which show the steps at which a version starts or
     fails.
     """
-    shown = [step for step in steps if step.frame is not None]
-    tasks = [task for step in shown for task in _tasks(step.expect_frame(), service)]
-    slots = sorted({_slot(task) for task in tasks})[:MOST_SLOTS]
-    story = choose_update_steps(shown, service)
-    frames = [_frame(shown[each.place], service, slots, each.full_caption) for each in story]
+    framed_steps = [step for step in steps if step.frame is not None]
+    tasks = [
+        task for step in framed_steps for task in _list_service_tasks(step.expect_frame(), service)
+    ]
+    slots = sorted({_find_slot(task) for task in tasks})[:MOST_SLOTS]
+    points = choose_update_steps(framed_steps, service)
+    frames = [
+        _build_frame(framed_steps[point.place], service, slots, point.full_caption)
+        for point in points
+    ]
     return lecture(title, frames)
 
 
 def choose_update_steps(steps: Sequence[Step], service: str) -> list[Point]:
     """Return the steps to show, from the first update onward."""
     start = next((n for n, step in enumerate(steps) if step.detail.get("order") == "update"), 0)
-    points = [Point(start, "opening", _opening(steps[start], service))]
-    for place, step in enumerate(steps[start + 1 :], start=start + 1):
-        kind = _moment(step)
+    points = [Point(start, "opening", _describe_start(steps[start], service))]
+    for position, step in enumerate(steps[start + 1 :], start=start + 1):
+        kind = _classify_step(step)
         if kind in {"running", "failed", "rejected", "update_status"}:
             topic = step.detail.get("status", kind)
-            points.append(Point(place, "outcome", _says(step), topic))
+            points.append(Point(position, "outcome", _describe_outcome(step), topic))
         # The state of a task already shows its placement and its failure.
         elif kind not in {"place", "fail"} and (role := find_role(kind)):
-            points.append(Point(place, role, beginning(caption(step)), kind))
+            points.append(Point(position, role, beginning(caption(step)), kind))
     return choose_steps(
         [*points, Point(len(steps) - 1, "ending", _describe_end(steps[-1], service))]
     )
@@ -83,51 +88,53 @@ def label_nodes(frame: Frozen) -> Labels:
     return label_machines(tuple(frame.machines))
 
 
-def _moment(step: Step) -> str:
+def _classify_step(step: Step) -> str:
     """Return the kind of moment that a step shows: the new state of a task as the managers know it;
     for all other steps, the kind of the step.
     """
     return str(step.detail.state) if step.kind == "task_state" else step.kind
 
 
-def _frame(step: Step, service: str, slots: Sequence[Slot], words: Words) -> Frame:
+def _build_frame(step: Step, service: str, slots: Sequence[Slot], sentence: Words) -> Frame:
     scene = picture(
-        tuple(_picture(step, service, slots)), label_nodes(step.expect_frame()).rewrite(words)
+        tuple(_draw_slide(step, service, slots)), label_nodes(step.expect_frame()).rewrite(sentence)
     )
     return Frame(step.time_us, step.kind, step.actor, scene, is_key=True)
 
 
-def _slot(task: Frozen) -> Slot:
+def _find_slot(task: Frozen) -> Slot:
     """Return the number of a task's slot, or its node if the service runs on every node."""
     return task.slot, "" if task.slot else task.node
 
 
-def _tasks(frame: Frozen, service: str) -> list[Frozen]:
+def _list_service_tasks(frame: Frozen, service: str) -> list[Frozen]:
     return [task for task in frame.more.tasks.values() if task.service == service]
 
 
-def _running(frame: Frozen, service: str) -> Counter[int]:
+def _count_running_by_version(frame: Frozen, service: str) -> Counter[int]:
     """Return the number of running tasks of each version."""
-    return Counter(task.version for task in _tasks(frame, service) if task.state == "running")
+    return Counter(
+        task.version for task in _list_service_tasks(frame, service) if task.state == "running"
+    )
 
 
 # -- the sentence ----------------------------------------------------------------------------------
 
 
-def _opening(step: Step, service: str) -> Words:
-    total = sum(_running(step.expect_frame(), service).values())
+def _describe_start(step: Step, service: str) -> Words:
+    total = sum(_count_running_by_version(step.expect_frame(), service).values())
     return Words(
         f"**{service} runs {plural(total, 'task')}.** A new version is next.",
         f"**{service} 有 {total} 个任务在运行。**现在来了新版本。",
     )
 
 
-def _says(step: Step) -> Words:
+def _describe_outcome(step: Step) -> Words:
     if step.kind == "update_status":
         return STATUS.get(step.detail.status, STATUS["updating"])
     task = step.detail.task
     version = step.detail.version
-    if _moment(step) == "running":
+    if _classify_step(step) == "running":
         return Words(
             f"**{task} now runs version {version}.**", f"**{task} 现在运行版本 {version}。**"
         )
@@ -139,29 +146,29 @@ def _says(step: Step) -> Words:
 def _describe_end(step: Step, service: str) -> Words:
     state = step.expect_frame().more.services.get(service)
     status = state.status if state else ""
-    why = Words(*(text.replace("**", "") for text in STATUS.get(status, ("", ""))))
+    status_note = Words(*(text.replace("**", "") for text in STATUS.get(status, ("", ""))))
     if status in {"updating", "rollback_started"}:
-        why = Words("The change is not finished.", "变更尚未完成。")
-    running = sorted(_running(step.expect_frame(), service).items())
+        status_note = Words("The change is not finished.", "变更尚未完成。")
+    running = sorted(_count_running_by_version(step.expect_frame(), service).items())
     english = " and ".join(f"{count} of version {version}" for version, count in running)
     chinese = "，".join(f"版本 {version} 有 {count} 个" for version, count in running)
     return Words(
-        f"**Running at the end:** {english or 'none'}. {why.en}".rstrip(),
-        f"**最后在运行的：**{chinese or '无'}。{why.zh}",
+        f"**Running at the end:** {english or 'none'}. {status_note.en}".rstrip(),
+        f"**最后在运行的：**{chinese or '无'}。{status_note.zh}",
     )
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]:
+def _draw_slide(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]:
     frame = step.expect_frame()
     pitch = (WIDTH - 40) / max(len(slots), 1)
-    wide = min(pitch - 16, 220.0)
-    newest = {_slot(task): task for task in _tasks(frame, service)}
+    box_width = min(pitch - 16, 220.0)
+    newest = {_find_slot(task): task for task in _list_service_tasks(frame, service)}
     if step.kind == "task_state" and step.detail.id in frame.more.tasks:
-        acting = frame.more.tasks[step.detail.id]  # its replacement may exist already
-        newest[_slot(acting)] = acting
+        changed_task = frame.more.tasks[step.detail.id]  # its replacement may exist already
+        newest[_find_slot(changed_task)] = changed_task
     total = min(len(slots), MOST_SLOTS)
     running = 0
     labels = label_nodes(frame)
@@ -172,7 +179,9 @@ def _picture(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]
         slot_number, node = slot
         name = str(slot_number) if slot_number else node
         label = (
-            Words(f"slot {name}", f"槽位 {name}") if wide > 110 and slot_number else labels[name]
+            Words(f"slot {name}", f"槽位 {name}")
+            if box_width > 110 and slot_number
+            else labels[name]
         )
         yield Label(f"slot/{name}", x, 60, label, size=28, label=labels.tooltip(name))
         task = newest.get(slot)
@@ -180,31 +189,33 @@ def _picture(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]
             continue
         if task.state == "running":
             running += 1
-        yield from _task(f"slot/{name}/task", task, x, wide)
+        yield from _draw_task(f"slot/{name}/task", task, x, box_width)
         if step.kind == "task_state" and task.name == step.detail.task:
-            role = _role(task) if _moment(step) == "running" else "vermillion"
-            yield halo_box("halo", (x - wide / 2, TOP, wide, HIGH), role)
-    words = Words(f"{running} of {total} running", f"{total} 个中有 {running} 个在运行")
-    yield from tally("running", (WIDTH / 2, 460), (running, total), words, role="green")
+            role = (
+                _choose_version_color(task) if _classify_step(step) == "running" else "vermillion"
+            )
+            yield halo_box("halo", (x - box_width / 2, TOP, box_width, HIGH), role)
+    summary = Words(f"{running} of {total} running", f"{total} 个中有 {running} 个在运行")
+    yield from tally("running", (WIDTH / 2, 460), (running, total), summary, role="green")
 
 
-def _role(task: Frozen) -> str:
+def _choose_version_color(task: Frozen) -> str:
     return ROLES[(task.version - 1) % len(ROLES)]
 
 
-def _task(own: str, task: Frozen, x: float, wide: float) -> Iterator[Shape]:
+def _draw_task(shape_id: str, task: Frozen, x: float, width: float) -> Iterator[Shape]:
     """Draw a slot's newest task with its version. The box is filled if the task is running;
     otherwise, it has a dashed outline.
     """
     is_running = task.state == "running"
     has_failed = task.state in {"failed", "rejected"}
-    role = "vermillion" if has_failed else _role(task)
+    role = "vermillion" if has_failed else _choose_version_color(task)
     ink = f"on:{role}" if is_running else "ink"
     yield Rect(
-        own,
-        x - wide / 2,
+        shape_id,
+        x - width / 2,
         TOP,
-        wide,
+        width,
         HIGH,
         r=16,
         fill=role if is_running else f"tint:{role}",
@@ -212,9 +223,13 @@ def _task(own: str, task: Frozen, x: float, wide: float) -> Iterator[Shape]:
         width=3,
         dashed=not is_running,
     )
-    yield Label(f"{own}/version", x, TOP + 84, f"v{task.version}", size=48, weight=700, fill=ink)
+    yield Label(
+        f"{shape_id}/version", x, TOP + 84, f"v{task.version}", size=48, weight=700, fill=ink
+    )
     if has_failed:
-        yield Icon(f"{own}/cross", x, TOP + 164, "cross", size=52, fill="vermillion")
+        yield Icon(f"{shape_id}/cross", x, TOP + 164, "cross", size=52, fill="vermillion")
     else:
-        words = Words("runs", "运行中") if is_running else Words("starts", "启动中")
-        yield Label(f"{own}/state", x, TOP + 164, fit(words, wide - 8, 28), size=28, fill=ink)
+        state_text = Words("runs", "运行中") if is_running else Words("starts", "启动中")
+        yield Label(
+            f"{shape_id}/state", x, TOP + 164, fit(state_text, width - 8, 28), size=28, fill=ink
+        )
