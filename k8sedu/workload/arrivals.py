@@ -112,14 +112,18 @@ def _service(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
 
 
 def _batch(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
+    user = _user(rng, mix)
+    request = _request(rng)
+    tasks = rng.randint(1, mix.tasks_max)
+    duration_ms = 1_000 + round(rng.expovariate(1 / mix.mean_duration_ms))
     return Job(
         name=f"batch-{number}",
-        user=_user(rng, mix),
-        request=_request(rng),
-        tasks=rng.randint(1, mix.tasks_max),
+        user=user,
+        request=request,
+        tasks=tasks,
         priority=mix.batch_priority,
         arrival_ms=arrival_ms,
-        duration_ms=1_000 + round(rng.expovariate(1 / mix.mean_duration_ms)),
+        duration_ms=duration_ms,
     )
 
 

@@ -56,13 +56,13 @@ class Cluster:
         self.machines = {machine.name: machine for machine in machines}
         self.overcommit = overcommit
         self._used = dict.fromkeys(self.machines, Resources())
-        self._on: dict[str, dict[str, Placed]] = {name: {} for name in self.machines}
-        self._where: dict[str, str] = {}
+        self._tasks_by_machine: dict[str, dict[str, Placed]] = {name: {} for name in self.machines}
+        self._machine_by_task: dict[str, str] = {}
         self._down: dict[str, None] = {}
 
     def __contains__(self, task: str) -> bool:
         """Return whether the task is running."""
-        return task in self._where
+        return task in self._machine_by_task
 
     def place(self, task: str, job: Job, machine: str) -> Placed:
         """Place a task on a machine. O(1).
@@ -77,17 +77,17 @@ class Cluster:
             )
         if machine in self._down:
             raise ClusterError(f"{machine} is down, so {task} cannot be placed there")
-        if task in self._where:
+        if task in self._machine_by_task:
             raise ClusterError(
-                f"{task} is already running on {self._where[task]}, so it cannot be placed on"
+                f"{task} is already running on {self._machine_by_task[task]}, so it cannot be placed on"
                 f" {machine}"
             )
         lacking = job.request.lacking(self.free(machine))
         if lacking and not self.overcommit:
             raise ClusterError(f"no room for {task} on {machine}: {too_little(lacking)}")
         placed = Placed(task, job, machine)
-        self._where[task] = machine
-        self._on[machine][task] = placed
+        self._machine_by_task[task] = machine
+        self._tasks_by_machine[machine][task] = placed
         self._used[machine] = self._used[machine].plus(job.request)
         return placed
 
@@ -97,16 +97,16 @@ class Cluster:
         Raises:
             ClusterError: the task is not running.
         """
-        if task not in self._where:
+        if task not in self._machine_by_task:
             raise ClusterError(f"{task} is not running, so it cannot be removed")
-        machine = self._where.pop(task)
-        placed = self._on[machine].pop(task)
+        machine = self._machine_by_task.pop(task)
+        placed = self._tasks_by_machine[machine].pop(task)
         self._used[machine] = self._used[machine].minus(placed.job.request)
         return placed
 
     def lose(self, machine: str) -> tuple[Placed, ...]:
         """Take a machine down, and return the lost tasks in the order in which they were placed."""
-        lost = tuple(self._on[machine].values())
+        lost = tuple(self._tasks_by_machine[machine].values())
         for placed in lost:
             self.remove(placed.task)
         self._down[machine] = None
@@ -134,22 +134,22 @@ class Cluster:
 
     def on(self, machine: str) -> tuple[Placed, ...]:
         """Return the tasks on a machine, in the order in which they were placed."""
-        return tuple(self._on[machine].values())
+        return tuple(self._tasks_by_machine[machine].values())
 
     def where(self, task: str) -> str | None:
         """Return the machine on which a task runs, or None."""
-        return self._where.get(task)
+        return self._machine_by_task.get(task)
 
     def placed(self) -> Iterator[Placed]:
         """Return all running tasks, machine by machine."""
-        return (placed for tasks in self._on.values() for placed in tasks.values())
+        return (placed for tasks in self._tasks_by_machine.values() for placed in tasks.values())
 
     def check(self) -> None:
         """Assert that the cluster's state is consistent; O(tasks)."""
-        assert sorted(self._where) == sorted(placed.task for placed in self.placed())
-        for name, tasks in self._on.items():
+        assert sorted(self._machine_by_task) == sorted(placed.task for placed in self.placed())
+        for name, tasks in self._tasks_by_machine.items():
             for placed in tasks.values():
-                assert placed.machine == name == self._where[placed.task], placed
+                assert placed.machine == name == self._machine_by_task[placed.task], placed
             requests = [placed.job.request for placed in tasks.values()]
             summed = Resources(*map(sum, zip(*requests, strict=True)))
             assert summed == self._used[name], name

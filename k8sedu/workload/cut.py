@@ -26,9 +26,8 @@ def cut(workload: Workload, *, machines: int | None = None, jobs: int | None = N
     """
     if machines is not None and machines < 1:
         raise WorkloadError(f"the number of machines to keep is {machines}, expected at least 1")
-    return Workload(
-        workload.machines[:machines], workload.jobs[: None if jobs is None else max(jobs, 0)]
-    )
+    max_jobs = None if jobs is None else max(jobs, 0)
+    return Workload(workload.machines[:machines], workload.jobs[:max_jobs])
 
 
 def squeeze(workload: Workload, *, span_ms: int) -> Workload:
@@ -52,11 +51,9 @@ def squeeze(workload: Workload, *, span_ms: int) -> Workload:
     if span_ms <= 0:
         raise WorkloadError(f"got a span of {span_ms} ms, expected more than 0")
     last_ms = max((job.arrival_ms for job in workload.jobs), default=0)
-    return (
-        workload._replace(jobs=tuple(_squeezed(job, span_ms, last_ms) for job in workload.jobs))
-        if last_ms
-        else workload
-    )
+    if not last_ms:
+        return workload
+    return workload._replace(jobs=tuple(_squeezed(job, span_ms, last_ms) for job in workload.jobs))
 
 
 def _squeezed(job: Job, span_ms: int, last_ms: int) -> Job:

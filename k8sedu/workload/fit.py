@@ -36,16 +36,14 @@ def misfits(workload: Workload) -> dict[str, str]:
         {(machine.capacity, machine.attributes): machine for machine in workload.machines}.values()
     )
     known: dict[object, str] = {}
+    sentences = {}
     for job in workload.jobs:
         kind = (job.request, job.constraints)
         if kind not in known:
             known[kind] = _lacking(job, kinds)
-    return {
-        job.name: f"the job {job.name!r} does not fit on any machine: {why}"
-        for job in workload.jobs
-        for why in [known[job.request, job.constraints]]
-        if why
-    }
+        if why := known[kind]:
+            sentences[job.name] = f"the job {job.name!r} does not fit on any machine: {why}"
+    return sentences
 
 
 def _lacking(job: Job, kinds: Sequence[Machine]) -> str:
@@ -70,11 +68,9 @@ def _unknown_word(job: Job, kinds: Sequence[Machine]) -> str:
         )
         if not there:
             meant = nearest(key, sorted({name for machine in kinds for name in machine.attributes}))
-            return f"no machine has the attribute {key!r}" + (
-                f", did you mean {meant!r}?" if meant else ""
-            )
+            hint = f", did you mean {meant!r}?" if meant else ""
+            return f"no machine has the attribute {key!r}{hint}"
         if not set(str(value).split("|")) & set(there):
             return f"none has {key}={value} (values found: {', '.join(there[:5])})"
-    return (
-        f"none has all of {', '.join(f'{key}={value}' for key, value in job.constraints.items())}"
-    )
+    constraints = ", ".join(f"{key}={value}" for key, value in job.constraints.items())
+    return f"none has all of {constraints}"

@@ -125,11 +125,8 @@ class Workload(NamedTuple):
         """
         ordered = sorted(map(_read_job, jobs), key=lambda job: job.arrival_ms)
         workload = cls(tuple(map(_read_machine, machines)), tuple(ordered))
-        for kind, names in (
-            ("machine", [m.name for m in workload.machines]),
-            ("job", [job.name for job in workload.jobs]),
-        ):
-            _refuse_twins(kind, names)
+        _refuse_twins("machine", [machine.name for machine in workload.machines])
+        _refuse_twins("job", [job.name for job in workload.jobs])
         for job in workload.jobs:
             _check_job(job)
         _check_machines(workload.machines)

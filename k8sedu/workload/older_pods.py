@@ -67,7 +67,8 @@ def add_creations(run: Trace, steps: Sequence[Step]) -> Iterator[Step]:
 
 def _rebuild_templates(run: Trace) -> Frozen:
     frame = run[-1].frame
-    source = json.loads((frame and frame.more.get("source")) or "{}")
+    source_json = frame.more.get("source") if frame else None
+    source = json.loads(source_json or "{}")
     documents = [*source.get("objects", ()), *(item for _, item in source.get("arrivals", ()))]
     keys = _find_first_keys(run)
     templates = {}

@@ -72,30 +72,30 @@ def outcome(trace: Trace) -> Outcome:
 
 
 class _Totals:
-    """Follows a run step by step, and integrates its state over time."""
+    """Follows a run step by step. Each `area_` attribute is the integral of a share over time."""
 
     def __init__(self, trace: Trace) -> None:
-        self.machines, self.jobs = trace.parameters.machines, trace.parameters.jobs
-        self.names = [
+        self.machines = trace.parameters.machines
+        self.jobs = trace.parameters.jobs
+        self.resources = [
             name
             for name in NAMES
             if any(machine.capacity.get(name) for machine in self.machines.values())
         ]
         self.capacity = {
             name: sum(machine.capacity.get(name, 0) for machine in self.machines.values())
-            for name in self.names
+            for name in self.resources
         }
         self.used: dict[str, dict[str, int]] = {
-            machine: dict.fromkeys(self.names, 0) for machine in self.machines
+            machine: dict.fromkeys(self.resources, 0) for machine in self.machines
         }
         self.stranded_on = {machine: self._stranded(machine) for machine in self.machines}
-        self.sum_used, self.sum_stranded = dict.fromkeys(self.names, 0), self._sum_stranded()
-        self.area_used, self.area_stranded = (
-            dict.fromkeys(self.names, 0.0),
-            dict.fromkeys(self.names, 0.0),
-        )
+        self.sum_used = dict.fromkeys(self.resources, 0)
+        self.sum_stranded = self._sum_stranded()
+        self.area_used = dict.fromkeys(self.resources, 0.0)
+        self.area_stranded = dict.fromkeys(self.resources, 0.0)
         self.by_user: dict[str, dict[str, int]] = {
-            job.user: dict.fromkeys(self.names, 0) for job in self.jobs.values()
+            job.user: dict.fromkeys(self.resources, 0) for job in self.jobs.values()
         }
         self.area_user: dict[str, float] = dict.fromkeys(self.by_user, 0.0)
         self.waits: dict[int, list[float]] = defaultdict(list)
@@ -106,7 +106,7 @@ class _Totals:
         self.lost_at: dict[str, int] = {}
         self.recoveries: list[int] = []
         self.counts: dict[str, int] = defaultdict(int)
-        self.first: dict[str, None] = {}
+        self.ever_placed: dict[str, None] = {}
         self.now_us = 0
 
     def follow(self, step: Step) -> None:
@@ -141,21 +141,19 @@ class _Totals:
         self.now_us = time_us
         if not lasted:
             return
-        for name in self.names:
+        for name in self.resources:
             self.area_used[name] += lasted * self.sum_used[name] / self.capacity[name]
             self.area_stranded[name] += lasted * self.sum_stranded[name] / self.capacity[name]
         for user, used in self.by_user.items():
-            self.area_user[user] += lasted * max(
-                used[name] / self.capacity[name] for name in self.names
-            )
+            dominant_share = max(used[name] / self.capacity[name] for name in self.resources)
+            self.area_user[user] += lasted * dominant_share
 
     def _place(self, time_us: int, task: str, machine: str) -> None:
-        job = self.jobs[task.rpartition("/")[0]]
-        if task not in self.first:
-            self.first[task] = None
-            self.waits[job.priority].append(
-                (time_us - self.submitted[task.rpartition("/")[0]]) / 1000
-            )
+        job_name = task.rpartition("/")[0]
+        job = self.jobs[job_name]
+        if task not in self.ever_placed:
+            self.ever_placed[task] = None
+            self.waits[job.priority].append((time_us - self.submitted[job_name]) / 1000)
         if task in self.lost_at:
             self.recoveries.append(time_us - self.lost_at.pop(task))
         self.running[task] = machine
@@ -175,43 +173,48 @@ class _Totals:
         before = self.stranded_on[machine]
         after = self._stranded(machine)
         self.stranded_on[machine] = after
-        for name in self.names:
+        for name in self.resources:
             self.sum_stranded[name] += after[name] - before[name]
 
     def _stranded(self, machine: str) -> dict[str, float]:
         """Return, for each resource, the free share beyond that of the scarcest resource."""
         capacity = self.machines[machine].capacity
         used = self.used[machine]
-        free = {name: max(0, capacity.get(name, 0) - used[name]) for name in self.names}
+        free = {name: max(0, capacity.get(name, 0) - used[name]) for name in self.resources}
         scarcest = min(
-            (free[name] / capacity[name] for name in self.names if capacity.get(name)), default=0.0
+            (free[name] / capacity[name] for name in self.resources if capacity.get(name)),
+            default=0.0,
         )
-        return {name: free[name] - scarcest * capacity.get(name, 0) for name in self.names}
+        return {name: free[name] - scarcest * capacity.get(name, 0) for name in self.resources}
 
     def _sum_stranded(self) -> dict[str, float]:
-        return {name: sum(on[name] for on in self.stranded_on.values()) for name in self.names}
+        return {name: sum(on[name] for on in self.stranded_on.values()) for name in self.resources}
 
     def outcome(self, system: str) -> Outcome:
         span = self.now_us or 1
         asked = sum(self.jobs[job].tasks for job in self.submitted)
         shares = [area / span for area in self.area_user.values()]
+        utilization = {name: self.area_used[name] / span for name in self.resources}
+        stranded = {name: self.area_stranded[name] / span for name in self.resources}
+        by_priority = sorted(self.waits.items())
+        mean_waits = {priority: sum(waits) / len(waits) for priority, waits in by_priority}
+        max_waits = {priority: max(waits) for priority, waits in by_priority}
+        pending = asked - self.counts["finish"] - self.counts["delete"] - len(self.running)
+        recovered = len(self.recoveries)
+        recovery_ms = sum(self.recoveries) / recovered / 1000 if recovered else 0.0
         return Outcome(
             system=system,
-            utilisation={name: self.area_used[name] / span for name in self.names},
-            stranded={name: self.area_stranded[name] / span for name in self.names},
-            wait_ms={
-                priority: sum(waits) / len(waits) for priority, waits in sorted(self.waits.items())
-            },
-            wait_ms_max={priority: max(waits) for priority, waits in sorted(self.waits.items())},
-            placed=len(self.first),
-            pending=asked - self.counts["finish"] - self.counts["delete"] - len(self.running),
+            utilisation=utilization,
+            stranded=stranded,
+            wait_ms=mean_waits,
+            wait_ms_max=max_waits,
+            placed=len(self.ever_placed),
+            pending=pending,
             finished=self.counts["finish"],
             preemptions=self.counts["preempt"],
             lost=self.counts["lost"],
-            recovered=len(self.recoveries),
-            recovery_ms=(
-                sum(self.recoveries) / len(self.recoveries) / 1000 if self.recoveries else 0.0
-            ),
+            recovered=recovered,
+            recovery_ms=recovery_ms,
             fairness=jain(shares),
         )
 

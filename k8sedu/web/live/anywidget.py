@@ -25,7 +25,8 @@ class AnyWidget(traitlets.HasTraits):
     def __init__(self, **state: Any) -> None:
         """Set the traits, and send every later change to the page."""
         self.tell: Callable[[str, dict[str, Any]], None] = lambda kind, content: None  # noqa: ARG005 (nobody listens yet)
-        self._ears: list[Callable[[object, dict[str, Any], object], None]] = []
+        """Sends a "state" or a "message" to the page. It is replaced when the page connects."""
+        self._callbacks: list[Callable[[object, dict[str, Any], object], None]] = []
         self._model_id = str(state.pop("model_id", ""))
         super().__init__(**state)
         self.observe(
@@ -61,9 +62,9 @@ class AnyWidget(traitlets.HasTraits):
             if held:
                 tell("state", held)
 
-    def on_msg(self, ear: Callable[[object, dict[str, Any], object], None]) -> None:
+    def on_msg(self, callback: Callable[[object, dict[str, Any], object], None]) -> None:
         """Register a function that is called with every message from the page."""
-        self._ears.append(ear)
+        self._callbacks.append(callback)
 
     def send(self, content: dict[str, Any], buffers: object = None) -> None:  # noqa: ARG002 (as the real one has it)
         """Send a message to the page."""
@@ -71,5 +72,5 @@ class AnyWidget(traitlets.HasTraits):
 
     def hear(self, content: dict[str, Any]) -> None:
         """Handle a message from the page."""
-        for ear in self._ears:
+        for ear in self._callbacks:
             ear(self, content, None)

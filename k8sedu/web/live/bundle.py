@@ -87,7 +87,7 @@ def wanted(page: str, python: str) -> list[str]:
     >>> wanted("raft.lab()", "../python.js"), wanted("kube.lab()", "../python.js")
     (['../python.js'], ['../python.js', '../python-kube.js'])
     """
-    return [python, *([python.replace(NAME, KUBE)] if USES_KUBE.search(page) else [])]
+    return [python, python.replace(NAME, KUBE)] if USES_KUBE.search(page) else [python]
 
 
 def asked(page: str) -> list[str]:
@@ -109,20 +109,23 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
     runtime |= {"python_stdlib.zip": archive(library)}
     bytecode = compiled(runtime, modules) if compiling else {}
     standard = archive(without_comments(replaced(library, bytecode)))
-    lock = json.dumps(
-        json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}
-    ).encode()  # a page cannot load other files
-    shares: dict[bool, dict[str, bytes]] = {False: {}, True: {}}
+    # A page cannot load other files, so the lock file must not list any packages.
+    lock = json.dumps(json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}).encode()
+    common_modules = {}
+    kube_modules = {}
     for name, data in replaced(modules, bytecode).items():
-        shares[bool(ONLY_KUBE.match(name))][name] = data
+        if ONLY_KUBE.match(name):
+            kube_modules[name] = data
+        else:
+            common_modules[name] = data
     basis = {name: runtime[name] for name in FILES} | {
         "pyodide-lock.json": lock,
         "python_stdlib.zip": standard,
     }
     licence_script = f"window.k8seduLicences = {_script(licences(runtime['numpy.whl']))};\n"
     return {
-        NAME: licence_script + _packed(basis | {"k8sedu.zip": archive(shares[False])}),
-        KUBE: _packed({"kube.zip": archive(shares[True])}),
+        NAME: licence_script + _packed(basis | {"k8sedu.zip": archive(common_modules)}),
+        KUBE: _packed({"kube.zip": archive(kube_modules)}),
     }
 
 

@@ -46,11 +46,8 @@ def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         script = (files("k8sedu.web.live") / "compile.mjs").read_bytes()
-        for file, data in {
-            **runtime,
-            "compile.mjs": script,
-            "modules.zip": archive(modules),
-        }.items():
+        inputs = {**runtime, "compile.mjs": script, "modules.zip": archive(modules)}
+        for file, data in inputs.items():
             (folder / file).write_bytes(data)
         try:
             subprocess.run(

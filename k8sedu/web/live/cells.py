@@ -2,9 +2,8 @@
 that names an error and its position.
 
 Every run starts from scratch, so a cell always produces the same result. A name that the cell does
-not
-define comes from the lesson: the lines that define this name run first. So "Try it" sections can
-use everything that the lesson has built.
+not define comes from the lesson: the lines that define this name run first. So "Try it" sections
+can use everything that the lesson has built.
 
 Left out: charts, because there is no matplotlib; `input`; and names that another cell has defined.
 """
@@ -133,17 +132,12 @@ def _value(source: str, lesson: Iterable[str], known: Mapping[str, Callable[[], 
     """Return the value of the last line, or None."""
     body = ast.parse(source, CELL).body
     names = names_for(free_names(body), lesson, known)
-    last = (
-        body.pop()
-        if body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
-        else None
-    )
+    shows_value = body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
+    last = body.pop() if shows_value else None
     exec(compile(ast.Module(body, []), CELL, "exec"), names)
-    return (
-        eval(compile(ast.Expression(last.value), CELL, "eval"), names)
-        if isinstance(last, ast.Expr)
-        else None
-    )
+    if isinstance(last, ast.Expr):
+        return eval(compile(ast.Expression(last.value), CELL, "eval"), names)
+    return None
 
 
 def form(value: object) -> tuple[str, Any]:
@@ -182,16 +176,14 @@ def _said(error: BaseException) -> str:
     if isinstance(error, ModuleNotFoundError) and error.name:
         if error.name in MODULES:
             return cannot(MODULES[error.name])
-        return MISSING.in_().format(
-            error.name if error.name.startswith("k8sedu") else error.name.partition(".")[0]
-        )
+        package = error.name.partition(".")[0]
+        return MISSING.in_().format(error.name if package.startswith("k8sedu") else package)
     if isinstance(error, FileNotFoundError):
         return cannot(FILES)
     if isinstance(error, SyntaxError) and (error.text or "").strip().startswith(("%", "!", "?")):
         return cannot(JUPYTER)
-    own = f"{type(error).__name__}: {error.msg if isinstance(error, SyntaxError) else error}".removesuffix(
-        ": "
-    )
+    detail = error.msg if isinstance(error, SyntaxError) else error
+    own = f"{type(error).__name__}: {detail}".removesuffix(": ")
     about = next((words for kind, words in ABOUT.items() if isinstance(error, kind)), "")
     return f"{about}（{own}）" if about and language() == "zh" else own
 
@@ -216,8 +208,10 @@ class Printed(io.TextIOBase):
         """Start without any text."""
         self.show = show
         self.waiting = ""
+        """The text that has not been sent yet."""
         self.length = 0
         self.given_s = 0.0
+        """The time at which text was last sent."""
 
     def write(self, text: str) -> int:
         """Add printed text.
@@ -237,4 +231,5 @@ class Printed(io.TextIOBase):
         """Send the text that has been printed since the last call to the page."""
         if self.waiting:
             self.show("text", self.waiting)
-        self.waiting, self.given_s = "", time.monotonic()
+        self.waiting = ""
+        self.given_s = time.monotonic()

@@ -36,7 +36,8 @@ def _loaded() -> Iterator[tuple[str, bytes]]:
             continue  # a package reads its public names from its source (`loading/lazy.py`)
         if spec.origin is not None and spec.origin.endswith(".py"):
             code = spec.loader.get_code(spec.name)
-            file = spec.name.replace(".", "/") + (
-                "/__init__" if spec.submodule_search_locations is not None else ""
-            )
+            file = spec.name.replace(".", "/")
+            if spec.submodule_search_locations is not None:
+                file += "/__init__"
+            # The 12 bytes are the header's flags, and the time and size of the source.
             yield f"{file}.pyc", MAGIC_NUMBER + bytes(12) + marshal.dumps(code)

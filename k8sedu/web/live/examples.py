@@ -77,4 +77,5 @@ def _works(code: str, lesson: Sequence[str]) -> bool:
     value = body[0].value if len(body) == 1 and isinstance(body[0], ast.Expr) else None
     if not isinstance(value, ast.Call) or not ast.unparse(value.func).rpartition(".")[2].islower():
         return False  # a class has no output
-    return lines_for(free_names(body), lesson)[1] <= {*dir(builtins), *public_names(k8sedu)}
+    _, undefined = lines_for(free_names(body), lesson)
+    return undefined <= {*dir(builtins), *public_names(k8sedu)}

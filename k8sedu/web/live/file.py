@@ -69,8 +69,7 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
         python=NAME,
     )
     head, end, rest = page.rpartition("</body>")
-    python = scripts(
-        pyodide_folder, compiling=False
-    )  # compiling bytecode would delay the click on "save"
+    # Compiling bytecode would delay the click on "save".
+    python = scripts(pyodide_folder, compiling=False)
     parts = "".join(f"<script>{python[name]}</script>" for name in wanted(film + code, NAME))
     return f"{head}{parts}{end}{rest}"

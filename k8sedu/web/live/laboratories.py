@@ -123,14 +123,14 @@ class Room:
     def __init__(
         self, post: Callable[[str], None], before_code: Callable[[], None] = lambda: None
     ) -> None:
-        """Create a room without any laboratories."""
-        self.opened: dict[
-            str, Any
-        ] = {}  # in a page they are widgets of `k8sedu.web.live.anywidget`
+        """Start without any laboratories."""
+        self.opened: dict[str, Any] = {}
+        """Key → lab. In a page, these are widgets of `k8sedu.web.live.anywidget`."""
         self.post = post
         self.before_code = before_code
-        self._posings: dict[str, Posing] = {}
+        self._task_setups: dict[str, Posing] = {}
         self._echo: dict[str, int] | None = None
+        """A change of state that came from the page, and must not be sent back to it."""
 
     def hear(self, text: str) -> None:
         """Handle a message from the page: `[key, recipe, step, question]`. A question with `code`
@@ -138,7 +138,7 @@ class Room:
         """
         key, recipe, step, question, *posing = json.loads(text)
         if any(posing):
-            self._posings[key] = posing[0]
+            self._task_setups[key] = posing[0]
         if question and "resume" in question:
             self._resume(key, recipe, step)
             self._tell_state(key, "document", "step", "kept", "recipe")
@@ -161,7 +161,7 @@ class Room:
         """
         before = self.opened.pop(key, None)
         try:
-            self._open(key, _reproduced(recipe, self._posings.get(key)))
+            self._open(key, _reproduced(recipe, self._task_setups.get(key)))
             laboratory = self._laboratory(key, recipe, step)
             self._pose(key, is_attempted=bool(laboratory.events))
         except Exception:  # the page shows every error as one sentence
@@ -176,11 +176,12 @@ class Room:
             )
 
     def _laboratory(self, key: str, recipe: str, step: int) -> Any:
-        if key not in self.opened and key in self._posings:
+        """Return a lab, opened if necessary, at the step that the page shows."""
+        if key not in self.opened and key in self._task_setups:
             self._resume(key, recipe, step)
         elif key not in self.opened:
             self._open(key, follow(recipe))
-        # By now the page may be playing on, and its own step would pull it back.
+        # The page may have advanced since, and sending this step back would rewind it.
         self._echo = {"step": step}
         self.opened[key].step = min(step, len(self.opened[key].film.frames) - 1)
         self._echo = None
@@ -188,15 +189,16 @@ class Room:
 
     def _resume(self, key: str, recipe: str, step: int) -> None:
         """Open a lab as the lesson does, repeat the reader's actions, and set its tasks."""
-        posing = self._posings[key]
+        posing = self._task_setups[key]
         laboratory = follow(posing["opening"], posing)
         laboratory.step = min(step, len(laboratory.film.frames) - 1)
-        laboratory.resume(json.loads(recipe)[4][len(laboratory.events) :])
+        events = json.loads(recipe)[4]
+        laboratory.resume(events[len(laboratory.events) :])
         self._open(key, laboratory)
         self._pose(key)
 
     def _pose(self, key: str, *, is_attempted: bool = False) -> None:
-        if posing := self._posings.get(key):
+        if posing := self._task_setups.get(key):
             from k8sedu.web.live.tasks import pose_beside
 
             with self.opened[key].hold_sync():
@@ -218,7 +220,10 @@ class Room:
     def _run(
         self, key: str, *, code: str, spoken: str, lesson: list[str], beside: list[Any] | None
     ) -> None:
-        """Run a cell. It can use the laboratory above it as `laboratory`."""
+        """Run a cell. It can use the laboratory above it as `laboratory`.
+
+        `beside` has that lab's key, recipe and step, and then its tasks if it has any.
+        """
         self.before_code()
         language(spoken)
 
@@ -229,21 +234,21 @@ class Room:
                 content = self._film(f"{key}/{len(self.opened)}", content)
             self._tell(key, kind, content)
 
-        if posing := self._posings.get(key):
+        if posing := self._task_setups.get(key):
             from k8sedu.web.live.tasks import attempt
 
             attempt(code, show, posing["tasks"], lesson, posing["span"])
             return
-        if beside and any(beside[3:]):
-            self._posings[beside[0]] = beside[3]
-        run(
-            code,
-            show,
-            lesson=lesson,
-            known={"laboratory": lambda: self._laboratory(*beside[:3])} if beside else {},
-        )
-        if beside and beside[0] in self.opened:
-            self._tell(beside[0], "recipe", self.opened[beside[0]].recipe)
+        if not beside:
+            run(code, show, lesson=lesson, known={})
+            return
+        lab_key, recipe, step, *lab_tasks = beside
+        if any(lab_tasks):
+            self._task_setups[lab_key] = lab_tasks[0]
+        providers = {"laboratory": lambda: self._laboratory(lab_key, recipe, step)}
+        run(code, show, lesson=lesson, known=providers)
+        if lab_key in self.opened:
+            self._tell(lab_key, "recipe", self.opened[lab_key].recipe)
 
     def _film(self, key: str, player: Any) -> dict[str, Any]:
         """Return the data that a page needs to show a film. A laboratory keeps answering

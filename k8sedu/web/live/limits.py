@@ -74,9 +74,8 @@ def set_limits() -> None:
         module, _, path = name.partition(":")
         if find_spec(module):  # a Raft page does not ship the Kubernetes modules
             *owners, function = path.split(".")
-            setattr(
-                reduce(getattr, owners, import_module(module)), function, _refusing(name_of_call)
-            )
+            owner = reduce(getattr, owners, import_module(module))
+            setattr(owner, function, _refusing(name_of_call))
     sys.modules |= dict.fromkeys(MODULES)  # type: ignore[arg-type] # None is how Python writes "cannot be imported"
 
 

@@ -33,7 +33,8 @@ def pip_command() -> tuple[str, ...]:
     if find_spec("pip") is not None:
         return sys.executable, "-m", "pip"
     spec = find_spec("ensurepip")
-    for folder in (spec.submodule_search_locations or ()) if spec else ():
+    folders = spec.submodule_search_locations if spec else None
+    for folder in folders or ():
         for wheel in Path(folder).glob("_bundled/pip-*.whl"):
             return sys.executable, str(wheel / "pip")  # pip runs from within its archive
     if program := shutil.which("pip3") or shutil.which("pip"):

@@ -60,9 +60,9 @@ def pyodide(folder: Path | None = None) -> dict[str, bytes]:
     """
     if folder is None:
         return from_archive(_from_npm()) | {"numpy.whl": _from_pypi()}
-    files = {name: folder / name for name in FILES} | {
-        "numpy.whl": next(folder.glob("numpy-*wasm32.whl"), folder / "numpy-*wasm32.whl")
-    }
+    files = {name: folder / name for name in FILES}
+    # If there is no wheel, the error below names the pattern.
+    files["numpy.whl"] = next(folder.glob("numpy-*wasm32.whl"), folder / "numpy-*wasm32.whl")
     missing = [path.name for path in files.values() if not path.is_file()]
     if missing:
         raise PyodideError(
@@ -81,9 +81,8 @@ def pyodide(folder: Path | None = None) -> dict[str, bytes]:
 
 def from_archive(archive: bytes, *, sha512: str = SHA512) -> dict[str, bytes]:
     """Return the files of Pyodide from npm's archive after checking it."""
-    with tarfile.open(
-        fileobj=io.BytesIO(checked(archive, sha512, f"pyodide {VERSION} from npm"))
-    ) as members:
+    verified = checked(archive, sha512, f"pyodide {VERSION} from npm")
+    with tarfile.open(fileobj=io.BytesIO(verified)) as members:
         return {
             name: file.read() for name in FILES if (file := members.extractfile(f"package/{name}"))
         }

@@ -70,12 +70,14 @@ def _entries(code: Sequence[Cell], html: Sequence[str]) -> Iterator[_Entry]:
             card = each["card"]
             given = task_arguments(cell.source, number)
             if {"check", "on"} <= given.keys():
+                check = ast.unparse(given["check"])
+                subject = card["variable"] or ast.unparse(given["on"])
                 task = PageTask(
                     key=each["key"],
                     name=card["name"],
                     text=card["source"],
-                    check=ast.unparse(given["check"]),
-                    on=card["variable"] or ast.unparse(given["on"]),
+                    check=check,
+                    on=subject,
                     controls=card["controls"],
                     cell=place,
                 )
@@ -94,11 +96,11 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
     elif card["cells"]:
         places = [at for at, cell in enumerate(code) if cell.id in card["cells"]]
     else:  # a notebook without a source
-        places = [
-            at
-            for at, cell in enumerate(code[: entry.task["cell"] + 2])
-            if card["variable"] in assigned_names(cell.source) and not cell.says(*HIDDEN_INPUT)
-        ][-1:]
+        # Use the last visible cell that assigns the variable, up to the cell after the task.
+        places = []
+        for at, cell in enumerate(code[: entry.task["cell"] + 2]):
+            if card["variable"] in assigned_names(cell.source) and not cell.says(*HIDDEN_INPUT):
+                places = [at]
     return range(places[0], places[-1] + 1) if places else range(0)
 
 
@@ -114,14 +116,15 @@ def _can_run(entry: _Entry, code: Sequence[Cell], part: str) -> bool:
         return False
     wanted = free_names(ast.parse(f"{task['check']}\n{task['on']}").body)
     lines, _ = lines_for(wanted, [cell.source for cell in code[: task["cell"] + 1]])
-    return all(
-        has_module(
-            f"{line.module}.{alias.name}" if isinstance(line, ast.ImportFrom) else alias.name
-        )
-        for line in lines
-        if isinstance(line, ast.Import | ast.ImportFrom)
-        for alias in line.names
-    )
+    return all(has_module(name) for line in lines for name in _list_imported_names(line))
+
+
+def _list_imported_names(statement: ast.stmt) -> list[str]:
+    if isinstance(statement, ast.ImportFrom):
+        return [f"{statement.module}.{alias.name}" for alias in statement.names]
+    if isinstance(statement, ast.Import):
+        return [alias.name for alias in statement.names]
+    return []
 
 
 def _lab(

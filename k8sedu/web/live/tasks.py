@@ -92,7 +92,9 @@ def attempt(
 
     has_run = report(compute, show)
     for each in tasks:
-        task = _task(each, eval(each["check"], names) if has_run else bool, each["on"])
+        # If the code has failed, the check is never called, and `bool` is only a placeholder.
+        check = eval(each["check"], names) if has_run else bool
+        task = _task(each, check, each["on"])
         task.names = names
         if has_run:
             task.run = eval(each["run"], names) if "run" in each else None

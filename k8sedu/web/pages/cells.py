@@ -119,7 +119,7 @@ def _for_both(light: Shown, dark: Shown) -> Shown:
     if light.html == dark.html:
         return light
     papers = '<div class="on-light">{}</div><div class="on-dark">{}</div>'.format
-    phone = light.phone and papers(light.phone, dark.phone)
+    phone = papers(light.phone, dark.phone) if light.phone else ""
     return light._replace(html=papers(light.html, dark.html), phone=phone)
 
 

@@ -118,18 +118,20 @@ def execute(
     ]
     count = len(notebook.cells)
     notebook.cells = [*before, *notebook.cells]
+
+    def report_cell(cell_index: int, **_: object) -> None:
+        told(max(0, cell_index - len(BEFORE) + 1), count)
+
     client = NotebookClient(
         notebook,
         coalesce_streams=cells is not None,
         timeout=SECONDS,
         startup_timeout=SECONDS,
         kernel_name="python3",
-        extra_arguments=[
-            *FOLDER_LAST,
-            "--log-level=CRITICAL",
-        ],  # the kernel's advice about transports does not help a lecturer
+        # The kernel's advice about transports does not help a lecturer.
+        extra_arguments=[*FOLDER_LAST, "--log-level=CRITICAL"],
         resources={"metadata": {"path": str(path.absolute().parent)}},
-        on_cell_complete=lambda cell_index, **_: told(max(0, cell_index - len(BEFORE) + 1), count),
+        on_cell_complete=report_cell,
     )
     _keep_widget_outputs_local(client)
     with warnings.catch_warnings():
@@ -138,7 +140,8 @@ def execute(
         _carry_out(client, path)
     notebook.cells = notebook.cells[len(BEFORE) :]
     for cell in notebook.cells:
-        cell.pop("execution_count", None)  # a cell that the run skipped was not saved too early
+        # Otherwise, a cell that the run skipped would be reported as not yet run.
+        cell.pop("execution_count", None)
     return for_showing(of_json(notebook, bare.path))
 
 
@@ -166,9 +169,8 @@ def _carry_out(client: Any, path: Path) -> None:
     try:
         client.execute(env=os.environ | KERNEL_ENVIRONMENT)
     except Exception as error:
-        if hasattr(
-            client, "_async_cleanup_kernel_future"
-        ):  # nbclient sets this when Ctrl-C stops the kernel
+        # nbclient sets this attribute when Ctrl-C stops the kernel.
+        if hasattr(client, "_async_cleanup_kernel_future"):
             raise KeyboardInterrupt from error
         if isinstance(error, CellExecutionError):
             raise NotebookError(
@@ -210,9 +212,9 @@ def _plain(data: Any) -> Any:
 
 def _failed(notebook: Any) -> str:
     """Return the cell that stopped the run: the last one with an error in its outputs."""
-    names = [
-        repr(cell["id"]) if "id" in cell else f"number {number}"  # no ids before format 4.5
-        for number, cell in enumerate(notebook.cells, start=1 - len(BEFORE))
-        if any(out.get("output_type") == "error" for out in cell.get("outputs", ()))
-    ]
+    names = []
+    for number, cell in enumerate(notebook.cells, start=1 - len(BEFORE)):
+        if any(output.get("output_type") == "error" for output in cell.get("outputs", ())):
+            # Cells have no ids before format 4.5.
+            names.append(repr(cell["id"]) if "id" in cell else f"number {number}")
     return f"cell {names[-1]} failed" if names else "a cell failed"

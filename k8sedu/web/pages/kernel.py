@@ -45,9 +45,8 @@ def describe_charts(shell: Any, *, is_deck: bool = False) -> None:
     formatters = shell.display_formatter.formatters
     for formatter in formatters.values():
         formatter.pop(Figure, None)
-    formatters["text/html"].for_type(
-        Figure, lambda _: None
-    )  # otherwise a chart would show its light and its dark version
+    # As HTML, a chart would show both its light and its dark version.
+    formatters["text/html"].for_type(Figure, lambda _: None)
     formatters["image/svg+xml"].for_type(Figure, described)
 
 

@@ -174,11 +174,9 @@ def _best(
     if match := BOTH_PAPERS.search(html):
         wide = _best({"image/svg+xml": match[theme]}, metadata, theme, alts)
         narrow = html.partition(ON_PHONE)[2]
-        return (
-            wide._replace(phone=_best({"text/html": narrow}, metadata, theme, alts).html)
-            if narrow
-            else wide
-        )
+        if not narrow:
+            return wide
+        return wide._replace(phone=_best({"text/html": narrow}, metadata, theme, alts).html)
     picture = next((mime for mime in ("image/svg+xml", *BITMAPS) if mime in bundle), None)
     figure = bundle.get(charts.MIME) or charts.figure_in(html)
     if figure and not (picture and charts.why_not(figure)):
@@ -209,9 +207,8 @@ def _of_text(bundle: Mapping[str, Any]) -> Shown:
     if others := sorted(bundle.keys() - {"text/plain", "text/html"}):
         name = NEEDS_JUPYTER.get(others[0], f"the output of type {others[0]}")
         why = f"{name} cannot be shown outside Jupyter; show a picture, or tag the cell hide-output"
-        return Shown(
-            "missing", missing(why, source(text.strip().partition("\n")[0][:80] or others[0]))
-        )
+        first_line = text.strip().partition("\n")[0]
+        return Shown("missing", missing(why, source(first_line[:80] or others[0])))
     return _text(text)
 
 
@@ -268,11 +265,11 @@ def _film_name(html: str) -> str:
 
 def _size(facts: Mapping[str, Any]) -> str:
     """Return the attributes for a size that the author chose, as in `Image(width=200)`."""
-    rules = [
-        f"{side}: {facts[side]}{'px' if str(facts[side])[-1].isdigit() else ''}"
-        for side in ("width", "height")
-        if facts.get(side)
-    ]
+    rules = []
+    for side in ("width", "height"):
+        if length := facts.get(side):
+            unit = "px" if str(length)[-1].isdigit() else ""
+            rules.append(f"{side}: {length}{unit}")
     return f' data-sized style="{escape("; ".join(rules))}"' if rules else ""
 
 

@@ -78,14 +78,10 @@ def page_of(
     without_network("\n".join(parts))
     if around.python:
         parts = completed(kept, with_tasks(kept, parts, language), language)
-        remarks += [
-            f"cell {content.cell.id!r}: its lab is shown as an animation, because a page cannot"
-            " open it"
-            for content, part in zip(contents, parts, strict=True)
-            if sum(bool(result.recipe) for result in content.results) > part.count(LIVE)
-        ]
+        remarks += _report_labs_not_live(contents, parts)
     body = linked("\n".join(filter(None, parts)), around.targets)
-    about = f'<p class="about">{NOTEBOOK.in_(language).format(f"<code>{escape(notebook.path.name)}</code>")}</p>'
+    file_name = f"<code>{escape(notebook.path.name)}</code>"
+    about = f'<p class="about">{NOTEBOOK.in_(language).format(file_name)}</p>'
     code = (
         lesson_part([cell.source for cell in kept if cell.kind == "code"]) if around.python else ""
     )
@@ -96,6 +92,18 @@ def page_of(
         whole(main, title=notebook.title, language=language, theme=theme, python=around.python),
         remarks,
     )
+
+
+def _report_labs_not_live(contents: Sequence[Content], parts: Sequence[str]) -> list[str]:
+    remarks = []
+    for content, part in zip(contents, parts, strict=True):
+        labs = [result for result in content.results if result.recipe]
+        if len(labs) > part.count(LIVE):
+            remarks.append(
+                f"cell {content.cell.id!r}: its lab is shown as an animation, because a page cannot"
+                " open it"
+            )
+    return remarks
 
 
 def whole(
@@ -114,33 +122,40 @@ def whole(
     player = players(python) if python or 'class="k8sedu-film"' in body else ""
     player += PAGE_SCRIPT if CARD in body else ""
     player += charts.script(body)
-    dark = re.sub(r"^:root", ':root[data-theme="dark"]', variables("dark"))
-    system = (
+    language_tag = "zh-Hans" if language == "zh" else "en"
+    root_theme = ""
+    jupyter_theme = ""
+    if theme != "auto":
+        root_theme = f' data-theme="{theme}"'
+        jupyter_theme = f' data-jp-theme-light="{"true" if theme == "light" else "false"}"'
+    head = _render_head(title, style)
+    licenses = notice(language) if python else ""
+    return (
+        f'<!doctype html>\n<html lang="{language_tag}"{root_theme}>\n{head}\n'
+        f"<body{jupyter_theme}>\n{without_repeats(body)}\n{licenses}{player}</body></html>\n"
+    )
+
+
+def _render_head(title: str, extra_style: str) -> str:
+    forced_dark = re.sub(r"^:root", ':root[data-theme="dark"]', variables("dark"))
+    preferred_dark = (
         "@media screen and (prefers-color-scheme: dark) {"
         f" {variables('dark').replace(':root', ':root:not([data-theme])')} }}"
     )
-    chosen = "" if theme == "auto" else f' data-theme="{theme}"'
-    telling = (
-        ""
-        if theme == "auto"
-        else f' data-jp-theme-light="{"true" if theme == "light" else "false"}"'
-    )
+    colors = f"{variables('light')}\n{forced_dark}\n{preferred_dark}"
+    sheets = f"{_read('prose.css')}\n{_read('page.css')}{extra_style}"
     return (
-        "<!doctype html>\n<html"
-        f' lang="{"zh-Hans" if language == "zh" else "en"}"{chosen}>\n<head><meta charset="utf-8">'
-        f'<meta name="viewport" content="width=device-width, initial-scale=1">'
+        '<head><meta charset="utf-8">'
+        '<meta name="viewport" content="width=device-width, initial-scale=1">'
         f'<title>{escape(title)}</title><link rel="icon" href="data:,">\n'
-        f"<style>{variables('light')}\n{dark}\n{system}\n{_read('prose.css')}\n{_read('page.css')}{style}</style></head>\n"
-        f"<body{telling}>\n{without_repeats(body)}\n"
-        f"{notice(language) if python else ''}{player}</body></html>\n"
+        f"<style>{colors}\n{sheets}</style></head>"
     )
 
 
 def players(python: str = "") -> str:
     """Return the scripts that play the films of a page and save them."""
-    attribute, script = (
-        (f' data-python="{escape(python)}"', live_script()) if python else ("", page_script())
-    )
+    attribute = f' data-python="{escape(python)}"' if python else ""
+    script = live_script() if python else page_script()
     return (
         '<script id="k8sedu-player"'
         f' type="module"{attribute}>\n{script}</script>\n<script>{_read("saving.js")}</script>'
