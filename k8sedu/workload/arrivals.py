@@ -72,12 +72,12 @@ def make(rng: Random, mix: Mix = Mix()) -> Workload:  # noqa: B008  # a NamedTup
     MACHINES.check("machines", mix.machines)
     TASKS.check("jobs", mix.jobs)
     TASKS.check("tasks_max", mix.tasks_max)
-    machines = [_machine(number, rng, mix) for number in range(1, mix.machines + 1)]
+    machines = [_generate_machine(number, rng, mix) for number in range(1, mix.machines + 1)]
     arrival_ms = 0
     jobs = []
     for number in range(1, mix.jobs + 1):
         arrival_ms += round(rng.expovariate(1 / mix.mean_gap_ms))
-        make_job = _service if rng.random() < mix.service_share else _batch
+        make_job = _generate_service if rng.random() < mix.service_share else _generate_batch_job
         jobs.append(make_job(number, arrival_ms, rng, mix))
     return Workload.of(machines, jobs)
 
@@ -93,27 +93,27 @@ def make_default(seed: int, machines: int | None = None) -> Workload:
     return workload._replace(machines=cell.machines)
 
 
-def _machine(number: int, rng: Random, mix: Mix) -> Machine:
+def _generate_machine(number: int, rng: Random, mix: Mix) -> Machine:
     cores = rng.choice(mix.machine_cores)
     capacity = Resources(cpu_millicores=cores * 1000, memory_bytes=cores * mix.gib_per_core * GIB)
     zone = "abcdefghijklmnopqrstuvwxyz"[(number - 1) % mix.zones]
     return Machine(f"m{number}", capacity, Frozen(zone=zone))
 
 
-def _service(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
+def _generate_service(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
     return Job(
         name=f"service-{number}",
-        user=_user(rng, mix),
-        request=_request(rng),
+        user=_choose_user(rng, mix),
+        request=_choose_request(rng),
         tasks=rng.randint(1, mix.tasks_max),
         priority=mix.service_priority,
         arrival_ms=arrival_ms,
     )
 
 
-def _batch(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
-    user = _user(rng, mix)
-    request = _request(rng)
+def _generate_batch_job(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
+    user = _choose_user(rng, mix)
+    request = _choose_request(rng)
     tasks = rng.randint(1, mix.tasks_max)
     duration_ms = 1_000 + round(rng.expovariate(1 / mix.mean_duration_ms))
     return Job(
@@ -127,17 +127,17 @@ def _batch(number: int, arrival_ms: int, rng: Random, mix: Mix) -> Job:
     )
 
 
-def _user(rng: Random, mix: Mix) -> str:
+def _choose_user(rng: Random, mix: Mix) -> str:
     return f"user-{rng.randint(1, mix.users)}"
 
 
-def _request(rng: Random) -> Resources:
+def _choose_request(rng: Random) -> Resources:
     """Choose a random request. A fifth of the requests are below a tenth of a core; the others are
     between a quarter of a core and four cores.
     """
-    small = rng.random() < 0.2
+    is_small = rng.random() < 0.2
     millicores = (
-        rng.randrange(10, 100, 10) if small else rng.choice((250, 500, 1_000, 2_000, 4_000))
+        rng.randrange(10, 100, 10) if is_small else rng.choice((250, 500, 1_000, 2_000, 4_000))
     )
-    memory_gib_eighths = rng.randint(1, 2) if small else rng.choice((4, 8, 16, 32, 64, 128))
+    memory_gib_eighths = rng.randint(1, 2) if is_small else rng.choice((4, 8, 16, 32, 64, 128))
     return Resources(cpu_millicores=millicores, memory_bytes=memory_gib_eighths * GIB // 8)

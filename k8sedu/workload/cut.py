@@ -53,9 +53,11 @@ def squeeze(workload: Workload, *, span_ms: int) -> Workload:
     last_ms = max((job.arrival_ms for job in workload.jobs), default=0)
     if not last_ms:
         return workload
-    return workload._replace(jobs=tuple(_squeezed(job, span_ms, last_ms) for job in workload.jobs))
+    return workload._replace(
+        jobs=tuple(_scale_job_times(job, span_ms, last_ms) for job in workload.jobs)
+    )
 
 
-def _squeezed(job: Job, span_ms: int, last_ms: int) -> Job:
-    length = None if job.duration_ms is None else max(1, job.duration_ms * span_ms // last_ms)
-    return job._replace(arrival_ms=job.arrival_ms * span_ms // last_ms, duration_ms=length)
+def _scale_job_times(job: Job, span_ms: int, last_ms: int) -> Job:
+    duration_ms = None if job.duration_ms is None else max(1, job.duration_ms * span_ms // last_ms)
+    return job._replace(arrival_ms=job.arrival_ms * span_ms // last_ms, duration_ms=duration_ms)

@@ -32,45 +32,49 @@ def misfits(workload: Workload) -> dict[str, str]:
     the job 'web' does not fit on any machine: none has any memory
     the job 'db' does not fit on any machine: none has zone=b (values found: a)
     """
-    kinds = list(
+    distinct_machines = list(
         {(machine.capacity, machine.attributes): machine for machine in workload.machines}.values()
     )
-    known: dict[object, str] = {}
+    reasons: dict[object, str] = {}
     sentences = {}
     for job in workload.jobs:
-        kind = (job.request, job.constraints)
-        if kind not in known:
-            known[kind] = _lacking(job, kinds)
-        if why := known[kind]:
-            sentences[job.name] = f"the job {job.name!r} does not fit on any machine: {why}"
+        requirements = (job.request, job.constraints)
+        if requirements not in reasons:
+            reasons[requirements] = _explain_misfit(job, distinct_machines)
+        if reason := reasons[requirements]:
+            sentences[job.name] = f"the job {job.name!r} does not fit on any machine: {reason}"
     return sentences
 
 
-def _lacking(job: Job, kinds: Sequence[Machine]) -> str:
+def _explain_misfit(job: Job, machines: Sequence[Machine]) -> str:
     """Return why the job fits on no machine, or an empty string if it fits on one."""
-    allowed = [machine for machine in kinds if job.may_run_on(machine)]
+    allowed = [machine for machine in machines if job.may_run_on(machine)]
     if any(job.request.fits_in(machine.capacity) for machine in allowed):
         return ""
     if not allowed:
-        return _unknown_word(job, kinds)
-    most = [max(column) for column in zip(*(machine.capacity for machine in allowed), strict=True)]
-    for name, wanted, largest in zip(NAMES, job.request, most, strict=True):
-        if wanted > largest:
-            where = " of the machines that it may run on" if job.constraints else ""
-            return f"none{where} has {'enough' if largest else 'any'} {name}"
+        return _explain_unmet_constraint(job, machines)
+    max_capacity = [
+        max(column) for column in zip(*(machine.capacity for machine in allowed), strict=True)
+    ]
+    for name, requested, largest in zip(NAMES, job.request, max_capacity, strict=True):
+        if requested > largest:
+            scope = " of the machines that it may run on" if job.constraints else ""
+            return f"none{scope} has {'enough' if largest else 'any'} {name}"
     return "no machine has enough of every resource"
 
 
-def _unknown_word(job: Job, kinds: Sequence[Machine]) -> str:
+def _explain_unmet_constraint(job: Job, machines: Sequence[Machine]) -> str:
     for key, value in job.constraints.items():
-        there = sorted(
-            {str(machine.attributes[key]) for machine in kinds if key in machine.attributes}
+        existing_values = sorted(
+            {str(machine.attributes[key]) for machine in machines if key in machine.attributes}
         )
-        if not there:
-            meant = nearest(key, sorted({name for machine in kinds for name in machine.attributes}))
-            hint = f", did you mean {meant!r}?" if meant else ""
+        if not existing_values:
+            suggestion = nearest(
+                key, sorted({name for machine in machines for name in machine.attributes})
+            )
+            hint = f", did you mean {suggestion!r}?" if suggestion else ""
             return f"no machine has the attribute {key!r}{hint}"
-        if not set(str(value).split("|")) & set(there):
-            return f"none has {key}={value} (values found: {', '.join(there[:5])})"
+        if not set(str(value).split("|")) & set(existing_values):
+            return f"none has {key}={value} (values found: {', '.join(existing_values[:5])})"
     constraints = ", ".join(f"{key}={value}" for key, value in job.constraints.items())
     return f"none has all of {constraints}"

@@ -125,8 +125,8 @@ class Workload(NamedTuple):
         """
         ordered = sorted(map(_read_job, jobs), key=lambda job: job.arrival_ms)
         workload = cls(tuple(map(_read_machine, machines)), tuple(ordered))
-        _refuse_twins("machine", [machine.name for machine in workload.machines])
-        _refuse_twins("job", [job.name for job in workload.jobs])
+        _reject_duplicates("machine", [machine.name for machine in workload.machines])
+        _reject_duplicates("job", [job.name for job in workload.jobs])
         for job in workload.jobs:
             _check_job(job)
         _check_machines(workload.machines)
@@ -135,10 +135,10 @@ class Workload(NamedTuple):
     @property
     def capacity(self) -> Resources:
         """The total capacity of all machines."""
-        whole = Resources()
+        total = Resources()
         for machine in self.machines:
-            whole = whole.plus(machine.capacity)
-        return whole
+            total = total.plus(machine.capacity)
+        return total
 
     def job_of(self, task: str) -> Job:
         """Return the job to which the task with this name belongs; O(jobs)."""
@@ -184,11 +184,11 @@ def _read_job(job: Job) -> Job:
     return plain._replace(tasks=to_amount(job.tasks), priority=to_amount(job.priority))
 
 
-def _refuse_twins(what: str, names: list[str]) -> None:
+def _reject_duplicates(kind: str, names: list[str]) -> None:
     seen: set[str] = set()
     for name in names:
         if name in seen:
-            raise WorkloadError(f"the {what} {name!r} is defined twice; names must be unique")
+            raise WorkloadError(f"the {kind} {name!r} is defined twice; names must be unique")
         seen.add(name)
 
 

@@ -28,12 +28,12 @@ def name_pods(run: Trace) -> Trace:
     if not is_older(run):
         return run
     templates = _rebuild_templates(run)
-    current = {task: template.key for task, template in templates.items()}
+    current_pods = {task: template.key for task, template in templates.items()}
     steps = []
     for step in run:
         if task := step.detail.get("task"):
-            current[task] = step.detail.get("pod", current[task])
-            steps.append(step._replace(detail=step.detail.evolve(pod=current[task])))
+            current_pods[task] = step.detail.get("pod", current_pods[task])
+            steps.append(step._replace(detail=step.detail.evolve(pod=current_pods[task])))
         else:
             steps.append(step)
     return replace(run, steps=tuple(steps), parameters=run.parameters.evolve(pods=templates))
@@ -48,7 +48,7 @@ def add_creations(run: Trace, steps: Sequence[Step]) -> Iterator[Step]:
     """
     templates = run.parameters.pods
     tasks = {template.key: task for task, template in templates.items()}
-    bare = {step.detail.task for step in steps if step.kind == "delete"}
+    unowned_tasks = {step.detail.task for step in steps if step.kind == "delete"}
     counts = Counter(templates.keys())
     for step in steps:
         yield step
@@ -57,7 +57,7 @@ def add_creations(run: Trace, steps: Sequence[Step]) -> Iterator[Step]:
             continue
         task = step.detail.get("task") or tasks[step.detail.pod]
         time_us = step.time_us + round(1000 * run.parameters.watch_ms)
-        if task not in bare and time_us <= run.duration_us:
+        if task not in unowned_tasks and time_us <= run.duration_us:
             counts[task] += 1
             key = f"{templates[task].key}-{counts[task]}"
             tasks[key] = task
@@ -75,10 +75,10 @@ def _rebuild_templates(run: Trace) -> Frozen:
     for name, job in run.parameters.jobs.items():
         for number in range(job.tasks):
             task = f"{name}/{number}"
-            of_workload = f"default/{name}-{number}"
-            of_manifest = f"{job.user}/{name.removeprefix(job.user + '.')}"
-            key = keys.get(task, of_manifest if documents else of_workload)
-            if key == of_workload:
+            workload_key = f"default/{name}-{number}"
+            manifest_key = f"{job.user}/{name.removeprefix(job.user + '.')}"
+            key = keys.get(task, manifest_key if documents else workload_key)
+            if key == workload_key:
                 templates[task] = describe_pod(key, name, {"metadata": {"labels": {"app": name}}})
             else:
                 templates[task] = _describe_from_manifests(key, documents)

@@ -65,10 +65,10 @@ def outcome(trace: Trace) -> Outcome:
             f"the trace of {trace.system!r} has no workload in its parameters; pass the run of a"
             " cluster manager"
         )
-    books = _Totals(trace)
+    totals = _Totals(trace)
     for step in name_pods(trace):
-        books.follow(step)
-    return books.outcome(trace.system)
+        totals.follow(step)
+    return totals.outcome(trace.system)
 
 
 class _Totals:
@@ -89,7 +89,7 @@ class _Totals:
         self.used: dict[str, dict[str, int]] = {
             machine: dict.fromkeys(self.resources, 0) for machine in self.machines
         }
-        self.stranded_on = {machine: self._stranded(machine) for machine in self.machines}
+        self.stranded_on = {machine: self._compute_stranded(machine) for machine in self.machines}
         self.sum_used = dict.fromkeys(self.resources, 0)
         self.sum_stranded = self._sum_stranded()
         self.area_used = dict.fromkeys(self.resources, 0.0)
@@ -110,45 +110,45 @@ class _Totals:
         self.now_us = 0
 
     def follow(self, step: Step) -> None:
-        self._let_pass(step.time_us)
+        self._advance_time(step.time_us)
         self.counts[step.kind] += 1
         detail = step.detail
         if step.kind == "submit":
             self.submitted[detail.job] = detail.get("arrived_us", step.time_us)
         elif step.kind == "place":
-            self._place(step.time_us, detail.task, detail.machine)
+            self._place_task(step.time_us, detail.task, detail.machine)
         elif step.kind == "create" and detail.task in self.running:
             self.replaced[detail.replaces] = self.running.pop(detail.task)
         elif step.kind in {"preempt", "lost"} and detail.get("pod") in self.replaced:
             self._end_replaced(step)
         elif step.kind in {"preempt", "finish", "fail", "delete"}:
-            self._take_off(detail.task)
+            self._remove_task(detail.task)
         elif step.kind == "lost":
-            self._take_off(detail.task)
+            self._remove_task(detail.task)
             self.lost_at[detail.task] = detail.get("since_us", step.time_us)
 
     def _end_replaced(self, step: Step) -> None:
         task = step.detail.task
-        self._book(task, self.replaced.pop(step.detail.pod), sign=-1)
+        self._adjust_usage(task, self.replaced.pop(step.detail.pod), sign=-1)
         if step.kind == "lost" and task in self.running:
             self.recoveries.append(0)  # the replacement was placed first
         elif step.kind == "lost":
             self.lost_at[task] = step.time_us
 
-    def _let_pass(self, time_us: int) -> None:
+    def _advance_time(self, time_us: int) -> None:
         """Weight the current state by the time until the next step."""
-        lasted = time_us - self.now_us
+        elapsed_us = time_us - self.now_us
         self.now_us = time_us
-        if not lasted:
+        if not elapsed_us:
             return
         for name in self.resources:
-            self.area_used[name] += lasted * self.sum_used[name] / self.capacity[name]
-            self.area_stranded[name] += lasted * self.sum_stranded[name] / self.capacity[name]
+            self.area_used[name] += elapsed_us * self.sum_used[name] / self.capacity[name]
+            self.area_stranded[name] += elapsed_us * self.sum_stranded[name] / self.capacity[name]
         for user, used in self.by_user.items():
             dominant_share = max(used[name] / self.capacity[name] for name in self.resources)
-            self.area_user[user] += lasted * dominant_share
+            self.area_user[user] += elapsed_us * dominant_share
 
-    def _place(self, time_us: int, task: str, machine: str) -> None:
+    def _place_task(self, time_us: int, task: str, machine: str) -> None:
         job_name = task.rpartition("/")[0]
         job = self.jobs[job_name]
         if task not in self.ever_placed:
@@ -157,26 +157,26 @@ class _Totals:
         if task in self.lost_at:
             self.recoveries.append(time_us - self.lost_at.pop(task))
         self.running[task] = machine
-        self._book(task, machine, sign=1)
+        self._adjust_usage(task, machine, sign=1)
 
-    def _take_off(self, task: str) -> None:
+    def _remove_task(self, task: str) -> None:
         machine = self.running.pop(task, None)
         if machine is not None:
-            self._book(task, machine, sign=-1)
+            self._adjust_usage(task, machine, sign=-1)
 
-    def _book(self, task: str, machine: str, *, sign: int) -> None:
+    def _adjust_usage(self, task: str, machine: str, *, sign: int) -> None:
         job = self.jobs[task.rpartition("/")[0]]
         for name, amount in job.request.items():
             self.used[machine][name] += sign * amount
             self.sum_used[name] += sign * amount
             self.by_user[job.user][name] += sign * amount
         before = self.stranded_on[machine]
-        after = self._stranded(machine)
+        after = self._compute_stranded(machine)
         self.stranded_on[machine] = after
         for name in self.resources:
             self.sum_stranded[name] += after[name] - before[name]
 
-    def _stranded(self, machine: str) -> dict[str, float]:
+    def _compute_stranded(self, machine: str) -> dict[str, float]:
         """Return, for each resource, the free share beyond that of the scarcest resource."""
         capacity = self.machines[machine].capacity
         used = self.used[machine]
@@ -188,18 +188,23 @@ class _Totals:
         return {name: free[name] - scarcest * capacity.get(name, 0) for name in self.resources}
 
     def _sum_stranded(self) -> dict[str, float]:
-        return {name: sum(on[name] for on in self.stranded_on.values()) for name in self.resources}
+        return {
+            name: sum(stranded[name] for stranded in self.stranded_on.values())
+            for name in self.resources
+        }
 
     def outcome(self, system: str) -> Outcome:
-        span = self.now_us or 1
-        asked = sum(self.jobs[job].tasks for job in self.submitted)
-        shares = [area / span for area in self.area_user.values()]
-        utilization = {name: self.area_used[name] / span for name in self.resources}
-        stranded = {name: self.area_stranded[name] / span for name in self.resources}
+        duration_us = self.now_us or 1
+        submitted_tasks = sum(self.jobs[job].tasks for job in self.submitted)
+        shares = [area / duration_us for area in self.area_user.values()]
+        utilization = {name: self.area_used[name] / duration_us for name in self.resources}
+        stranded = {name: self.area_stranded[name] / duration_us for name in self.resources}
         by_priority = sorted(self.waits.items())
         mean_waits = {priority: sum(waits) / len(waits) for priority, waits in by_priority}
         max_waits = {priority: max(waits) for priority, waits in by_priority}
-        pending = asked - self.counts["finish"] - self.counts["delete"] - len(self.running)
+        pending = (
+            submitted_tasks - self.counts["finish"] - self.counts["delete"] - len(self.running)
+        )
         recovered = len(self.recoveries)
         recovery_ms = sum(self.recoveries) / recovered / 1000 if recovered else 0.0
         return Outcome(

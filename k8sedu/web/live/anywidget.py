@@ -45,22 +45,22 @@ class AnyWidget(traitlets.HasTraits):
     @contextmanager
     def hold_sync(self) -> Iterator[None]:
         """Send all changes of this block together, at its end."""
-        tell = self.tell
-        held = dict[str, Any]()
+        send_now = self.tell
+        pending_state = dict[str, Any]()
 
         def hold(kind: str, content: dict[str, Any]) -> None:
             if kind == "state":
-                held.update(content)
+                pending_state.update(content)
             else:
-                tell(kind, content)
+                send_now(kind, content)
 
         self.tell = hold
         try:
             yield
         finally:
-            self.tell = tell
-            if held:
-                tell("state", held)
+            self.tell = send_now
+            if pending_state:
+                send_now("state", pending_state)
 
     def on_msg(self, callback: Callable[[object, dict[str, Any], object], None]) -> None:
         """Register a function that is called with every message from the page."""
@@ -72,5 +72,5 @@ class AnyWidget(traitlets.HasTraits):
 
     def hear(self, content: dict[str, Any]) -> None:
         """Handle a message from the page."""
-        for ear in self._callbacks:
-            ear(self, content, None)
+        for callback in self._callbacks:
+            callback(self, content, None)

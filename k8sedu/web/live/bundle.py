@@ -103,12 +103,12 @@ def asked(page: str) -> list[str]:
 def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> dict[str, str]:
     """Return the scripts with Python for a page, by name."""
     runtime = pyodide(pyodide_folder)
-    own = {name: shrink_chart_module(name, data) for name, data in sources()}
-    modules = own | task_sources() | numpy_of(runtime["numpy.whl"])
-    library = unpacked(runtime["python_stdlib.zip"]) | _own("sitecustomize.py")
-    runtime |= {"python_stdlib.zip": archive(library)}
+    package_sources = {name: shrink_chart_module(name, data) for name, data in sources()}
+    modules = package_sources | task_sources() | numpy_of(runtime["numpy.whl"])
+    stdlib = unpacked(runtime["python_stdlib.zip"]) | _read_top_level_module("sitecustomize.py")
+    runtime |= {"python_stdlib.zip": archive(stdlib)}
     bytecode = compiled(runtime, modules) if compiling else {}
-    standard = archive(without_comments(replaced(library, bytecode)))
+    stdlib_archive = archive(without_comments(replaced(stdlib, bytecode)))
     # A page cannot load other files, so the lock file must not list any packages.
     lock = json.dumps(json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}).encode()
     common_modules = {}
@@ -118,14 +118,17 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
             kube_modules[name] = data
         else:
             common_modules[name] = data
-    basis = {name: runtime[name] for name in FILES} | {
+    runtime_files = {name: runtime[name] for name in FILES} | {
         "pyodide-lock.json": lock,
-        "python_stdlib.zip": standard,
+        "python_stdlib.zip": stdlib_archive,
     }
-    licence_script = f"window.k8seduLicences = {_script(licences(runtime['numpy.whl']))};\n"
+    license_script = (
+        f"window.k8seduLicences = {_quote_for_javascript(licences(runtime['numpy.whl']))};\n"
+    )
     return {
-        NAME: licence_script + _packed(basis | {"k8sedu.zip": archive(common_modules)}),
-        KUBE: _packed({"kube.zip": archive(kube_modules)}),
+        NAME: license_script
+        + _pack_into_script(runtime_files | {"k8sedu.zip": archive(common_modules)}),
+        KUBE: _pack_into_script({"kube.zip": archive(kube_modules)}),
     }
 
 
@@ -139,7 +142,7 @@ def shrink_chart_module(name: str, data: bytes) -> bytes:
     return b"import %s\n" % missing[1] if missing else data
 
 
-def _packed(parts: Mapping[str, bytes]) -> str:
+def _pack_into_script(parts: Mapping[str, bytes]) -> str:
     packed = {
         name: base64.b64encode(gzip.compress(data, 6, mtime=0)).decode()
         for name, data in parts.items()
@@ -149,10 +152,10 @@ def _packed(parts: Mapping[str, bytes]) -> str:
 
 def licences(wheel: bytes) -> str:
     """Return the licenses of the included packages; NumPy's own wheel contains its licenses."""
-    with zipfile.ZipFile(io.BytesIO(wheel)) as packed:
-        names = [name for name in packed.namelist() if ".dist-info/licenses/" in name]
+    with zipfile.ZipFile(io.BytesIO(wheel)) as wheel_file:
+        names = [name for name in wheel_file.namelist() if ".dist-info/licenses/" in name]
         texts = [
-            f"NumPy: {name.partition('/licenses/')[2]}\n\n{packed.read(name).decode()}"
+            f"NumPy: {name.partition('/licenses/')[2]}\n\n{wheel_file.read(name).decode()}"
             for name in names
         ]
     return "\n\n".join(
@@ -160,22 +163,22 @@ def licences(wheel: bytes) -> str:
     )
 
 
-def _script(text: str) -> str:
+def _quote_for_javascript(text: str) -> str:
     """Return a text as a JavaScript string that is safe inside a page."""
     return json.dumps(text).replace("</", "<\\/")
 
 
 def sources(packages: tuple[str, ...] = PACKAGES) -> Iterator[tuple[str, bytes]]:
     """Return the files that Python in the page can import, by path."""
-    yield from _own("anywidget.py").items()
+    yield from _read_top_level_module("anywidget.py").items()
     for package in ("k8sedu", *packages):
-        folder = _folder(package)
+        folder = _locate_package(package)
         for path in sorted(folder.rglob("*")):
             name = path.relative_to(folder).as_posix()
             if (
                 path.is_file()
                 and path.suffix not in {".pyc", ".so", ".pyd"}
-                and _is_kept(package, name)
+                and _is_bundled(package, name)
             ):
                 yield f"{package}/{name}", path.read_bytes()
 
@@ -184,7 +187,7 @@ def task_sources() -> dict[str, bytes]:
     """Return the files `FOR_TASKS`, by path. A sandbox has only the other `sources`."""
     paths = {
         path.relative_to(folder.parent).as_posix(): path
-        for folder in map(_folder, ("k8sedu", "mistune"))
+        for folder in map(_locate_package, ("k8sedu", "mistune"))
         for path in sorted(folder.rglob("*"))
     }
     return {name: path.read_bytes() for name, path in paths.items() if FOR_TASKS.fullmatch(name)}
@@ -196,40 +199,40 @@ def has_module(name: str) -> bool:
     >>> [has_module(name) for name in ("re", "pandas", "k8sedu.raft", "k8sedu.course.failover")]
     [True, False, True, False]
     """
-    package, *inside = name.split(".")
+    package, *submodules = name.split(".")
     if package != "k8sedu":
         return package in {*sys.stdlib_module_names, *PACKAGES, "numpy"}
-    if not inside or inside[0] not in TEACHING_TOOLS:
+    if not submodules or submodules[0] not in TEACHING_TOOLS:
         return True
     path = name.replace(".", "/")
-    options = (f"{path}.py", f"{path}/__init__.py", f"{path.rpartition('/')[0]}.py")
-    return any(map(FOR_TASKS.fullmatch, options))
+    candidates = (f"{path}.py", f"{path}/__init__.py", f"{path.rpartition('/')[0]}.py")
+    return any(map(FOR_TASKS.fullmatch, candidates))
 
 
 def numpy_of(wheel: bytes) -> dict[str, bytes]:
     """Return the part of NumPy that the models use, the arrays, from NumPy's wheel."""
-    with zipfile.ZipFile(io.BytesIO(wheel)) as packed:
+    with zipfile.ZipFile(io.BytesIO(wheel)) as wheel_file:
         names = (
             name
-            for name in packed.namelist()
+            for name in wheel_file.namelist()
             if name.endswith((".py", ".so")) and not UNUSED.search(name)
         )
-        return {name: packed.read(name) for name in names}
+        return {name: wheel_file.read(name) for name in names}
 
 
-def _own(name: str) -> dict[str, bytes]:
+def _read_top_level_module(name: str) -> dict[str, bytes]:
     """Return a file of this folder that a page imports as a top-level module, by name."""
     return {name: (files("k8sedu.web.live") / name).read_bytes()}
 
 
-def _folder(package: str) -> Path:
+def _locate_package(package: str) -> Path:
     spec = find_spec(package)
     assert spec is not None, f"{package} is installed with k8sedu"
     assert spec.origin is not None, f"{package} is a package with an __init__"
     return Path(spec.origin).parent
 
 
-def _is_kept(package: str, name: str) -> bool:
+def _is_bundled(package: str, name: str) -> bool:
     if "tests/" in name:
         return False
     return package != "k8sedu" or name in KEPT or name.partition("/")[0] in LIBRARY

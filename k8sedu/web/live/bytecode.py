@@ -94,14 +94,14 @@ def without_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
 def archive(found: Mapping[str, bytes]) -> bytes:
     """Return the files as an archive. The same files always give the same bytes."""
     buffer = io.BytesIO()
-    with zipfile.ZipFile(buffer, "w") as packed:
+    with zipfile.ZipFile(buffer, "w") as zip_file:
         # Files of one type compress better side by side.
         for name in sorted(found, key=lambda name: name.rpartition(".")[2]):
-            packed.writestr(zipfile.ZipInfo(name, DATE), found[name])
+            zip_file.writestr(zipfile.ZipInfo(name, DATE), found[name])
     return buffer.getvalue()
 
 
 def unpacked(data: bytes) -> dict[str, bytes]:
     """Return the files of an archive, by path."""
-    with zipfile.ZipFile(io.BytesIO(data)) as packed:
-        return {name: packed.read(name) for name in packed.namelist()}
+    with zipfile.ZipFile(io.BytesIO(data)) as zip_file:
+        return {name: zip_file.read(name) for name in zip_file.namelist()}

@@ -92,51 +92,53 @@ def run(
     >>> run("\n1 / 0", print)
     error line 2: ZeroDivisionError: division by zero
     """
-    report(lambda: _value(source, lesson, known or {}), show)
+    report(lambda: _evaluate_cell(source, lesson, known or {}), show)
 
 
 def report(compute: Callable[[], object], show: Show) -> bool:
     """Show what a function prints, returns, raises and writes. Return whether it has succeeded."""
-    printed = Printed(show)
+    stdout = Printed(show)
     with TemporaryDirectory() as folder, chdir(folder):
         try:
-            with redirect_stdout(printed):
+            with redirect_stdout(stdout):
                 value = compute()
-                shown = None if value is None else form(value)
+                output = None if value is None else form(value)
         except BaseException as error:  # every mistake of a reader is reported in one sentence
-            shown = "error", sentence(error)
-        printed.give()
-        if shown:
-            show(*shown)
+            output = "error", sentence(error)
+        stdout.give()
+        if output:
+            show(*output)
         for path in filter(Path.is_file, Path(folder).iterdir()):
             show("file", path)
-    return shown is None or shown[0] != "error"
+    return output is None or output[0] != "error"
 
 
 def names_for(
     wanted: set[str], lesson: Iterable[str], known: Mapping[str, Callable[[], object]]
 ) -> dict[str, Any]:
     """Run the lines of the lesson that define some names, and return all that they define."""
-    before, missing = lines_for(wanted, lesson)
-    names = {
+    statements, missing = lines_for(wanted, lesson)
+    namespace = {
         name: known[name]() if name in known else getattr(k8sedu, name)
         for name in missing
         if name in {*known, *public_names(k8sedu)}
     }
-    names["__name__"] = "__main__"
-    exec(compile(ast.Module(before, []), LESSON, "exec"), names)
-    return names
+    namespace["__name__"] = "__main__"
+    exec(compile(ast.Module(statements, []), LESSON, "exec"), namespace)
+    return namespace
 
 
-def _value(source: str, lesson: Iterable[str], known: Mapping[str, Callable[[], object]]) -> object:
+def _evaluate_cell(
+    source: str, lesson: Iterable[str], providers: Mapping[str, Callable[[], object]]
+) -> object:
     """Return the value of the last line, or None."""
     body = ast.parse(source, CELL).body
-    names = names_for(free_names(body), lesson, known)
+    namespace = names_for(free_names(body), lesson, providers)
     shows_value = body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
     last = body.pop() if shows_value else None
-    exec(compile(ast.Module(body, []), CELL, "exec"), names)
+    exec(compile(ast.Module(body, []), CELL, "exec"), namespace)
     if isinstance(last, ast.Expr):
-        return eval(compile(ast.Expression(last.value), CELL, "eval"), names)
+        return eval(compile(ast.Expression(last.value), CELL, "eval"), namespace)
     return None
 
 
@@ -147,9 +149,9 @@ def form(value: object) -> tuple[str, Any]:
     from k8sedu.protocol.counterexample import Counterexample
     from k8sedu.stage.widgets.player import Player
 
-    found = getattr(value, "counterexample", value)  # as in the result of a search
-    if isinstance(found, Counterexample):
-        return "film", found.play()
+    candidate = getattr(value, "counterexample", value)  # as in the result of a search
+    if isinstance(candidate, Counterexample):
+        return "film", candidate.play()
     if isinstance(value, Player):
         return "film", value
     html = getattr(value, "_repr_html_", lambda: None)()
@@ -162,12 +164,12 @@ def sentence(error: BaseException) -> str:
     >>> sentence(ModuleNotFoundError("No module named 'pandas'", name="pandas"))
     'this needs pandas, which is not available in a page; it works in the notebook: k8sedu lab'
     """
-    file, line = _place(error)
-    message = _said(error)
+    file, line = _locate_error(error)
+    message = _explain_error(error)
     return PLACE[file].in_().format(line, message) if line else message
 
 
-def _said(error: BaseException) -> str:
+def _explain_error(error: BaseException) -> str:
     """Return the message of a k8sedu error. For other errors, return an explanation followed by
     Python's English message.
     """
@@ -183,22 +185,26 @@ def _said(error: BaseException) -> str:
     if isinstance(error, SyntaxError) and (error.text or "").strip().startswith(("%", "!", "?")):
         return cannot(JUPYTER)
     detail = error.msg if isinstance(error, SyntaxError) else error
-    own = f"{type(error).__name__}: {detail}".removesuffix(": ")
-    about = next((words for kind, words in ABOUT.items() if isinstance(error, kind)), "")
-    return f"{about}（{own}）" if about and language() == "zh" else own
+    python_message = f"{type(error).__name__}: {detail}".removesuffix(": ")
+    explanation = next((text for kind, text in ABOUT.items() if isinstance(error, kind)), "")
+    return (
+        f"{explanation}（{python_message}）"
+        if explanation and language() == "zh"
+        else python_message
+    )
 
 
-def _place(error: BaseException) -> tuple[str, int | None]:
+def _locate_error(error: BaseException) -> tuple[str, int | None]:
     """Return the last line of the reader's code, or of the lesson, in the traceback of an error."""
     if isinstance(error, SyntaxError) and error.filename == CELL:
         return CELL, error.lineno
-    place: tuple[str, int | None] = (CELL, None)
-    trace = error.__traceback__
-    while trace is not None:
-        if trace.tb_frame.f_code.co_filename in PLACE:
-            place = (trace.tb_frame.f_code.co_filename, trace.tb_lineno)
-        trace = trace.tb_next
-    return place
+    location: tuple[str, int | None] = (CELL, None)
+    traceback = error.__traceback__
+    while traceback is not None:
+        if traceback.tb_frame.f_code.co_filename in PLACE:
+            location = (traceback.tb_frame.f_code.co_filename, traceback.tb_lineno)
+        traceback = traceback.tb_next
+    return location
 
 
 class Printed(io.TextIOBase):

@@ -24,11 +24,11 @@ def write(path: str) -> None:
         encode(follow(json.dumps([laboratory, [], {}, "en", []])).film)
     import_module("k8sedu.web.live.tasks")
     with zipfile.ZipFile(path, "w") as archive:
-        for name, data in sorted(_loaded()):
+        for name, data in sorted(_compile_loaded_modules()):
             archive.writestr(name, data)
 
 
-def _loaded() -> Iterator[tuple[str, bytes]]:
+def _compile_loaded_modules() -> Iterator[tuple[str, bytes]]:
     """Yield the file and the bytecode of each module that was loaded from source."""
     specs = (getattr(module, "__spec__", None) for module in sys.modules.values())
     for spec in {spec.name: spec for spec in specs if spec}.values():

@@ -62,14 +62,16 @@ def example_in(text: str, lesson: Sequence[str]) -> str:
     run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete b"])
     etcd.views.play(run)
     """
-    named = next((code for code in re.findall(r"`([^`]+)`", text) if _works(code, lesson)), "")
+    quoted_call = next(
+        (code for code in re.findall(r"`([^`]+)`", text) if _is_runnable_call(code, lesson)), ""
+    )
     system = next(
         (name for cell in lesson for name in re.findall(r"\w+", cell) if name in EXAMPLES), ""
     )
-    return named or EXAMPLES.get(system, "")
+    return quoted_call or EXAMPLES.get(system, "")
 
 
-def _works(code: str, lesson: Sequence[str]) -> bool:
+def _is_runnable_call(code: str, lesson: Sequence[str]) -> bool:
     try:
         body = ast.parse(code).body
     except SyntaxError:

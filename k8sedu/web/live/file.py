@@ -50,26 +50,26 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
         RecipeError: a page cannot open this laboratory.
         PyodideError: Pyodide is not available.
     """
-    shown = of_bundle({"text/html": laboratory.page_part(beside=True)}, {})
-    film = alive(shown.html, shown.recipe)
+    output = of_bundle({"text/html": laboratory.page_part(beside=True)}, {})
+    film = alive(output.html, output.recipe)
     if LIVE not in film:
         raise RecipeError(
             f"a page cannot open {laboratory!r}, expected one of {', '.join(LABORATORIES)}; its own"
             " `save` writes an animation"
         )
     film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
-    spoken = laboratory.film.language or language()
+    page_language = laboratory.film.language or language()
     title = laboratory.film.title
-    title = in_language(title, spoken)
-    code = cell(example_for(json.loads(shown.recipe)[0]))
+    title = in_language(title, page_language)
+    code = cell(example_for(json.loads(output.recipe)[0]))
     page = whole(
         f'<main><div class="film">{film}</div>{code}</main>',
         title=title,
-        language=spoken,
+        language=page_language,
         python=NAME,
     )
-    head, end, rest = page.rpartition("</body>")
+    head, closing_tag, tail = page.rpartition("</body>")
     # Compiling bytecode would delay the click on "save".
     python = scripts(pyodide_folder, compiling=False)
-    parts = "".join(f"<script>{python[name]}</script>" for name in wanted(film + code, NAME))
-    return f"{head}{parts}{end}{rest}"
+    script_tags = "".join(f"<script>{python[name]}</script>" for name in wanted(film + code, NAME))
+    return f"{head}{script_tags}{closing_tag}{tail}"

@@ -69,17 +69,17 @@ def follow(recipe: str, posing: Posing | None = None) -> Explorer:
     Raises:
         RecipeError: the table has no laboratory with this name.
     """
-    name, positional, named, spoken, events, *digest = json.loads(recipe)
+    name, positional, keywords, page_language, events, *digest = json.loads(recipe)
     if name not in LABORATORIES and not (posing and name == FROM_LESSON):
         raise RecipeError(
             f"a page cannot open {name!r}, expected one of {', '.join(LABORATORIES[:2])}, …"
         )
-    language(spoken)
+    language(page_language)
     if posing and name == FROM_LESSON:
         laboratory = _open_from_lesson(posing)
     else:
         package, _, function = name.rpartition(".")
-        laboratory = getattr(import_module(f"k8sedu.{package}"), function)(*positional, **named)
+        laboratory = getattr(import_module(f"k8sedu.{package}"), function)(*positional, **keywords)
     if events and not digest and laboratory.has_new_start:  # an address of release 0.3.0
         laboratory.act(START_AS_BEFORE)
     for event in events:
@@ -87,24 +87,24 @@ def follow(recipe: str, posing: Posing | None = None) -> Explorer:
     return laboratory
 
 
-def _open_from_lesson(posing: Posing) -> Explorer:
+def _open_from_lesson(task_setup: Posing) -> Explorer:
     from k8sedu.web.live.tasks import evaluate  # a page without tasks need not load their cards
 
-    above = posing["lesson"][: posing["cell"] + 1]
-    laboratory = cast(Explorer, evaluate(posing["tasks"][0]["on"], above))
+    earlier_cells = task_setup["lesson"][: task_setup["cell"] + 1]
+    laboratory = cast(Explorer, evaluate(task_setup["tasks"][0]["on"], earlier_cells))
     laboratory.opened = Recipe(FROM_LESSON, (), {})
     laboratory.events.clear()  # the lesson's code repeats these itself
     return laboratory
 
 
-def _reproduced(recipe: str, posing: Posing | None) -> Explorer:
+def _open_and_verify(recipe: str, task_setup: Posing | None) -> Explorer:
     """Open a laboratory from a recipe that an earlier release may have written. Recipes of release
     0.3.0 have no digest, so only a failed event shows that their run has changed.
 
     Raises:
         RecipeError: the events no longer lead to the same run.
     """
-    laboratory = follow(recipe, posing)
+    laboratory = follow(recipe, task_setup)
     events, *digest = json.loads(recipe)[4:]
     if len(laboratory.events) < len(events) or digest not in ([], [laboratory.run_digest]):
         raise RecipeError("this release of k8sedu simulates the run in the address differently")
@@ -136,88 +136,88 @@ class Room:
         """Handle a message from the page: `[key, recipe, step, question]`. A question with `code`
         comes from a cell. A lab or a cell with tasks adds its `Posing`.
         """
-        key, recipe, step, question, *posing = json.loads(text)
-        if any(posing):
-            self._task_setups[key] = posing[0]
+        key, recipe, step, question, *task_setup = json.loads(text)
+        if any(task_setup):
+            self._task_setups[key] = task_setup[0]
         if question and "resume" in question:
-            self._resume(key, recipe, step)
-            self._tell_state(key, "document", "step", "kept", "recipe")
+            self._resume_lab(key, recipe, step)
+            self._send_state(key, "document", "step", "kept", "recipe")
             return
         if question and "code" in question:
-            self._run(key, **question)
+            self._run_cell(key, **question)
             return
         if question and "show" in question:
-            self._show(key, recipe, step)
+            self._open_from_address(key, recipe, step)
             return
         with collector_asleep():
-            laboratory = self._laboratory(key, recipe, step)
+            laboratory = self._sync_lab(key, recipe, step)
             if question:
                 laboratory.hear(question)
-                self._tell(key, "recipe", laboratory.recipe)
+                self._send_to_page(key, "recipe", laboratory.recipe)
 
-    def _show(self, key: str, recipe: str, step: int) -> None:
+    def _open_from_address(self, key: str, recipe: str, step: int) -> None:
         """Open a laboratory with the recipe from the page's address. Addresses are untrusted, so if
         the recipe is not valid or no longer gives its run, the current laboratory is kept.
         """
-        before = self.opened.pop(key, None)
+        previous_lab = self.opened.pop(key, None)
         try:
-            self._open(key, _reproduced(recipe, self._task_setups.get(key)))
-            laboratory = self._laboratory(key, recipe, step)
-            self._pose(key, is_attempted=bool(laboratory.events))
+            self._register_lab(key, _open_and_verify(recipe, self._task_setups.get(key)))
+            laboratory = self._sync_lab(key, recipe, step)
+            self._attach_tasks(key, is_attempted=bool(laboratory.events))
         except Exception:  # the page shows every error as one sentence
-            if before is not None:
-                self.opened[key] = before
-            self._tell(key, "refused", None)
+            if previous_lab is not None:
+                self.opened[key] = previous_lab
+            self._send_to_page(key, "refused", None)
         else:
-            self._tell(
+            self._send_to_page(
                 key,
                 "state",
                 {"document": laboratory.document, "step": laboratory.step, "recipe": recipe},
             )
 
-    def _laboratory(self, key: str, recipe: str, step: int) -> Any:
+    def _sync_lab(self, key: str, recipe: str, step: int) -> Any:
         """Return a lab, opened if necessary, at the step that the page shows."""
         if key not in self.opened and key in self._task_setups:
-            self._resume(key, recipe, step)
+            self._resume_lab(key, recipe, step)
         elif key not in self.opened:
-            self._open(key, follow(recipe))
+            self._register_lab(key, follow(recipe))
         # The page may have advanced since, and sending this step back would rewind it.
         self._echo = {"step": step}
         self.opened[key].step = min(step, len(self.opened[key].film.frames) - 1)
         self._echo = None
         return self.opened[key]
 
-    def _resume(self, key: str, recipe: str, step: int) -> None:
+    def _resume_lab(self, key: str, recipe: str, step: int) -> None:
         """Open a lab as the lesson does, repeat the reader's actions, and set its tasks."""
-        posing = self._task_setups[key]
-        laboratory = follow(posing["opening"], posing)
+        task_setup = self._task_setups[key]
+        laboratory = follow(task_setup["opening"], task_setup)
         laboratory.step = min(step, len(laboratory.film.frames) - 1)
         events = json.loads(recipe)[4]
         laboratory.resume(events[len(laboratory.events) :])
-        self._open(key, laboratory)
-        self._pose(key)
+        self._register_lab(key, laboratory)
+        self._attach_tasks(key)
 
-    def _pose(self, key: str, *, is_attempted: bool = False) -> None:
-        if posing := self._task_setups.get(key):
+    def _attach_tasks(self, key: str, *, is_attempted: bool = False) -> None:
+        if task_setup := self._task_setups.get(key):
             from k8sedu.web.live.tasks import pose_beside
 
             with self.opened[key].hold_sync():
-                first, *_ = pose_beside(self.opened[key], posing["tasks"], posing["lesson"])
+                first, *_ = pose_beside(self.opened[key], task_setup["tasks"], task_setup["lesson"])
                 if is_attempted:
                     first.look()
 
-    def _tell_state(self, key: str, *names: str) -> None:
-        self._tell(key, "state", {name: getattr(self.opened[key], name) for name in names})
+    def _send_state(self, key: str, *names: str) -> None:
+        self._send_to_page(key, "state", {name: getattr(self.opened[key], name) for name in names})
 
-    def _open(self, key: str, laboratory: Any) -> None:
+    def _register_lab(self, key: str, laboratory: Any) -> None:
         self.opened[key] = laboratory
-        laboratory.tell = lambda kind, content: self._tell(key, kind, content)
+        laboratory.tell = lambda kind, content: self._send_to_page(key, kind, content)
 
-    def _tell(self, key: str, kind: str, content: object) -> None:
+    def _send_to_page(self, key: str, kind: str, content: object) -> None:
         if kind != "state" or content != self._echo:
             self.post(json.dumps([key, kind, content]))
 
-    def _run(
+    def _run_cell(
         self, key: str, *, code: str, spoken: str, lesson: list[str], beside: list[Any] | None
     ) -> None:
         """Run a cell. It can use the laboratory above it as `laboratory`.
@@ -231,13 +231,13 @@ class Room:
             if kind == "file":
                 content = [content.name, base64.b64encode(content.read_bytes()).decode()]
             elif kind == "film":
-                content = self._film(f"{key}/{len(self.opened)}", content)
-            self._tell(key, kind, content)
+                content = self._export_player(f"{key}/{len(self.opened)}", content)
+            self._send_to_page(key, kind, content)
 
-        if posing := self._task_setups.get(key):
+        if task_setup := self._task_setups.get(key):
             from k8sedu.web.live.tasks import attempt
 
-            attempt(code, show, posing["tasks"], lesson, posing["span"])
+            attempt(code, show, task_setup["tasks"], lesson, task_setup["span"])
             return
         if not beside:
             run(code, show, lesson=lesson, known={})
@@ -245,17 +245,17 @@ class Room:
         lab_key, recipe, step, *lab_tasks = beside
         if any(lab_tasks):
             self._task_setups[lab_key] = lab_tasks[0]
-        providers = {"laboratory": lambda: self._laboratory(lab_key, recipe, step)}
+        providers = {"laboratory": lambda: self._sync_lab(lab_key, recipe, step)}
         run(code, show, lesson=lesson, known=providers)
         if lab_key in self.opened:
-            self._tell(lab_key, "recipe", self.opened[lab_key].recipe)
+            self._send_to_page(lab_key, "recipe", self.opened[lab_key].recipe)
 
-    def _film(self, key: str, player: Any) -> dict[str, Any]:
+    def _export_player(self, key: str, player: Any) -> dict[str, Any]:
         """Return the data that a page needs to show a film. A laboratory keeps answering
         messages.
         """
         if player.live:
-            self._open(key, player)
+            self._register_lab(key, player)
         recipe = getattr(player, "recipe", "")
         return {
             "key": key,

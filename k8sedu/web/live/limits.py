@@ -70,17 +70,17 @@ def set_limits() -> None:
     """Make this Python raise errors for everything that a page cannot do. This cannot be undone, so
     only a page calls this function.
     """
-    for name, name_of_call in CALLS.items():
+    for name, activity in CALLS.items():
         module, _, path = name.partition(":")
         if find_spec(module):  # a Raft page does not ship the Kubernetes modules
             *owners, function = path.split(".")
             owner = reduce(getattr, owners, import_module(module))
-            setattr(owner, function, _refusing(name_of_call))
+            setattr(owner, function, _make_failing_stub(activity))
     sys.modules |= dict.fromkeys(MODULES)  # type: ignore[arg-type] # None is how Python writes "cannot be imported"
 
 
-def _refusing(what: Words) -> object:
+def _make_failing_stub(activity: Words) -> object:
     def refuse(*_: object, **__: object) -> NoReturn:
-        raise CellError(cannot(what))
+        raise CellError(cannot(activity))
 
     return refuse

@@ -70,23 +70,28 @@ def completed(cells: Sequence[Cell], parts: Sequence[str], language: str) -> lis
     adds.
     """
     lesson = [cell.source for cell in cells if cell.kind == "code"]
-    pages = [
-        part + _below(cell, part, lesson, language) for cell, part in zip(cells, parts, strict=True)
+    new_parts = [
+        part + _render_below(cell, part, lesson, language)
+        for cell, part in zip(cells, parts, strict=True)
     ]
-    charts = next((place for place, part in enumerate(pages) if 'class="picture"' in part), None)
-    if charts is not None:
-        pages[charts] += f'<p class="remark">{AS_DRAWN.in_(language)}</p>'
-    return pages
+    first_chart = next(
+        (index for index, part in enumerate(new_parts) if 'class="picture"' in part), None
+    )
+    if first_chart is not None:
+        new_parts[first_chart] += f'<p class="remark">{AS_DRAWN.in_(language)}</p>'
+    return new_parts
 
 
-def _below(of: Cell, part: str, lesson: Sequence[str], language: str) -> str:
+def _render_below(source_cell: Cell, part: str, lesson: Sequence[str], language: str) -> str:
     """Return the code cell below a part. Below a laboratory, it contains a run of the laboratory's
     system; below "Try it", a call from the text; below a cell with the tag `try-it`, its code.
     """
-    if of.kind == "markdown":
-        return cell(example_in(of.source, lesson)) if TRY_IT.match(of.source) else ""
-    if of.says("try-it"):
-        return cell(of.source)
+    if source_cell.kind == "markdown":
+        return (
+            cell(example_in(source_cell.source, lesson)) if TRY_IT.match(source_cell.source) else ""
+        )
+    if source_cell.says("try-it"):
+        return cell(source_cell.source)
     if recipe := re.search(rf'{LIVE} data-recipe="([^"]*)"', part):
         name = json.loads(unescape(recipe[1]))[0]
         return cell(example_for(name)) if name in LABORATORIES else ""
@@ -101,12 +106,16 @@ def lesson_part(lesson: Sequence[str]) -> str:
 
 def alive(html: str, recipe: str) -> str:
     """Return the film as a laboratory, or unchanged if a page cannot open this laboratory."""
-    if not recipe or json.loads(recipe)[0] not in LABORATORIES or not _leads_to(recipe, html):
+    if (
+        not recipe
+        or json.loads(recipe)[0] not in LABORATORIES
+        or not _reproduces_film(recipe, html)
+    ):
         return html
     return html.replace(FILM, f'{FILM} {LIVE} data-recipe="{escape(recipe)}"', 1)
 
 
-def _leads_to(recipe: str, html: str) -> bool:
+def _reproduces_film(recipe: str, html: str) -> bool:
     """Return whether the recipe produces the film in this part of a page. The film may begin at a
     step that the lesson has chosen.
     """
@@ -114,14 +123,14 @@ def _leads_to(recipe: str, html: str) -> bool:
     if packed is None:
         return False
     with speaking(language()):
-        made = json.loads(json.dumps(encode(follow(recipe).film)))
-    shown = json.loads(gzip.decompress(base64.b64decode(packed[1])))
-    if "phone" not in shown:  # an output that was saved in Jupyter
-        made.pop("phone", None)
-    return _without_start(shown) == _without_start(made)
+        recipe_film = json.loads(json.dumps(encode(follow(recipe).film)))
+    page_film = json.loads(gzip.decompress(base64.b64decode(packed[1])))
+    if "phone" not in page_film:  # an output that was saved in Jupyter
+        recipe_film.pop("phone", None)
+    return _clear_start_step(page_film) == _clear_start_step(recipe_film)
 
 
-def _without_start(film: dict[str, Any]) -> dict[str, Any]:
+def _clear_start_step(film: dict[str, Any]) -> dict[str, Any]:
     """Return an encoded film and its other forms without the step at which they begin."""
-    forms = {name: _without_start(film[name]) for name in ("lecture", "phone") if film.get(name)}
+    forms = {name: _clear_start_step(film[name]) for name in ("lecture", "phone") if film.get(name)}
     return film | forms | dict.fromkeys(("start", "plays", "until", "poster"))

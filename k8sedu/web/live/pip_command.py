@@ -39,7 +39,7 @@ def pip_command() -> tuple[str, ...]:
             return sys.executable, str(wheel / "pip")  # pip runs from within its archive
     if program := shutil.which("pip3") or shutil.which("pip"):
         return (program,)
-    if uv := _uv():
+    if uv := _find_uv():
         return uv, "tool", "run", "--quiet", "--python", sys.executable, "pip"
     return ()
 
@@ -50,40 +50,42 @@ def index_variables() -> dict[str, str]:
     """
     if installer() != "uv" and find_spec("pip") is not None:
         return {}
-    found: dict[str, list[str]] = {}
-    for line in _uv_options():
-        option, _, place = line.partition(" ")
-        if option in _VARIABLES and place:
-            address = place if "://" in place else Path(place).absolute().as_uri()
-            found.setdefault(_VARIABLES[option], []).append(address)
-    return {name: " ".join(addresses) for name, addresses in found.items()}
+    addresses_by_variable: dict[str, list[str]] = {}
+    for line in _read_uv_indexes():
+        option, _, location = line.partition(" ")
+        if option in _VARIABLES and location:
+            address = location if "://" in location else Path(location).absolute().as_uri()
+            addresses_by_variable.setdefault(_VARIABLES[option], []).append(address)
+    return {name: " ".join(addresses) for name, addresses in addresses_by_variable.items()}
 
 
-def _uv() -> str | None:
+def _find_uv() -> str | None:
     return shutil.which(os.environ.get("UV", "uv"))  # `uv run` sets this variable
 
 
-def _uv_options() -> list[str]:
+def _read_uv_indexes() -> list[str]:
     """Return the indexes of uv as options of a requirements file. uv combines them from its
     variables, uv.toml and pyproject.toml.
     """
-    uv = _uv()
-    configured = _printed_by(uv) if uv else []
+    uv = _find_uv()
+    configured = _run_uv_compile(uv) if uv else []
     if uv is None or not configured:
         index = os.environ.get("UV_DEFAULT_INDEX") or os.environ.get("UV_INDEX_URL") or ""
         return [f"--index-url {index}"]
     # uv prints its built-in index, too, which must not replace an index in pip's own settings.
-    plain = {name: value for name, value in os.environ.items() if not name.startswith("UV_")}
-    built_in = _printed_by(uv, "--no-config", environment=plain)
+    clean_environment = {
+        name: value for name, value in os.environ.items() if not name.startswith("UV_")
+    }
+    built_in = _run_uv_compile(uv, "--no-config", environment=clean_environment)
     return [line for line in configured if line not in built_in]
 
 
-def _printed_by(uv: str, *options: str, environment: dict[str, str] | None = None) -> list[str]:
+def _run_uv_compile(uv: str, *options: str, environment: dict[str, str] | None = None) -> list[str]:
     """Let uv resolve an empty list of packages, and return the lines that it prints."""
-    call = (uv, "pip", "compile", "--offline", "--emit-index-url", "--emit-find-links", *options)
+    command = (uv, "pip", "compile", "--offline", "--emit-index-url", "--emit-find-links", *options)
     try:
-        done = subprocess.run(
-            [*call, "--python", sys.executable, "-"],
+        process = subprocess.run(
+            [*command, "--python", sys.executable, "-"],
             input="",
             env=environment,
             capture_output=True,
@@ -94,4 +96,4 @@ def _printed_by(uv: str, *options: str, environment: dict[str, str] | None = Non
         )
     except (OSError, subprocess.SubprocessError):
         return []
-    return done.stdout.splitlines()
+    return process.stdout.splitlines()

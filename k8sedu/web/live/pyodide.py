@@ -59,7 +59,7 @@ def pyodide(folder: Path | None = None) -> dict[str, bytes]:
         PyodideError: npm or pip cannot download the package, or a file is missing or damaged.
     """
     if folder is None:
-        return from_archive(_from_npm()) | {"numpy.whl": _from_pypi()}
+        return from_archive(_download_pyodide()) | {"numpy.whl": _download_numpy()}
     files = {name: folder / name for name in FILES}
     # If there is no wheel, the error below names the pattern.
     files["numpy.whl"] = next(folder.glob("numpy-*wasm32.whl"), folder / "numpy-*wasm32.whl")
@@ -102,7 +102,7 @@ def checked(data: bytes, sha512: str, name: str) -> bytes:
     return data
 
 
-def _from_npm() -> bytes:
+def _download_pyodide() -> bytes:
     npm = shutil.which("npm")
     if npm is None:
         raise PyodideError(
@@ -115,12 +115,12 @@ def _from_npm() -> bytes:
         "--fetch-retries=1",
         "--fetch-retry-mintimeout=1000",
     )  # without a network, fail quickly
-    return _fetched(
+    return _download_file(
         (npm, "pack", f"pyodide@{VERSION}", *options, "--pack-destination"), f"pyodide {VERSION}"
     )
 
 
-def _from_pypi() -> bytes:
+def _download_numpy() -> bytes:
     pip = pip_command()
     if not pip:
         raise PyodideError(
@@ -136,18 +136,20 @@ def _from_pypi() -> bytes:
         f"numpy=={NUMPY}",
         "--dest",
     )
-    data = _fetched((*pip, *options, *wheel), f"numpy {NUMPY}", index_variables())
+    data = _download_file((*pip, *options, *wheel), f"numpy {NUMPY}", index_variables())
     return checked(data, NUMPY_SHA512, f"numpy {NUMPY} from PyPI")
 
 
-def _fetched(call: Sequence[str], name: str, variables: Mapping[str, str] | None = None) -> bytes:
+def _download_file(
+    command: Sequence[str], name: str, variables: Mapping[str, str] | None = None
+) -> bytes:
     """Run a program that downloads one file to the folder in its last argument, and return the
     content of the file.
     """
     with tempfile.TemporaryDirectory() as folder:
         try:
-            done = subprocess.run(
-                [*call, folder],
+            process = subprocess.run(
+                [*command, folder],
                 cwd=folder,
                 env={**os.environ, **(variables or {})},
                 capture_output=True,
@@ -162,8 +164,8 @@ def _fetched(call: Sequence[str], name: str, variables: Mapping[str, str] | None
                 f" {OR_FOLDER}"
             ) from None
         files = list(Path(folder).iterdir())
-        if done.returncode or not files:
-            reason = (done.stderr.strip().splitlines() or ["no reason was given"])[0]
+        if process.returncode or not files:
+            reason = (process.stderr.strip().splitlines() or ["no reason was given"])[0]
             raise PyodideError(
                 f"{name} cannot be downloaded ({reason}): check the settings of npm and of pip or uv,"
                 f" {OR_FOLDER}"

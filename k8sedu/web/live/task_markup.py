@@ -45,46 +45,48 @@ def with_tasks(cells: Sequence[Cell], parts: Sequence[str], language: str) -> li
     """Return the parts of a page, one per cell, with working tasks."""
     code = [cell for cell in cells if cell.kind == "code"]
     html = [part for cell, part in zip(cells, parts, strict=True) if cell.kind == "code"]
-    subjects: dict[tuple[range, str], list[_Entry]] = defaultdict(list)
-    for entry in _entries(code, html):
+    entries_by_subject: dict[tuple[range, str], list[_Entry]] = defaultdict(list)
+    for entry in _find_tasks(code, html):
         span = _span_of(entry, code)
         if span and _can_run(entry, code, html[span.start]):
-            subjects[span, entry.card["lab"]].append(entry)
+            entries_by_subject[span, entry.card["lab"]].append(entry)
         else:
             html[entry.task["cell"]] += f'<p class="remark">{UNCHECKED.in_(language)}</p>'
-    for (span, lab), entries in subjects.items():
+    for (span, lab), entries in entries_by_subject.items():
         if lab:
-            html[span.start] = _lab(html[span.start], code, span.start, entries, language)
+            html[span.start] = _attach_tasks_to_lab(
+                html[span.start], code, span.start, entries, language
+            )
         else:
-            html[span.start : span.stop] = _editor(html, code, span, entries)
-    changed = iter(html)
+            html[span.start : span.stop] = _replace_code_with_editor(html, code, span, entries)
+    code_parts = iter(html)
     pairs = zip(cells, parts, strict=True)
-    return [next(changed) if cell.kind == "code" else part for cell, part in pairs]
+    return [next(code_parts) if cell.kind == "code" else part for cell, part in pairs]
 
 
-def _entries(code: Sequence[Cell], html: Sequence[str]) -> Iterator[_Entry]:
-    for place, cell in enumerate(code):
-        cards = [json.loads(data) for data in CARD_DATA.findall(html[place])]
-        tasks = [each for each in cards if "source" in each["card"]]
-        for number, each in enumerate(tasks):
-            card = each["card"]
-            given = task_arguments(cell.source, number)
-            if {"check", "on"} <= given.keys():
-                check = ast.unparse(given["check"])
-                subject = card["variable"] or ast.unparse(given["on"])
+def _find_tasks(code: Sequence[Cell], html: Sequence[str]) -> Iterator[_Entry]:
+    for position, cell in enumerate(code):
+        cards = [json.loads(data) for data in CARD_DATA.findall(html[position])]
+        tasks = [card_data for card_data in cards if "source" in card_data["card"]]
+        for number, card_data in enumerate(tasks):
+            card = card_data["card"]
+            arguments = task_arguments(cell.source, number)
+            if {"check", "on"} <= arguments.keys():
+                check = ast.unparse(arguments["check"])
+                subject = card["variable"] or ast.unparse(arguments["on"])
                 task = PageTask(
-                    key=each["key"],
+                    key=card_data["key"],
                     name=card["name"],
                     text=card["source"],
                     check=check,
                     on=subject,
                     controls=card["controls"],
-                    cell=place,
+                    cell=position,
                 )
-                if "run" in given:
-                    task["run"] = ast.unparse(given["run"])
-                if "draw" in given:
-                    task["draw"] = ast.unparse(given["draw"])
+                if "run" in arguments:
+                    task["run"] = ast.unparse(arguments["run"])
+                if "draw" in arguments:
+                    task["draw"] = ast.unparse(arguments["draw"])
                 yield _Entry(task, card)
 
 
@@ -92,19 +94,21 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
     """Return the positions of the cells that show a task's lab or its code."""
     card = entry.card
     if card["lab"]:
-        places = [at for at, cell in enumerate(code) if card["lab"] in _film_keys(cell)][:1]
+        positions = [
+            index for index, cell in enumerate(code) if card["lab"] in _list_film_keys(cell)
+        ][:1]
     elif card["cells"]:
-        places = [at for at, cell in enumerate(code) if cell.id in card["cells"]]
+        positions = [index for index, cell in enumerate(code) if cell.id in card["cells"]]
     else:  # a notebook without a source
         # Use the last visible cell that assigns the variable, up to the cell after the task.
-        places = []
-        for at, cell in enumerate(code[: entry.task["cell"] + 2]):
+        positions = []
+        for index, cell in enumerate(code[: entry.task["cell"] + 2]):
             if card["variable"] in assigned_names(cell.source) and not cell.says(*HIDDEN_INPUT):
-                places = [at]
-    return range(places[0], places[-1] + 1) if places else range(0)
+                positions = [index]
+    return range(positions[0], positions[-1] + 1) if positions else range(0)
 
 
-def _film_keys(cell: Cell) -> list[str]:
+def _list_film_keys(cell: Cell) -> list[str]:
     pages = (joined(output.get("data", {}).get("text/html", "")) for output in cell.outputs)
     return [key for page in pages for key in re.findall(rf'{FILM}(?: data-beside="(\w+)")?', page)]
 
@@ -114,8 +118,8 @@ def _can_run(entry: _Entry, code: Sequence[Cell], part: str) -> bool:
     task = entry.task
     if entry.card["lab"] and FILM not in part:  # the cell's output is hidden
         return False
-    wanted = free_names(ast.parse(f"{task['check']}\n{task['on']}").body)
-    lines, _ = lines_for(wanted, [cell.source for cell in code[: task["cell"] + 1]])
+    used_names = free_names(ast.parse(f"{task['check']}\n{task['on']}").body)
+    lines, _ = lines_for(used_names, [cell.source for cell in code[: task["cell"] + 1]])
     return all(has_module(name) for line in lines for name in _list_imported_names(line))
 
 
@@ -127,41 +131,43 @@ def _list_imported_names(statement: ast.stmt) -> list[str]:
     return []
 
 
-def _lab(
-    part: str, code: Sequence[Cell], place: int, entries: Sequence[_Entry], language: str
+def _attach_tasks_to_lab(
+    part: str, code: Sequence[Cell], position: int, entries: Sequence[_Entry], language: str
 ) -> str:
     """Return a part in which the lab has its tasks, and the first card to show without Python."""
-    number = _film_keys(code[place]).index(entries[0].card["lab"])
+    number = _list_film_keys(code[position]).index(entries[0].card["lab"])
     tag = list(re.finditer(rf"{FILM}([^>]*)", part))[number]
-    added = ""
+    attributes = ""
     if recipe := re.search(r'data-recipe="([^"]*)"', tag[1]):
         opening = unescape(recipe[1])
     else:
         opening = json.dumps([FROM_LESSON, [], {}, language, []])
-        added = f' {LIVE} data-recipe="{escape(opening)}"'
+        attributes = f' {LIVE} data-recipe="{escape(opening)}"'
     with speaking(language):
-        posed = [
+        posed_tasks = [
             Posed(task["key"], Card("task", card, plain="", state={}), card["controls"])
             for task, card in entries
         ]
-        view = view_of(posed, 0) | {"keys": [each.name for each in posed]}
-    for each in posed:
-        each.card.close()
-    added += _attribute(entries, card=view, opening=opening, cell=place)
-    return part[: tag.end()] + added + part[tag.end() :]
+        view = view_of(posed_tasks, 0) | {"keys": [posed_task.name for posed_task in posed_tasks]}
+    for posed_task in posed_tasks:
+        posed_task.card.close()
+    attributes += _render_tasks_attribute(entries, card=view, opening=opening, cell=position)
+    return part[: tag.end()] + attributes + part[tag.end() :]
 
 
-def _editor(
+def _replace_code_with_editor(
     html: Sequence[str], code: Sequence[Cell], span: range, entries: Sequence[_Entry]
 ) -> list[str]:
     """Return the parts of a task's cells, with one editor in place of their code."""
-    source = "\n\n".join(code[place].source for place in span)
-    ids = [code[place].id for place in span]
-    tasks = _attribute(entries, span=[span.start, span.stop], outputs=ids)
-    first, *rest = (html[place].replace(coloured(code[place].source), "", 1) for place in span)
+    source = "\n\n".join(code[position].source for position in span)
+    ids = [code[position].id for position in span]
+    tasks = _render_tasks_attribute(entries, span=[span.start, span.stop], outputs=ids)
+    first, *rest = (
+        html[position].replace(coloured(code[position].source), "", 1) for position in span
+    )
     return [f'{CODE} data-code="{escape(source)}"{tasks}></div>{first}', *rest]
 
 
-def _attribute(entries: Sequence[_Entry], **more: object) -> str:
-    data = json.dumps({"tasks": [entry.task for entry in entries], **more}, ensure_ascii=False)
+def _render_tasks_attribute(entries: Sequence[_Entry], **fields: object) -> str:
+    data = json.dumps({"tasks": [entry.task for entry in entries], **fields}, ensure_ascii=False)
     return f' data-tasks="{escape(data)}"'

@@ -48,7 +48,7 @@ class PageTask(TypedDict):
     is_done: NotRequired[bool]
 
 
-class _InBrowser(Progress):
+class _BrowserProgress(Progress):
     """Progress without a file: the browser remembers the points."""
 
     is_on = False
@@ -60,17 +60,19 @@ def evaluate(expression: str, lesson: Sequence[str], /, **given: object) -> Any:
     >>> evaluate("size + 1", ["size = 2", "1 / 0"])
     3
     """
-    names = _names(free_names(ast.parse(expression).body), lesson)
-    names.update(given)
-    return eval(expression, names)
+    namespace = _load_lesson_names(free_names(ast.parse(expression).body), lesson)
+    namespace.update(given)
+    return eval(expression, namespace)
 
 
 def pose_beside(lab: Explorer, tasks: Sequence[PageTask], lesson: Sequence[str]) -> list[Task]:
     """Put tasks beside a lab, and return them."""
-    posed = [_task(each, _check_of(each, lab, lesson), lab) for each in tasks]
-    for task in posed:
+    lab_tasks = [
+        _restore_task(page_task, _check_of(page_task, lab, lesson), lab) for page_task in tasks
+    ]
+    for task in lab_tasks:
         task.follow()
-    return posed
+    return lab_tasks
 
 
 def attempt(
@@ -78,32 +80,35 @@ def attempt(
 ) -> None:
     """Run the reader's code in place of the lesson's cells in `span`, and show its verdicts."""
     start, end = span
-    checks = [lines_for(_names_used_by(each), lesson[end : each["cell"] + 1]) for each in tasks]
-    names: dict[str, Any] = {}
+    checks = [
+        lines_for(_names_used_by(page_task), lesson[end : page_task["cell"] + 1])
+        for page_task in tasks
+    ]
+    namespace: dict[str, Any] = {}
 
     def compute() -> object:
         body = ast.parse(code, CELL).body
-        wanted = free_names(body).union(*(missing for _, missing in checks))
-        names.update(_names(wanted, lesson[:start]))
-        values = [_run_line(line, names, show) for line in body]
+        required_names = free_names(body).union(*(missing for _, missing in checks))
+        namespace.update(_load_lesson_names(required_names, lesson[:start]))
+        values = [_run_line(line, namespace, show) for line in body]
         for lines, _ in checks:
-            exec(compile(ast.Module(lines, []), LESSON, "exec"), names)
+            exec(compile(ast.Module(lines, []), LESSON, "exec"), namespace)
         return values[-1] if values and not code.rstrip().endswith(";") else None
 
     has_run = report(compute, show)
-    for each in tasks:
+    for page_task in tasks:
         # If the code has failed, the check is never called, and `bool` is only a placeholder.
-        check = eval(each["check"], names) if has_run else bool
-        task = _task(each, check, each["on"])
-        task.names = names
+        check = eval(page_task["check"], namespace) if has_run else bool
+        task = _restore_task(page_task, check, page_task["on"])
+        task.names = namespace
         if has_run:
-            task.run = eval(each["run"], names) if "run" in each else None
+            task.run = eval(page_task["run"], namespace) if "run" in page_task else None
             task.look()
-            if "draw" in each:
-                _show_result(task, each["draw"], show)
+            if "draw" in page_task:
+                _show_result(task, page_task["draw"], show)
         else:
             task.reject(FAILED.in_())
-        show("verdict", {"key": each["key"], "state": task.card.state})
+        show("verdict", {"key": page_task["key"], "state": task.card.state})
 
 
 def _names_used_by(task: PageTask) -> set[str]:
@@ -127,13 +132,13 @@ def _as_player(sketch: Sketch) -> Player:
     return Player(Document(title=sketch.scene.title, frames=page, phone=phone, pace="step"))
 
 
-def _run_line(line: ast.stmt, names: dict[str, Any], show: Show) -> object:
+def _run_line(line: ast.stmt, namespace: dict[str, Any], show: Show) -> object:
     """Run a statement, and return its value. A chart that a page cannot draw is not a mistake."""
     if not isinstance(line, ast.Expr):
-        exec(compile(ast.Module([line], []), CELL, "exec"), names)
+        exec(compile(ast.Module([line], []), CELL, "exec"), namespace)
         return None
     try:
-        return eval(compile(ast.Expression(line.value), CELL, "eval"), names)
+        return eval(compile(ast.Expression(line.value), CELL, "eval"), namespace)
     except ModuleNotFoundError as error:
         if not str(error.name).startswith(FOR_CHARTS):
             raise
@@ -141,8 +146,8 @@ def _run_line(line: ast.stmt, names: dict[str, Any], show: Show) -> object:
         return None
 
 
-def _names(wanted: set[str], lesson: Sequence[str]) -> dict[str, Any]:
-    return names_for(wanted, lesson, {"lessons": lambda: lessons})
+def _load_lesson_names(required_names: set[str], lesson: Sequence[str]) -> dict[str, Any]:
+    return names_for(required_names, lesson, {"lessons": lambda: lessons})
 
 
 def _check_of(task: PageTask, lab: Explorer, lesson: Sequence[str]) -> Check:
@@ -158,8 +163,8 @@ def _check_of(task: PageTask, lab: Explorer, lesson: Sequence[str]) -> Check:
     return refuse
 
 
-def _task(stored: PageTask, check: Check, on: object) -> Task:
-    progress = _InBrowser(Path(), "", step=stored["name"])
+def _restore_task(stored: PageTask, check: Check, on: object) -> Task:
+    progress = _BrowserProgress(Path(), "", step=stored["name"])
     task = Task(stored["text"], check, on, progress, controls=stored["controls"])
     task.card.change(done=stored.get("is_done", False))
     return task

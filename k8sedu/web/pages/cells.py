@@ -45,96 +45,101 @@ def contents_of(
     """
     folder = notebook.path.absolute().parent
     drafts = [
-        _macros(cell, folder) if cell.says(*left_out) else _draft(cell, folder, theme)
+        _extract_macros(cell, folder)
+        if cell.says(*left_out)
+        else _render_draft(cell, folder, theme)
         for cell in notebook.cells
     ]
-    parts = [one.html for draft in drafts for one in draft.results if one.kind in AUTHORS_OWN]
-    finished = iter(_anchored(diagrams.drawn(formulas.typeset(parts), theme)))
+    parts = [
+        output.html for draft in drafts for output in draft.results if output.kind in AUTHORS_OWN
+    ]
+    finished = iter(_add_heading_anchors(diagrams.drawn(formulas.typeset(parts), theme)))
     contents = []
-    for number, (cell, unready, remarks) in enumerate(drafts, start=1):
+    for number, (cell, draft_outputs, remarks) in enumerate(drafts, start=1):
         results = []
-        for one in unready:
-            html = one.html
+        for output in draft_outputs:
+            html = output.html
             reasons = list[str]()
-            if one.kind in AUTHORS_OWN:
+            if output.kind in AUTHORS_OWN:
                 html, reasons = collected(next(finished), language)
-            remarks.extend(f"cell {cell.id!r} (number {number}): {why}" for why in reasons)
+            remarks.extend(f"cell {cell.id!r} (number {number}): {reason}" for reason in reasons)
             if html.strip():
-                results.append(one._replace(html=html))
+                results.append(output._replace(html=html))
         if not cell.says(*left_out):
             contents.append(Content(cell, results, list(dict.fromkeys(remarks))))
     return contents
 
 
-def _macros(cell: Cell, folder: Path) -> Content:
+def _extract_macros(cell: Cell, folder: Path) -> Content:
     """Return only the definitions in a cell that is left out."""
-    results = _draft(cell, folder, "light").results
-    html = "".join(formulas.definitions(one.html) for one in results)
+    results = _render_draft(cell, folder, "light").results
+    html = "".join(formulas.definitions(output.html) for output in results)
     return Content(cell, [Shown("formula", html)], [])
 
 
-def _draft(cell: Cell, folder: Path, theme: str) -> Content:
+def _render_draft(cell: Cell, folder: Path, theme: str) -> Content:
     """Return a cell whose formulas and diagrams are only marked."""
     if cell.kind == "markdown":
         prose = Prose(folder, cell.attachments)
         results = [Shown("prose", prose.html(cell.source))]
-        unnamed = prose.unnamed
+        urls_without_alt = prose.unnamed
     elif cell.kind == "code":
         files = Files(folder)
-        results = [_embedded(one, files) for one in _outputs(cell, theme)]
-        unnamed = files.unnamed
+        results = [_embed_files(output, files) for output in _render_outputs(cell, theme)]
+        urls_without_alt = files.unnamed
     else:
         results = [Shown("missing", remark(RAW) if cell.source.strip() else "")]
-        unnamed = []
+        urls_without_alt = []
     remarks = [
-        f"cell {cell.id!r}: the picture {url[:80]} has no alternative text" for url in unnamed
+        f"cell {cell.id!r}: the picture {url[:80]} has no alternative text"
+        for url in urls_without_alt
     ]
-    if any(one.kind == "picture" and not one.alt for one in results):
+    if any(output.kind == "picture" and not output.alt for output in results):
         remarks.append(f"cell {cell.id!r}: a picture without alternative text")
     return Content(cell, results, [*remarks, *complaints(cell)])
 
 
-def _embedded(one: Shown, files: Files) -> Shown:
-    if one.kind not in {"prose", "html", "table"}:
-        return one
-    return one._replace(html=files.embedded(one.html))
+def _embed_files(output: Shown, files: Files) -> Shown:
+    if output.kind not in {"prose", "html", "table"}:
+        return output
+    return output._replace(html=files.embedded(output.html))
 
 
-def _outputs(cell: Cell, theme: str) -> list[Shown]:
+def _render_outputs(cell: Cell, theme: str) -> list[Shown]:
     if cell.says("notes"):
         return [Shown("code", coloured(cell.source))]
     if cell.says(*HIDDEN_OUTPUT):
         return []
     if not cell.has_run and cell.source.strip():
         return [Shown("missing", remark(NOT_RUN))]
-    paper: Theme = "dark" if theme == "dark" else "light"
-    results = unfinished(cell, paper)
+    base_theme: Theme = "dark" if theme == "dark" else "light"
+    results = unfinished(cell, base_theme)
     if theme != "auto":
         return results
-    return [_for_both(*pair) for pair in zip(results, unfinished(cell, "dark"), strict=True)]
+    return [_combine_themes(*pair) for pair in zip(results, unfinished(cell, "dark"), strict=True)]
 
 
-def _for_both(light: Shown, dark: Shown) -> Shown:
+def _combine_themes(light: Shown, dark: Shown) -> Shown:
     """Return one output for a page that follows the reader's theme."""
     if light.html == dark.html:
         return light
-    papers = '<div class="on-light">{}</div><div class="on-dark">{}</div>'.format
-    phone = papers(light.phone, dark.phone) if light.phone else ""
-    return light._replace(html=papers(light.html, dark.html), phone=phone)
+    combine = '<div class="on-light">{}</div><div class="on-dark">{}</div>'.format
+    phone = combine(light.phone, dark.phone) if light.phone else ""
+    return light._replace(html=combine(light.html, dark.html), phone=phone)
 
 
-def _anchored(parts: Sequence[str]) -> list[str]:
+def _add_heading_anchors(parts: Sequence[str]) -> list[str]:
     """Give headings the anchors that links in the notebook use. In Jupyter, the anchor of a heading
     is its text with hyphens for spaces; on GitHub, it is in lowercase and has no punctuation.
     """
-    whole = "".join(parts)
-    links = {unquote(plain(link)) for link in re.findall(r'<a href="#([^"]+)"', whole)}
-    links -= set(re.findall(r'\sid="([^"]+)"', whole))
+    html = "".join(parts)
+    links = {unquote(plain(link)) for link in re.findall(r'<a href="#([^"]+)"', html)}
+    links -= set(re.findall(r'\sid="([^"]+)"', html))
 
-    def heading(found: re.Match[str]) -> str:
-        name = plain(found[2]).replace(" ", "-")
-        wanted = sorted(links & {name, re.sub(r"[^\w-]", "", name).lower()})
-        links.difference_update(wanted)
-        return found[0] + "".join(f'<a id="{escape(link)}"></a>' for link in wanted)
+    def add_anchors(match: re.Match[str]) -> str:
+        name = plain(match[2]).replace(" ", "-")
+        anchors = sorted(links & {name, re.sub(r"[^\w-]", "", name).lower()})
+        links.difference_update(anchors)
+        return match[0] + "".join(f'<a id="{escape(link)}"></a>' for link in anchors)
 
-    return [re.sub(r"<h([1-6])>(.*?)(?=</h\1>)", heading, part) for part in parts]
+    return [re.sub(r"<h([1-6])>(.*?)(?=</h\1>)", add_anchors, part) for part in parts]

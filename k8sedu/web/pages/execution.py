@@ -98,10 +98,10 @@ def execute(
         NotebookError: a cell failed or took too long, or the packages of the extra `lab` are not
             installed.
     """
-    given = {"nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": cells}
-    bare = read(path) if cells is None else of_json(given, path)
-    if not any(cell.kind == "code" and cell.source.strip() for cell in bare.cells):
-        return bare  # a notebook without code needs no kernel
+    cells_json = {"nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": cells}
+    original = read(path) if cells is None else of_json(cells_json, path)
+    if not any(cell.kind == "code" and cell.source.strip() for cell in original.cells):
+        return original  # a notebook without code needs no kernel
     try:
         import nbformat
         from nbclient import NotebookClient
@@ -109,15 +109,15 @@ def execute(
         raise NotebookError(
             f"{error.name}, which runs notebooks, is not installed: {for_extra('slides')}"
         ) from error
-    form: Any = nbformat  # the package has no type annotations
-    data = json.loads(bare.path.read_text(encoding="utf-8")) if cells is None else given
-    notebook = form.reads(json.dumps(_plain(data)), as_version=4)
-    before = [
-        form.v4.new_code_cell(source.format(language=language, is_deck=is_deck))
+    untyped_nbformat: Any = nbformat  # the package has no type annotations
+    data = json.loads(original.path.read_text(encoding="utf-8")) if cells is None else cells_json
+    notebook = untyped_nbformat.reads(json.dumps(_clear_outputs(data)), as_version=4)
+    setup_cells = [
+        untyped_nbformat.v4.new_code_cell(source.format(language=language, is_deck=is_deck))
         for source in BEFORE
     ]
     count = len(notebook.cells)
-    notebook.cells = [*before, *notebook.cells]
+    notebook.cells = [*setup_cells, *notebook.cells]
 
     def report_cell(cell_index: int, **_: object) -> None:
         told(max(0, cell_index - len(BEFORE) + 1), count)
@@ -137,12 +137,12 @@ def execute(
     with warnings.catch_warnings():
         # On Windows, pyzmq reports that it has started a thread, which works well.
         warnings.filterwarnings("ignore", "Proactor event loop", RuntimeWarning)
-        _carry_out(client, path)
+        _run_cells(client, path)
     notebook.cells = notebook.cells[len(BEFORE) :]
     for cell in notebook.cells:
         # Otherwise, a cell that the run skipped would be reported as not yet run.
         cell.pop("execution_count", None)
-    return for_showing(of_json(notebook, bare.path))
+    return for_showing(of_json(notebook, original.path))
 
 
 def _keep_widget_outputs_local(client: Any) -> None:
@@ -162,7 +162,7 @@ def _keep_widget_outputs_local(client: Any) -> None:
     client.widget_registry["@jupyter-widgets/output"]["OutputModel"] = LocalOutput
 
 
-def _carry_out(client: Any, path: Path) -> None:
+def _run_cells(client: Any, path: Path) -> None:
     """Run all cells. If one fails, raise an error with one sentence."""
     from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
 
@@ -174,7 +174,7 @@ def _carry_out(client: Any, path: Path) -> None:
             raise KeyboardInterrupt from error
         if isinstance(error, CellExecutionError):
             raise NotebookError(
-                f"{path}: {_failed(client.nb)}: {error.ename}: {error.evalue}"
+                f"{path}: {_name_failed_cell(client.nb)}: {error.ename}: {error.evalue}"
             ) from error
         if isinstance(error, CellTimeoutError):
             raise NotebookError(f"{path}: a cell took more than {SECONDS} s") from error
@@ -201,7 +201,7 @@ def _close_loop() -> None:
         asyncio.get_event_loop().close()
 
 
-def _plain(data: Any) -> Any:
+def _clear_outputs(data: Any) -> Any:
     """Return the notebook without the outputs of an earlier run."""
     for cell in data["cells"]:
         if cell["cell_type"] == "code":
@@ -210,7 +210,7 @@ def _plain(data: Any) -> Any:
     return data
 
 
-def _failed(notebook: Any) -> str:
+def _name_failed_cell(notebook: Any) -> str:
     """Return the cell that stopped the run: the last one with an error in its outputs."""
     names = []
     for number, cell in enumerate(notebook.cells, start=1 - len(BEFORE)):

@@ -39,9 +39,11 @@ def describe_charts(shell: Any, *, is_deck: bool = False) -> None:
     """
     if is_deck:
         charts.enlarge_letters()
-        shows = shell.display_formatter.ipython_display_formatter
-        shows.for_type_by_name("networkx.classes.graph", "Graph", _draw_graph)
-        shows.for_type_by_name("ipywidgets.widgets.interaction", "interactive", _show_first_result)
+        display_formatter = shell.display_formatter.ipython_display_formatter
+        display_formatter.for_type_by_name("networkx.classes.graph", "Graph", _draw_graph)
+        display_formatter.for_type_by_name(
+            "ipywidgets.widgets.interaction", "interactive", _show_first_result
+        )
     formatters = shell.display_formatter.formatters
     for formatter in formatters.values():
         formatter.pop(Figure, None)
@@ -55,16 +57,16 @@ def _draw_graph(graph: Any) -> None:
     import networkx as nx
 
     axes = charts.axes(title=str(graph))
-    places = nx.circular_layout(graph) if len(graph) <= 12 else nx.spring_layout(graph, seed=0)
+    positions = nx.circular_layout(graph) if len(graph) <= 12 else nx.spring_layout(graph, seed=0)
     fill = colour("tint:blue", "light")
-    nx.draw_networkx(graph, places, ax=axes, node_size=900, node_color=fill, font_size=10)
+    nx.draw_networkx(graph, positions, ax=axes, node_size=900, node_color=fill, font_size=10)
     axes.margins(0.12)
     axes.set_axis_off()
 
 
 def _show_first_result(interactive: Any) -> None:
     """Sliders need a kernel, so show what `interact` shows before anyone moves them."""
-    values = {each._kwarg: each.get_interact_value() for each in interactive.kwargs_widgets}
+    values = {widget._kwarg: widget.get_interact_value() for widget in interactive.kwargs_widgets}
     settings = ", ".join(f"{name} = {value!r}" for name, value in values.items())
     display({"text/plain": settings}, raw=True)
     if (result := interactive.f(**values)) is not None:
@@ -81,8 +83,8 @@ def described(figure: Figure) -> tuple[str, dict[str, str]]:
     {'alt': 'n1 leads'}
     >>> plt.close(figure)
     """
-    words = describe_figure(figure)
-    return charts.svg(figure), {"alt": words} if words else {}
+    alt = describe_figure(figure)
+    return charts.svg(figure), {"alt": alt} if alt else {}
 
 
 def keep_phone_layouts() -> None:

@@ -33,7 +33,7 @@ def write(folder: Path) -> None:
     """
     from ipykernel.kernelspec import write_kernel_spec
 
-    call = [
+    command = [
         sys.executable,
         "-P",
         "-m",
@@ -43,4 +43,4 @@ def write(folder: Path) -> None:
         *FOLDER_LAST,
     ]
     (folder / "kernels").mkdir()
-    write_kernel_spec(folder / "kernels" / "python3", overrides={"argv": call})
+    write_kernel_spec(folder / "kernels" / "python3", overrides={"argv": command})

@@ -40,6 +40,8 @@ def in_language(path: Path, language: str | None) -> Path:
     if language is None:
         return path
     folder = path.absolute().parent
-    home = folder.parent if folder.name == "zh" else folder
-    twin = current((home / "zh" if known_language(language) == "zh" else home) / path.name)
-    return twin if twin.is_file() and twin != path.absolute() else path
+    english_folder = folder.parent if folder.name == "zh" else folder
+    translation = current(
+        (english_folder / "zh" if known_language(language) == "zh" else english_folder) / path.name
+    )
+    return translation if translation.is_file() and translation != path.absolute() else path

@@ -78,13 +78,13 @@ class Shown(NamedTuple):
 
 def shown(cell: Cell, theme: Theme) -> list[Shown]:
     """Return all outputs of a cell in order, with the printed text joined."""
-    return [_finished(one) for one in unfinished(cell, theme)]
+    return [_finish_markup(output) for output in unfinished(cell, theme)]
 
 
 def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
     """Return the outputs of a cell, with formulas and diagrams only marked (see `contents`)."""
     outputs: list[Shown] = []
-    alts = _alts(cell)
+    alts = _read_alt_texts(cell)
     was_stream = False
     has_chart = any(output["output_type"] == "display_data" for output in cell.outputs)
     for output in cell.outputs:
@@ -93,16 +93,16 @@ def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
             continue
         if has_chart and _only_names_artists(output):
             continue
-        output_shown = _one(output, theme, alts)
-        if output_shown is None:
+        rendered = _render_output(output, theme, alts)
+        if rendered is None:
             continue
-        if output_shown.kind == "text" and outputs and outputs[-1].kind == "text":
-            before = outputs[-1].html
+        if rendered.kind == "text" and outputs and outputs[-1].kind == "text":
+            previous_text = outputs[-1].html
             # Only a stream can continue its own line.
-            gap = "" if (is_stream and was_stream) or before.endswith("\n") else "\n"
-            outputs[-1] = _text(before + gap + output_shown.html)
+            gap = "" if (is_stream and was_stream) or previous_text.endswith("\n") else "\n"
+            outputs[-1] = _make_text_output(previous_text + gap + rendered.html)
         else:
-            outputs.append(output_shown)
+            outputs.append(rendered)
         was_stream = is_stream
     return list(map(_render_text, outputs))
 
@@ -121,26 +121,26 @@ def _only_names_artists(output: Mapping[str, Any]) -> bool:
 def complaints(cell: Cell) -> list[str]:
     """Return the first line of each text that a cell wrote to stderr, unless a tag keeps it."""
     warnings = () if cell.says(*KEPT_STDERR) else filter(_is_stderr, cell.outputs)
-    texts = [TERMINAL_COLOUR.sub("", joined(out["text"])).strip() for out in warnings]
+    texts = [TERMINAL_COLOUR.sub("", joined(output["text"])).strip() for output in warnings]
     return [f"cell {cell.id!r} printed a warning: {text.splitlines()[0]}" for text in texts if text]
 
 
-def _alts(cell: Cell) -> list[str]:
+def _read_alt_texts(cell: Cell) -> list[str]:
     """Return the alternative texts from the cell's metadata: one text, or one for each picture."""
     alt = cell.metadata.get("alt", [])
     return [alt] if isinstance(alt, str) else list(alt)
 
 
-def _one(output: Mapping[str, Any], theme: Theme, alts: list[str]) -> Shown | None:
+def _render_output(output: Mapping[str, Any], theme: Theme, alts: list[str]) -> Shown | None:
     kind = output["output_type"]
     if kind == "stream":
-        return _text(joined(output["text"]))
+        return _make_text_output(joined(output["text"]))
     if kind == "error":
-        return _text(f"{output['ename']}: {output['evalue']}")
+        return _make_text_output(f"{output['ename']}: {output['evalue']}")
     data = output.get("data", {})
     if WIDGET in data and "text/html" not in data and not joined(data.get("text/plain", "")):
         return None  # the HTML version of the film is a separate output
-    best = _best(data, output.get("metadata", {}), theme, alts)
+    best = _render_best_format(data, output.get("metadata", {}), theme, alts)
     return best if best.html else None
 
 
@@ -155,14 +155,14 @@ def of_bundle(
     >>> of_bundle({"text/plain": "<A>", "text/markdown": "*A*"}, {}).kind
     'prose'
     """
-    return _finished(_render_text(_best(data, metadata, theme, alts)))
+    return _finish_markup(_render_text(_render_best_format(data, metadata, theme, alts)))
 
 
-def _finished(one: Shown) -> Shown:
-    return one if one.kind == "missing" else one._replace(html=finished(one.html))
+def _finish_markup(output: Shown) -> Shown:
+    return output if output.kind == "missing" else output._replace(html=finished(output.html))
 
 
-def _best(
+def _render_best_format(
     data: Mapping[str, Any], metadata: Mapping[str, Any], theme: Theme, alts: Sequence[str]
 ) -> Shown:
     bundle: dict[str, Any] = {
@@ -172,81 +172,93 @@ def _best(
     }
     html = bundle.get("text/html", "")
     if match := BOTH_PAPERS.search(html):
-        wide = _best({"image/svg+xml": match[theme]}, metadata, theme, alts)
+        wide = _render_best_format({"image/svg+xml": match[theme]}, metadata, theme, alts)
         narrow = html.partition(ON_PHONE)[2]
         if not narrow:
             return wide
-        return wide._replace(phone=_best({"text/html": narrow}, metadata, theme, alts).html)
-    picture = next((mime for mime in ("image/svg+xml", *BITMAPS) if mime in bundle), None)
+        return wide._replace(
+            phone=_render_best_format({"text/html": narrow}, metadata, theme, alts).html
+        )
+    picture_mime = next((mime for mime in ("image/svg+xml", *BITMAPS) if mime in bundle), None)
     figure = bundle.get(charts.MIME) or charts.figure_in(html)
-    if figure and not (picture and charts.why_not(figure)):
+    if figure and not (picture_mime and charts.why_not(figure)):
         kind = "missing" if charts.why_not(figure) else "chart"
         return Shown(kind, charts.html_of(figure, alts[0] if alts else None))
     if "text/vnd.mermaid" in bundle:
         return Shown("prose", diagrams.marked(bundle["text/vnd.mermaid"]))
-    if FILM in html or (html and picture != "image/svg+xml"):
-        whole = _of_html(html)
-        if whole.kind != "missing" or not picture:
-            return whole
-    if picture == "image/svg+xml" or (picture and "text/latex" not in bundle):
-        facts = {**metadata, **metadata.get(picture, {})}
-        alt = alts[0] if alts else facts.get("alt")
-        return _picture(picture, bundle[picture], alt, theme, _size(facts))
-    return _of_text(bundle)
+    if FILM in html or (html and picture_mime != "image/svg+xml"):
+        html_output = _render_html(html)
+        if html_output.kind != "missing" or not picture_mime:
+            return html_output
+    if picture_mime == "image/svg+xml" or (picture_mime and "text/latex" not in bundle):
+        picture_metadata = {**metadata, **metadata.get(picture_mime, {})}
+        alt = alts[0] if alts else picture_metadata.get("alt")
+        return _render_picture(
+            picture_mime,
+            bundle[picture_mime],
+            alt,
+            theme,
+            _render_size_attributes(picture_metadata),
+        )
+    return _render_textual_format(bundle)
 
 
-def _of_text(bundle: Mapping[str, Any]) -> Shown:
+def _render_textual_format(bundle: Mapping[str, Any]) -> Shown:
     """Return an output without HTML or a picture."""
     if "text/latex" in bundle:
         return Shown("formula", formulas.of_latex(bundle["text/latex"]))
     if "text/markdown" in bundle:
         return Shown("prose", Prose(None, {}).html(bundle["text/markdown"]))
     if "application/json" in bundle:
-        return _text(json.dumps(bundle["application/json"], indent=2, ensure_ascii=False))
+        return _make_text_output(
+            json.dumps(bundle["application/json"], indent=2, ensure_ascii=False)
+        )
     text = str(bundle.get("text/plain", ""))
-    if others := sorted(bundle.keys() - {"text/plain", "text/html"}):
-        name = NEEDS_JUPYTER.get(others[0], f"the output of type {others[0]}")
-        why = f"{name} cannot be shown outside Jupyter; show a picture, or tag the cell hide-output"
+    if unsupported := sorted(bundle.keys() - {"text/plain", "text/html"}):
+        name = NEEDS_JUPYTER.get(unsupported[0], f"the output of type {unsupported[0]}")
+        reason = (
+            f"{name} cannot be shown outside Jupyter; show a picture, or tag the cell hide-output"
+        )
         first_line = text.strip().partition("\n")[0]
-        return Shown("missing", missing(why, source(first_line[:80] or others[0])))
-    return _text(text)
+        return Shown("missing", missing(reason, source(first_line[:80] or unsupported[0])))
+    return _make_text_output(text)
 
 
-def _of_html(html: str) -> Shown:
+def _render_html(html: str) -> Shown:
     html = without_check(html)
     if FILM in html:
         html = STILL.sub(NOTICE.format(r"\1"), html)
         # A saved output has the player of its own release, and no widget is next to it here.
-        alone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _without_player(html))
+        standalone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _strip_player(html))
         recipe = re.search(r' data-recipe="([^"]*)"', html)
-        return Shown("film", alone, _film_name(html), plain(recipe[1]) if recipe else "")
+        return Shown("film", standalone, _read_film_title(html), plain(recipe[1]) if recipe else "")
     if CARD in html:
-        return _card(html)
+        return _render_card(html)
     if FOLD in html:
         return Shown("fold", html)
     if charts.LOADER in html and "<div" not in re.sub(r"(?s)<script.*?</script>", "", html):
         return Shown("html", "")
     if script := script_on_server(html):
-        why = f"the HTML output cannot be shown, because it loads {script} from the network"
-        return Shown("missing", missing(why, source(script)))
+        reason = f"the HTML output cannot be shown, because it loads {script} from the network"
+        return Shown("missing", missing(reason, source(script)))
     html = closed(formulas.in_output(html))
-    return _table(html) if "<table" in html else Shown("html", html)
+    return _render_table(html) if "<table" in html else Shown("html", html)
 
 
-def _without_player(film: str) -> str:
-    before, start, rest = film.partition('<script type="module">')
-    return before + rest.partition("</script>")[2] if start else film
+def _strip_player(film: str) -> str:
+    before, opening_tag, after = film.partition('<script type="module">')
+    return before + after.partition("</script>")[2] if opening_tag else film
 
 
-def _table(html: str) -> Shown:
+def _render_table(html: str) -> Shown:
     """Return a table without the default look of pandas, but with the styles of its author."""
-    bare = re.sub(r"<style scoped>.*?</style>", "", html, flags=re.DOTALL)
-    bare = re.sub(r'(?<=<table) border="1"|(?<=<tr) style="text-align: right;"', "", bare)
-    is_colored = re.search(r"\b(?:background|color)(?:-color)?\s*:", bare)
-    return Shown("table", f'<div class="styled">{bare}</div>' if is_colored else bare)
+    unstyled = re.sub(r"<style scoped>.*?</style>", "", html, flags=re.DOTALL)
+    unstyled = re.sub(r'(?<=<table) border="1"|(?<=<tr) style="text-align: right;"', "", unstyled)
+    is_colored = re.search(r"\b(?:background|color)(?:-color)?\s*:", unstyled)
+    return Shown("table", f'<div class="styled">{unstyled}</div>' if is_colored else unstyled)
 
 
-def _card(html: str) -> Shown:
+def _render_card(html: str) -> Shown:
     """Return a question, a task or an answer without its script, which a page needs only once."""
     kind = re.search(r'"kind": "(\w+)"', html)
     return Shown(kind[1] if kind else "html", html.replace(PAGE_SCRIPT, ""))
@@ -257,43 +269,47 @@ def without_data(html: str) -> str:
     return re.sub(r'<script type="application/json".*?</script>', "", html, flags=re.DOTALL)
 
 
-def _film_name(html: str) -> str:
+def _read_film_title(html: str) -> str:
     """Return the title of a film, from its notice for readers without JavaScript."""
     match = re.search(r"<noscript>Player\((.*), \d+ steps?\)", html)
     return plain(match[1]).strip("'\"") if match else ""
 
 
-def _size(facts: Mapping[str, Any]) -> str:
+def _render_size_attributes(metadata: Mapping[str, Any]) -> str:
     """Return the attributes for a size that the author chose, as in `Image(width=200)`."""
     rules = []
     for side in ("width", "height"):
-        if length := facts.get(side):
+        if length := metadata.get(side):
             unit = "px" if str(length)[-1].isdigit() else ""
             rules.append(f"{side}: {length}{unit}")
     return f' data-sized style="{escape("; ".join(rules))}"' if rules else ""
 
 
-def _picture(kind: str, data: str, said: str | None, theme: Theme, size: str) -> Shown:
-    look = ""
-    if kind != "image/svg+xml":
-        address = f"data:{kind};base64,{''.join(data.split())}"
-        look = ' class="plain"'
+def _render_picture(mime: str, data: str, alt: str | None, theme: Theme, size: str) -> Shown:
+    class_attribute = ""
+    if mime != "image/svg+xml":
+        address = f"data:{mime};base64,{''.join(data.split())}"
+        class_attribute = ' class="plain"'
     else:
         if "xmlns=" not in data:  # a page does not need it, but a picture does
             data = data.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
         if 'role="img"' not in data and "k8sedu" not in data:
-            look = ' class="plain"'  # its colors are unknown, so it keeps a white background
+            class_attribute = (
+                ' class="plain"'  # its colors are unknown, so it keeps a white background
+            )
         elif not ('role="img"' in data and PAPER["dark"]["paper"] in data):
             data = redressed(data, theme)
-        said = said or read_alternative(data) or None
-        address = data_uri(data.encode(), kind)
-    return Shown("picture", f'<img src="{address}" alt="{escape(said or "")}"{look}{size}>', said)
+        alt = alt or read_alternative(data) or None
+        address = data_uri(data.encode(), mime)
+    return Shown(
+        "picture", f'<img src="{address}" alt="{escape(alt or "")}"{class_attribute}{size}>', alt
+    )
 
 
-def _text(text: str) -> Shown:
+def _make_text_output(text: str) -> Shown:
     """Return text that is not yet HTML, because the next output may overwrite its last line."""
     return Shown("text", text)
 
 
-def _render_text(one: Shown) -> Shown:
-    return one._replace(html=terminal.html_of(one.html)) if one.kind == "text" else one
+def _render_text(output: Shown) -> Shown:
+    return output._replace(html=terminal.html_of(output.html)) if output.kind == "text" else output

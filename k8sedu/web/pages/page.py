@@ -70,20 +70,20 @@ def page_of(
     contents = contents_of(notebook, theme="auto", language=language, left_out=(*LEFT_OUT, "notes"))
     remarks = [remark for content in contents for remark in content.remarks]
     contents = [content for content in contents if content.cell.kind in {"markdown", "code"}]
-    kept = [content.cell for content in contents]
+    cells = [content.cell for content in contents]
     parts = [
-        _cell(content, notebook.code_language, language, is_live=bool(around.python))
+        _render_cell(content, notebook.code_language, language, is_live=bool(around.python))
         for content in contents
     ]
     without_network("\n".join(parts))
     if around.python:
-        parts = completed(kept, with_tasks(kept, parts, language), language)
+        parts = completed(cells, with_tasks(cells, parts, language), language)
         remarks += _report_labs_not_live(contents, parts)
     body = linked("\n".join(filter(None, parts)), around.targets)
     file_name = f"<code>{escape(notebook.path.name)}</code>"
     about = f'<p class="about">{NOTEBOOK.in_(language).format(file_name)}</p>'
     code = (
-        lesson_part([cell.source for cell in kept if cell.kind == "code"]) if around.python else ""
+        lesson_part([cell.source for cell in cells if cell.kind == "code"]) if around.python else ""
     )
     brand = (branding or branding_of(notebook)).html()
     footer = f'<footer class="branding">{brand}</footer>' if brand else ""
@@ -119,9 +119,9 @@ def whole(
     if there is a laboratory or a cell. `style` is added to the style sheet of all pages.
     """
     python = " ".join(wanted(body, python)) if python and (LIVE in body or CODE in body) else ""
-    player = players(python) if python or 'class="k8sedu-film"' in body else ""
-    player += PAGE_SCRIPT if CARD in body else ""
-    player += charts.script(body)
+    scripts = players(python) if python or 'class="k8sedu-film"' in body else ""
+    scripts += PAGE_SCRIPT if CARD in body else ""
+    scripts += charts.script(body)
     language_tag = "zh-Hans" if language == "zh" else "en"
     root_theme = ""
     jupyter_theme = ""
@@ -132,7 +132,7 @@ def whole(
     licenses = notice(language) if python else ""
     return (
         f'<!doctype html>\n<html lang="{language_tag}"{root_theme}>\n{head}\n'
-        f"<body{jupyter_theme}>\n{without_repeats(body)}\n{licenses}{player}</body></html>\n"
+        f"<body{jupyter_theme}>\n{without_repeats(body)}\n{licenses}{scripts}</body></html>\n"
     )
 
 
@@ -143,7 +143,7 @@ def _render_head(title: str, extra_style: str) -> str:
         f" {variables('dark').replace(':root', ':root:not([data-theme])')} }}"
     )
     colors = f"{variables('light')}\n{forced_dark}\n{preferred_dark}"
-    sheets = f"{_read('prose.css')}\n{_read('page.css')}{extra_style}"
+    sheets = f"{_read_asset('prose.css')}\n{_read_asset('page.css')}{extra_style}"
     return (
         '<head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
@@ -158,15 +158,15 @@ def players(python: str = "") -> str:
     script = live_script() if python else page_script()
     return (
         '<script id="k8sedu-player"'
-        f' type="module"{attribute}>\n{script}</script>\n<script>{_read("saving.js")}</script>'
+        f' type="module"{attribute}>\n{script}</script>\n<script>{_read_asset("saving.js")}</script>'
     )
 
 
-def _read(name: str) -> str:
+def _read_asset(name: str) -> str:
     return (files("k8sedu.web.pages") / name).read_text(encoding="utf-8")
 
 
-def _cell(content: Content, code_language: str, language: str, *, is_live: bool) -> str:
+def _render_cell(content: Content, code_language: str, language: str, *, is_live: bool) -> str:
     cell = content.cell
     if cell.kind == "markdown":
         html = "".join(result.html for result in content.results)
@@ -174,21 +174,21 @@ def _cell(content: Content, code_language: str, language: str, *, is_live: bool)
     if not cell.source.strip():
         return ""
     code = "" if cell.says(*HIDDEN_INPUT) else coloured(cell.source, code_language)
-    results = _folded(_results(content, is_live=is_live), language)
+    results = _fold_answer(_render_results(content, is_live=is_live), language)
     return f'<section class="cell" id="{escape(cell.id, quote=True)}">{code}{results}</section>'
 
 
-def _folded(results: Sequence[str], language: str) -> str:
+def _fold_answer(results: Sequence[str], language: str) -> str:
     """Return the results of a cell; those that belong to an answer are folded."""
-    place = next((number for number, html in enumerate(results) if FOLD in html), None)
-    if place is None:
+    fold_index = next((number for number, html in enumerate(results) if FOLD in html), None)
+    if fold_index is None:
         return "".join(results)
     summary = f"<summary>{WORDS['fold'].in_(language)}</summary>"
-    inside = "".join(results[place + 1 :])
-    return f"{''.join(results[:place])}<details {FOLD}>{summary}{inside}</details>"
+    answer = "".join(results[fold_index + 1 :])
+    return f"{''.join(results[:fold_index])}<details {FOLD}>{summary}{answer}</details>"
 
 
-def _results(content: Content, *, is_live: bool) -> Sequence[str]:
+def _render_results(content: Content, *, is_live: bool) -> Sequence[str]:
     """Return the outputs of a cell."""
     results = []
     for result in content.results:
@@ -212,11 +212,11 @@ def linked(html: str, targets: Mapping[str, str]) -> str:
     '<span title="One copy.">Pod</span>'
     """
 
-    def turned(match: re.Match[str]) -> str:
+    def rewrite_link(match: re.Match[str]) -> str:
         file, anchor, attributes, text = match.groups("")
         if target := targets.get(plain(file).removeprefix("./")):
             return f'<a href="{target}{anchor}"{attributes}>{text}</a>'
         return f"<span{attributes}>{text}</span>" if attributes else text
 
     link = r'<a href="([^":#]+\.ipynb)(#[^"]*)?"([^>]*)>(.*?)</a>'
-    return re.sub(link, turned, html, flags=re.DOTALL)
+    return re.sub(link, rewrite_link, html, flags=re.DOTALL)
