@@ -80,6 +80,7 @@ def placements_of(run: Trace) -> list[Placement]:
             _apply_step(placement, step)
             if step.kind in {"preempt", "fail", "lost"}:
                 enqueue(placement.task, placement.job, step.time_us)
+    # A task that left the queue in the instant of joining it has nothing to show.
     return [each for each in placements if each.machine or each.queued_ms != each.end_ms]
 
 
@@ -157,7 +158,9 @@ def select_placements(run: Trace, only: str | Iterable[str] | None) -> list[Plac
         replicas = [job for job in named if job.rstrip("0123456789") == f"{name}-"]
         if name not in named and not replicas:
             raise WorkloadError(f"only names {name!r}{expected(name, named)}")
-        chosen.update(*(named[match] for match in ([name] if name in named else replicas)))
+        matches = [name] if name in named else replicas
+        for match in matches:
+            chosen.update(named[match])
     return [placements[number] for number in sorted(chosen)]
 
 

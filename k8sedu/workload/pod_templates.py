@@ -13,12 +13,9 @@ RULES = ("nodeSelector", "affinity", "tolerations", "topologySpreadConstraints")
 def describe_pod(key: str, owner: str, document: Mapping[str, Any]) -> Frozen:
     """Return the key of a task's first Pod, and what its replacements have in common with it."""
     spec = document.get("spec", {})
-    return Frozen(
-        key=key,
-        owner=owner.removeprefix("default/"),
-        labels=Frozen(document.get("metadata", {}).get("labels", {})),
-        rules=freeze({name: spec[name] for name in RULES if spec.get(name)}),
-    )
+    labels = Frozen(document.get("metadata", {}).get("labels", {}))
+    rules = freeze({name: spec[name] for name in RULES if spec.get(name)})
+    return Frozen(key=key, owner=owner.removeprefix("default/"), labels=labels, rules=rules)
 
 
 def key_of(document: Mapping[str, Any]) -> str:

@@ -79,18 +79,20 @@ class RunPods:
         template = self._templates[pod.task]
         job = pod.task.rpartition("/")[0]
         is_terminating = pod.phase == "Terminating"
+        phase = self._find_last_phase(key, step) if is_terminating else pod.phase
+        request = self.run.parameters.jobs[job].request
         return PodState(
             key=key,
             name=key.removeprefix("default/"),
             owner=template.owner,
             node=pod.node,
-            phase=self._find_last_phase(key, step) if is_terminating else pod.phase,
+            phase=phase,
             terminating=is_terminating,
             nominated=pod.nominated,
             priority=pod.priority,
             task=pod.task,
             job=job,
-            request=self.run.parameters.jobs[job].request,
+            request=request,
             labels=template.labels,
             rules=template.rules,
         )

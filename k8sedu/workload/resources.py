@@ -155,8 +155,6 @@ def amount(text: str, kind: str) -> int:
 
 def total(amounts: list[Resources]) -> Resources:
     """Return the sum of many amounts; O(n)."""
-    return (
-        Resources(*(sum(column) for column in zip(*amounts, strict=True)))
-        if amounts
-        else Resources()
-    )
+    if not amounts:
+        return Resources()
+    return Resources(*(sum(column) for column in zip(*amounts, strict=True)))

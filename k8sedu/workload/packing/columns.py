@@ -67,7 +67,7 @@ class Machines:
     GPUs.
 
     Machines are sorted by name. Since the first of several equal scores wins, the result does not
-    depend on the order of the file.
+    depend on the order of the file. A parameter named `place` is an index in this order.
     """
 
     def __init__(self, machines: Sequence[Machine]) -> None:
@@ -116,19 +116,26 @@ def kinds_of(jobs: Sequence[Job], machines: Machines) -> tuple[Kinds, Ints]:
 def _columns(jobs: list[Job], machines: Machines) -> Kinds:
     wants = [_gpu_request(job) for job in jobs]
     wishes = tuple(dict.fromkeys(wants))
+    cpu = [job.request.cpu_millicores for job in jobs]
+    memory = [job.request.memory_bytes for job in jobs]
+    gpu_counts = [count for count, _ in wants]
+    milli_per_gpu = [milli for _, milli in wants]
+    request_indexes = [wishes.index(want) for want in wants]
+    weights = [job.request.cpu_millicores + WEIGHT * job.request.gpu_milli for job in jobs]
     return Kinds(
-        cpu=np.array([job.request.cpu_millicores for job in jobs], dtype=np.int64),
-        memory=np.array([job.request.memory_bytes for job in jobs], dtype=np.int64),
-        gpus=np.array([count for count, _ in wants], dtype=np.int64),
-        each=np.array([request for _, request in wants], dtype=np.int64),
+        cpu=_to_column(cpu),
+        memory=_to_column(memory),
+        gpus=_to_column(gpu_counts),
+        each=_to_column(milli_per_gpu),
         gpu_requests=wishes,
-        wish=np.array([wishes.index(want) for want in wants], dtype=np.int64),
-        weight=np.array(
-            [job.request.cpu_millicores + WEIGHT * job.request.gpu_milli for job in jobs],
-            dtype=np.int64,
-        ),
+        wish=_to_column(request_indexes),
+        weight=_to_column(weights),
         may_run=_may_run(jobs, machines),
     )
+
+
+def _to_column(numbers: list[int]) -> Ints:
+    return np.array(numbers, dtype=np.int64)
 
 
 def _may_run(jobs: list[Job], machines: Machines) -> Bools:
@@ -138,9 +145,8 @@ def _may_run(jobs: list[Job], machines: Machines) -> Bools:
     alike: dict[object, list[int]] = {}
     for place, machine in enumerate(machines.machines):
         alike.setdefault(machine.attributes, []).append(place)
-    allowed = np.zeros(
-        (len(jobs), len(machines.names)), dtype=bool, order="F"
-    )  # stored column by column, because machines are scored one at a time
+    # Stored column by column, because machines are scored one at a time.
+    allowed = np.zeros((len(jobs), len(machines.names)), dtype=bool, order="F")
     for places in alike.values():
         machine = machines.machines[places[0]]
         allowed[:, places] = np.array([[job.may_run_on(machine)] for job in jobs])
@@ -148,6 +154,7 @@ def _may_run(jobs: list[Job], machines: Machines) -> Bools:
 
 
 def _gpu_request(job: Job) -> tuple[int, int]:
+    """Return the number of GPUs that a task requests, and the thousandths of each."""
     wanted = job.request.gpu_milli
     if wanted < GPU:
         return (1, wanted) if wanted else (0, 0)

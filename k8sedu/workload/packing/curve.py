@@ -109,12 +109,8 @@ def _mean(policy: str, runs: list[Curve]) -> Mean:
         percent: [curve.allocation[percent] for curve in runs] for percent in runs[0].allocation
     }
     means = {percent: round(fmean(given), 3) for percent, given in columns.items()}
-    return Mean(
-        policy,
-        len(runs),
-        means,
-        {percent: round(pstdev(given), 3) for percent, given in columns.items()},
-    )
+    deviations = {percent: round(pstdev(given), 3) for percent, given in columns.items()}
+    return Mean(policy, len(runs), means, deviations)
 
 
 class Experiment:
@@ -207,11 +203,12 @@ class Experiment:
                 refused[wanted] = refused.get(wanted, 0) + 1
             used[number] = packer.used_gpu
         arrived = np.cumsum(self.kinds.gpu[arriving])
+        allocation = points_of(arrived, used, capacity=self.capacity, load=load)
         return Curve(
             policy=policy,
             load=load,
             seed=seed,
-            allocation=points_of(arrived, used, capacity=self.capacity, load=load),
+            allocation=allocation,
             placed=len(arriving) - sum(refused.values()),
             refused=dict(sorted(refused.items())),
             fragmentation=ratio(machines, self.usual),
@@ -248,10 +245,18 @@ def points_of(arrived: Ints, used: Ints, *, capacity: int, load: int) -> dict[in
     """
     percent = np.round(arrived * 100 / capacity)
     points = {}
-    for wanted in [*range(STEP, load + 1, STEP), *([load] if load % STEP else [])]:
+    targets = list(range(STEP, load + 1, STEP))
+    if load % STEP:
+        targets.append(load)
+    for wanted in targets:
         here = percent == wanted
         before = np.flatnonzero(percent <= wanted)
-        given = used[here].mean() if here.any() else used[before[-1]] if len(before) else 0
+        if here.any():
+            given = used[here].mean()
+        elif len(before):
+            given = used[before[-1]]  # a large Pod has skipped this percentage
+        else:
+            given = 0
         points[wanted] = round(float(given) * 100 / capacity, 3)
     return points
 
@@ -262,4 +267,6 @@ def wanted_gpus(kinds: Kinds, kind: int) -> str:
     """
     count = int(kinds.gpus[kind])
     per_gpu = int(kinds.each[kind])
-    return "none" if not count else str(count) if per_gpu == GPU else "part"
+    if not count:
+        return "none"
+    return str(count) if per_gpu == GPU else "part"

@@ -36,6 +36,7 @@ class TypicalPods(NamedTuple):
     cpu: Ints
     gpus: Ints
     each: Ints
+    """The thousandths that a Pod requests of each of its GPUs."""
     pods: Ints
     may_run: Bools
 
@@ -120,16 +121,10 @@ def ratio(machines: Machines, usual: TypicalPods) -> float:
     """Return the fragmentation of all machines as a share of the free GPU capacity: 0 means nothing
     is wasted, 1 nothing is usable.
     """
-    amount = sum(
-        int(
-            fragmentation(
-                state(int(machines.cpu[place]), machines.gpu[place], usual),
-                usual,
-                usual.may_run[:, place],
-            )[0]
-        )
-        for place in range(len(machines.names))
-    )
+    amount = 0
+    for place in range(len(machines.names)):
+        current = state(int(machines.cpu[place]), machines.gpu[place], usual)
+        amount += int(fragmentation(current, usual, usual.may_run[:, place])[0])
     free = int(machines.gpu.sum()) * int(usual.pods.sum())
     return amount / free if free else 0.0
 
@@ -140,14 +135,17 @@ class GradientDescent(FirstBest):
     def __init__(self, usual: TypicalPods) -> None:
         self.usual = usual
         self.known: dict[tuple[object, ...], tuple[Ints, Ints]] = {}
+        """The state of a machine → its score and its best GPU, for each kind of Pod."""
 
     def points(self, machines: Machines, kinds: Kinds, place: int) -> Ints:
         """Return 50 if fragmentation does not change, more if it falls, less if it grows."""
-        return self._judge(machines, kinds, place)[0]
+        scores, _ = self._judge(machines, kinds, place)
+        return scores
 
     def gpu(self, machines: Machines, kinds: Kinds, place: int, kind: int) -> int:
         """Return the GPU on which the machine's score is based."""
-        return int(self._judge(machines, kinds, place)[1][kind])
+        _, best_gpus = self._judge(machines, kinds, place)
+        return int(best_gpus[kind])
 
     def _judge(self, machines: Machines, kinds: Kinds, place: int) -> tuple[Ints, Ints]:
         """Return score and GPU for every kind that fits; machines in the same state are scored
@@ -169,17 +167,16 @@ class GradientDescent(FirstBest):
         may_run = self.usual.may_run[:, place]
         ways = _ways(machines.gpu[place], kinds, room(machines, kinds, place))
         before = fragmentation(now, self.usual, may_run)
-        after = fragmentation(
-            _after(now, machines.gpu[place], kinds, ways, self.usual), self.usual, may_run
-        )
+        next_states = _after(now, machines.gpu[place], kinds, ways, self.usual)
+        after = fragmentation(next_states, self.usual, may_run)
         gained = (before - after) / int(self.usual.pods.sum()) / GPU
-        scores = (100 / (1 + np.exp(-gained))).astype(np.int64)
+        scores = (100 / (1 + np.exp(-gained))).astype(np.int64)  # a sigmoid, from 0 to 100
         points = np.full(len(kinds.cpu), OUT, dtype=np.int64)
         gpus = np.zeros(len(kinds.cpu), dtype=np.int64)
-        order = np.lexsort(
-            (-ways.gpu, scores)
-        )  # the last write wins: the highest score, and among equals the first GPU
-        points[ways.kind[order]], gpus[ways.kind[order]] = scores[order], ways.gpu[order]
+        # The last write wins: the highest score, and among equals the first GPU.
+        order = np.lexsort((-ways.gpu, scores))
+        points[ways.kind[order]] = scores[order]
+        gpus[ways.kind[order]] = ways.gpu[order]
         return points, gpus
 
 
@@ -196,9 +193,8 @@ def _ways(free: Ints, kinds: Kinds, has_room: Bools) -> _Ways:
     """Return all placements; among GPUs with the same free capacity, only the first is
     considered.
     """
-    firsts = np.array(
-        sorted({int(amount): place for place, amount in reversed(list(enumerate(free)))}.values())
-    )
+    first_gpu_by_amount = {int(amount): place for place, amount in reversed(list(enumerate(free)))}
+    firsts = np.array(sorted(first_gpu_by_amount.values()))
     part = (kinds.each > 0) & (kinds.each < GPU)
     whole = np.flatnonzero(has_room & ~part)
     sharing = np.flatnonzero(has_room & part)
@@ -219,7 +215,8 @@ def _after(now: States, free: Ints, kinds: Kinds, ways: _Ways, usual: TypicalPod
     has = (free[ways.gpu] - per_gpu)[:, None]
     was_able = had >= usual.each
     is_able = has >= usual.each
-    gone = np.where(part, was_able.astype(np.int64) - is_able, kinds.gpus[ways.kind][:, None])
+    becomes_unusable = (was_able & ~is_able).astype(np.int64)
+    gone = np.where(part, becomes_unusable, kinds.gpus[ways.kind][:, None])
     newly_lost = np.where(part, np.where(is_able, 0, has) - np.where(was_able, 0, had), 0)
     return States(
         now.cpu - kinds.cpu[ways.kind],

@@ -37,7 +37,7 @@ OUT = -1
 
 
 class Policy(Protocol):
-    """The interface of a policy."""
+    """The interface of a policy. `place` is the index of a machine, and `points` are scores."""
 
     def points(self, machines: Machines, kinds: Kinds, place: int) -> Ints:
         """Score one machine for every kind of Pod, whether or not the machine has room."""
@@ -54,10 +54,8 @@ class Policy(Protocol):
 
 def room(machines: Machines, kinds: Kinds, place: int) -> Bools:
     """Return for every kind whether it fits on one machine: CPU, memory, GPUs and attributes."""
-    nth_emptiest = [
-        MAX_GPU,
-        *sorted(machines.gpu[place].tolist(), reverse=True),
-    ]  # Pods that request no GPU always fit
+    # A request for n GPUs fits if the n-th emptiest has room. Element 0 lets Pods without GPUs fit.
+    nth_emptiest = [MAX_GPU, *sorted(machines.gpu[place].tolist(), reverse=True)]
     granted = np.array([nth_emptiest[count] >= per_gpu for count, per_gpu in kinds.gpu_requests])
     enough: Bools = granted[kinds.wish]
     enough &= kinds.cpu <= machines.cpu[place]
@@ -78,11 +76,9 @@ class FirstBest:
     def gpu(self, machines: Machines, kinds: Kinds, place: int, kind: int) -> int:
         """Return the fullest GPU with enough room."""
         per_gpu = int(kinds.each[kind])
-        return min(
-            (free, number)
-            for number, free in enumerate(machines.gpu[place].tolist())
-            if free >= per_gpu
-        )[1]
+        gpus = enumerate(machines.gpu[place].tolist())
+        _, fullest = min((free, number) for number, free in gpus if free >= per_gpu)
+        return fullest
 
     def placed(self, place: int, kinds: Kinds, kind: int) -> None:
         """Do nothing; these policies keep no state."""
@@ -145,6 +141,7 @@ class GpuClustering(FirstBest):
 
     def __init__(self) -> None:
         self.on: dict[int, set[int]] = {}
+        """The index of a machine → the tags of the Pods on it."""
 
     def points(self, machines: Machines, kinds: Kinds, place: int) -> Ints:
         """Return 0 to 25 points for how full the machine is, plus a bonus that depends on the tags

@@ -41,10 +41,10 @@ def parse(text: str, *, trace: str = TRACE, where: str = "the published curves")
         data: Any = loads(text)
         traces: Any = data["data"]
         runs = traces[trace]
-        curves = {
-            key.partition("-")[2].lower(): _mean(key.partition("-")[2].lower(), run)
-            for key, run in runs.items()
-        }
+        curves = {}
+        for key, run in runs.items():
+            name = key.partition("-")[2].lower()  # "05-BestFit" becomes "bestfit"
+            curves[name] = _mean(name, run)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         form = '{"data": {"' + trace + '": {"05-BestFit": {"gpu_allocation_ratio_pct": …}}}}'
         raise PublishedError(

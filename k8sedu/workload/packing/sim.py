@@ -90,9 +90,8 @@ def trials(
         raise REPETITIONS.error(f"got more than {REPETITIONS.most:,} seeds")
     wanted = [(policy, seed) for policy in policies for seed in seeds]
     for policy, _ in wanted:
-        experiment.policy(
-            policy, stream(0)
-        )  # report a wrong name before the first run, not after the tenth
+        # Report a wrong name before the first run, not after the tenth.
+        experiment.policy(policy, stream(0))
     with chosen(executor, workers=workers, runs=len(wanted)) as computing:
         if computing is None:
             curves = (_run(experiment, policy, load=load, seed=seed) for policy, seed in wanted)

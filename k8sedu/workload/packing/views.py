@@ -114,6 +114,7 @@ def _rings(ax: Axes, published: Mean, theme: Theme) -> None:
 
 
 def _frame(ax: Axes, means: Mapping[str, Mean], *, theme: Theme, language: str | None) -> None:
+    """Set the limits and ticks, and draw the diagonal on which every request is met."""
     last = max((max(curve.allocation) for curve in means.values()), default=100)
     start = 80 if last > 100 else last // 20 * 10
     lowest = min(

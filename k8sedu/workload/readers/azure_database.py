@@ -100,9 +100,10 @@ def _read(
     sieve = RowCollector()
     kind = machine_id if machine_id is not None else _most_welcoming(database)
     types: dict[int, Resources | None] = {}
-    for number, mine, size in sieve.sift(
-        f"{file}: vmType", _rows(database, "vmType", None), lambda row: _type(row, kind, machine)
-    ):
+    type_rows = _rows(database, "vmType", None)
+    parsed_types = sieve.sift(f"{file}: vmType", type_rows, lambda row: _type(row, kind, machine))
+    for number, mine, size in parsed_types:
+        # A type that runs only on other kinds of machines gets None.
         types[number] = size if mine else types.get(number)
     if not any(types.values()):
         raise ReadingError(
@@ -129,17 +130,16 @@ def _read(
 
 
 def _check(database: sqlite3.Connection, file: str, table: str, columns: tuple[str, ...]) -> None:
-    met = [row[1] for row in database.execute(f"PRAGMA table_info({table})")]
+    met = [name for _, name, *_ in database.execute(f"PRAGMA table_info({table})")]
     known = ", ".join(met)
     for column in columns:
         if column not in met:
-            raise ReadingError(
-                f"{file}: the table {table} has no column {column!r}"
-                f"{f', only {known}' if known else ''}"
-            )
+            hint = f", only {known}" if known else ""
+            raise ReadingError(f"{file}: the table {table} has no column {column!r}{hint}")
 
 
 def _most_welcoming(database: sqlite3.Connection) -> Any:
+    """Return the kind of machine on which the most VM types can run."""
     row = database.execute(
         "SELECT machineId FROM vmType GROUP BY machineId ORDER BY COUNT(*) DESC, machineId LIMIT 1"
     ).fetchone()
@@ -151,10 +151,9 @@ def _rows(
 ) -> Iterator[tuple[int, dict[str, Any]]]:
     """Yield the rows with their numbers, starting at 1, in the order in which they were written."""
     columns = TABLES[table]
-    most = -1 if limit is None else limit
-    for row in database.execute(
-        f"SELECT rowid, {', '.join(columns)} FROM {table} ORDER BY rowid LIMIT ?", (most,)
-    ):
+    most = -1 if limit is None else limit  # in SQLite, -1 means no limit
+    query = f"SELECT rowid, {', '.join(columns)} FROM {table} ORDER BY rowid LIMIT ?"
+    for row in database.execute(query, (most,)):
         yield row[0], dict(zip(columns, row[1:], strict=True))
 
 
@@ -166,10 +165,11 @@ def _type(row: dict[str, Any], kind: Any, machine: Resources) -> tuple[int, bool
         column: part({column: row[column] or 0}, column, most=1)
         for column in ("core", "memory", "hdd", "ssd")
     }
+    disk_share = max(sizes["hdd"], sizes["ssd"])
     size = Resources(
         cpu_millicores=round(sizes["core"] * machine.cpu_millicores),
         memory_bytes=round(sizes["memory"] * machine.memory_bytes),
-        disk_bytes=round(max(sizes["hdd"], sizes["ssd"]) * machine.disk_bytes),
+        disk_bytes=round(disk_share * machine.disk_bytes),
     )
     return whole(row, "vmTypeId"), row["machineId"] == kind, size
 

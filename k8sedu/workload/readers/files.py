@@ -113,7 +113,7 @@ def form_of(path: Path) -> Form:
     formats: dict[Form, int] = {
         "openb nodes": columns_found(head, openb_tables.NODES),
         "openb pods": columns_found(head, openb_tables.PODS),
-        "plain": 1,
+        "plain": 1,  # wins only if no column of either table is found
     }
     return max(formats, key=lambda form: formats[form])
 

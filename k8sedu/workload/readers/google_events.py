@@ -63,6 +63,7 @@ class Event(NamedTuple):
     time_us: int
     kind: str
     number: int
+    """The ID of the collection or the machine."""
     task: int
     fields: dict[str, Any]
     request: Resources | None
@@ -92,9 +93,11 @@ def is_json(head: Iterable[str]) -> bool:
     >>> is_json(["# exported\n", "[\n", '{"time": 0}'])
     True
     """
-    return next(
-        (line.strip() for line in head if line.strip() and not line.strip().startswith(BESIDE)), ""
-    )[:1] in {"{", "["}
+    for line in head:
+        text = line.strip()
+        if text and not text.startswith(BESIDE):
+            return text.startswith(("{", "["))
+    return False
 
 
 def _rows(lines: Iterable[str]) -> Iterator[tuple[int, Any]]:
@@ -106,9 +109,10 @@ def _rows(lines: Iterable[str]) -> Iterator[tuple[int, Any]]:
         if text.startswith(BESIDE) or not text.strip("[],"):
             continue
         event = _object(text)
-        yield from (
-            ((number, row) for row in event) if isinstance(event, list) else [(number, event)]
-        )
+        if isinstance(event, list):
+            yield from ((number, row) for row in event)
+        else:
+            yield number, event
 
 
 def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
@@ -120,9 +124,8 @@ def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
     first = 0
     for number, line in enumerate(lines, 1):
         is_end = line.rstrip().removesuffix(",") == closing
-        if (
-            begun and not is_end and len(line) - len(line.lstrip()) < len(closing)
-        ):  # not indented further: the object is incomplete
+        # A line that is not indented further than the braces means that the object is incomplete.
+        if begun and not is_end and len(line) - len(line.lstrip()) < len(closing):
             yield first, "".join(begun)
             begun = []
         if begun:
@@ -142,13 +145,11 @@ def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
 
 def _object(text: str) -> Any:
     """Parse a line: an object, a list of objects, or an error."""
-    whole_line = (
-        text
-        if text.endswith("]") and text.startswith("[")
-        else text.removeprefix("[").removesuffix("]").rstrip(",")
-    )
+    if not (text.endswith("]") and text.startswith("[")):
+        # The line may be one element of an array that spans several lines.
+        text = text.removeprefix("[").removesuffix("]").rstrip(",")
     try:
-        row = loads(whole_line)
+        row = loads(text)
     except ValueError as error:
         return BadValueError(str(getattr(error, "colno", 1)), "no JSON", "one object per line")
     is_list = isinstance(row, list) and all(isinstance(item, dict) for item in row)
@@ -215,14 +216,9 @@ def _machines(events: list[Event], largest: Resources) -> tuple[list[Machine], l
             )
     if known:
         return list(known.values()), []
-    seen = sorted(
-        {
-            whole(event.fields, "machine_id", empty=0, least=-1)
-            for event in events
-            if event.of == "instance"
-        }
-        - {0, -1}
-    )
+    instance_events = (event for event in events if event.of == "instance")
+    mentioned = {whole(event.fields, "machine_id", empty=0, least=-1) for event in instance_events}
+    seen = sorted(mentioned - {0, -1})  # these two do not identify a machine
     note = (
         "there are no machine events: every machine that ran a task is included, with the largest"
         " size"
@@ -272,9 +268,11 @@ def _split(
             if event.time_us < AFTER_US
         )
         ending = letters[place] if place < len(letters) else str(place)
+        name = f"{number}.{ending}" if len(groups) > 1 else str(number)
+        user = str(first.fields.get("user") or "unknown")
         yield Job(
-            name=f"{number}.{ending}" if len(groups) > 1 else str(number),
-            user=str(first.fields.get("user") or "unknown"),
+            name=name,
+            user=user,
             request=request,
             tasks=len(instances),
             priority=whole(first.fields, "priority", empty=0),

@@ -74,26 +74,26 @@ def parse(
     Raises:
         ReadingError: a column is missing, a table has only a header, or no machine is valid.
     """
+    node_file, pod_file = where
     try:
-        tables = Table(nodes, NODES, where=where[0]), Table(pods, PODS, where=where[1])
+        node_table = Table(nodes, NODES, where=node_file)
+        pod_table = Table(pods, PODS, where=pod_file)
     except TableError as error:
         raise ReadingError(str(error)) from None
     sieve = RowCollector()
-    machines = sieve.sift(where[0], tables[0], _machine(UniqueNames("sn")))
+    machines = sieve.sift(node_file, node_table, _machine(UniqueNames("sn")))
     machine_rows = sieve.rows
-    jobs = sieve.sift(where[1], tables[1], _job(UniqueNames("name")))
+    jobs = sieve.sift(pod_file, pod_table, _job(UniqueNames("name")))
     for file, kind, rows in (
-        (where[0], "machine", machine_rows),
-        (where[1], "pod", sieve.rows - machine_rows),
+        (node_file, "machine", machine_rows),
+        (pod_file, "pod", sieve.rows - machine_rows),
     ):
         if not rows:
             raise ReadingError(
                 f"{file}: the table has only a header; at least one {kind} is required"
             )
     assumed = "a Pod's QoS class is used as its user, and also determines its priority"
-    return sieve.reading(
-        machines, jobs, notes=(assumed, *(note for table in tables for note in table.notes))
-    )
+    return sieve.reading(machines, jobs, notes=(assumed, *node_table.notes, *pod_table.notes))
 
 
 def _machine(once: UniqueNames) -> Callable[[Row], Machine]:
@@ -112,18 +112,20 @@ def _job(once: UniqueNames) -> Callable[[Row], Job]:
     def make(row: Row) -> Job:
         quality = "pods" if is_missing(row["qos"]) else row["qos"].lower()
         arrival_s = _or(row, "creation_time", 0)
+        request = Resources(
+            cpu_millicores=whole(row, "cpu_milli"),
+            memory_bytes=whole(row, "memory_mib") * MIB,
+            gpu_milli=_gpu_milli(row),
+        )
+        duration_ms = _duration_ms(row, arrival_s)
         return Job(
-            request=Resources(
-                cpu_millicores=whole(row, "cpu_milli"),
-                memory_bytes=whole(row, "memory_mib") * MIB,
-                gpu_milli=_gpu_milli(row),
-            ),
+            request=request,
             user=quality,
             priority=PRIORITY.get(quality, 0),
             arrival_ms=arrival_s * 1000,
-            duration_ms=_duration_ms(row, arrival_s),
+            duration_ms=duration_ms,
             constraints=_model(row["gpu_spec"].strip("|")),
-            name=once(row["name"]),
+            name=once(row["name"]),  # last, so that a bad row does not use up its name
         )
 
     return make
@@ -142,7 +144,7 @@ def _model(name: str) -> Frozen:
 def _gpu_milli(row: Row) -> int:
     gpu_milli = _or(row, "gpu_milli", -1)
     count = whole(row, "num_gpu") if gpu_milli > 0 else _or(row, "num_gpu", 0)
-    if gpu_milli < 0:
+    if gpu_milli < 0:  # without this field, a Pod requests whole GPUs
         return count * 1000
     if gpu_milli > 1000:
         raise BadValueError("gpu_milli", shown(row["gpu_milli"]), "at most 1000, which is one GPU")

@@ -43,7 +43,7 @@ from k8sedu.workload.readers.rows import (
     UniqueNames,
     whole,
 )
-from k8sedu.workload.resources import NAMES, Resources, ResourcesError, amount
+from k8sedu.workload.resources import GIB, MIB, NAMES, Resources, ResourcesError, amount
 
 FORMS = {
     "machine": "machine NAME cpu=8 memory=32Gi zone=a",
@@ -124,10 +124,10 @@ def _bare_bytes(machines: list[Machine], jobs: list[Job]) -> Iterator[str]:
     """Warn about jobs whose memory has no unit while machines have one: `memory=512` is 512 bytes,
     but usually means 512Mi.
     """
-    if max((machine.capacity.memory_bytes for machine in machines), default=0) < 1 << 30:
+    if max((machine.capacity.memory_bytes for machine in machines), default=0) < GIB:
         return  # the whole file may use its own unit
     for job in jobs:
-        if 0 < job.request.memory_bytes < 1 << 20:
+        if 0 < job.request.memory_bytes < MIB:
             size = job.request.memory_bytes
             yield (
                 f"the job {job.name!r} requests only {plural(size, 'byte')} of memory; did you"
@@ -159,7 +159,7 @@ def format(workload: Workload, faults: Iterable[str] = ()) -> str:  # noqa: A001
 def _job_line(job: Job) -> str:
     length = "" if job.duration_ms is None else f" for={job.duration_ms}"
     sizes = f" {_pairs(job.request)}" if any(job.request) else ""
-    needs = _words(job.constraints, before="needs.")
+    needs = _words(job.constraints, prefix="needs.")
     return (
         f"job {job.name} user={job.user} tasks={job.tasks}{sizes} priority={job.priority}"
         f" at={job.arrival_ms}{length}{needs}"
@@ -174,28 +174,22 @@ def _amount(name: str, value: int) -> str:
     """Format an amount exactly and with a common unit: `500m`, `16`, `64Gi`."""
     if name in {"cpu", "gpu"}:
         return f"{value}m" if value % 1000 else str(value // 1000)
-    unit = next(
-        (
-            letter
-            for power, letter in ((4, "Ti"), (3, "Gi"), (2, "Mi"), (1, "Ki"))
-            if value % 1024**power == 0
-        ),
-        "",
-    )
-    return f"{value // 1024 ** ' KMGT'.index(unit[0])}{unit}" if unit else str(value)
+    for power, unit in ((4, "Ti"), (3, "Gi"), (2, "Mi"), (1, "Ki")):
+        if value % 1024**power == 0:
+            return f"{value // 1024**power}{unit}"
+    return str(value)
 
 
-def _words(attributes: Frozen, *, before: str = "") -> str:
-    return "".join(f" {before}{key}={value}" for key, value in attributes.items())
+def _words(attributes: Frozen, *, prefix: str = "") -> str:
+    return "".join(f" {prefix}{key}={value}" for key, value in attributes.items())
 
 
 def _lines(lines: Iterable[str]) -> Iterator[tuple[int, Line | BadValueError]]:
     for number, line in enumerate(lines, 1):
         text = re.sub(r"(^|\s)#.*", "", line).strip()
         check_digits(text)
-        if (
-            text and text.split()[0].lower() not in PLAYED and not text.startswith("```")
-        ):  # text copied from a chat may have code fences
+        # Text that is copied from a chat may have code fences.
+        if text and text.split()[0].lower() not in PLAYED and not text.startswith("```"):
             try:
                 yield number, _line(text)
             except BadValueError as error:
@@ -256,13 +250,18 @@ def _job(line: Line, once: UniqueNames) -> Job:
         for key, value in pairs.items()
         if key.startswith("needs.")
     }
+    request = _sizes(line)
+    tasks = whole(pairs, "tasks", least=1, empty=1)
+    priority = whole(pairs, "priority", empty=0)
+    arrival_ms = whole(pairs, "at", empty=0)
+    duration_ms = whole(pairs, "for", least=1) if "for" in pairs else None
     return Job(
-        request=_sizes(line),
+        request=request,
         user=pairs.get("user", "somebody"),
-        tasks=whole(pairs, "tasks", least=1, empty=1),
-        priority=whole(pairs, "priority", empty=0),
-        arrival_ms=whole(pairs, "at", empty=0),
-        duration_ms=whole(pairs, "for", least=1) if "for" in pairs else None,
+        tasks=tasks,
+        priority=priority,
+        arrival_ms=arrival_ms,
+        duration_ms=duration_ms,
         constraints=Frozen(needs),
         name=once(_name(line.words[0])),
     )

@@ -34,6 +34,7 @@ class BadRow(NamedTuple):
     line: int
     column: str
     met: str
+    """What the field contains."""
     expected: str
 
     def __str__(self) -> str:
@@ -76,10 +77,11 @@ class Reading(NamedTuple):
 class RowCollector:
     """Converts rows, and collects those that are not valid.
 
-    >>> sieve = RowCollector()
-    >>> sieve.sift("a.csv", [(2, {"n": "5"}), (3, {"n": "x"})], lambda row: whole(row, "n"))
+    >>> collector = RowCollector()
+    >>> rows = [(2, {"n": "5"}), (3, {"n": "x"})]
+    >>> collector.sift("a.csv", rows, lambda row: whole(row, "n"))
     [5]
-    >>> sieve.rows, [str(row) for row in sieve.bad]
+    >>> collector.rows, [str(row) for row in collector.bad]
     (2, ["a.csv, line 3, column n: got 'x', expected a whole number of 0 or more"])
     """
 
@@ -161,14 +163,10 @@ def whole(row: Mapping[str, Any], column: str, *, least: int = 0, empty: int | N
     expected = f"a whole number of {least} or more"
     if isinstance(value, bool) or not isinstance(value, int | float | str) or len(str(value)) > 40:
         raise BadValueError(column, shown(value), expected)
-    text = (
-        str(value).strip().removesuffix(".0")
-    )  # pandas converts a column to floats if one value is missing
-    if (
-        not text.removeprefix("-").isascii()
-        or not text.removeprefix("-").isdigit()
-        or int(text) < least
-    ):
+    # pandas converts a column to floats if one value is missing.
+    text = str(value).strip().removesuffix(".0")
+    digits = text.removeprefix("-")
+    if not digits.isascii() or not digits.isdigit() or int(text) < least:
         raise BadValueError(column, shown(value), expected)
     return int(text)
 

@@ -48,7 +48,7 @@ class Call(NamedTuple):
 
     def run(self, *, seed: int, frames: bool = True, **_: Any) -> Trace:
         """Simulate the run."""
-        duration_ms = -(-self.duration_us // 1000)
+        duration_ms = -(-self.duration_us // 1000)  # rounded up
         return self.simulate(faults=self.faults, duration_ms=duration_ms, seed=seed, frames=frames)
 
     def attach_to(self, run: Trace) -> Trace:

@@ -1,8 +1,8 @@
-"""The scribe records the decisions of a manager, in steps that are the same for all managers.
+"""Record the decisions of a manager, in steps that are the same for all managers.
 
 Mesos, Swarm and Borg differ in *how* they decide. The possible results are the same for all of
-them: a task is placed, refused, preempted, finished or lost. So each driver calls a scribe, which
-updates the `Cluster` and records the step. The film of a schedule and the comparison table read
+them: a task is placed, refused, preempted, finished or lost. So each driver calls a `Scribe`, which
+updates the `Cluster` and writes the step. The film of a schedule and the comparison table read
 only these steps. A manager's own steps (an offer, an election) are recorded in between.
 
 The frame after each step is a `k8sedu.workload.frames.ScheduleFrame`.
@@ -50,12 +50,14 @@ class Scribe:
         self.actor = actor
         self.queue: list[str] = []
         self.more: Frozen = Frozen()
+        """The manager's own part of each frame."""
         self._verdicts: Frozen | None = None
         self._machines = {
             name: _machine(cluster, machine) for name, machine in cluster.machines.items()
         }
         self._tasks: dict[str, Frozen] = {}
-        self._gone: list[str] = []
+        self._ended_tasks: list[str] = []
+        """The tasks that have ended, which the next frame omits."""
 
     def submit(self, time_us: int, job: Job, **more: Any) -> None:
         """Accept a job, whose tasks are all pending at first. If the job arrived while the manager
@@ -85,7 +87,7 @@ class Scribe:
         }
         self._tasks[task] = freeze({**waiting, "state": "pending", "machine": ""})
         self.queue.append(task)
-        self._gone = [gone for gone in self._gone if gone != task]
+        self._ended_tasks = [gone for gone in self._ended_tasks if gone != task]
 
     def withdraw(self, task: str) -> None:
         """Remove a pending task; the next step shows the change."""
@@ -160,7 +162,7 @@ class Scribe:
             self._record(
                 time_us, "lost", machine, {"task": placed.task, "machine": machine, **more}
             )
-        self._gone.extend(placed.task for placed in lost if not requeue)
+        self._ended_tasks.extend(placed.task for placed in lost if not requeue)
         return lost
 
     def machine_up(self, time_us: int, machine: str) -> None:
@@ -184,9 +186,9 @@ class Scribe:
         )
 
     def _record(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
-        for task in self._gone:
+        for task in self._ended_tasks:
             self._tasks.pop(task, None)
-        self._gone.clear()
+        self._ended_tasks.clear()
         self.recorder.record(
             time_us, kind, actor, detail, self.frame() if self.recorder.frames else None
         )
@@ -195,7 +197,7 @@ class Scribe:
     def _end(self, time_us: int, task: str, kind: str) -> Placed:
         placed = self._take_off(task, state="finished")
         self._record(time_us, kind, placed.machine, {"task": task, "machine": placed.machine})
-        self._gone.append(task)
+        self._ended_tasks.append(task)
         return placed
 
     def _lose_one(self, time_us: int, task: str, kind: str, **more: Any) -> Placed:
@@ -247,10 +249,11 @@ def reasons_of(verdicts: Iterable[str]) -> Frozen:
 
 
 def _machine(cluster: Cluster, machine: Machine) -> Frozen:
+    tasks = tuple(placed.task for placed in cluster.on(machine.name))
     return Frozen(
         capacity=Frozen(machine.capacity.named),
         used=Frozen(cluster.used(machine.name).named),
-        tasks=tuple(placed.task for placed in cluster.on(machine.name)),
+        tasks=tasks,
         up=cluster.is_up(machine.name),
         attributes=machine.attributes,
     )

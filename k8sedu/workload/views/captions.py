@@ -18,42 +18,36 @@ def caption(step: Step) -> Words:
     '**web/0 runs on m1.**'
     """
     say = SENTENCES.get(step.kind)
-    return (
-        say(step.detail, step.actor)
-        if say
-        else Words(f"**{step.kind.replace('_', ' ')}**", f"**{step.kind.replace('_', ' ')}**")
-    )
+    if say:
+        return say(step.detail, step.actor)
+    heading = f"**{step.kind.replace('_', ' ')}**"
+    return Words(heading, heading)
 
 
 def _submit(detail: Frozen, _: str) -> Words:
     tasks = "one task" if detail.tasks == 1 else f"{detail.tasks} tasks"
+    user = detail.user
+    job = detail.job
     return Words(
-        f"**{detail.user} submits {detail.job}:** {tasks} of priority {detail.priority}.",
-        f"**{detail.user} 提交 {detail.job}：** {detail.tasks} 个任务，优先级 {detail.priority}。",
+        f"**{user} submits {job}:** {tasks} of priority {detail.priority}.",
+        f"**{user} 提交 {job}：** {detail.tasks} 个任务，优先级 {detail.priority}。",
     )
 
 
 def _place(detail: Frozen, _: str) -> Words:
-    why = detail.get("why", Words("", ""))
+    why = detail.get("why", Words("", ""))  # in a loaded run, a plain pair
+    english = f" {why[0]}" if why[0] else ""
+    chinese = f" {why[1]}" if why[1] else ""
     return Words(
-        f"**{detail.task} runs on {detail.machine}.**" + (f" {why[0]}" if why[0] else ""),
-        f"**{detail.task} 在 {detail.machine} 上运行。**" + (f" {why[1]}" if why[1] else ""),
+        f"**{detail.task} runs on {detail.machine}.**{english}",
+        f"**{detail.task} 在 {detail.machine} 上运行。**{chinese}",
     )
 
 
 def _refuse(detail: Frozen, _: str) -> Words:
-    english = (
-        ", ".join(
-            f"{count} × {reason_words(reason).en}" for reason, count in detail.reasons.items()
-        )
-        or "no machine is up"
-    )
-    chinese = (
-        "，".join(
-            f"{reason_words(reason).zh} × {count}" for reason, count in detail.reasons.items()
-        )
-        or "没有机器在线"
-    )
+    counts = [(reason_words(reason), count) for reason, count in detail.reasons.items()]
+    english = ", ".join(f"{count} × {reason.en}" for reason, count in counts) or "no machine is up"
+    chinese = "，".join(f"{reason.zh} × {count}" for reason, count in counts) or "没有机器在线"
     return Words(
         f"**{detail.task} must wait:** {english}.", f"**{detail.task} 必须等待：** {chinese}。"
     )

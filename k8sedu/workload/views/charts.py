@@ -70,14 +70,9 @@ def _draw_utilization(
     theme: Theme,
 ) -> Axes:
     points = _sum_requests(trace, postpone_losses(trace), resource)
-    ax = charts.axes(
-        ax,
-        title=Words(
-            f"{trace.system}: {resource} requested", f"{trace.system}：被请求的 {resource}"
-        ).in_(language),
-        y=Words("% of total capacity", "占全部机器资源（%）").in_(language),
-        theme=theme,
-    )
+    title = Words(f"{trace.system}: {resource} requested", f"{trace.system}：被请求的 {resource}")
+    y_label = Words("% of total capacity", "占全部机器资源（%）")
+    ax = charts.axes(ax, title=title.in_(language), y=y_label.in_(language), theme=theme)
     with charts.style(theme):
         ax.step(
             [scale.x(time_us) for time_us, _ in points],
@@ -106,19 +101,16 @@ def _sum_requests(trace: Trace, steps: Iterable[Step], resource: str) -> list[tu
     for step in steps:
         task = step.detail.get("task", "")
         name = step.detail.get("pod", task)
-        sign = (
-            1
-            if step.kind == "place"
-            else (
-                -1
-                if step.kind in {"preempt", "finish", "fail", "lost", "delete"} and name in running
-                else 0
-            )
-        )
-        if sign:
-            used += sign * jobs[task.rpartition("/")[0]].request.get(resource, 0)
-            (running.add if sign > 0 else running.discard)(name)
-            points.append((step.time_us, used / whole))
+        if step.kind == "place":
+            sign = 1
+            running.add(name)
+        elif step.kind in {"preempt", "finish", "fail", "lost", "delete"} and name in running:
+            sign = -1
+            running.discard(name)
+        else:
+            continue
+        used += sign * jobs[task.rpartition("/")[0]].request.get(resource, 0)
+        points.append((step.time_us, used / whole))
     return [*points, (trace.duration_us, used / whole)]
 
 
@@ -178,9 +170,8 @@ def waits(trace: Trace, priority: int | None = None) -> tuple[list[float], int]:
         if step.kind == "submit":
             submitted[step.detail.job] = step.detail.get("arrived_us", step.time_us)
         elif step.kind == "place" and step.detail.task not in first:
-            first[step.detail.task] = (
-                step.time_us - submitted[step.detail.task.rpartition("/")[0]]
-            ) / 1000
+            job = step.detail.task.rpartition("/")[0]
+            first[step.detail.task] = (step.time_us - submitted[job]) / 1000
     wanted = [name for name in submitted if priority is None or jobs[name].priority == priority]
     sorted_waits = sorted(wait for task, wait in first.items() if task.rpartition("/")[0] in wanted)
     return sorted_waits, sum(jobs[name].tasks for name in wanted)

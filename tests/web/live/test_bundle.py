@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from k8sedu.web.live import bundle
-from k8sedu.web.live.bundle import ONLY_KUBE, USES_KUBE, _is_kept, sources
+from k8sedu.web.live.bundle import ONLY_KUBE, USES_KUBE, _is_bundled, sources
 from k8sedu.web.live.laboratories import LABORATORIES
 
 NUMPY = Path(np.__file__).parents[1]
@@ -82,8 +82,8 @@ def test_a_first_click_draws_only_the_answer(tmp_path: Path) -> None:
 
 def test_students_get_no_solutions() -> None:
     """An installed package contains homework, but a page includes neither that nor the judges."""
-    assert not _is_kept("k8sedu", "notebooks/homework.zip")
-    assert not _is_kept("k8sedu", "homework/judges/raft.py")
+    assert not _is_bundled("k8sedu", "notebooks/homework.zip")
+    assert not _is_bundled("k8sedu", "homework/judges/raft.py")
     assert not [name for name in bundle.task_sources() if "reference" in name or ".md" in name]
 
 
