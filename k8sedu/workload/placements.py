@@ -81,14 +81,14 @@ def placements_of(run: Trace) -> list[Placement]:
             if step.kind in {"preempt", "fail", "lost"}:
                 enqueue(placement.task, placement.job, step.time_us)
     # A task that left the queue in the instant of joining it has nothing to show.
-    return [each for each in placements if each.machine or each.queued_ms != each.end_ms]
+    return [entry for entry in placements if entry.machine or entry.queued_ms != entry.end_ms]
 
 
 def _follow_pods(run: Trace) -> list[Placement]:
     """Return one placement for each Pod."""
-    named = name_pods(run)
-    templates = named.parameters.pods
-    steps = list(postpone_losses(named))
+    pod_run = name_pods(run)
+    templates = pod_run.parameters.pods
+    steps = list(postpone_losses(pod_run))
     placements: list[Placement] = []
     existing: dict[str, Placement] = {}
 
@@ -99,7 +99,7 @@ def _follow_pods(run: Trace) -> list[Placement]:
         existing[key] = Placement(task, job, time_us / 1000, pod=name, owner=owner)
         placements.append(existing[key])
 
-    for step in add_creations(named, steps) if is_older(run) else steps:
+    for step in add_creations(pod_run, steps) if is_older(run) else steps:
         detail = step.detail
         if step.kind == "submit":
             for number in range(detail.tasks):
@@ -148,20 +148,22 @@ def select_placements(run: Trace, only: str | Iterable[str] | None) -> list[Plac
     placements = placements_of(run)
     if only is None:
         return placements
-    named: dict[str, set[int]] = {machine: set() for machine in run.parameters.machines}
-    for number, each in enumerate(placements):
-        for name in filter(None, (each.job, each.task, each.pod, each.owner, each.machine)):
-            named.setdefault(name, set()).add(number)
-    chosen: set[int] = set()
+    indexes_by_name: dict[str, set[int]] = {machine: set() for machine in run.parameters.machines}
+    for number, placement in enumerate(placements):
+        for name in filter(
+            None, (placement.job, placement.task, placement.pod, placement.owner, placement.machine)
+        ):
+            indexes_by_name.setdefault(name, set()).add(number)
+    selected_indexes: set[int] = set()
     for name in list_names(only):
         # `web` also stands for `web-0`, `web-1` and so on, which have no common owner in Borg.
-        replicas = [job for job in named if job.rstrip("0123456789") == f"{name}-"]
-        if name not in named and not replicas:
-            raise WorkloadError(f"only names {name!r}{expected(name, named)}")
-        matches = [name] if name in named else replicas
+        replicas = [job for job in indexes_by_name if job.rstrip("0123456789") == f"{name}-"]
+        if name not in indexes_by_name and not replicas:
+            raise WorkloadError(f"only names {name!r}{expected(name, indexes_by_name)}")
+        matches = [name] if name in indexes_by_name else replicas
         for match in matches:
-            chosen.update(named[match])
-    return [placements[number] for number in sorted(chosen)]
+            selected_indexes.update(indexes_by_name[match])
+    return [placements[number] for number in sorted(selected_indexes)]
 
 
 def list_names(only: object) -> list[str]:

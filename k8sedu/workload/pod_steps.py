@@ -57,13 +57,15 @@ def postpone_losses(run: Trace) -> Iterator[Step]:
 def add_new_pods(steps: Sequence[Step]) -> list[Step]:
     """Give the frame of each submission its Pods, from the frame of the next step."""
     corrected = list(steps)
-    for place, (step, after) in enumerate(pairwise(steps)):
+    for index, (step, next_step) in enumerate(pairwise(steps)):
         if step.kind == "submit":
             frame = step.expect_frame()
-            later = after.expect_frame().more.pods.items()
-            new = {key: pod for key, pod in later if pod.task.startswith(f"{step.detail.job}/")}
-            more = frame.more.evolve(pods=Frozen({**new, **frame.more.pods}))
-            corrected[place] = step._replace(frame=frame.evolve(more=more))
+            next_pods = next_step.expect_frame().more.pods.items()
+            new_pods = {
+                key: pod for key, pod in next_pods if pod.task.startswith(f"{step.detail.job}/")
+            }
+            scheduler_state = frame.more.evolve(pods=Frozen({**new_pods, **frame.more.pods}))
+            corrected[index] = step._replace(frame=frame.evolve(more=scheduler_state))
     return corrected
 
 
@@ -85,13 +87,13 @@ def merge_joins(steps: Sequence[Step]) -> list[Step]:
 def put_commands_first(steps: Sequence[Step]) -> list[Step]:
     """Move each command before its deletions, and give it the frame from before them."""
     corrected = list(steps)
-    for place, step in enumerate(steps):
-        first = place
-        while first > 1 and _is_caused_by(steps[first - 1], step):
-            first -= 1
-        if first < place:
-            command = step._replace(frame=steps[first - 1].frame)
-            corrected[first : place + 1] = [command, *steps[first:place]]
+    for index, step in enumerate(steps):
+        first_deletion = index
+        while first_deletion > 1 and _is_caused_by(steps[first_deletion - 1], step):
+            first_deletion -= 1
+        if first_deletion < index:
+            command = step._replace(frame=steps[first_deletion - 1].frame)
+            corrected[first_deletion : index + 1] = [command, *steps[first_deletion:index]]
     return corrected
 
 

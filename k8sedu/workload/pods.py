@@ -100,5 +100,7 @@ class RunPods:
     def _find_last_phase(self, key: str, step: Step) -> str:
         """Return the phase before the deletion. A frame says "Terminating", as kubectl does."""
         deletions = [index for index in self._deletions.get(key, ()) if index <= step.index]
-        before = self.run[max(deletions, default=step.index) - 1].expect_frame().more.pods
-        return "Pending" if key in before and before[key].phase == "Pending" else "Running"
+        earlier_pods = self.run[max(deletions, default=step.index) - 1].expect_frame().more.pods
+        return (
+            "Pending" if key in earlier_pods and earlier_pods[key].phase == "Pending" else "Running"
+        )

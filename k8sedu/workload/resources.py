@@ -86,23 +86,25 @@ class Resources(NamedTuple):
 
     def times(self, count: int) -> Resources:
         """Return the amount for `count` tasks."""
-        return Resources(*(mine * count for mine in self))
+        return Resources(*(quantity * count for quantity in self))
 
     def fits_in(self, free: Resources) -> bool:
         """Return whether every resource fits into the free amount."""
-        return all(mine <= theirs for mine, theirs in zip(self, free, strict=True))
+        return all(requested <= available for requested, available in zip(self, free, strict=True))
 
     def lacking(self, free: Resources) -> tuple[str, ...]:
         """Return the names of the resources that do not fit, in the order of the fields."""
         return tuple(
-            name for name, mine, theirs in zip(NAMES, self, free, strict=True) if mine > theirs
+            name
+            for name, requested, available in zip(NAMES, self, free, strict=True)
+            if requested > available
         )
 
     def shares(self, total: Resources) -> tuple[Fraction, ...]:
         """Return the share of the total for each resource; 0 if the total is 0."""
         return tuple(
-            Fraction(mine, whole) if whole else Fraction(0)
-            for mine, whole in zip(self, total, strict=True)
+            Fraction(quantity, capacity) if capacity else Fraction(0)
+            for quantity, capacity in zip(self, total, strict=True)
         )
 
     def dominant_share(self, total: Resources) -> Fraction:
@@ -120,7 +122,7 @@ class Resources(NamedTuple):
         >>> Resources.of(cpu="2").named
         {'cpu': 2000}
         """
-        return {name: mine for name, mine in zip(NAMES, self, strict=True) if mine}
+        return {name: quantity for name, quantity in zip(NAMES, self, strict=True) if quantity}
 
 
 NAMES = ("cpu", "memory", "disk", "gpu")
@@ -144,13 +146,15 @@ def amount(text: str, kind: str) -> int:
         raise ResourcesError(f"invalid quantity {text!r}", "a value such as '250m' or '1Gi'")
     number, unit = match.groups()
     if unit not in _UNITS[kind]:
-        known = ", ".join(name for name in _UNITS[kind] if name)
-        raise ResourcesError(f"the amount {text!r} has the unit {unit!r}", f"no unit or {known}")
-    whole = Fraction(number) * _UNITS[kind][unit]
-    if whole.denominator != 1:
+        valid_units = ", ".join(name for name in _UNITS[kind] if name)
+        raise ResourcesError(
+            f"the amount {text!r} has the unit {unit!r}", f"no unit or {valid_units}"
+        )
+    base_units = Fraction(number) * _UNITS[kind][unit]
+    if base_units.denominator != 1:
         smallest = "byte" if kind == "bytes" else "thousandth"
         raise ResourcesError(f"the amount {text!r} is fractional", f"a whole number of {smallest}s")
-    return int(whole)
+    return int(base_units)
 
 
 def total(amounts: list[Resources]) -> Resources:

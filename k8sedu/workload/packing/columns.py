@@ -80,7 +80,7 @@ class Machines:
         self.memory: Ints = np.array(
             [machine.capacity.memory_bytes for machine in ordered], dtype=np.int64
         )
-        self.gpus: Ints = np.array([_gpus_of(machine) for machine in ordered], dtype=np.int64)
+        self.gpus: Ints = np.array([_count_gpus(machine) for machine in ordered], dtype=np.int64)
         self.gpu: Ints = np.where(np.arange(GPUS) < self.gpus[:, None], GPU, 0)
 
     @property
@@ -102,35 +102,35 @@ def kinds_of(jobs: Sequence[Job], machines: Machines) -> tuple[Kinds, Ints]:
     Raises:
         PackingError: a Pod requests parts of several GPUs, or more than eight.
     """
-    numbers: dict[object, int] = {}
-    firsts: list[Job] = []
+    kind_numbers: dict[object, int] = {}
+    representatives: list[Job] = []
     kinds: list[int] = []
     for job in jobs:
-        number = numbers.setdefault((job.request, job.constraints), len(firsts))
-        if number == len(firsts):
-            firsts.append(job)
+        number = kind_numbers.setdefault((job.request, job.constraints), len(representatives))
+        if number == len(representatives):
+            representatives.append(job)
         kinds.extend([number] * job.tasks)
-    return _columns(firsts, machines), np.array(kinds, dtype=np.int64)
+    return _build_kind_columns(representatives, machines), np.array(kinds, dtype=np.int64)
 
 
-def _columns(jobs: list[Job], machines: Machines) -> Kinds:
-    wants = [_gpu_request(job) for job in jobs]
-    wishes = tuple(dict.fromkeys(wants))
+def _build_kind_columns(jobs: list[Job], machines: Machines) -> Kinds:
+    gpu_requests = [_split_gpu_request(job) for job in jobs]
+    distinct_requests = tuple(dict.fromkeys(gpu_requests))
     cpu = [job.request.cpu_millicores for job in jobs]
     memory = [job.request.memory_bytes for job in jobs]
-    gpu_counts = [count for count, _ in wants]
-    milli_per_gpu = [milli for _, milli in wants]
-    request_indexes = [wishes.index(want) for want in wants]
+    gpu_counts = [count for count, _ in gpu_requests]
+    milli_per_gpu = [milli for _, milli in gpu_requests]
+    request_indexes = [distinct_requests.index(request) for request in gpu_requests]
     weights = [job.request.cpu_millicores + WEIGHT * job.request.gpu_milli for job in jobs]
     return Kinds(
         cpu=_to_column(cpu),
         memory=_to_column(memory),
         gpus=_to_column(gpu_counts),
         each=_to_column(milli_per_gpu),
-        gpu_requests=wishes,
+        gpu_requests=distinct_requests,
         wish=_to_column(request_indexes),
         weight=_to_column(weights),
-        may_run=_may_run(jobs, machines),
+        may_run=_build_constraint_matrix(jobs, machines),
     )
 
 
@@ -138,37 +138,37 @@ def _to_column(numbers: list[int]) -> Ints:
     return np.array(numbers, dtype=np.int64)
 
 
-def _may_run(jobs: list[Job], machines: Machines) -> Bools:
+def _build_constraint_matrix(jobs: list[Job], machines: Machines) -> Bools:
     """Return a matrix (kinds × machines) that shows which kinds may run on which machines. Machines
     with the same attributes are checked only once.
     """
-    alike: dict[object, list[int]] = {}
-    for place, machine in enumerate(machines.machines):
-        alike.setdefault(machine.attributes, []).append(place)
+    by_attributes: dict[object, list[int]] = {}
+    for index, machine in enumerate(machines.machines):
+        by_attributes.setdefault(machine.attributes, []).append(index)
     # Stored column by column, because machines are scored one at a time.
     allowed = np.zeros((len(jobs), len(machines.names)), dtype=bool, order="F")
-    for places in alike.values():
-        machine = machines.machines[places[0]]
-        allowed[:, places] = np.array([[job.may_run_on(machine)] for job in jobs])
+    for indexes in by_attributes.values():
+        machine = machines.machines[indexes[0]]
+        allowed[:, indexes] = np.array([[job.may_run_on(machine)] for job in jobs])
     return allowed
 
 
-def _gpu_request(job: Job) -> tuple[int, int]:
+def _split_gpu_request(job: Job) -> tuple[int, int]:
     """Return the number of GPUs that a task requests, and the thousandths of each."""
-    wanted = job.request.gpu_milli
-    if wanted < GPU:
-        return (1, wanted) if wanted else (0, 0)
-    if wanted % GPU or wanted > GPUS * GPU:
+    gpu_milli = job.request.gpu_milli
+    if gpu_milli < GPU:
+        return (1, gpu_milli) if gpu_milli else (0, 0)
+    if gpu_milli % GPU or gpu_milli > GPUS * GPU:
         raise PackingError(
-            f"the job {job.name!r} requests {wanted} thousandths of a GPU, expected less than 1000,"
+            f"the job {job.name!r} requests {gpu_milli} thousandths of a GPU, expected less than 1000,"
             f" or 1 to {GPUS} whole GPUs"
         )
-    return wanted // GPU, GPU
+    return gpu_milli // GPU, GPU
 
 
-def _gpus_of(machine: Machine) -> int:
-    count, part = divmod(machine.capacity.gpu_milli, GPU)
-    if part or count > GPUS:
+def _count_gpus(machine: Machine) -> int:
+    count, remainder = divmod(machine.capacity.gpu_milli, GPU)
+    if remainder or count > GPUS:
         raise PackingError(
             f"the machine {machine.name!r} has {machine.capacity.gpu_milli / GPU:g} GPUs, expected"
             f" 0 to {GPUS} whole ones"

@@ -101,15 +101,17 @@ def mean(curves: Iterable[Curve]) -> dict[str, Mean]:
     by_policy: dict[str, list[Curve]] = {}
     for curve in curves:
         by_policy.setdefault(curve.policy, []).append(curve)
-    return {policy: _mean(policy, runs) for policy, runs in by_policy.items()}
+    return {policy: _average_curves(policy, runs) for policy, runs in by_policy.items()}
 
 
-def _mean(policy: str, runs: list[Curve]) -> Mean:
+def _average_curves(policy: str, runs: list[Curve]) -> Mean:
     columns = {
         percent: [curve.allocation[percent] for curve in runs] for percent in runs[0].allocation
     }
-    means = {percent: round(fmean(given), 3) for percent, given in columns.items()}
-    deviations = {percent: round(pstdev(given), 3) for percent, given in columns.items()}
+    means = {percent: round(fmean(allocations), 3) for percent, allocations in columns.items()}
+    deviations = {
+        percent: round(pstdev(allocations), 3) for percent, allocations in columns.items()
+    }
     return Mean(policy, len(runs), means, deviations)
 
 
@@ -148,7 +150,7 @@ class Experiment:
         Raises:
             PackingError: no policy has this name.
         """
-        made: dict[str, Policy] = {
+        built_in: dict[str, Policy] = {
             "random": RandomFit(rng),
             "dotprod": DotProduct(),
             "gpuclustering": GpuClustering(),
@@ -156,8 +158,8 @@ class Experiment:
             "bestfit": BestFit(),
             "fgd": GradientDescent(self.usual),
         }
-        if name in made:
-            return made[name]
+        if name in built_in:
+            return built_in[name]
         if name in self.more:
             return self.more[name]()
         raise PackingError(
@@ -199,8 +201,8 @@ class Experiment:
         used = np.zeros(len(arriving), dtype=np.int64)
         for number, kind in enumerate(watch(arriving.tolist())):
             if packer.place(kind) is None:
-                wanted = wanted_gpus(self.kinds, kind)
-                refused[wanted] = refused.get(wanted, 0) + 1
+                size_label = wanted_gpus(self.kinds, kind)
+                refused[size_label] = refused.get(size_label, 0) + 1
             used[number] = packer.used_gpu
         arrived = np.cumsum(self.kinds.gpu[arriving])
         allocation = points_of(arrived, used, capacity=self.capacity, load=load)
@@ -221,14 +223,14 @@ def stretched(kind_of: Ints, kinds: Kinds, *, target: int, rng: Random) -> Ints:
     """
     pods = kind_of.tolist()
     rng.shuffle(pods)
-    wants = kinds.gpu.tolist()
-    total = sum(wants[kind] for kind in pods)
+    gpu_requests = kinds.gpu.tolist()
+    total = sum(gpu_requests[kind] for kind in pods)
     while total > target:
-        total -= wants[pods.pop(rng.randrange(len(pods)))]
-    once = kind_of.tolist()
+        total -= gpu_requests[pods.pop(rng.randrange(len(pods)))]
+    original_pods = kind_of.tolist()
     while True:
-        kind = once[rng.randrange(len(once))]
-        total += wants[kind]
+        kind = original_pods[rng.randrange(len(original_pods))]
+        total += gpu_requests[kind]
         if total > target:
             return np.array(pods, dtype=np.int64)
         pods.append(kind)
@@ -248,16 +250,16 @@ def points_of(arrived: Ints, used: Ints, *, capacity: int, load: int) -> dict[in
     targets = list(range(STEP, load + 1, STEP))
     if load % STEP:
         targets.append(load)
-    for wanted in targets:
-        here = percent == wanted
-        before = np.flatnonzero(percent <= wanted)
-        if here.any():
-            given = used[here].mean()
-        elif len(before):
-            given = used[before[-1]]  # a large Pod has skipped this percentage
+    for target in targets:
+        is_at_target = percent == target
+        earlier = np.flatnonzero(percent <= target)
+        if is_at_target.any():
+            allocated = used[is_at_target].mean()
+        elif len(earlier):
+            allocated = used[earlier[-1]]  # a large Pod has skipped this percentage
         else:
-            given = 0
-        points[wanted] = round(float(given) * 100 / capacity, 3)
+            allocated = 0
+        points[target] = round(float(allocated) * 100 / capacity, 3)
     return points
 
 

@@ -48,7 +48,7 @@ def typical_pods(kinds: Kinds, kind_of: Ints, *, threshold: float = THRESHOLD) -
     Among equally frequent kinds, the larger one comes first.
     """
     counts: dict[tuple[int, int, int, bytes], int] = {}
-    first: dict[tuple[int, int, int, bytes], int] = {}
+    first_kinds: dict[tuple[int, int, int, bytes], int] = {}
     per_kind = np.bincount(kind_of, minlength=len(kinds.cpu))
     for kind, count in enumerate(per_kind):
         key = (
@@ -58,23 +58,23 @@ def typical_pods(kinds: Kinds, kind_of: Ints, *, threshold: float = THRESHOLD) -
             kinds.may_run[kind].tobytes(),
         )
         counts[key] = counts.get(key, 0) + int(count)
-        first.setdefault(key, kind)
+        first_kinds.setdefault(key, kind)
     ranked = sorted(counts, key=lambda key: (counts[key], key), reverse=True)
-    chosen = []
-    so_far = 0
-    wanted = threshold * len(kind_of)
+    typical_keys = []
+    covered = 0
+    pods_to_cover = threshold * len(kind_of)
     for key in ranked:
-        if so_far >= wanted:
+        if covered >= pods_to_cover:
             break
-        chosen.append(key)
-        so_far += counts[key]
-    places = [first[key] for key in chosen]
+        typical_keys.append(key)
+        covered += counts[key]
+    indexes = [first_kinds[key] for key in typical_keys]
     return TypicalPods(
-        cpu=kinds.cpu[places],
-        gpus=kinds.gpus[places],
-        each=kinds.each[places],
-        pods=np.array([counts[key] for key in chosen]),
-        may_run=kinds.may_run[places],
+        cpu=kinds.cpu[indexes],
+        gpus=kinds.gpus[indexes],
+        each=kinds.each[indexes],
+        pods=np.array([counts[key] for key in typical_keys]),
+        may_run=kinds.may_run[indexes],
     )
 
 
@@ -122,9 +122,9 @@ def ratio(machines: Machines, usual: TypicalPods) -> float:
     is wasted, 1 nothing is usable.
     """
     amount = 0
-    for place in range(len(machines.names)):
-        current = state(int(machines.cpu[place]), machines.gpu[place], usual)
-        amount += int(fragmentation(current, usual, usual.may_run[:, place])[0])
+    for machine in range(len(machines.names)):
+        current = state(int(machines.cpu[machine]), machines.gpu[machine], usual)
+        amount += int(fragmentation(current, usual, usual.may_run[:, machine])[0])
     free = int(machines.gpu.sum()) * int(usual.pods.sum())
     return amount / free if free else 0.0
 
@@ -139,48 +139,50 @@ class GradientDescent(FirstBest):
 
     def points(self, machines: Machines, kinds: Kinds, place: int) -> Ints:
         """Return 50 if fragmentation does not change, more if it falls, less if it grows."""
-        scores, _ = self._judge(machines, kinds, place)
+        scores, _ = self._look_up_scores(machines, kinds, place)
         return scores
 
     def gpu(self, machines: Machines, kinds: Kinds, place: int, kind: int) -> int:
         """Return the GPU on which the machine's score is based."""
-        _, best_gpus = self._judge(machines, kinds, place)
+        _, best_gpus = self._look_up_scores(machines, kinds, place)
         return int(best_gpus[kind])
 
-    def _judge(self, machines: Machines, kinds: Kinds, place: int) -> tuple[Ints, Ints]:
+    def _look_up_scores(self, machines: Machines, kinds: Kinds, machine: int) -> tuple[Ints, Ints]:
         """Return score and GPU for every kind that fits; machines in the same state are scored
         once.
         """
-        may_run = kinds.may_run[:, place]
+        may_run = kinds.may_run[:, machine]
         key = (
-            int(machines.cpu[place]),
-            int(machines.memory[place]),
-            machines.gpu[place].tobytes(),
+            int(machines.cpu[machine]),
+            int(machines.memory[machine]),
+            machines.gpu[machine].tobytes(),
             may_run.tobytes(),
         )
         if key not in self.known:
-            self.known[key] = self._judged(machines, kinds, place)
+            self.known[key] = self._compute_scores(machines, kinds, machine)
         return self.known[key]
 
-    def _judged(self, machines: Machines, kinds: Kinds, place: int) -> tuple[Ints, Ints]:
-        now = state(int(machines.cpu[place]), machines.gpu[place], self.usual)
-        may_run = self.usual.may_run[:, place]
-        ways = _ways(machines.gpu[place], kinds, room(machines, kinds, place))
-        before = fragmentation(now, self.usual, may_run)
-        next_states = _after(now, machines.gpu[place], kinds, ways, self.usual)
+    def _compute_scores(self, machines: Machines, kinds: Kinds, machine: int) -> tuple[Ints, Ints]:
+        current = state(int(machines.cpu[machine]), machines.gpu[machine], self.usual)
+        may_run = self.usual.may_run[:, machine]
+        placements = _list_placements(machines.gpu[machine], kinds, room(machines, kinds, machine))
+        before = fragmentation(current, self.usual, may_run)
+        next_states = _apply_placements(
+            current, machines.gpu[machine], kinds, placements, self.usual
+        )
         after = fragmentation(next_states, self.usual, may_run)
-        gained = (before - after) / int(self.usual.pods.sum()) / GPU
-        scores = (100 / (1 + np.exp(-gained))).astype(np.int64)  # a sigmoid, from 0 to 100
-        points = np.full(len(kinds.cpu), OUT, dtype=np.int64)
-        gpus = np.zeros(len(kinds.cpu), dtype=np.int64)
+        reduction = (before - after) / int(self.usual.pods.sum()) / GPU
+        scores = (100 / (1 + np.exp(-reduction))).astype(np.int64)  # a sigmoid, from 0 to 100
+        best_scores = np.full(len(kinds.cpu), OUT, dtype=np.int64)
+        best_gpus = np.zeros(len(kinds.cpu), dtype=np.int64)
         # The last write wins: the highest score, and among equals the first GPU.
-        order = np.lexsort((-ways.gpu, scores))
-        points[ways.kind[order]] = scores[order]
-        gpus[ways.kind[order]] = ways.gpu[order]
-        return points, gpus
+        order = np.lexsort((-placements.gpu, scores))
+        best_scores[placements.kind[order]] = scores[order]
+        best_gpus[placements.kind[order]] = placements.gpu[order]
+        return best_scores, best_gpus
 
 
-class _Ways(NamedTuple):
+class _Placements(NamedTuple):
     """Every way to place one Pod on a machine: its kind, and the GPU that it shares (0 if it takes
     whole ones or none).
     """
@@ -189,38 +191,42 @@ class _Ways(NamedTuple):
     gpu: Ints
 
 
-def _ways(free: Ints, kinds: Kinds, has_room: Bools) -> _Ways:
+def _list_placements(free: Ints, kinds: Kinds, has_room: Bools) -> _Placements:
     """Return all placements; among GPUs with the same free capacity, only the first is
     considered.
     """
-    first_gpu_by_amount = {int(amount): place for place, amount in reversed(list(enumerate(free)))}
-    firsts = np.array(sorted(first_gpu_by_amount.values()))
-    part = (kinds.each > 0) & (kinds.each < GPU)
-    whole = np.flatnonzero(has_room & ~part)
-    sharing = np.flatnonzero(has_room & part)
-    row, column = np.nonzero(free[firsts] >= kinds.each[sharing][:, None])
-    return _Ways(
-        np.concatenate((whole, sharing[row])),
-        np.concatenate((np.zeros_like(whole), firsts[column])),
+    first_gpu_by_amount = {int(amount): gpu for gpu, amount in reversed(list(enumerate(free)))}
+    distinct_gpus = np.array(sorted(first_gpu_by_amount.values()))
+    is_partial = (kinds.each > 0) & (kinds.each < GPU)
+    exclusive_kinds = np.flatnonzero(has_room & ~is_partial)
+    sharing_kinds = np.flatnonzero(has_room & is_partial)
+    row, column = np.nonzero(free[distinct_gpus] >= kinds.each[sharing_kinds][:, None])
+    return _Placements(
+        np.concatenate((exclusive_kinds, sharing_kinds[row])),
+        np.concatenate((np.zeros_like(exclusive_kinds), distinct_gpus[column])),
     )
 
 
-def _after(now: States, free: Ints, kinds: Kinds, ways: _Ways, usual: TypicalPods) -> States:
+def _apply_placements(
+    current: States, free: Ints, kinds: Kinds, placements: _Placements, typical: TypicalPods
+) -> States:
     """Return the states after these placements. No other Pod can use the whole GPUs that were
     taken; a shared GPU stays usable for Pods that need no more than the rest.
     """
-    per_gpu = kinds.each[ways.kind]
-    part = ((per_gpu > 0) & (per_gpu < GPU))[:, None]
-    had = free[ways.gpu][:, None]
-    has = (free[ways.gpu] - per_gpu)[:, None]
-    was_able = had >= usual.each
-    is_able = has >= usual.each
-    becomes_unusable = (was_able & ~is_able).astype(np.int64)
-    gone = np.where(part, becomes_unusable, kinds.gpus[ways.kind][:, None])
-    newly_lost = np.where(part, np.where(is_able, 0, has) - np.where(was_able, 0, had), 0)
+    per_gpu = kinds.each[placements.kind]
+    is_partial = ((per_gpu > 0) & (per_gpu < GPU))[:, None]
+    free_before = free[placements.gpu][:, None]
+    free_after = (free[placements.gpu] - per_gpu)[:, None]
+    was_usable = free_before >= typical.each
+    is_usable = free_after >= typical.each
+    becomes_unusable = (was_usable & ~is_usable).astype(np.int64)
+    gpus_taken = np.where(is_partial, becomes_unusable, kinds.gpus[placements.kind][:, None])
+    newly_lost = np.where(
+        is_partial, np.where(is_usable, 0, free_after) - np.where(was_usable, 0, free_before), 0
+    )
     return States(
-        now.cpu - kinds.cpu[ways.kind],
-        now.gpu - kinds.gpu[ways.kind],
-        now.able - gone,
-        now.lost + newly_lost,
+        current.cpu - kinds.cpu[placements.kind],
+        current.gpu - kinds.gpu[placements.kind],
+        current.able - gpus_taken,
+        current.lost + newly_lost,
     )

@@ -46,61 +46,61 @@ class Packer:
             (len(kinds.cpu), len(machines.names)), OUT, dtype=np.int16
         )
         self.used_gpu = 0
-        self._fill()
+        self._score_all_machines()
 
     def place(self, kind: int) -> int | None:
         """Place one Pod of this kind. Return the machine's index, or None if no machine has room.
         O(machines + kinds).
         """
         row = self.points[kind]
-        place = self.policy.choose(row)
-        if row[place] == OUT:
+        machine = self.policy.choose(row)
+        if row[machine] == OUT:
             return None
-        self._take(place, kind)
-        self._judge(place)
-        return place
+        self._allocate_resources(machine, kind)
+        self._score_machine(machine)
+        return machine
 
     def check(self) -> None:
         """Assert that nothing is negative, and that all cached values are up to date."""
         machines = self.machines
         assert min(machines.cpu.min(), machines.memory.min(), machines.gpu.min()) >= 0
         assert int(machines.gpu.sum()) == machines.gpu_milli - self.used_gpu
-        remembered = self.points.copy()
-        for place in range(len(machines.names)):
-            self._judge(place)
-        assert np.array_equal(remembered, self.points)
+        cached = self.points.copy()
+        for machine in range(len(machines.names)):
+            self._score_machine(machine)
+        assert np.array_equal(cached, self.points)
 
-    def _fill(self) -> None:
+    def _score_all_machines(self) -> None:
         """Compute all columns. Most machines are identical, so each kind of machine is scored only
         once.
         """
-        judged: dict[object, int] = {}
-        for place in range(len(self.machines.names)):
-            key = (self.machines.shape(place), self.kinds.may_run[:, place].tobytes())
-            twin = judged.setdefault(key, place)
-            if twin == place:
-                self._judge(place)
+        first_by_shape: dict[object, int] = {}
+        for machine in range(len(self.machines.names)):
+            key = (self.machines.shape(machine), self.kinds.may_run[:, machine].tobytes())
+            first_identical = first_by_shape.setdefault(key, machine)
+            if first_identical == machine:
+                self._score_machine(machine)
             else:
-                self.points[:, place] = self.points[:, twin]
+                self.points[:, machine] = self.points[:, first_identical]
 
-    def _judge(self, place: int) -> None:
-        has_room = room(self.machines, self.kinds, place)
-        self.points[:, place] = np.where(
-            has_room, self.policy.points(self.machines, self.kinds, place), OUT
+    def _score_machine(self, machine: int) -> None:
+        has_room = room(self.machines, self.kinds, machine)
+        self.points[:, machine] = np.where(
+            has_room, self.policy.points(self.machines, self.kinds, machine), OUT
         )
 
-    def _take(self, place: int, kind: int) -> None:
+    def _allocate_resources(self, machine: int, kind: int) -> None:
         machines = self.machines
         kinds = self.kinds
         count, per_gpu = kinds.gpu_requests[kinds.wish[kind]]
         if per_gpu == GPU:
-            whole = [
-                number for number, free in enumerate(machines.gpu[place].tolist()) if free == GPU
+            idle_gpus = [
+                number for number, free in enumerate(machines.gpu[machine].tolist()) if free == GPU
             ]
-            machines.gpu[place, whole[:count]] = 0
+            machines.gpu[machine, idle_gpus[:count]] = 0
         elif per_gpu:
-            machines.gpu[place, self.policy.gpu(machines, kinds, place, kind)] -= per_gpu
-        machines.cpu[place] -= kinds.cpu[kind]
-        machines.memory[place] -= kinds.memory[kind]
+            machines.gpu[machine, self.policy.gpu(machines, kinds, machine, kind)] -= per_gpu
+        machines.cpu[machine] -= kinds.cpu[kind]
+        machines.memory[machine] -= kinds.memory[kind]
         self.used_gpu += count * per_gpu
-        self.policy.placed(place, kinds, kind)
+        self.policy.placed(machine, kinds, kind)

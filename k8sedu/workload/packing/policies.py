@@ -56,12 +56,14 @@ def room(machines: Machines, kinds: Kinds, place: int) -> Bools:
     """Return for every kind whether it fits on one machine: CPU, memory, GPUs and attributes."""
     # A request for n GPUs fits if the n-th emptiest has room. Element 0 lets Pods without GPUs fit.
     nth_emptiest = [MAX_GPU, *sorted(machines.gpu[place].tolist(), reverse=True)]
-    granted = np.array([nth_emptiest[count] >= per_gpu for count, per_gpu in kinds.gpu_requests])
-    enough: Bools = granted[kinds.wish]
-    enough &= kinds.cpu <= machines.cpu[place]
-    enough &= kinds.memory <= machines.memory[place]
-    enough &= kinds.may_run[:, place]
-    return enough
+    request_fits = np.array(
+        [nth_emptiest[count] >= per_gpu for count, per_gpu in kinds.gpu_requests]
+    )
+    fits: Bools = request_fits[kinds.wish]
+    fits &= kinds.cpu <= machines.cpu[place]
+    fits &= kinds.memory <= machines.memory[place]
+    fits &= kinds.may_run[:, place]
+    return fits
 
 
 class FirstBest:
@@ -149,12 +151,12 @@ class GpuClustering(FirstBest):
         tags, 50 if the same tag is among several, and 75 if it is the only one.
         """
         tags = self.on.get(place, set())
-        full = 25 * (MAX_GPU - int(machines.gpu[place].sum())) // MAX_GPU
-        mine = (
+        fullness = 25 * (MAX_GPU - int(machines.gpu[place].sum())) // MAX_GPU
+        has_same_tag = (
             np.isin(tag_of(kinds), sorted(tags)) if tags else np.zeros(len(kinds.cpu), dtype=bool)
         )
-        step = np.where(mine, 75 if len(tags) == 1 else 50, 0 if tags else 25)
-        points: Ints = np.where(kinds.gpus > 0, full + step, 0)
+        bonus = np.where(has_same_tag, 75 if len(tags) == 1 else 50, 0 if tags else 25)
+        points: Ints = np.where(kinds.gpus > 0, fullness + bonus, 0)
         return points
 
     def placed(self, place: int, kinds: Kinds, kind: int) -> None:
@@ -177,13 +179,13 @@ class RandomFit(FirstBest):
 
     def choose(self, points: Ints) -> int:
         """Choose a random machine with room."""
-        places = np.flatnonzero(points != OUT)
-        return int(places[self.rng.randrange(len(places))]) if len(places) else 0
+        candidates = np.flatnonzero(points != OUT)
+        return int(candidates[self.rng.randrange(len(candidates))]) if len(candidates) else 0
 
     def gpu(self, machines: Machines, kinds: Kinds, place: int, kind: int) -> int:
         """Choose a random GPU with room."""
-        places = np.flatnonzero(machines.gpu[place] >= kinds.each[kind])
-        return int(places[self.rng.randrange(len(places))])
+        candidates = np.flatnonzero(machines.gpu[place] >= kinds.each[kind])
+        return int(candidates[self.rng.randrange(len(candidates))])
 
 
 def tag_of(kinds: Kinds) -> Ints:

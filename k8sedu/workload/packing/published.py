@@ -44,7 +44,7 @@ def parse(text: str, *, trace: str = TRACE, where: str = "the published curves")
         curves = {}
         for key, run in runs.items():
             name = key.partition("-")[2].lower()  # "05-BestFit" becomes "bestfit"
-            curves[name] = _mean(name, run)
+            curves[name] = _parse_mean(name, run)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         form = '{"data": {"' + trace + '": {"05-BestFit": {"gpu_allocation_ratio_pct": …}}}}'
         raise PublishedError(
@@ -53,7 +53,7 @@ def parse(text: str, *, trace: str = TRACE, where: str = "the published curves")
     return {policy: curves[policy] for policy in POLICIES if policy in curves}
 
 
-def _mean(policy: str, run: Any) -> Mean:
+def _parse_mean(policy: str, run: Any) -> Mean:
     points = {int(percent): point for percent, point in run["gpu_allocation_ratio_pct"].items()}
     means = {percent: float(point["mean"]) for percent, point in points.items()}
     return Mean(

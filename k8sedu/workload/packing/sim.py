@@ -53,7 +53,7 @@ def run(
         PackingError: the policy does not exist, the load is not positive, or the workload has no
             GPUs.
     """
-    return _run(Experiment(workload, more), policy, load=load, seed=seed, progress=progress)
+    return _pack_once(Experiment(workload, more), policy, load=load, seed=seed, progress=progress)
 
 
 def trials(
@@ -88,45 +88,45 @@ def trials(
     seeds = tuple(islice(seeds, REPETITIONS.most + 1))
     if len(seeds) > REPETITIONS.most:
         raise REPETITIONS.error(f"got more than {REPETITIONS.most:,} seeds")
-    wanted = [(policy, seed) for policy in policies for seed in seeds]
-    for policy, _ in wanted:
+    runs = [(policy, seed) for policy in policies for seed in seeds]
+    for policy, _ in runs:
         # Report a wrong name before the first run, not after the tenth.
         experiment.policy(policy, stream(0))
-    with chosen(executor, workers=workers, runs=len(wanted)) as computing:
-        if computing is None:
-            curves = (_run(experiment, policy, load=load, seed=seed) for policy, seed in wanted)
-            return collected(PACKING, curves, len(wanted), RUNS, wanted=progress)
+    with chosen(executor, workers=workers, runs=len(runs)) as pool:
+        if pool is None:
+            curves = (_pack_once(experiment, policy, load=load, seed=seed) for policy, seed in runs)
+            return collected(PACKING, curves, len(runs), RUNS, wanted=progress)
         futures = [
-            computing.submit(_run, experiment, policy, load=load, seed=seed)
-            for policy, seed in wanted
+            pool.submit(_pack_once, experiment, policy, load=load, seed=seed)
+            for policy, seed in runs
         ]
         try:
             results = (future.result() for future in futures)
-            return collected(PACKING, results, len(wanted), RUNS, wanted=progress)
+            return collected(PACKING, results, len(runs), RUNS, wanted=progress)
         except BaseException:  # mostly for Ctrl-C: cancel the runs that have not started
             for future in futures:
                 future.cancel()
             raise
 
 
-def _run(
+def _pack_once(
     experiment: Experiment, policy: str, *, load: int, seed: int, progress: bool | None = None
 ) -> Curve:
     check_numbers(seed=seed)
-    work = Task(PACKING.in_(), unit="Pods")
+    progress_task = Task(PACKING.in_(), unit="Pods")
 
-    def watch(pods: list[int]) -> Iterable[int]:
-        waiting = iter(pods)
-        work.done = lambda: len(pods) - length_hint(waiting)
-        work.total = len(pods)
-        return waiting
+    def track_progress(pods: list[int]) -> Iterable[int]:
+        remaining = iter(pods)
+        progress_task.done = lambda: len(pods) - length_hint(remaining)
+        progress_task.total = len(pods)
+        return remaining
 
-    with task(work, wanted=progress):
+    with task(progress_task, wanted=progress):
         return experiment.run(
             policy,
             load=load,
             seed=seed,
             order=stream(seed, "order"),
             chance=stream(seed, "policy"),
-            watch=watch,
+            watch=track_progress,
         )

@@ -58,15 +58,15 @@ def allocation_chart(
     ends = {}
     with charts.style(theme):
         for policy, curve in means.items():
-            ends[policy] = _curve(ax, curve, theme)
-        _frame(ax, means, theme=theme, language=language)
-        for policy, theirs in (published or {}).items():
+            ends[policy] = _draw_curve(ax, curve, theme)
+        _set_up_axes(ax, means, theme=theme, language=language)
+        for policy, published_curve in (published or {}).items():
             if policy in means:
-                _rings(ax, theirs, theme)
-    named = {policy: NAMES[policy].in_(language) if policy in NAMES else policy for policy in ends}
+                _draw_published_rings(ax, published_curve, theme)
+    labels = {policy: NAMES[policy].in_(language) if policy in NAMES else policy for policy in ends}
     name_ends(
         ax,
-        {f"{named[policy]}  {y:.1f}": (x, y, shade_of(policy)) for policy, (x, y) in ends.items()},
+        {f"{labels[policy]}  {y:.1f}": (x, y, shade_of(policy)) for policy, (x, y) in ends.items()},
         theme=theme,
     )
     with charts.style(theme):
@@ -84,55 +84,57 @@ def allocation_chart(
     return ax
 
 
-def _curve(ax: Axes, mean_curve: Mean, theme: Theme) -> tuple[float, float]:
-    shade = colour(shade_of(mean_curve.policy), theme)
+def _draw_curve(ax: Axes, mean_curve: Mean, theme: Theme) -> tuple[float, float]:
+    color = colour(shade_of(mean_curve.policy), theme)
     xs = list(mean_curve.allocation)
     ys = list(mean_curve.allocation.values())
-    ax.plot(xs, ys, color=shade)
+    ax.plot(xs, ys, color=color)
     if mean_curve.runs > 1:
-        spread = [mean_curve.deviation[x] for x in xs]
-        below = [y - d for y, d in zip(ys, spread, strict=True)]
-        above = [y + d for y, d in zip(ys, spread, strict=True)]
-        ax.fill_between(xs, below, above, color=shade, alpha=0.18, linewidth=0)
+        deviations = [mean_curve.deviation[x] for x in xs]
+        below = [y - d for y, d in zip(ys, deviations, strict=True)]
+        above = [y + d for y, d in zip(ys, deviations, strict=True)]
+        ax.fill_between(xs, below, above, color=color, alpha=0.18, linewidth=0)
     return xs[-1], ys[-1]
 
 
-def _rings(ax: Axes, published: Mean, theme: Theme) -> None:
+def _draw_published_rings(ax: Axes, published: Mean, theme: Theme) -> None:
     """Draw the published means within the axes; rings on the edge are not clipped."""
     low, high = ax.get_xlim()
-    there = {x: y for x, y in published.allocation.items() if low <= x <= high}
-    shade = colour(shade_of(published.policy), theme)
+    visible = {x: y for x, y in published.allocation.items() if low <= x <= high}
+    color = colour(shade_of(published.policy), theme)
     ax.plot(
-        list(there),
-        list(there.values()),
+        list(visible),
+        list(visible.values()),
         "o",
         markersize=5,
         markerfacecolor="none",
-        color=shade,
+        color=color,
         clip_on=False,
     )
 
 
-def _frame(ax: Axes, means: Mapping[str, Mean], *, theme: Theme, language: str | None) -> None:
+def _set_up_axes(
+    ax: Axes, means: Mapping[str, Mean], *, theme: Theme, language: str | None
+) -> None:
     """Set the limits and ticks, and draw the diagonal on which every request is met."""
-    last = max((max(curve.allocation) for curve in means.values()), default=100)
-    start = 80 if last > 100 else last // 20 * 10
+    max_load = max((max(curve.allocation) for curve in means.values()), default=100)
+    start = 80 if max_load > 100 else max_load // 20 * 10
     lowest = min(
         (y for curve in means.values() for x, y in curve.allocation.items() if x >= start),
         default=start,
     )
     ax.plot(
-        [0, last],
-        [0, last],
+        [0, max_load],
+        [0, max_load],
         color=colour("line", theme),
         linewidth=1.2,
         linestyle=(0, (4, 3)),
         zorder=0,
     )
-    ax.set_xlim(start, last)
+    ax.set_xlim(start, max_load)
     ax.set_ylim(min(lowest, start) - 1, 101)
-    ax.set_xticks(range(int(start), last + 1, 10))
-    if last > 100:
+    ax.set_xticks(range(int(start), max_load + 1, 10))
+    if max_load > 100:
         note = Words("everything requested", "请求全部得到满足").in_(language)
         ax.text(98.6, 99.2, note, fontsize=10, ha="right", color=colour("muted", theme))
 
@@ -161,7 +163,7 @@ def allocation_table(
     rows = {}
     for policy, curve in means.items():
         row: dict[str, float] = {}
-        theirs = (published or {}).get(policy)
+        published_curve = (published or {}).get(policy)
         for percent in at:
             if percent not in curve.allocation:
                 continue
@@ -169,10 +171,10 @@ def allocation_table(
                 f"{percent} %": round(curve.allocation[percent], 2),
                 f"{percent} % sd": round(curve.deviation[percent], 2),
             }
-            if theirs is not None and percent in theirs.allocation:
-                gap = curve.allocation[percent] - theirs.allocation[percent]
+            if published_curve is not None and percent in published_curve.allocation:
+                gap = curve.allocation[percent] - published_curve.allocation[percent]
                 row |= {
-                    f"{percent} % published": round(theirs.allocation[percent], 2),
+                    f"{percent} % published": round(published_curve.allocation[percent], 2),
                     f"{percent} % gap": round(gap, 2),
                 }
         rows[policy] = row

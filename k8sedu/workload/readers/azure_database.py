@@ -69,14 +69,14 @@ def azure(
         OSError: the file cannot be read.
     """
     path = Path(path)
-    with path.open("rb") as opened:  # SQLite would create a missing file
-        if opened.read(16) != b"SQLite format 3\0":
+    with path.open("rb") as file:  # SQLite would create a missing file
+        if file.read(16) != b"SQLite format 3\0":
             raise ReadingError(
                 f"{path.name} is not an SQLite database with the tables vm and vmType"
             )
     with closing(sqlite3.connect(f"{path.resolve().as_uri()}?mode=ro", uri=True)) as database:
         try:
-            return _read(
+            return _read_database(
                 database, path.name, machine, machines=machines, machine_id=machine_id, limit=limit
             )
         except sqlite3.Error as error:
@@ -86,7 +86,7 @@ def azure(
             ) from None
 
 
-def _read(
+def _read_database(
     database: sqlite3.Connection,
     file: str,
     machine: Resources,
@@ -96,49 +96,55 @@ def _read(
     limit: int | None,
 ) -> Reading:
     for table, columns in TABLES.items():
-        _check(database, file, table, columns)
-    sieve = RowCollector()
-    kind = machine_id if machine_id is not None else _most_welcoming(database)
+        _check_columns(database, file, table, columns)
+    collector = RowCollector()
+    kind = machine_id if machine_id is not None else _choose_machine_kind(database)
     types: dict[int, Resources | None] = {}
-    type_rows = _rows(database, "vmType", None)
-    parsed_types = sieve.sift(f"{file}: vmType", type_rows, lambda row: _type(row, kind, machine))
-    for number, mine, size in parsed_types:
+    type_rows = _read_rows(database, "vmType", None)
+    parsed_types = collector.sift(
+        f"{file}: vmType", type_rows, lambda row: _parse_vm_type(row, kind, machine)
+    )
+    for type_id, is_for_kind, size in parsed_types:
         # A type that runs only on other kinds of machines gets None.
-        types[number] = size if mine else types.get(number)
+        types[type_id] = size if is_for_kind else types.get(type_id)
     if not any(types.values()):
         raise ReadingError(
             f"{file}: no VM type can run on machines of kind {kind}; choose a different machineId"
         )
-    elsewhere: list[int] = []
-    jobs = sieve.sift(
-        f"{file}: vm", _rows(database, "vm", limit), _job(types, UniqueNames("vmId"), elsewhere)
+    skipped_types: list[int] = []
+    jobs = collector.sift(
+        f"{file}: vm",
+        _read_rows(database, "vm", limit),
+        _make_vm_parser(types, UniqueNames("vmId"), skipped_types),
     )
-    have = [
+    assumed_machines = [
         Machine(f"m{number}", machine, Frozen(kind=str(kind))) for number in range(1, machines + 1)
     ]
     notes = [
         f"{plural(machines, 'machine')} of kind {kind} {inflected(machines, 'is', 'are')} assumed,"
         " because the trace does not say how many there are"
     ]
-    if elsewhere:
+    if skipped_types:
         notes.append(
-            f"{plural(len(elsewhere), 'VM is', 'VMs are')} skipped because"
-            f" {inflected(len(elsewhere), 'its type runs', 'their types run')} only on other kinds"
+            f"{plural(len(skipped_types), 'VM is', 'VMs are')} skipped because"
+            f" {inflected(len(skipped_types), 'its type runs', 'their types run')} only on other kinds"
             " of machines"
         )
-    return sieve.reading(have, jobs, notes=tuple(notes))
+    return collector.reading(assumed_machines, jobs, notes=tuple(notes))
 
 
-def _check(database: sqlite3.Connection, file: str, table: str, columns: tuple[str, ...]) -> None:
-    met = [name for _, name, *_ in database.execute(f"PRAGMA table_info({table})")]
-    known = ", ".join(met)
+def _check_columns(
+    database: sqlite3.Connection, file: str, table: str, columns: tuple[str, ...]
+) -> None:
+    existing = [name for _, name, *_ in database.execute(f"PRAGMA table_info({table})")]
+    listing = ", ".join(existing)
     for column in columns:
-        if column not in met:
-            hint = f", only {known}" if known else ""
+        if column not in existing:
+            hint = f", only {listing}" if listing else ""
             raise ReadingError(f"{file}: the table {table} has no column {column!r}{hint}")
 
 
-def _most_welcoming(database: sqlite3.Connection) -> Any:
+def _choose_machine_kind(database: sqlite3.Connection) -> Any:
     """Return the kind of machine on which the most VM types can run."""
     row = database.execute(
         "SELECT machineId FROM vmType GROUP BY machineId ORDER BY COUNT(*) DESC, machineId LIMIT 1"
@@ -146,50 +152,52 @@ def _most_welcoming(database: sqlite3.Connection) -> Any:
     return row[0] if row else None
 
 
-def _rows(
+def _read_rows(
     database: sqlite3.Connection, table: str, limit: int | None
 ) -> Iterator[tuple[int, dict[str, Any]]]:
     """Yield the rows with their numbers, starting at 1, in the order in which they were written."""
     columns = TABLES[table]
-    most = -1 if limit is None else limit  # in SQLite, -1 means no limit
+    max_rows = -1 if limit is None else limit  # in SQLite, -1 means no limit
     query = f"SELECT rowid, {', '.join(columns)} FROM {table} ORDER BY rowid LIMIT ?"
-    for row in database.execute(query, (most,)):
+    for row in database.execute(query, (max_rows,)):
         yield row[0], dict(zip(columns, row[1:], strict=True))
 
 
-def _type(row: dict[str, Any], kind: Any, machine: Resources) -> tuple[int, bool, Resources]:
+def _parse_vm_type(
+    row: dict[str, Any], kind: Any, machine: Resources
+) -> tuple[int, bool, Resources]:
     """Return the number of a VM type, whether this row is about the chosen kind of machine, and the
     resources that a VM of this type requests.
     """
-    sizes = {
+    shares = {
         column: part({column: row[column] or 0}, column, most=1)
         for column in ("core", "memory", "hdd", "ssd")
     }
-    disk_share = max(sizes["hdd"], sizes["ssd"])
+    disk_share = max(shares["hdd"], shares["ssd"])
     size = Resources(
-        cpu_millicores=round(sizes["core"] * machine.cpu_millicores),
-        memory_bytes=round(sizes["memory"] * machine.memory_bytes),
+        cpu_millicores=round(shares["core"] * machine.cpu_millicores),
+        memory_bytes=round(shares["memory"] * machine.memory_bytes),
         disk_bytes=round(disk_share * machine.disk_bytes),
     )
     return whole(row, "vmTypeId"), row["machineId"] == kind, size
 
 
-def _job(
-    types: dict[int, Resources | None], once: UniqueNames, elsewhere: list[int]
+def _make_vm_parser(
+    types: dict[int, Resources | None], claim_name: UniqueNames, skipped_types: list[int]
 ) -> Callable[[dict[str, Any]], Job | None]:
-    def make(row: dict[str, Any]) -> Job | None:
-        number = whole(row, "vmTypeId")
+    def parse_vm(row: dict[str, Any]) -> Job | None:
+        type_id = whole(row, "vmTypeId")
         priority = whole(row, "priority")
-        if number not in types:
-            raise BadValueError("vmTypeId", str(number), "a type listed in the table vmType")
+        if type_id not in types:
+            raise BadValueError("vmTypeId", str(type_id), "a type listed in the table vmType")
         if priority > 1:
             raise BadValueError("priority", str(priority), "0 (high) or 1 (low)")
-        arrival_ms, duration_ms = _times(row)
-        name = f"vm-{once(str(whole(row, 'vmId')))}"
+        arrival_ms, duration_ms = _parse_arrival_and_duration(row)
+        name = f"vm-{claim_name(str(whole(row, 'vmId')))}"
         user = f"tenant-{whole(row, 'tenantId')}"
-        size = types[number]
+        size = types[type_id]
         if size is None:
-            elsewhere.append(number)
+            skipped_types.append(type_id)
             return None
         return Job(
             name,
@@ -200,10 +208,10 @@ def _job(
             duration_ms=duration_ms,
         )
 
-    return make
+    return parse_vm
 
 
-def _times(row: dict[str, Any]) -> tuple[int, int | None]:
+def _parse_arrival_and_duration(row: dict[str, Any]) -> tuple[int, int | None]:
     start = row["starttime"]
     end = row["endtime"]
     if not isinstance(start, int | float):

@@ -40,28 +40,28 @@ def read(*paths: Path | str) -> Reading:
     files = [
         file
         for path in map(Path, paths)
-        for file in (_listed(path) if path.is_dir() else [path])
+        for file in (_list_visible_files(path) if path.is_dir() else [path])
         if not file.is_dir()
     ]
     forms = {file: form_of(file) for file in files}
     kinds = sorted({form.partition(" ")[0] for form in forms.values()})
     if len(kinds) != 1 or (kinds[0] in {"azure", "plain"} and len(files) > 1):
-        met = ", ".join(f"{file.name} ({form})" for file, form in forms.items()) or "no file"
+        listing = ", ".join(f"{file.name} ({form})" for file, form in forms.items()) or "no file"
         raise ReadingError(
-            f"got {met}, expected the files of one workload: two CSV files, event files, one"
+            f"got {listing}, expected the files of one workload: two CSV files, event files, one"
             " database, or one text file"
         )
     if kinds == ["google"]:
         return google(*files)
     if kinds == ["openb"]:
-        return openb(*_nodes_and_pods(forms))
+        return openb(*_find_node_and_pod_files(forms))
     if kinds == ["azure"]:
         return azure(files[0])
     with opened(files[0]) as lines:
         return plain.parse(lines, where=files[0].name)
 
 
-def _listed(folder: Path) -> list[Path]:
+def _list_visible_files(folder: Path) -> list[Path]:
     """List the files of a folder without hidden ones, which desktops and editors create."""
     return [path for path in sorted(folder.iterdir()) if not path.name.startswith(".")]
 
@@ -75,8 +75,8 @@ def openb(nodes: Path | str, pods: Path | str) -> Reading:
         WorkloadError: no usable machine is left.
         OSError: a file cannot be read.
     """
-    with opened(Path(nodes)) as first, opened(Path(pods)) as second:
-        return openb_tables.parse(first, second, where=(Path(nodes).name, Path(pods).name))
+    with opened(Path(nodes)) as node_lines, opened(Path(pods)) as pod_lines:
+        return openb_tables.parse(node_lines, pod_lines, where=(Path(nodes).name, Path(pods).name))
 
 
 @doing(READING)
@@ -90,7 +90,7 @@ def google(*paths: Path | str, largest: Resources = google_events.LARGEST) -> Re
         OSError: a file cannot be read.
     """
     return google_events.parse(
-        ((Path(path).name, _lines(Path(path))) for path in paths), largest=largest
+        ((Path(path).name, _read_lines(Path(path))) for path in paths), largest=largest
     )
 
 
@@ -110,15 +110,15 @@ def form_of(path: Path) -> Form:
         raise ReadingError(f"{path.name} is empty, expected a workload")
     if google_events.is_json(head):
         return "google"
-    formats: dict[Form, int] = {
+    scores: dict[Form, int] = {
         "openb nodes": columns_found(head, openb_tables.NODES),
         "openb pods": columns_found(head, openb_tables.PODS),
         "plain": 1,  # wins only if no column of either table is found
     }
-    return max(formats, key=lambda form: formats[form])
+    return max(scores, key=lambda form: scores[form])
 
 
-def _nodes_and_pods(forms: dict[Path, Form]) -> tuple[Path, Path]:
+def _find_node_and_pod_files(forms: dict[Path, Form]) -> tuple[Path, Path]:
     nodes = [file for file, form in forms.items() if form == "openb nodes"]
     pods = [file for file, form in forms.items() if form == "openb pods"]
     if len(nodes) != 1 or len(pods) != 1:
@@ -142,6 +142,6 @@ def opened(path: Path) -> Iterator[Iterator[str]]:
         raise ReadingError(str(error)) from None
 
 
-def _lines(path: Path) -> Iterator[str]:
+def _read_lines(path: Path) -> Iterator[str]:
     with opened(path) as lines:
         yield from lines

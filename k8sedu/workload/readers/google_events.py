@@ -78,13 +78,13 @@ def parse(files: Iterable[tuple[str, Iterable[str]]], *, largest: Resources = LA
     Raises:
         WorkloadError: there are no machines.
     """
-    sieve = RowCollector()
+    collector = RowCollector()
     events: list[Event] = []
     for name, lines in files:
-        events += sieve.sift(name, _rows(lines), lambda row: _event(row, largest))
-    machines, notes = _machines(events, largest)
-    jobs, set_aside = _jobs(events)
-    return sieve.reading(machines, jobs, notes=(*notes, *set_aside))
+        events += collector.sift(name, _read_objects(lines), lambda row: _parse_event(row, largest))
+    machines, notes = _collect_machines(events, largest)
+    jobs, job_notes = _collect_jobs(events)
+    return collector.reading(machines, jobs, notes=(*notes, *job_notes))
 
 
 def is_json(head: Iterable[str]) -> bool:
@@ -100,50 +100,50 @@ def is_json(head: Iterable[str]) -> bool:
     return False
 
 
-def _rows(lines: Iterable[str]) -> Iterator[tuple[int, Any]]:
+def _read_objects(lines: Iterable[str]) -> Iterator[tuple[int, Any]]:
     """Yield the JSON objects with their line numbers. JSON arrays are accepted too: on one line,
     with one object per line, or indented.
     """
-    for number, line in _joined(lines):
+    for number, line in _join_indented_objects(lines):
         text = line.strip()
         if text.startswith(BESIDE) or not text.strip("[],"):
             continue
-        event = _object(text)
-        if isinstance(event, list):
-            yield from ((number, row) for row in event)
+        parsed = _parse_line(text)
+        if isinstance(parsed, list):
+            yield from ((number, row) for row in parsed)
         else:
-            yield number, event
+            yield number, parsed
 
 
-def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
+def _join_indented_objects(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
     """Yield each line with its number, and join the lines of an indented object. The object ends at
     the closing brace that is indented like its opening brace.
     """
-    begun: list[str] = []
-    closing = ""
-    first = 0
+    object_lines: list[str] = []
+    closing_line = ""
+    first_number = 0
     for number, line in enumerate(lines, 1):
-        is_end = line.rstrip().removesuffix(",") == closing
+        is_end = line.rstrip().removesuffix(",") == closing_line
         # A line that is not indented further than the braces means that the object is incomplete.
-        if begun and not is_end and len(line) - len(line.lstrip()) < len(closing):
-            yield first, "".join(begun)
-            begun = []
-        if begun:
-            begun.append(line)
+        if object_lines and not is_end and len(line) - len(line.lstrip()) < len(closing_line):
+            yield first_number, "".join(object_lines)
+            object_lines = []
+        if object_lines:
+            object_lines.append(line)
             if is_end:
-                yield first, "".join(begun)
-                begun = []
+                yield first_number, "".join(object_lines)
+                object_lines = []
         elif line.strip() == "{":
-            begun = [line]
-            closing = line.rstrip()[:-1] + "}"
-            first = number
+            object_lines = [line]
+            closing_line = line.rstrip()[:-1] + "}"
+            first_number = number
         else:
             yield number, line
-    if begun:
-        yield first, "".join(begun)
+    if object_lines:
+        yield first_number, "".join(object_lines)
 
 
-def _object(text: str) -> Any:
+def _parse_line(text: str) -> Any:
     """Parse a line: an object, a list of objects, or an error."""
     if not (text.endswith("]") and text.startswith("[")):
         # The line may be one element of an array that spans several lines.
@@ -156,77 +156,77 @@ def _object(text: str) -> Any:
     return row if isinstance(row, dict) or is_list else BadValueError("1", shown(row), "an object")
 
 
-def _event(row: dict[str, Any], largest: Resources) -> Event:
+def _parse_event(row: dict[str, Any], largest: Resources) -> Event:
     if "instance_index" in row:
-        of = "instance"
-        number = whole(row, "collection_id")
+        subject = "instance"
+        subject_id = whole(row, "collection_id")
     elif "collection_id" in row:
-        of = "collection"
-        number = whole(row, "collection_id")
+        subject = "collection"
+        subject_id = whole(row, "collection_id")
     elif "machine_id" in row:
-        of = "machine"
-        number = whole(row, "machine_id")
+        subject = "machine"
+        subject_id = whole(row, "machine_id")
     else:
         raise BadValueError("collection_id", "nothing", "a number, or a machine_id")
-    kind = _kind(row, MACHINE_EVENTS if of == "machine" else EVENTS)
-    sizes = "capacity" if of == "machine" else "resource_request"
+    kind = _parse_event_type(row, MACHINE_EVENTS if subject == "machine" else EVENTS)
+    resource_column = "capacity" if subject == "machine" else "resource_request"
     return Event(
-        of,
+        subject,
         time_us=whole(row, "time"),
         kind=kind,
-        number=number,
+        number=subject_id,
         task=whole(row, "instance_index", empty=0),
         fields=row,
-        request=_sizes(row, sizes, largest),
+        request=_parse_resources(row, resource_column, largest),
     )
 
 
-def _kind(row: dict[str, Any], names: tuple[str, ...]) -> str:
+def _parse_event_type(row: dict[str, Any], names: tuple[str, ...]) -> str:
     value = row.get("type")
     if isinstance(value, str) and value in names:
         return value
-    place = whole(row, "type")
-    if place >= len(names):
+    code = whole(row, "type")
+    if code >= len(names):
         raise BadValueError(
             "type", shown(value), f"0 to {len(names) - 1}, or a name such as {names[1]}"
         )
-    return names[place]
+    return names[code]
 
 
-def _sizes(row: dict[str, Any], column: str, largest: Resources) -> Resources | None:
+def _parse_resources(row: dict[str, Any], column: str, largest: Resources) -> Resources | None:
     sizes = row.get(column)
     if sizes is None:
         return None
     if not isinstance(sizes, dict):
         raise BadValueError(column, shown(sizes), "an object with cpus and memory")
-    named = {f"{column}.{key}": sizes.get(key) or 0 for key in ("cpus", "memory")}
-    cpus, memory = (part(named, key, most=1) for key in named)
+    shares = {f"{column}.{key}": sizes.get(key) or 0 for key in ("cpus", "memory")}
+    cpus, memory = (part(shares, key, most=1) for key in shares)
     return Resources(round(cpus * largest.cpu_millicores), round(memory * largest.memory_bytes))
 
 
-def _machines(events: list[Event], largest: Resources) -> tuple[list[Machine], list[str]]:
-    known: dict[int, Machine] = {}
+def _collect_machines(events: list[Event], largest: Resources) -> tuple[list[Machine], list[str]]:
+    machines: dict[int, Machine] = {}
     for event in events:
         if event.of == "machine" and event.request is not None and any(event.request):
             platform = event.fields.get("platform_id")
-            known[event.number] = Machine(
+            machines[event.number] = Machine(
                 f"m{event.number}",
                 event.request,
                 Frozen(platform=str(platform)) if platform else Frozen(),
             )
-    if known:
-        return list(known.values()), []
+    if machines:
+        return list(machines.values()), []
     instance_events = (event for event in events if event.of == "instance")
     mentioned = {whole(event.fields, "machine_id", empty=0, least=-1) for event in instance_events}
-    seen = sorted(mentioned - {0, -1})  # these two do not identify a machine
+    machine_ids = sorted(mentioned - {0, -1})  # these two do not identify a machine
     note = (
         "there are no machine events: every machine that ran a task is included, with the largest"
         " size"
     )
-    return [Machine(f"m{number}", largest) for number in seen], [note]
+    return [Machine(f"m{number}", largest) for number in machine_ids], [note]
 
 
-def _jobs(events: list[Event]) -> tuple[list[Job], list[str]]:
+def _collect_jobs(events: list[Event]) -> tuple[list[Job], list[str]]:
     collections: dict[int, Event] = {}
     tasks: dict[tuple[int, int], list[Event]] = {}
     for event in events:
@@ -234,63 +234,60 @@ def _jobs(events: list[Event]) -> tuple[list[Job], list[str]]:
             collections[event.number] = event
         elif event.of == "instance":
             tasks.setdefault((event.number, event.task), []).append(event)
-    sets = [
+    alloc_sets = [
         number
         for number, event in collections.items()
         if event.fields.get("collection_type") in (1, "1", "ALLOC_SET")
     ]
-    alike: dict[int, dict[Resources, list[list[Event]]]] = {}
-    for (number, _), happened in tasks.items():
-        request = next((event.request for event in happened if event.request is not None), None)
-        if request is not None and number not in sets:
-            alike.setdefault(number, {}).setdefault(request, []).append(happened)
+    instances_by_request: dict[int, dict[Resources, list[list[Event]]]] = {}
+    for (number, _), history in tasks.items():
+        request = next((event.request for event in history if event.request is not None), None)
+        if request is not None and number not in alloc_sets:
+            instances_by_request.setdefault(number, {}).setdefault(request, []).append(history)
     jobs = [
         job
-        for number, groups in alike.items()
-        for job in _split(number, collections.get(number), groups)
+        for number, groups in instances_by_request.items()
+        for job in _split_into_jobs(number, collections.get(number), groups)
     ]
-    return jobs, [f"alloc sets skipped: {len(sets)}"] if sets else []
+    return jobs, [f"alloc sets skipped: {len(alloc_sets)}"] if alloc_sets else []
 
 
-def _split(
+def _split_into_jobs(
     number: int, collection: Event | None, groups: dict[Resources, list[list[Event]]]
 ) -> Iterator[Job]:
     """Convert a collection to one job, or to one job for each different request of its
     instances.
     """
     letters = "abcdefghijklmnopqrstuvwxyz"
-    for place, (request, instances) in enumerate(groups.items()):
-        first = collection or instances[0][0]
+    for index, (request, instances) in enumerate(groups.items()):
+        first_event = collection or instances[0][0]
         arrival_us = min(
-            event.time_us
-            for happened in instances
-            for event in happened
-            if event.time_us < AFTER_US
+            event.time_us for history in instances for event in history if event.time_us < AFTER_US
         )
-        ending = letters[place] if place < len(letters) else str(place)
-        name = f"{number}.{ending}" if len(groups) > 1 else str(number)
-        user = str(first.fields.get("user") or "unknown")
+        suffix = letters[index] if index < len(letters) else str(index)
+        name = f"{number}.{suffix}" if len(groups) > 1 else str(number)
+        user = str(first_event.fields.get("user") or "unknown")
         yield Job(
             name=name,
             user=user,
             request=request,
             tasks=len(instances),
-            priority=whole(first.fields, "priority", empty=0),
+            priority=whole(first_event.fields, "priority", empty=0),
             arrival_ms=arrival_us // 1000,
-            duration_ms=_duration_ms(instances),
+            duration_ms=_median_duration_ms(instances),
         )
 
 
-def _duration_ms(instances: list[list[Event]]) -> int | None:
+def _median_duration_ms(instances: list[list[Event]]) -> int | None:
     """Return the median duration of the instances that started and ended within the trace; None if
     there are none.
     """
-    lasted = []
-    for happened in instances:
-        starts = [event.time_us for event in happened if event.kind == "SCHEDULE"]
+    durations_ms = []
+    for history in instances:
+        starts = [event.time_us for event in history if event.kind == "SCHEDULE"]
         ends = [
-            event.time_us for event in happened if event.kind in ENDS and event.time_us < AFTER_US
+            event.time_us for event in history if event.kind in ENDS and event.time_us < AFTER_US
         ]
         if starts and ends and max(ends) > max(starts):
-            lasted.append((max(ends) - max(starts)) // 1000)
-    return max(1, median_low(lasted)) if lasted else None
+            durations_ms.append((max(ends) - max(starts)) // 1000)
+    return max(1, median_low(durations_ms)) if durations_ms else None

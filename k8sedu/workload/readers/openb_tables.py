@@ -80,70 +80,72 @@ def parse(
         pod_table = Table(pods, PODS, where=pod_file)
     except TableError as error:
         raise ReadingError(str(error)) from None
-    sieve = RowCollector()
-    machines = sieve.sift(node_file, node_table, _machine(UniqueNames("sn")))
-    machine_rows = sieve.rows
-    jobs = sieve.sift(pod_file, pod_table, _job(UniqueNames("name")))
+    collector = RowCollector()
+    machines = collector.sift(node_file, node_table, _make_machine_parser(UniqueNames("sn")))
+    machine_rows = collector.rows
+    jobs = collector.sift(pod_file, pod_table, _make_pod_parser(UniqueNames("name")))
     for file, kind, rows in (
         (node_file, "machine", machine_rows),
-        (pod_file, "pod", sieve.rows - machine_rows),
+        (pod_file, "pod", collector.rows - machine_rows),
     ):
         if not rows:
             raise ReadingError(
                 f"{file}: the table has only a header; at least one {kind} is required"
             )
-    assumed = "a Pod's QoS class is used as its user, and also determines its priority"
-    return sieve.reading(machines, jobs, notes=(assumed, *node_table.notes, *pod_table.notes))
+    assumption = "a Pod's QoS class is used as its user, and also determines its priority"
+    return collector.reading(
+        machines, jobs, notes=(assumption, *node_table.notes, *pod_table.notes)
+    )
 
 
-def _machine(once: UniqueNames) -> Callable[[Row], Machine]:
-    def make(row: Row) -> Machine:
+def _make_machine_parser(claim_name: UniqueNames) -> Callable[[Row], Machine]:
+    def parse_machine(row: Row) -> Machine:
         capacity = Resources(
             cpu_millicores=whole(row, "cpu_milli", least=1),
             memory_bytes=whole(row, "memory_mib") * MIB,
-            gpu_milli=_or(row, "gpu", 0) * 1000,
+            gpu_milli=_read_optional_integer(row, "gpu", 0) * 1000,
         )
-        return Machine(once(row["sn"]), capacity, _model(row["model"]))
+        return Machine(claim_name(row["sn"]), capacity, _make_model_attribute(row["model"]))
 
-    return make
+    return parse_machine
 
 
-def _job(once: UniqueNames) -> Callable[[Row], Job]:
-    def make(row: Row) -> Job:
-        quality = "pods" if is_missing(row["qos"]) else row["qos"].lower()
-        arrival_s = _or(row, "creation_time", 0)
+def _make_pod_parser(claim_name: UniqueNames) -> Callable[[Row], Job]:
+    def parse_pod(row: Row) -> Job:
+        qos_class = "pods" if is_missing(row["qos"]) else row["qos"].lower()
+        arrival_s = _read_optional_integer(row, "creation_time", 0)
         request = Resources(
             cpu_millicores=whole(row, "cpu_milli"),
             memory_bytes=whole(row, "memory_mib") * MIB,
-            gpu_milli=_gpu_milli(row),
+            gpu_milli=_read_gpu_milli(row),
         )
-        duration_ms = _duration_ms(row, arrival_s)
+        duration_ms = _read_duration_ms(row, arrival_s)
         return Job(
             request=request,
-            user=quality,
-            priority=PRIORITY.get(quality, 0),
+            user=qos_class,
+            priority=PRIORITY.get(qos_class, 0),
             arrival_ms=arrival_s * 1000,
             duration_ms=duration_ms,
-            constraints=_model(row["gpu_spec"].strip("|")),
-            name=once(row["name"]),  # last, so that a bad row does not use up its name
+            constraints=_make_model_attribute(row["gpu_spec"].strip("|")),
+            name=claim_name(row["name"]),  # last, so that a bad row does not use up its name
         )
 
-    return make
+    return parse_pod
 
 
-def _or(row: Row, column: str, default: int) -> int:
+def _read_optional_integer(row: Row, column: str, default: int) -> int:
     """Return a whole number, or the default if the field is missing or empty."""
     value = row[column]
     return default if not value[:1].isdigit() and is_missing(value) else whole(row, column)
 
 
-def _model(name: str) -> Frozen:
+def _make_model_attribute(name: str) -> Frozen:
     return Frozen() if is_missing(name) else Frozen(model=name)
 
 
-def _gpu_milli(row: Row) -> int:
-    gpu_milli = _or(row, "gpu_milli", -1)
-    count = whole(row, "num_gpu") if gpu_milli > 0 else _or(row, "num_gpu", 0)
+def _read_gpu_milli(row: Row) -> int:
+    gpu_milli = _read_optional_integer(row, "gpu_milli", -1)
+    count = whole(row, "num_gpu") if gpu_milli > 0 else _read_optional_integer(row, "num_gpu", 0)
     if gpu_milli < 0:  # without this field, a Pod requests whole GPUs
         return count * 1000
     if gpu_milli > 1000:
@@ -159,10 +161,10 @@ def _gpu_milli(row: Row) -> int:
     return count * gpu_milli
 
 
-def _duration_ms(row: Row, arrival_s: int) -> int | None:
+def _read_duration_ms(row: Row, arrival_s: int) -> int | None:
     """Return the time from start to end; None if the trace ends first."""
-    end_s = _or(row, "deletion_time", 0)
-    start_s = _or(row, "scheduled_time", arrival_s)
+    end_s = _read_optional_integer(row, "deletion_time", 0)
+    start_s = _read_optional_integer(row, "scheduled_time", arrival_s)
     if end_s and end_s < start_s:
         raise BadValueError(
             "deletion_time", shown(row["deletion_time"]), f"a time of {start_s} or later"

@@ -98,29 +98,29 @@ def parse(lines: Iterable[str], *, where: str = "workload") -> Reading:
     Raises:
         WorkloadError: no machine is valid.
     """
-    sieve = RowCollector()
-    names = UniqueNames("NAME")
-    once = UniqueNames("NAME")
+    collector = RowCollector()
+    job_names = UniqueNames("NAME")
+    machine_names = UniqueNames("NAME")
     machines: list[Machine] = []
     jobs: list[Job] = []
     faults: list[str] = []
 
-    def make(line: Line) -> Line:
+    def add_line(line: Line) -> Line:
         if line.form == "at":
             faults.append(line.text)
         elif line.form == "job":
-            jobs.append(_job(line, names))
+            jobs.append(_parse_job(line, job_names))
         else:
-            machines.extend(_machines(line, once))
+            machines.extend(_parse_machines(line, machine_names))
         return line
 
-    sieve.sift(where, _lines(lines), make)
-    return sieve.reading(
-        machines, jobs, faults=tuple(faults), notes=tuple(_bare_bytes(machines, jobs))
+    collector.sift(where, _parse_lines(lines), add_line)
+    return collector.reading(
+        machines, jobs, faults=tuple(faults), notes=tuple(_warn_of_missing_units(machines, jobs))
     )
 
 
-def _bare_bytes(machines: list[Machine], jobs: list[Job]) -> Iterator[str]:
+def _warn_of_missing_units(machines: list[Machine], jobs: list[Job]) -> Iterator[str]:
     """Warn about jobs whose memory has no unit while machines have one: `memory=512` is 512 bytes,
     but usually means 512Mi.
     """
@@ -150,27 +150,29 @@ def format(workload: Workload, faults: Iterable[str] = ()) -> str:  # noqa: A001
                 f"the name {word!r} is not valid: it must not be empty or contain spaces or = # | /"
             )
     machines = (
-        f"machine {machine.name} {_pairs(machine.capacity)}{_words(machine.attributes)}"
+        f"machine {machine.name} {_format_resources(machine.capacity)}{_format_attributes(machine.attributes)}"
         for machine in workload.machines
     )
-    return "\n".join([*machines, "", *map(_job_line, workload.jobs), "", *faults, ""])
+    return "\n".join([*machines, "", *map(_format_job, workload.jobs), "", *faults, ""])
 
 
-def _job_line(job: Job) -> str:
-    length = "" if job.duration_ms is None else f" for={job.duration_ms}"
-    sizes = f" {_pairs(job.request)}" if any(job.request) else ""
-    needs = _words(job.constraints, prefix="needs.")
+def _format_job(job: Job) -> str:
+    duration = "" if job.duration_ms is None else f" for={job.duration_ms}"
+    sizes = f" {_format_resources(job.request)}" if any(job.request) else ""
+    needs = _format_attributes(job.constraints, prefix="needs.")
     return (
         f"job {job.name} user={job.user} tasks={job.tasks}{sizes} priority={job.priority}"
-        f" at={job.arrival_ms}{length}{needs}"
+        f" at={job.arrival_ms}{duration}{needs}"
     )
 
 
-def _pairs(amounts: Resources) -> str:
-    return " ".join(f"{name}={_amount(name, value)}" for name, value in amounts.named.items())
+def _format_resources(amounts: Resources) -> str:
+    return " ".join(
+        f"{name}={_format_amount(name, value)}" for name, value in amounts.named.items()
+    )
 
 
-def _amount(name: str, value: int) -> str:
+def _format_amount(name: str, value: int) -> str:
     """Format an amount exactly and with a common unit: `500m`, `16`, `64Gi`."""
     if name in {"cpu", "gpu"}:
         return f"{value}m" if value % 1000 else str(value // 1000)
@@ -180,35 +182,35 @@ def _amount(name: str, value: int) -> str:
     return str(value)
 
 
-def _words(attributes: Frozen, *, prefix: str = "") -> str:
+def _format_attributes(attributes: Frozen, *, prefix: str = "") -> str:
     return "".join(f" {prefix}{key}={value}" for key, value in attributes.items())
 
 
-def _lines(lines: Iterable[str]) -> Iterator[tuple[int, Line | BadValueError]]:
+def _parse_lines(lines: Iterable[str]) -> Iterator[tuple[int, Line | BadValueError]]:
     for number, line in enumerate(lines, 1):
         text = re.sub(r"(^|\s)#.*", "", line).strip()
         check_digits(text)
         # Text that is copied from a chat may have code fences.
         if text and text.split()[0].lower() not in PLAYED and not text.startswith("```"):
             try:
-                yield number, _line(text)
+                yield number, _parse_line(text)
             except BadValueError as error:
                 yield number, error
 
 
-def _line(text: str) -> Line:
-    first, *rest = text.split()
+def _parse_line(text: str) -> Line:
+    first, *arguments = text.split()
     form = first.lower()
     if form not in FORMS:
         raise BadValueError("1", repr(first), nearest(first, FORMS) or f"one of {', '.join(FORMS)}")
     if form == "at":
         return Line(form, (), {}, text)
-    plain = 2 if form == "machines" else 1
-    words = rest[:plain]
+    positional_count = 2 if form == "machines" else 1
+    words = arguments[:positional_count]
     pairs = dict[str, str]()
-    if len(words) < plain or any("=" in word for word in words):
+    if len(words) < positional_count or any("=" in word for word in words):
         raise BadValueError("NAME", "nothing", FORMS[form])
-    for pair in rest[plain:]:
+    for pair in arguments[positional_count:]:
         key, equals, value = pair.partition("=")
         key = key.lower() if key.lower() in JOB_WORDS else key
         if not (key and equals and value) or key in pairs:
@@ -217,40 +219,42 @@ def _line(text: str) -> Line:
     return Line(form, tuple(words), pairs, text)
 
 
-def _machines(line: Line, once: UniqueNames) -> Iterator[Machine]:
+def _parse_machines(line: Line, unique_names: UniqueNames) -> Iterator[Machine]:
     attributes = Frozen({key: value for key, value in line.pairs.items() if key not in NAMES})
     for key, value in attributes.items():
-        if value[0].isdigit() and (meant := nearest(key, NAMES, SAID_OTHERWISE)) in NAMES:
+        if value[0].isdigit() and (suggestion := nearest(key, NAMES, SAID_OTHERWISE)) in NAMES:
             raise BadValueError(
-                key, f"{key}={value}", f"{meant}={value}, since {key} is not a resource"
+                key, f"{key}={value}", f"{suggestion}={value}, since {key} is not a resource"
             )
-    capacity = _sizes(line)
+    capacity = _parse_resources(line)
     if not any(capacity):
         raise BadValueError("cpu", "nothing", FORMS[line.form])
     if line.form == "machine":
-        yield Machine(once(_name(line.words[0])), capacity, attributes)
+        yield Machine(unique_names(_check_name(line.words[0])), capacity, attributes)
         return
     count = whole({"COUNT": line.words[0]}, "COUNT", least=1)
     # an error, not a skipped row: without these machines, the rest would be a different workload
-    MACHINES.check(f"with {line.text[:60]!r}, the number of machines", len(once.seen) + count)
+    MACHINES.check(
+        f"with {line.text[:60]!r}, the number of machines", len(unique_names.seen) + count
+    )
     for number in range(1, count + 1):
-        yield Machine(once(f"{_name(line.words[1])}-{number}"), capacity, attributes)
+        yield Machine(unique_names(f"{_check_name(line.words[1])}-{number}"), capacity, attributes)
 
 
-def _job(line: Line, once: UniqueNames) -> Job:
+def _parse_job(line: Line, unique_names: UniqueNames) -> Job:
     pairs = line.pairs
     for key in pairs:
         if key not in JOB_WORDS and not key.startswith("needs."):
-            meant = nearest(key, JOB_WORDS, SAID_OTHERWISE)
+            suggestion = nearest(key, JOB_WORDS, SAID_OTHERWISE)
             raise BadValueError(
-                key, repr(key), meant or f"one of {', '.join(JOB_WORDS)}, or needs.WORD"
+                key, repr(key), suggestion or f"one of {', '.join(JOB_WORDS)}, or needs.WORD"
             )
-    needs = {
+    constraints = {
         key.removeprefix("needs."): value
         for key, value in pairs.items()
         if key.startswith("needs.")
     }
-    request = _sizes(line)
+    request = _parse_resources(line)
     tasks = whole(pairs, "tasks", least=1, empty=1)
     priority = whole(pairs, "priority", empty=0)
     arrival_ms = whole(pairs, "at", empty=0)
@@ -262,18 +266,18 @@ def _job(line: Line, once: UniqueNames) -> Job:
         priority=priority,
         arrival_ms=arrival_ms,
         duration_ms=duration_ms,
-        constraints=Frozen(needs),
-        name=once(_name(line.words[0])),
+        constraints=Frozen(constraints),
+        name=unique_names(_check_name(line.words[0])),
     )
 
 
-def _name(word: str) -> str:
+def _check_name(word: str) -> str:
     if not _NAME.fullmatch(word):
         raise BadValueError("NAME", repr(word), "a name without = # | /")
     return word
 
 
-def _sizes(line: Line) -> Resources:
+def _parse_resources(line: Line) -> Resources:
     sizes = {}
     for name in NAMES:
         try:

@@ -95,7 +95,7 @@ class RowCollector:
         """Convert each row with `make`, and drop results that are None. A row that already is a
         `BadValueError` counts as bad.
         """
-        made = []
+        items = []
         for line, row in rows:
             self.rows += 1
             try:
@@ -105,8 +105,8 @@ class RowCollector:
             except BadValueError as error:
                 self.bad.append(BadRow(file, line, error.column, error.met, error.expected))
             else:
-                made.append(item)
-        return [item for item in made if item is not None]
+                items.append(item)
+        return [item for item in items if item is not None]
 
     def reading(self, machines: list[Machine], jobs: list[Job], **more: Any) -> Reading:
         """Return the result.

@@ -63,7 +63,9 @@ class Call(NamedTuple):
             read=lambda _: (self, run.seed),
             run=lambda parameters, **options: parameters.run(**options),
             margin_ms=self.margin_ms,
-            read_script=lambda lines, _, **at: self.read_script(lines, start_us=at["start_us"]),
+            read_script=lambda lines, _, **timing: self.read_script(
+                lines, start_us=timing["start_us"]
+            ),
         )
         return reruns.fork_script(run, script, **times)
 
@@ -78,10 +80,10 @@ def find_call(run: Trace, rebuild: Callable[[Trace], Call]) -> Call:
         return run.resumption
     with suppress(K8sEduError, KeyError):
         call = rebuild(run)
-        again = call.run(seed=run.seed, frames=False)
+        rerun = call.run(seed=run.seed, frames=False)
         # The Pods of an older run are reconstructed, and lack what controllers have added.
-        has_same_inputs = again.parameters.evolve(pods=None) == run.parameters.evolve(pods=None)
-        if has_same_inputs and again.fork_point(run) == len(run):
+        has_same_inputs = rerun.parameters.evolve(pods=None) == run.parameters.evolve(pods=None)
+        if has_same_inputs and rerun.fork_point(run) == len(run):
             return call
     raise DifferentPastError(
         "this run can be shown but not continued, because it was saved without its objects or"
@@ -92,8 +94,8 @@ def find_call(run: Trace, rebuild: Callable[[Trace], Call]) -> Call:
 def rebuild_workload(parameters: Frozen) -> Workload:
     """Return the workload that `parameters_of` has stored."""
 
-    def resources(named: Frozen) -> Resources:
-        return Resources(*(named.get(name, 0) for name in NAMES))
+    def resources(amounts: Frozen) -> Resources:
+        return Resources(*(amounts.get(name, 0) for name in NAMES))
 
     machines = (
         Machine(name, resources(machine.capacity), machine.attributes)

@@ -53,7 +53,8 @@ class Scribe:
         """The manager's own part of each frame."""
         self._verdicts: Frozen | None = None
         self._machines = {
-            name: _machine(cluster, machine) for name, machine in cluster.machines.items()
+            name: _build_machine_frame(cluster, machine)
+            for name, machine in cluster.machines.items()
         }
         self._tasks: dict[str, Frozen] = {}
         self._ended_tasks: list[str] = []
@@ -63,31 +64,31 @@ class Scribe:
         """Accept a job, whose tasks are all pending at first. If the job arrived while the manager
         was down, `arrived_us` is the time of its arrival.
         """
-        waiting = {
+        fields = {
             "job": job.name,
             "user": job.user,
             "priority": job.priority,
             "request": job.request.named,
         }
         for task in job.task_names:
-            self._tasks[task] = freeze({**waiting, "state": "pending", "machine": ""})
+            self._tasks[task] = freeze({**fields, "state": "pending", "machine": ""})
             self.queue.append(task)
-        detail = {**waiting, "tasks": job.tasks, "request": Frozen(job.request.named), **more}
-        self._record(time_us, "submit", job.user, detail)
+        detail = {**fields, "tasks": job.tasks, "request": Frozen(job.request.named), **more}
+        self._record_step(time_us, "submit", job.user, detail)
 
     def enqueue(self, task: str, job: Job) -> None:
         """Add a pending task to an existing job, for orchestrators that create tasks one by one.
         The next step shows it.
         """
-        waiting = {
+        fields = {
             "job": job.name,
             "user": job.user,
             "priority": job.priority,
             "request": job.request.named,
         }
-        self._tasks[task] = freeze({**waiting, "state": "pending", "machine": ""})
+        self._tasks[task] = freeze({**fields, "state": "pending", "machine": ""})
         self.queue.append(task)
-        self._ended_tasks = [gone for gone in self._ended_tasks if gone != task]
+        self._ended_tasks = [ended for ended in self._ended_tasks if ended != task]
 
     def withdraw(self, task: str) -> None:
         """Remove a pending task; the next step shows the change."""
@@ -106,43 +107,43 @@ class Scribe:
         """Place a task on a machine."""
         placed = self.cluster.place(task, job, machine)
         self.queue.remove(task)
-        self._change(task, state="running", machine=machine)
-        self._redraw(machine)
-        self._record(time_us, "place", self.actor, {"task": task, "machine": machine, **more})
+        self._update_task(task, state="running", machine=machine)
+        self._refresh_machine(machine)
+        self._record_step(time_us, "place", self.actor, {"task": task, "machine": machine, **more})
         return placed
 
     def refuse(self, time_us: int, task: str, reasons: Mapping[str, int], **more: Any) -> None:
         """Record that no machine can run this task now."""
-        self._record(
+        self._record_step(
             time_us, "refuse", self.actor, {"task": task, "reasons": Frozen(reasons), **more}
         )
 
     def preempt(self, time_us: int, task: str, *, by: str) -> Placed:
         """Preempt a task for a higher-priority task; the preempted task becomes pending again."""
-        placed = self._take_off(task, state="pending")
+        placed = self._remove_from_machine(task, state="pending")
         self.queue.append(task)
-        self._record(
+        self._record_step(
             time_us, "preempt", self.actor, {"task": task, "machine": placed.machine, "by": by}
         )
         return placed
 
     def finish(self, time_us: int, task: str) -> Placed:
         """Finish a task."""
-        return self._end(time_us, task, "finish")
+        return self._end_task(time_us, task, "finish")
 
     def delete(self, time_us: int, task: str) -> Placed:
         """Delete a running task without replacing it."""
-        return self._end(time_us, task, "delete")
+        return self._end_task(time_us, task, "delete")
 
     def fail(self, time_us: int, task: str) -> Placed:
         """Record that a task crashed; the task becomes pending again."""
-        return self._lose_one(time_us, task, "fail")
+        return self._requeue_task(time_us, task, "fail")
 
     def lose(self, time_us: int, task: str, **more: Any) -> Placed:
         """Record that a single task was lost although its machine is up, because the machine failed
         and restarted before the manager noticed. `since_us` is the time of the failure.
         """
-        return self._lose_one(time_us, task, "lost", **more)
+        return self._requeue_task(time_us, task, "lost", **more)
 
     def machine_down(
         self, time_us: int, machine: str, *, requeue: bool = True, **more: Any
@@ -154,12 +155,12 @@ class Scribe:
         """
         lost = self.cluster.lose(machine)
         for placed in lost:
-            self._change(placed.task, state="pending" if requeue else "finished", machine="")
+            self._update_task(placed.task, state="pending" if requeue else "finished", machine="")
         self.queue.extend(placed.task for placed in lost if requeue)
-        self._redraw(machine)
-        self._record(time_us, "machine_down", machine, more)
+        self._refresh_machine(machine)
+        self._record_step(time_us, "machine_down", machine, more)
         for placed in lost:
-            self._record(
+            self._record_step(
                 time_us, "lost", machine, {"task": placed.task, "machine": machine, **more}
             )
         self._ended_tasks.extend(placed.task for placed in lost if not requeue)
@@ -168,12 +169,12 @@ class Scribe:
     def machine_up(self, time_us: int, machine: str) -> None:
         """Bring a machine back up, without tasks."""
         self.cluster.return_(machine)
-        self._redraw(machine)
-        self._record(time_us, "machine_up", machine, {})
+        self._refresh_machine(machine)
+        self._record_step(time_us, "machine_up", machine, {})
 
     def note(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         """Record one of the manager's own steps, with the same kind of frame."""
-        self._record(time_us, kind, actor, detail)
+        self._record_step(time_us, kind, actor, detail)
 
     def frame(self) -> Frozen:
         """Build the frame of the current state."""
@@ -185,7 +186,7 @@ class Scribe:
             more=self.more,
         )
 
-    def _record(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
+    def _record_step(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         for task in self._ended_tasks:
             self._tasks.pop(task, None)
         self._ended_tasks.clear()
@@ -194,32 +195,34 @@ class Scribe:
         )
         self._verdicts = None
 
-    def _end(self, time_us: int, task: str, kind: str) -> Placed:
-        placed = self._take_off(task, state="finished")
-        self._record(time_us, kind, placed.machine, {"task": task, "machine": placed.machine})
+    def _end_task(self, time_us: int, task: str, kind: str) -> Placed:
+        placed = self._remove_from_machine(task, state="finished")
+        self._record_step(time_us, kind, placed.machine, {"task": task, "machine": placed.machine})
         self._ended_tasks.append(task)
         return placed
 
-    def _lose_one(self, time_us: int, task: str, kind: str, **more: Any) -> Placed:
-        placed = self._take_off(task, state="pending")
+    def _requeue_task(self, time_us: int, task: str, kind: str, **more: Any) -> Placed:
+        placed = self._remove_from_machine(task, state="pending")
         self.queue.append(task)
-        self._record(
+        self._record_step(
             time_us, kind, placed.machine, {"task": task, "machine": placed.machine, **more}
         )
         return placed
 
-    def _take_off(self, task: str, *, state: str) -> Placed:
+    def _remove_from_machine(self, task: str, *, state: str) -> Placed:
         placed = self.cluster.remove(task)
-        self._change(task, state=state, machine="")
-        self._redraw(placed.machine)
+        self._update_task(task, state=state, machine="")
+        self._refresh_machine(placed.machine)
         return placed
 
-    def _change(self, task: str, *, state: str, machine: str) -> None:
+    def _update_task(self, task: str, *, state: str, machine: str) -> None:
         self._tasks[task] = self._tasks[task].evolve(state=state, machine=machine)
 
-    def _redraw(self, machine: str) -> None:
+    def _refresh_machine(self, machine: str) -> None:
         if self.recorder.frames:
-            self._machines[machine] = _machine(self.cluster, self.cluster.machines[machine])
+            self._machines[machine] = _build_machine_frame(
+                self.cluster, self.cluster.machines[machine]
+            )
 
 
 def parameters_of(workload: Workload, **more: Any) -> Frozen:
@@ -230,7 +233,7 @@ def parameters_of(workload: Workload, **more: Any) -> Frozen:
         machine.name: {"capacity": machine.capacity.named, "attributes": dict(machine.attributes)}
         for machine in workload.machines
     }
-    jobs = {job.name: _job(job) for job in workload.jobs}
+    jobs = {job.name: _serialize_job(job) for job in workload.jobs}
     frozen: Frozen = freeze({"machines": machines, "jobs": jobs, **more})
     return frozen
 
@@ -241,14 +244,14 @@ def reasons_of(verdicts: Iterable[str]) -> Frozen:
     >>> reasons_of(["too little cpu", "", "too little cpu"])
     Frozen(too little cpu=2)
     """
-    counted: dict[str, int] = {}
+    counts: dict[str, int] = {}
     for reason in verdicts:
         if reason:
-            counted[reason] = counted.get(reason, 0) + 1
-    return Frozen(counted)
+            counts[reason] = counts.get(reason, 0) + 1
+    return Frozen(counts)
 
 
-def _machine(cluster: Cluster, machine: Machine) -> Frozen:
+def _build_machine_frame(cluster: Cluster, machine: Machine) -> Frozen:
     tasks = tuple(placed.task for placed in cluster.on(machine.name))
     return Frozen(
         capacity=Frozen(machine.capacity.named),
@@ -259,7 +262,7 @@ def _machine(cluster: Cluster, machine: Machine) -> Frozen:
     )
 
 
-def _job(job: Job) -> dict[str, Any]:
+def _serialize_job(job: Job) -> dict[str, Any]:
     return {
         "user": job.user,
         "priority": job.priority,

@@ -17,14 +17,14 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "place", "master", Frozen(task="web/0", machine="m1"), None)).en
     '**web/0 runs on m1.**'
     """
-    say = SENTENCES.get(step.kind)
-    if say:
-        return say(step.detail, step.actor)
+    describe = SENTENCES.get(step.kind)
+    if describe:
+        return describe(step.detail, step.actor)
     heading = f"**{step.kind.replace('_', ' ')}**"
     return Words(heading, heading)
 
 
-def _submit(detail: Frozen, _: str) -> Words:
+def _describe_submission(detail: Frozen, _: str) -> Words:
     tasks = "one task" if detail.tasks == 1 else f"{detail.tasks} tasks"
     user = detail.user
     job = detail.job
@@ -34,17 +34,17 @@ def _submit(detail: Frozen, _: str) -> Words:
     )
 
 
-def _place(detail: Frozen, _: str) -> Words:
-    why = detail.get("why", Words("", ""))  # in a loaded run, a plain pair
-    english = f" {why[0]}" if why[0] else ""
-    chinese = f" {why[1]}" if why[1] else ""
+def _describe_placement(detail: Frozen, _: str) -> Words:
+    reason = detail.get("why", Words("", ""))  # in a loaded run, a plain pair
+    english = f" {reason[0]}" if reason[0] else ""
+    chinese = f" {reason[1]}" if reason[1] else ""
     return Words(
         f"**{detail.task} runs on {detail.machine}.**{english}",
         f"**{detail.task} 在 {detail.machine} 上运行。**{chinese}",
     )
 
 
-def _refuse(detail: Frozen, _: str) -> Words:
+def _describe_refusal(detail: Frozen, _: str) -> Words:
     counts = [(reason_words(reason), count) for reason, count in detail.reasons.items()]
     english = ", ".join(f"{count} × {reason.en}" for reason, count in counts) or "no machine is up"
     chinese = "，".join(f"{reason.zh} × {count}" for reason, count in counts) or "没有机器在线"
@@ -53,7 +53,7 @@ def _refuse(detail: Frozen, _: str) -> Words:
     )
 
 
-def _preempt(detail: Frozen, _: str) -> Words:
+def _describe_preemption(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} is preempted on {detail.machine}** to make room for {detail.by}, which"
         " has a higher priority. It is pending again.",
@@ -62,46 +62,47 @@ def _preempt(detail: Frozen, _: str) -> Words:
     )
 
 
-def _finish(detail: Frozen, _: str) -> Words:
+def _describe_completion(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} has finished;** its resources on {detail.machine} are free.",
         f"**{detail.task} 已完成，** {detail.machine} 上的资源被释放。",
     )
 
 
-def _delete(detail: Frozen, _: str) -> Words:
-    where = (
+def _describe_deletion(detail: Frozen, _: str) -> Words:
+    freed_note = (
         Words(f"; its resources on {detail.machine} are free", f"，{detail.machine} 上的资源被释放")
         if detail.machine
         else Words("", "")
     )
     return Words(
-        f"**{detail.task} is deleted**{where.en}.", f"**{detail.task} 被删除**{where.zh}。"
+        f"**{detail.task} is deleted**{freed_note.en}.",
+        f"**{detail.task} 被删除**{freed_note.zh}。",
     )
 
 
-def _fail(detail: Frozen, _: str) -> Words:
+def _describe_crash(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} has crashed on {detail.machine}** and waits to be restarted.",
         f"**{detail.task} 在 {detail.machine} 上崩溃，** 等待重新启动。",
     )
 
 
-def _lost(detail: Frozen, _: str) -> Words:
+def _describe_loss(detail: Frozen, _: str) -> Words:
     return Words(
         f"**{detail.task} was lost with {detail.machine}.**",
         f"**{detail.task} 随 {detail.machine} 一起丢失。**",
     )
 
 
-def _down(_: Frozen, actor: str) -> Words:
+def _describe_machine_down(_: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} fails,** and so does everything on it.",
         f"**{actor} 失效，** 上面的一切也随之失效。",
     )
 
 
-def _up(_: Frozen, actor: str) -> Words:
+def _describe_machine_up(_: Frozen, actor: str) -> Words:
     return Words(f"**{actor} is back up,** without tasks.", f"**{actor} 恢复，** 上面没有任务。")
 
 
@@ -111,16 +112,16 @@ def _describe_no_effect(detail: Frozen, _: str) -> Words:
 
 SENTENCES: dict[str, Say] = {
     "no_effect": _describe_no_effect,
-    "submit": _submit,
-    "place": _place,
-    "refuse": _refuse,
-    "preempt": _preempt,
-    "finish": _finish,
-    "delete": _delete,
-    "fail": _fail,
-    "lost": _lost,
-    "machine_down": _down,
-    "machine_up": _up,
+    "submit": _describe_submission,
+    "place": _describe_placement,
+    "refuse": _describe_refusal,
+    "preempt": _describe_preemption,
+    "finish": _describe_completion,
+    "delete": _describe_deletion,
+    "fail": _describe_crash,
+    "lost": _describe_loss,
+    "machine_down": _describe_machine_down,
+    "machine_up": _describe_machine_up,
 }
 """Kind of step → function that returns the caption. The film of a manager adds captions for the
 manager's own steps.

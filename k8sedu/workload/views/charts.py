@@ -94,7 +94,7 @@ def used_over_time(trace: Trace, resource: str) -> list[tuple[int, float]]:
 def _sum_requests(trace: Trace, steps: Iterable[Step], resource: str) -> list[tuple[int, float]]:
     jobs = trace.parameters.jobs
     machines = trace.parameters.machines
-    whole = sum(machine.capacity.get(resource, 0) for machine in machines.values()) or 1
+    capacity = sum(machine.capacity.get(resource, 0) for machine in machines.values()) or 1
     used = 0
     running = set[str]()
     points = [(0, 0.0)]
@@ -110,8 +110,8 @@ def _sum_requests(trace: Trace, steps: Iterable[Step], resource: str) -> list[tu
         else:
             continue
         used += sign * jobs[task.rpartition("/")[0]].request.get(resource, 0)
-        points.append((step.time_us, used / whole))
-    return [*points, (trace.duration_us, used / whole)]
+        points.append((step.time_us, used / capacity))
+    return [*points, (trace.duration_us, used / capacity)]
 
 
 def wait_cdf(
@@ -137,20 +137,20 @@ def wait_cdf(
     longest = max([1.0, *(wait for trace in traces.values() for wait in waits(trace, priority)[0])])
     with charts.style(theme):
         for number, (name, trace) in enumerate(traces.items()):
-            wait_list, asked = waits(trace, priority)
-            shade = colour(SHADES[number % len(SHADES)], theme)
-            heights = [100 * (index + 1) / max(asked, 1) for index in range(len(wait_list))]
+            waits_ms, task_count = waits(trace, priority)
+            color = colour(SHADES[number % len(SHADES)], theme)
+            heights = [100 * (index + 1) / max(task_count, 1) for index in range(len(waits_ms))]
             ax.step(
-                [0, *wait_list, longest * 1.02],
+                [0, *waits_ms, longest * 1.02],
                 [0, *heights, heights[-1] if heights else 0],
                 where="post",
-                color=shade,
+                color=color,
             )
             ax.text(
                 longest * 1.03,
                 heights[-1] if heights else 0,
                 name,
-                color=shade,
+                color=color,
                 va="center",
                 fontsize=charts.scale_pt(10),
             )
@@ -165,16 +165,20 @@ def waits(trace: Trace, priority: int | None = None) -> tuple[list[float], int]:
     """
     jobs = trace.parameters.jobs
     submitted = dict[str, int]()
-    first = dict[str, float]()
+    first_waits = dict[str, float]()
     for step in trace:
         if step.kind == "submit":
             submitted[step.detail.job] = step.detail.get("arrived_us", step.time_us)
-        elif step.kind == "place" and step.detail.task not in first:
+        elif step.kind == "place" and step.detail.task not in first_waits:
             job = step.detail.task.rpartition("/")[0]
-            first[step.detail.task] = (step.time_us - submitted[job]) / 1000
-    wanted = [name for name in submitted if priority is None or jobs[name].priority == priority]
-    sorted_waits = sorted(wait for task, wait in first.items() if task.rpartition("/")[0] in wanted)
-    return sorted_waits, sum(jobs[name].tasks for name in wanted)
+            first_waits[step.detail.task] = (step.time_us - submitted[job]) / 1000
+    selected_jobs = [
+        name for name in submitted if priority is None or jobs[name].priority == priority
+    ]
+    sorted_waits = sorted(
+        wait for task, wait in first_waits.items() if task.rpartition("/")[0] in selected_jobs
+    )
+    return sorted_waits, sum(jobs[name].tasks for name in selected_jobs)
 
 
 def outcome_table(runs: Mapping[str, Trace | Outcome]) -> pd.DataFrame:
@@ -183,30 +187,30 @@ def outcome_table(runs: Mapping[str, Trace | Outcome]) -> pd.DataFrame:
     """
     return pd.DataFrame(
         {
-            name: _column(run if isinstance(run, Outcome) else outcome(run))
+            name: _tabulate_outcome(run if isinstance(run, Outcome) else outcome(run))
             for name, run in runs.items()
         }
     )
 
 
-def _column(met: Outcome) -> dict[str, float]:
+def _tabulate_outcome(results: Outcome) -> dict[str, float]:
     column: dict[str, float] = defaultdict(float)
     for name in NAMES:
-        if name in met.utilisation:
-            column[f"{name} used (%)"] = round(100 * met.utilisation[name], 1)
-            column[f"{name} stranded (%)"] = round(100 * met.stranded[name], 1)
-    for priority in sorted(met.wait_ms, reverse=True):
-        column[f"wait, priority {priority} (ms)"] = round(met.wait_ms[priority], 1)
+        if name in results.utilisation:
+            column[f"{name} used (%)"] = round(100 * results.utilisation[name], 1)
+            column[f"{name} stranded (%)"] = round(100 * results.stranded[name], 1)
+    for priority in sorted(results.wait_ms, reverse=True):
+        column[f"wait, priority {priority} (ms)"] = round(results.wait_ms[priority], 1)
     column |= {
-        "placed": met.placed,
-        "pending": met.pending,
-        "finished": met.finished,
-        "preemptions": met.preemptions,
+        "placed": results.placed,
+        "pending": results.pending,
+        "finished": results.finished,
+        "preemptions": results.preemptions,
     }
     column |= {
-        "lost": met.lost,
-        "recovered": met.recovered,
-        "recovery (ms)": round(met.recovery_ms, 1),
-        "fairness": round(met.fairness, 3),
+        "lost": results.lost,
+        "recovered": results.recovered,
+        "recovery (ms)": round(results.recovery_ms, 1),
+        "fairness": round(results.fairness, 3),
     }
     return dict(column)
