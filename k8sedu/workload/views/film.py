@@ -127,11 +127,9 @@ def _ghost(step: Step, before: Mapping[str, Columns]) -> Ghost | None:
     task = step.detail.task
     columns = before[step.detail.machine]
     spans = {key: column[task] for key, column in columns.items() if task in column}
-    return (
-        Ghost(task, step.detail.machine, spans, icon=GONE[step.kind])
-        if len(spans) == len(columns)
-        else None
-    )
+    if len(spans) != len(columns):
+        return None
+    return Ghost(task, step.detail.machine, spans, icon=GONE[step.kind])
 
 
 GONE = {"preempt": "swap", "fail": "cross"}
@@ -165,14 +163,16 @@ def _legend(trace: Trace, colour: Meaning) -> tuple[Legend, ...]:
     named = [
         Legend(text, role=role) for role, text in meanings(trace.parameters.jobs, colour).items()
     ]
-    return (
-        *named,
-        Legend(Words("free part of this resource", "该资源的空闲部分"), role="grey", hollow=True),
-        Legend(
-            Words("why this machine was rejected", "这台机器为何被排除"),
-            icon="cross",
-            role="vermillion",
-        ),
-        Legend(Words("the chosen machine", "被选中的机器"), icon="check", role="green"),
-        Legend(Words("just preempted", "刚刚被抢占"), icon="swap", role="vermillion"),
-    )
+    return (*named, *_SYMBOL_LEGEND)
+
+
+_SYMBOL_LEGEND = (
+    Legend(Words("free part of this resource", "该资源的空闲部分"), role="grey", hollow=True),
+    Legend(
+        Words("why this machine was rejected", "这台机器为何被排除"),
+        icon="cross",
+        role="vermillion",
+    ),
+    Legend(Words("the chosen machine", "被选中的机器"), icon="check", role="green"),
+    Legend(Words("just preempted", "刚刚被抢占"), icon="swap", role="vermillion"),
+)

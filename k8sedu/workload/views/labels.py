@@ -20,13 +20,10 @@ def name_ends(ax: Axes, ends: Ends, *, theme: Theme = "light", size: float = 10)
 
     Call this function after the limits of the axes are set.
     """
-    heights = spread(
-        [y for _, y, _ in ends.values()],
-        apart=_apart(ax, size),
-        low=ax.get_ylim()[0],
-        high=ax.get_ylim()[1],
-    )
-    margin = 0.012 * (ax.get_xlim()[1] - ax.get_xlim()[0])
+    bottom, top = ax.get_ylim()
+    left, right = ax.get_xlim()
+    heights = spread([y for _, y, _ in ends.values()], apart=_apart(ax, size), low=bottom, high=top)
+    margin = 0.012 * (right - left)
     for (name, (x, _, role)), height in zip(ends.items(), heights, strict=True):
         ax.text(x + margin, height, name, color=colour(role, theme), va="center", fontsize=size)
 
@@ -47,13 +44,16 @@ def spread(heights: list[float], *, apart: float, low: float, high: float) -> li
         middle = sum(heights[place] for place in cluster) / len(cluster)
         return max(min(middle - height / 2, high - height), low)
 
+    def overlaps(lower: list[int], upper: list[int]) -> bool:
+        return bottom(lower) + apart * len(lower) > bottom(upper)
+
+    # From the bottom up, labels that would overlap merge into a cluster that moves as a whole.
     clusters: list[list[int]] = []
     for place in sorted(range(len(heights)), key=lambda place: heights[place]):
-        clusters.append([place])
-        while len(clusters) > 1 and bottom(clusters[-2]) + apart * len(clusters[-2]) > bottom(
-            clusters[-1]
-        ):
-            clusters[-2:] = [clusters[-2] + clusters[-1]]
+        newest = [place]
+        while clusters and overlaps(clusters[-1], newest):
+            newest = clusters.pop() + newest
+        clusters.append(newest)
     placed = {
         place: bottom(cluster) + number * apart
         for cluster in clusters
@@ -66,4 +66,6 @@ def _apart(ax: Axes, size: float) -> float:
     """Return the height of a line of text, in the units of the chart."""
     figure = ax.get_figure(root=True)
     inches = ax.bbox.height / figure.dpi if figure else 3.0
-    return size * 1.3 / 72 / max(inches, 0.5) * (ax.get_ylim()[1] - ax.get_ylim()[0])
+    line_inches = size * 1.3 / 72  # a line is 1.3 times the font size, which is in points
+    bottom, top = ax.get_ylim()
+    return line_inches / max(inches, 0.5) * (top - bottom)

@@ -40,6 +40,17 @@ LINE = 36.0
 HEAD = 44.0
 JOB_ROOM = 130.0
 """The width of a job's label, which shares the narrowest block with a count."""
+_FONT_SIZE = 28
+_QUEUE_X = 30
+_QUEUE_TOP = TOP + 48
+_QUEUE_PITCH = 46
+_QUEUE_BLOCK_SIZE = 190.0, 40.0
+_MAX_QUEUED_JOBS = 9
+_COLUMN_GAP = 16
+_ROW_GAP = 20
+_BLOCK_GAP = 4
+_PADDING = 6
+"""Between the edge of a machine and its blocks."""
 
 
 def schedule_lecture(
@@ -74,19 +85,24 @@ def _picture(step: Step, colours: Mapping[str, str], labels: Labels) -> Iterator
     names = list(frame["machines"])
     shown = names[:MOST]
     rows = 1 if len(shown) <= IN_ROW else 2
-    columns = -(-len(shown) // rows) if shown else 1
+    columns = -(-len(shown) // rows) if shown else 1  # rounded up
     w = (RIGHT - LEFT) / columns
     h = (BOTTOM - TOP) / rows
     for number, name in enumerate(shown):
         row, column = divmod(number, columns)
-        box = (LEFT + column * w + 8, TOP + row * h + 4, w - 16, h - 20)
+        box = (
+            LEFT + column * w + _COLUMN_GAP / 2,
+            TOP + row * h + 4,
+            w - _COLUMN_GAP,
+            h - _ROW_GAP,
+        )
         if name in (step.detail.get("machine"), step.detail.get("node"), step.actor):
             yield halo_box(f"halo/{name}", box, "orange")
         yield from _machine(name, frame, box, colours, labels)
     if len(names) > MOST:
         more = len(names) - MOST
         text = Words(f"and {plural(more, 'more machine')}", f"另有 {more} 台机器")
-        yield muted_text("more", 30, BOTTOM - 14, text, size=SMALLEST)
+        yield muted_text("more", _QUEUE_X, BOTTOM - 14, text, size=SMALLEST)
 
 
 def _jobs(frame: Frozen, tasks: Sequence[str]) -> list[tuple[str, int]]:
@@ -107,14 +123,16 @@ def named(job: str, count: int) -> str:
 def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     """Draw the waiting jobs in the order of the queue."""
     waiting = Words(f"waiting: {len(frame['queue'])}", f"等待：{len(frame['queue'])}")
-    yield bold_text("queue", 30, TOP + 20, waiting, size=28)
+    yield bold_text("queue", _QUEUE_X, TOP + 20, waiting, size=_FONT_SIZE)
     jobs = _jobs(frame, frame["queue"])
-    for number, (job, count) in enumerate(jobs[:9]):
-        place = (30.0, TOP + 48 + 46 * number, 190.0, 40.0)
+    for number, (job, count) in enumerate(jobs[:_MAX_QUEUED_JOBS]):
+        place = (float(_QUEUE_X), _QUEUE_TOP + _QUEUE_PITCH * number, *_QUEUE_BLOCK_SIZE)
         yield block(f"queue/{job}", place, named(labels[job], count), colours.get(job, "grey"))
-    if len(jobs) > 9:
-        more = Words(f"+{len(jobs) - 9} more", f"另有 {len(jobs) - 9} 个")
-        yield body_text("queue/more", 30, TOP + 48 + 46 * 9 + 14, more, size=28)
+    hidden = len(jobs) - _MAX_QUEUED_JOBS
+    if hidden > 0:
+        more = Words(f"+{hidden} more", f"另有 {hidden} 个")
+        queue_bottom = _QUEUE_TOP + _QUEUE_PITCH * _MAX_QUEUED_JOBS
+        yield body_text("queue/more", _QUEUE_X, queue_bottom + 14, more, size=_FONT_SIZE)
 
 
 def _machine(
@@ -144,9 +162,9 @@ def _machine(
     yield Label(
         f"machine/{name}/name",
         x + w / 2,
-        y + 22,
+        y + HEAD / 2,
         labels[name],
-        size=28,
+        size=_FONT_SIZE,
         weight=600,
         label=labels.tooltip(name),
     )
@@ -154,24 +172,20 @@ def _machine(
         yield Icon(f"machine/{name}/down", x + w / 2, y + h / 2 + 10, "cross", size=70, fill="bad")
         return
     jobs = _jobs(frame, machine["tasks"])
-    room = h - HEAD - 6
+    room = h - HEAD - _PADDING
     fitting = int(room // LINE)
     if len(jobs) > fitting:
+        # The last block only counts the remaining tasks.
         rest = sum(count for _, count in jobs[fitting - 1 :])
         jobs = [*jobs[: fitting - 1], (f"+ {rest}", 1)]
-    used = max(
-        (
-            used / machine["capacity"][key]
-            for key, used in machine["used"].items()
-            if machine["capacity"].get(key)
-        ),
-        default=0.0,
-    )
-    high = max(LINE, min(1.0, used) * room / max(len(jobs), 1))
+    capacity = machine["capacity"]
+    shares = (used / capacity[key] for key, used in machine["used"].items() if capacity.get(key))
+    dominant_share = max(shares, default=0.0)
+    high = max(LINE, min(1.0, dominant_share) * room / max(len(jobs), 1))
     high = min(high, room / max(len(jobs), 1))
-    floor = y + h - 6
+    floor = y + h - _PADDING
     for job, count in jobs:
         floor -= high
-        place = (x + 6, floor, w - 12, high - 4)
+        place = (x + _PADDING, floor, w - 2 * _PADDING, high - _BLOCK_GAP)
         role = colours.get(job, "grey")
         yield block(f"block/{name}/{job}", place, named(labels[job], count), role)

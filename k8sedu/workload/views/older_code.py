@@ -62,10 +62,10 @@ def draw_victims(own: str, tasks: tuple[Task, ...], layout: Layout, y: float) ->
     lines = [(task.name, task.tag) for task in tasks]
     about = separated(separated(line, both(DOT)) for line in lines)
     if not layout.has_terms:
-        # A phone has room only for the tags. The tasks stand in descending order.
+        # A phone has room only for the tags. The tasks are in descending order.
         tags = [
             separated((tag for _, tag in lines), both(", ")),
-            separated(("≤", lines[0][1]), both("")),
+            separated(("≤", tasks[0].tag), both("")),
         ]
         at = right, layout.bar_y + layout.bar_h / 2
         text = fitting(tags, (right - left + 8) / BOLD)

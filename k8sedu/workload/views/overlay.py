@@ -31,6 +31,8 @@ FOOT = 344.0
 """The vertical position of the footer's upper edge, in the scene's units."""
 
 ROWS_OF_QUEUE = 9
+_QUEUE_BOTTOM = FOOT - 70
+_HIDDEN_COUNT_Y = FOOT - 46
 
 Draw: TypeAlias = Callable[[Frozen], Iterable[Shape]]
 """The frame of a step → the shapes of the overlay."""
@@ -64,7 +66,7 @@ def with_foot(scene: Scene, frame: Frozen, draw: Draw) -> Scene:
     hidden = len(frame.queue) - ROWS_OF_QUEUE
     if hidden > 0:
         text = Words(f"and {hidden} more", f"还有 {hidden} 个")
-        kept.append(muted_text("queue/more", 16, FOOT - 46, text, size=LETTERS))
+        kept.append(muted_text("queue/more", 16, _HIDDEN_COUNT_Y, text, size=LETTERS))
     return replace(scene, shapes=(*kept, *draw(frame)))
 
 
@@ -83,4 +85,4 @@ def _is_in_the_way(shape: Shape) -> bool:
     in_queue = (
         shape.id.startswith(("task/", "queue/")) and getattr(shape, "x", 999) < QUEUE_WIDTH + 10
     )
-    return bool(in_queue and getattr(shape, "y", 0) > FOOT - 70)
+    return bool(in_queue and getattr(shape, "y", 0) > _QUEUE_BOTTOM)

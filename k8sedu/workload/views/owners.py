@@ -11,7 +11,7 @@ from k8sedu.trace import Frozen
 COLORS = ("blue", "purple", "green", "sky", "yellow", "grey")
 """Orange is for the Pod that acts, and vermillion for failures."""
 SHOP_COLORS = {"web": "blue", "report": "purple", "db": "green", "cart": "yellow"}
-"""The programs of the course's shop, which a reader follows from picture to picture."""
+"""The applications of the course's shop, which keep their colors from picture to picture."""
 
 
 def name_group(name: str, owner: str, labels: Mapping[str, str]) -> str:

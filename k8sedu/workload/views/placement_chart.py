@@ -93,6 +93,9 @@ HIGHEST_FOR_LANES_IN = 11
 CROWDED = (HIGHEST_IN - MARGINS_IN) / ROW_IN
 """With more rows, the bars become too low for their names, and are grouped."""
 BAR_LABELS_PT = (110, 60)
+_HALF_BAR = 0.44
+"""Half the height of a bar, in rows."""
+_LABEL_INSET_PT = 5
 
 
 class Coloring(NamedTuple):
@@ -269,9 +272,13 @@ def _limit_height_in(height_in: float) -> float:
 
 def _choose_height_in(edges: Sequence[float]) -> float:
     rows = edges[-1]
-    named = LEAST_ROW_IN * rows if rows <= _count_named_rows(None) else LEAST_LANE_IN * len(edges)
-    usual = min(MARGINS_IN + ROW_IN * rows, HIGHEST_IN)
-    return max(usual, min(MARGINS_IN + named, _limit_height_in(HIGHEST_FOR_LANES_IN)), LOWEST_IN)
+    if rows <= _count_named_rows(None):
+        for_names_in = LEAST_ROW_IN * rows
+    else:
+        for_names_in = LEAST_LANE_IN * len(edges)  # only the lanes get names
+    usual_in = min(MARGINS_IN + ROW_IN * rows, HIGHEST_IN)
+    legible_in = min(MARGINS_IN + for_names_in, _limit_height_in(HIGHEST_FOR_LANES_IN))
+    return max(usual_in, legible_in, LOWEST_IN)
 
 
 def _choose_colors(
@@ -305,6 +312,7 @@ def _color_by_priority(run: Trace, bars: Sequence[Bar], language: str | None) ->
     meanings: dict[str, str] = {}
     for priority, role in colors.items():
         sign = "≤ " if role == ROLES[-1] and len(priorities) > len(ROLES) else ""
+        # Only the first entry of the legend says "priority".
         meanings[role] = f"{sign}{priority}" if meanings else f"{word} {priority}"
     roles = [colors.get(jobs[bar.placement.job].priority, ROLES[-1]) for bar in bars]
     return Coloring(roles, meanings, HATCHES)
@@ -339,15 +347,18 @@ def _draw_lanes(
     ax.hlines(edges, 0, 1, transform=across, color=colour("line", theme), linewidth=0.8)
 
 
+def _list_corners(bar: Bar) -> list[tuple[float, float]]:
+    top = bar.y - _HALF_BAR
+    bottom = bar.y + _HALF_BAR
+    return [(bar.start_s, top), (bar.end_s, top), (bar.end_s, bottom), (bar.start_s, bottom)]
+
+
 def _draw_bars(
     ax: Axes, bars: list[Bar], coloring: Coloring, language: str | None, theme: Theme
 ) -> None:
     shades = {role: to_rgba(colour(role, theme), OPACITY) for role in coloring.meanings}
     faces = [shades[role] for role in coloring.roles]
-    boxes = [
-        [(start, y - 0.44), (end, y - 0.44), (end, y + 0.44), (start, y + 0.44)]
-        for start, end, _, _, y, _ in bars
-    ]
+    boxes = [_list_corners(bar) for bar in bars]
     paper = colour("paper", theme)
     edge_pt = min(_unit_pt(ax) / 6, 0.8)
     drawn = PolyCollection(
@@ -407,7 +418,7 @@ def _name_bars(ax: Axes, bars: Sequence[Bar], owners: Mapping[str, str]) -> None
     second_pt = ax.bbox.width * 72 / ax.figure.dpi / (right_s - left_s)
     for bar in bars:
         name = bar.name(owners)
-        start_s = max(bar.start_s, left_s) + 5 / second_pt
+        start_s = max(bar.start_s, left_s) + _LABEL_INSET_PT / second_pt
         room_pt = (min(bar.end_s, right_s) - start_s) * second_pt
         texts = [bar.add_count(name), *(bar.add_count(labels[name]) for labels in shorter)]
         texts.append(bar.add_count("").strip())

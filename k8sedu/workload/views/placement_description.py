@@ -1,4 +1,4 @@
-"""The chart of placements in words: who is in each lane at which time.
+"""The chart of placements in words: which tasks are in each lane, and when.
 
 Left out: the marked faults, which `k8sedu.stage.plots.incidents` describes.
 """

@@ -13,6 +13,9 @@ IDLE = " "
 """The lane that stands for all machines without a task or a fault."""
 SIMULTANEOUS = 0.01
 """Times that differ by less than this share of the chart's period look the same."""
+_LANE_PADDING = 0.6
+"""The free space in a lane, in rows: half above its bars and half below."""
+_FIRST_ROW_CENTER = 0.8
 
 
 class Bar(NamedTuple):
@@ -101,7 +104,7 @@ def stack_bars(
             for bar in groups[owner]:
                 row = next((row for row in free_s if free_s[row] <= bar.start_s), len(free_s))
                 free_s[row] = bar.end_s
-                bars.append(bar._replace(y=edges[-1] + rows + row + 0.8))
+                bars.append(bar._replace(y=edges[-1] + rows + row + _FIRST_ROW_CENTER))
             rows += len(free_s)
-        edges.append(edges[-1] + max(rows, 1) + 0.6)
+        edges.append(edges[-1] + max(rows, 1) + _LANE_PADDING)
     return bars, edges

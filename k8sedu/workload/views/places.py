@@ -51,23 +51,23 @@ class Places:
     """
 
     def __init__(self) -> None:
-        self._seen: dict[str, tuple[str, ...]] = {}
+        self._last_tasks: dict[str, tuple[str, ...]] = {}
         self._columns: dict[str, dict[str, dict[str, Span]]] = {}
 
     def follow(self, frame: Frozen) -> Mapping[str, Columns]:
         """Return the places of all blocks in the next frame; unchanged machines cost nothing."""
         for name, machine in frame.machines.items():
-            if self._seen.get(name) is not machine.tasks:
-                self._seen[name] = machine.tasks
+            if self._last_tasks.get(name) is not machine.tasks:
+                self._last_tasks[name] = machine.tasks
                 self._columns[name] = {
                     key: self._column(name, key, frame) for key in machine.capacity
                 }
         return dict(self._columns)
 
-    def _column(self, name: str, key: str, frame: Frozen) -> dict[str, Span]:
+    def _column(self, name: str, resource: str, frame: Frozen) -> dict[str, Span]:
         machine = frame.machines[name]
-        whole = max(machine.capacity[key], machine.used.get(key, 0))
-        before = self._columns.get(name, {}).get(key, {})
+        whole = max(machine.capacity[resource], machine.used.get(resource, 0))
+        before = self._columns.get(name, {}).get(resource, {})
         kept = {
             task: span
             for task, span in before.items()
@@ -75,8 +75,9 @@ class Places:
         }
         for task in machine.tasks:
             if task not in kept:
-                size = frame.tasks[task].request.get(key, 0)
-                kept = _pushed_together(kept) if _hole(kept, size, whole) is None else kept
+                size = frame.tasks[task].request.get(resource, 0)
+                if _hole(kept, size, whole) is None:
+                    kept = _pushed_together(kept)
                 kept[task] = Span(_hole(kept, size, whole) or 0, size)
         return kept
 

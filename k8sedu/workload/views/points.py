@@ -1,4 +1,7 @@
-"""What the steps of any cluster manager are to the rule in `k8sedu.stage.animation.story`."""
+"""Choose the steps of a cluster manager's run that slides show, and describe how the run ends.
+
+Each kind of step gets a role, by which `k8sedu.stage.animation.story` ranks it.
+"""
 
 from __future__ import annotations
 
@@ -18,9 +21,10 @@ SLIDE_LETTERS = 130
 PAGE_LETTERS = 220
 """The room for the title and the caption with which a run ends."""
 NO_EFFECT = "no_effect"
-"""The kind of a step that stands for a line for which the run has recorded nothing."""
-FAULTS = frozenset(kind for kind, (what, _) in KINDS.items() if what != "leader")
+"""The kind of a placeholder step, for a script line that has caused no recorded step."""
+FAULTS = frozenset(kind for kind, (category, _) in KINDS.items() if category != "leader")
 LINES = FAULTS | {NO_EFFECT, "submit", "order", "node_join", "scale", "scorer"}
+"""The kinds of steps that a script line or a user causes directly."""
 LEADERS = frozenset({"become_leader", "master_elected", "master_ready", "manager_resigned"})
 OUTCOMES = frozenset(
     {"place", "refuse", "gate", "bind_failed", "reject_stale", "update_status"}
@@ -43,7 +47,7 @@ def find_role(kind: str) -> Role | None:
 
 
 def find_retries(events: Iterable[tuple[str, str]]) -> Iterator[int]:
-    """Yield the places of the events, each a kind and a task, that say again that a task waits.
+    """Yield the indexes of the (kind, task) events that only repeat that a task must wait.
 
     >>> list(find_retries([("refuse", "a"), ("refuse", "a"), ("place", "a"), ("refuse", "a")]))
     [1]
@@ -77,7 +81,7 @@ def steps_with_lines(trace: Trace) -> list[Step]:
     machines = trace.parameters.get("machines", ())
     for line in trace.parameters.get("faults", ()):
         at_us = Fault.parse(line).at_us
-        words = line.split()[2:]
+        words = line.split()[2:]  # after "at TIME"
         machine = next((word for word in words if word in machines), None)
         # A line may name a replica by its role, so only machines can be matched by name.
         if at_us >= trace.duration_us or any(
@@ -108,9 +112,10 @@ def describe_ending(
     frame = steps[-1].expect_frame()
     placed, waiting = placed_and_pending(frame)
     pending = len(waiting)
+    placed_subject = f"{plural(placed, noun.en)} {inflected(placed, 'is', 'are')}"
+    pending_subject = f"{pending} {inflected(pending, 'is', 'are')}" if pending else "none is"
     title = Words(
-        f"In the end, {plural(placed, noun.en)} {inflected(placed, 'is', 'are')} placed and"
-        f" {pending or 'none'} {inflected(pending or 1, 'is', 'are')} pending",
+        f"In the end, {placed_subject} placed and {pending_subject} pending",
         f"最终已放置{noun.zh} {placed} 个，等待中 {pending} 个",
     )
     return title, _find_obstacle(frame) or _explain_queue(steps, explain, letters - len(title.en))
@@ -153,7 +158,8 @@ def _find_obstacle(frame: Frozen) -> Words | None:
 
 
 def _explain_queue(steps: Sequence[Step], explain: Callable[[str], Words], letters: int) -> Words:
-    waiting = set(placed_and_pending(steps[-1].expect_frame())[1])
+    _, pending = placed_and_pending(steps[-1].expect_frame())
+    waiting = set(pending)
     if not waiting:
         return Words("The queue is empty.", "队列为空。")
     for step in reversed(steps):

@@ -41,6 +41,19 @@ TOP = 34.0
 GAP = 12.0
 LETTERS = 14.0
 MACHINES = 24
+_MARGIN = 8
+_TITLE_Y = 14
+_MAX_MACHINE_WIDTH = 236.0
+_MAX_MACHINE_HEIGHT = 420.0
+# Inside a machine's box:
+_PADDING = 10
+_NAME_Y = 15
+_COLUMN_HEADING_Y = 35
+_COLUMN_TOP = 46
+_COLUMN_GAP = 6
+_VERDICT_HEIGHT = 26
+_MIN_LABELED_HEIGHT = 16
+_MIN_BORDERED_HEIGHT = 5
 NAMES = {
     "cpu": Words("CPU", "CPU"),
     "memory": Words("memory", "内存"),
@@ -89,7 +102,7 @@ def schedule_scene(
     """Draw one moment of any manager's run.
 
     Args:
-        frame: as recorded by the scribe of `k8sedu.workload.sim`.
+        frame: as recorded by `k8sedu.workload.sim.Scribe`.
         colours: job → role of its tasks.
         caption: one sentence about the step.
         subtitle: shown beside the title.
@@ -115,11 +128,8 @@ def schedule_scene(
         machine = frame.machines[name]
         tasks = [frame.tasks[task] for task in machine.tasks]
         inputs = machine, tasks, box, places[name], _verdict(name, frame)
-        shapes.extend(
-            drawn.part(
-                name, inputs, _machine(name, frame, box, colours, places[name], labels=labels)
-            )
-        )
+        lazy_shapes = _machine(name, frame, box, colours, places[name], labels=labels)
+        shapes.extend(drawn.part(name, inputs, lazy_shapes))
     if ghost is not None and ghost.machine in boxes and frame.machines[ghost.machine].up:
         shapes.extend(_ghost(ghost, frame, boxes[ghost.machine], labels[ghost.task]))
     return Scene(
@@ -134,10 +144,15 @@ def schedule_scene(
 
 def machine_boxes(names: list[str]) -> dict[str, Box]:
     """Return the boxes of the machines: up to three rows of up to eight, as large as possible."""
-    rows = 1 if len(names) <= 5 else 2 if len(names) <= 12 else 3
-    columns = -(-len(names) // rows) if names else 1
-    w = min(236.0, (WIDTH - LEFT - 8 - GAP * (columns - 1)) / columns)
-    h = min(420.0, (HEIGHT - TOP - 8 - GAP * (rows - 1)) / rows)
+    if len(names) <= 5:
+        rows = 1
+    elif len(names) <= 12:
+        rows = 2
+    else:
+        rows = 3
+    columns = -(-len(names) // rows) if names else 1  # rounded up
+    w = min(_MAX_MACHINE_WIDTH, (WIDTH - LEFT - _MARGIN - GAP * (columns - 1)) / columns)
+    h = min(_MAX_MACHINE_HEIGHT, (HEIGHT - TOP - _MARGIN - GAP * (rows - 1)) / rows)
     return {
         name: Box(LEFT + (w + GAP) * (index % columns), TOP + (h + GAP) * (index // columns), w, h)
         for index, name in enumerate(names)
@@ -159,28 +174,26 @@ def label_tasks(names: Iterable[str], frame: Frozen) -> Labels:
         for name, box in boxes.items()
         for column in _column_boxes(frame.machines[name], box).values()
     ]
-    return label_replicas(
-        names, min([QUEUE_WIDTH - 50, *(each for each in rooms if each >= 50)]), LETTERS
-    )
+    usable_widths = [width for width in rooms if width >= 50]
+    return label_replicas(names, min([QUEUE_WIDTH - 50, *usable_widths]), LETTERS)
 
 
 def _title(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
     waiting = len(frame.queue)
-    yield bold_text(
-        "title/queue", 8, 14, Words(f"queue: {waiting}", f"队列：{waiting}"), size=LETTERS
-    )
+    queue_title = Words(f"queue: {waiting}", f"队列：{waiting}")
+    yield bold_text("title/queue", _MARGIN, _TITLE_Y, queue_title, size=LETTERS)
     up = sum(machine.up for machine in frame.machines.values())
     text = Words(
         f"machines: {up} of {len(frame.machines)} up",
         f"机器：{len(frame.machines)} 台中 {up} 台在线",
     )
-    yield bold_text("title/machines", LEFT, 14, text, size=LETTERS)
+    yield bold_text("title/machines", LEFT, _TITLE_Y, text, size=LETTERS)
     if hidden > 0:
         more = Words(
             f"{plural(hidden, 'more machine is', 'more machines are')} not drawn",
             f"另有 {hidden} 台机器未画出",
         )
-        yield muted_right("title/hidden", WIDTH - 8, 14, more, size=LETTERS)
+        yield muted_right("title/hidden", WIDTH - _MARGIN, _TITLE_Y, more, size=LETTERS)
 
 
 # -- the queue -------------------------------------------------------------------------------------
@@ -194,17 +207,16 @@ def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterato
         entry = frame.tasks[task]
         role = colours[entry.job]
         is_next = frame.verdicts and frame.verdicts.task == task
+        bounds = _MARGIN, TOP + QUEUE_ROW * place, QUEUE_WIDTH, QUEUE_ROW - 4
+        tooltip = Words(f"task {task}", f"任务 {task}")
         box = Rect(
             f"task/{task}",
-            8,
-            TOP + QUEUE_ROW * place,
-            QUEUE_WIDTH,
-            QUEUE_ROW - 4,
+            *bounds,
             r=4,
             fill=f"tint:{role}",
             stroke="ink" if is_next else role,
             width=2.5 if is_next else 1.5,
-            label=Words(f"task {task}", f"任务 {task}"),
+            label=tooltip,
             details=_task_details(task, entry),
             layer=2,
         )
@@ -259,29 +271,15 @@ def _machine(
     machine = frame.machines[name]
     own = f"machine/{name}"
     reason, score, chosen = _verdict(name, frame)
-    rect = Rect(
-        own,
-        *box,
-        r=8,
-        fill="card",
-        stroke="ink" if chosen else "line",
-        width=3 if chosen else 1.5,
-        dashed=not machine.up,
-        label=Words(f"machine {name}", f"机器 {name}"),
-        details=tuple(
-            (NAMES[key], f"{readable(key, machine.used.get(key, 0))} / {readable(key, whole)}")
-            for key, whole in machine.capacity.items()
-        ),
-        opacity=1.0 if machine.up else 0.6,
-    )
+    rect = _draw_machine_box(name, machine, box, is_chosen=chosen)
     machines = label_machines(tuple(frame.machines))
     label = machines[name]
-    rows = [TextRow("name", label, 15, left=10, weight=600, label=machines.tooltip(name))]
+    tooltip = machines.tooltip(name)
+    rows = [TextRow("name", label, _NAME_Y, left=_PADDING, weight=600, label=tooltip)]
     zone = machine.attributes.get("zone")
     if zone and text_width(f"{label} zone {zone}", LETTERS) + 32 <= box.w:
-        rows.append(
-            TextRow("zone", Words(f"zone {zone}", f"区 {zone}"), 15, right=10, fill="muted")
-        )
+        zone_text = Words(f"zone {zone}", f"区 {zone}")
+        rows.append(TextRow("zone", zone_text, _NAME_Y, right=_PADDING, fill="muted"))
     yield from named_box(rect, *rows, size=LETTERS)
     if not machine.up:
         at = box.middle, box.level
@@ -289,6 +287,26 @@ def _machine(
         return
     yield from _columns(name, frame, box, colours, columns, labels=labels, dimmed=bool(reason))
     yield from _verdict_line(name, box, reason, score, is_chosen=chosen)
+
+
+def _draw_machine_box(name: str, machine: Frozen, box: Box, *, is_chosen: bool) -> Rect:
+    usage = []
+    for resource, capacity in machine.capacity.items():
+        used = readable(resource, machine.used.get(resource, 0))
+        usage.append((NAMES[resource], f"{used} / {readable(resource, capacity)}"))
+    tooltip = Words(f"machine {name}", f"机器 {name}")
+    return Rect(
+        f"machine/{name}",
+        *box,
+        r=8,
+        fill="card",
+        stroke="ink" if is_chosen else "line",
+        width=3 if is_chosen else 1.5,
+        dashed=not machine.up,
+        label=tooltip,
+        details=tuple(usage),
+        opacity=1.0 if machine.up else 0.6,
+    )
 
 
 def _verdict(name: str, frame: Frozen) -> tuple[str, float | None, bool]:
@@ -305,21 +323,20 @@ def _verdict_line(
     name: str, box: Box, reason: str, score: float | None, *, is_chosen: bool
 ) -> Iterator[Shape]:
     y = box.y + box.h - 12
+    icon_x = box.x + 15
+    text_x = box.x + 26
+    max_width = box.w - 34
+    text_id = f"machine/{name}/verdict"
     if is_chosen:
-        yield Icon(f"machine/{name}/flag", box.x + 15, y, "check", size=13, fill="green", layer=4)
+        yield Icon(f"machine/{name}/flag", icon_x, y, "check", size=13, fill="green", layer=4)
     if reason:
-        yield Icon(
-            f"machine/{name}/out", box.x + 15, y, "cross", size=11, fill="vermillion", layer=4
-        )
-        reason_text = short_reason(reason)
-        text = fit(reason_text, box.w - 34, LETTERS)
-        yield muted_text(f"machine/{name}/verdict", box.x + 26, y, text, size=LETTERS, layer=4)
+        yield Icon(f"machine/{name}/out", icon_x, y, "cross", size=11, fill="vermillion", layer=4)
+        reason_text = fit(short_reason(reason), max_width, LETTERS)
+        yield muted_text(text_id, text_x, y, reason_text, size=LETTERS, layer=4)
     elif score is not None:
         weight = 600 if is_chosen else 400
-        shown = fit(f"{score:.4g}", box.w - 34, LETTERS)
-        yield body_text(
-            f"machine/{name}/verdict", box.x + 26, y, shown, size=LETTERS, weight=weight, layer=4
-        )
+        score_text = fit(f"{score:.4g}", max_width, LETTERS)
+        yield body_text(text_id, text_x, y, score_text, size=LETTERS, weight=weight, layer=4)
 
 
 def _columns(
@@ -339,7 +356,7 @@ def _columns(
         yield Label(
             f"machine/{name}/{key}",
             column.x + column.w / 2,
-            box.y + 35,
+            box.y + _COLUMN_HEADING_Y,
             head,
             size=LETTERS,
             fill="muted",
@@ -354,7 +371,7 @@ def _columns(
             id_ = f"task/{task}" if number == 0 else f"task/{task}/{key}"
             if place.h > 0:
                 yield _block(id_, task, entry, place, role=colours[entry.job], dimmed=dimmed)
-            if number == 0 and place.h >= 16:
+            if number == 0 and place.h >= _MIN_LABELED_HEIGHT:
                 yield from _name(task, place, labels, dimmed=dimmed)
 
 
@@ -367,10 +384,12 @@ def _head(key: str, room: float) -> Words:
 def _column_boxes(machine: Frozen, box: Box) -> dict[str, Box]:
     """Return resource → the box of its column inside a machine's box."""
     keys = list(machine.capacity)
-    w = (box.w - 20 - 6 * (len(keys) - 1)) / len(keys)
+    w = (box.w - 2 * _PADDING - _COLUMN_GAP * (len(keys) - 1)) / len(keys)
+    h = box.h - _COLUMN_TOP - _VERDICT_HEIGHT
+    left = box.x + _PADDING
+    top = box.y + _COLUMN_TOP
     return {
-        key: Box(box.x + 10 + (w + 6) * number, box.y + 46, w, box.h - 46 - 26)
-        for number, key in enumerate(keys)
+        key: Box(left + (w + _COLUMN_GAP) * number, top, w, h) for number, key in enumerate(keys)
     }
 
 
@@ -397,7 +416,7 @@ def _ghost(ghost: Ghost, frame: Frozen, box: Box, label: str) -> Iterator[Shape]
                 opacity=0.9,
                 layer=4,
             )
-        if number == 0 and place.h >= 16:
+        if number == 0 and place.h >= _MIN_LABELED_HEIGHT:
             middle = place.y + place.h / 2
             wide = text_width(label, LETTERS) <= place.w - 30
             x = place.x + (14 if wide else place.w / 2)
@@ -420,15 +439,17 @@ def _block(id_: str, task: str, entry: Frozen, box: Box, *, role: str, dimmed: b
     """Draw a task's block in one column. In the first column it has the same identity as the task's
     box in the queue. Thin blocks have no border.
     """
+    has_border = box.h >= _MIN_BORDERED_HEIGHT
+    tooltip = Words(f"task {task}", f"任务 {task}")
     return Rect(
         id_,
         *box,
-        r=2 if box.h >= 5 else 0,
+        r=2 if has_border else 0,
         fill=f"tint:{role}",
-        stroke=role if box.h >= 5 else "paper",
-        width=1.0 if box.h >= 5 else 0.5,
+        stroke=role if has_border else "paper",
+        width=1.0 if has_border else 0.5,
         opacity=0.45 if dimmed else 1.0,
-        label=Words(f"task {task}", f"任务 {task}"),
+        label=tooltip,
         details=_task_details(task, entry),
         layer=2,
     )

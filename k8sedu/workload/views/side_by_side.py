@@ -101,7 +101,8 @@ def utilisation_lines(
                 color=colour(role, theme),
                 linewidth=1.6,
             )
-            ends[label] = (end_us, 100 * points[-1][1], role)
+            _, last_share = points[-1]
+            ends[label] = (end_us, 100 * last_share, role)
         ax.set_ylim(0, 105)
     charts.time_axis(ax, start_us=0, end_us=end_us)
     mark(ax, _incidents(runs), theme=theme, language=language)
@@ -121,7 +122,7 @@ def _incidents(runs: Mapping[str, Trace]) -> list[Incident]:
                 text = Words(f"{label}: new leader", f"{label}：新领导者")
                 leaders.append(incident._replace(text=text))
             else:
-                faults.setdefault(incident[:2], incident)
+                faults.setdefault((incident.time_us, incident.what), incident)
     return [*faults.values(), *leaders]
 
 
@@ -152,15 +153,10 @@ def packing_chart(
     _refuse_none(runs)
     at_us = half_full_us(runs, resource) if at_ms is None else round(at_ms * 1000)
     name = RESOURCES[resource].in_(language)
-    ax = charts.axes(
-        ax,
-        title=Words(
-            f"{name} of each machine at {at_us / 1e6:.3g} s",
-            f"第 {at_us / 1e6:.3g} 秒各机器的 {name}",
-        ).in_(language),
-        x=Words("machines, fullest first", "机器（按占用从高到低）").in_(language),
-        theme=theme,
-    )
+    seconds = f"{at_us / 1e6:.3g}"
+    title = Words(f"{name} of each machine at {seconds} s", f"第 {seconds} 秒各机器的 {name}")
+    x_label = Words("machines, fullest first", "机器（按占用从高到低）")
+    ax = charts.axes(ax, title=title.in_(language), x=x_label.in_(language), theme=theme)
     with charts.style(theme):
         rows = list(zip(runs.items(), _roles(runs), strict=True))
         for number, ((label, trace), role) in enumerate(reversed(rows)):
@@ -217,16 +213,16 @@ def half_full_us(runs: Mapping[str, Trace], resource: str = "cpu") -> int:
     instants = [end_us * number // INSTANTS for number in range(INSTANTS + 1)]
     means = [0.0] * len(instants)
     for trace in runs.values():
-        points = used_over_time(trace, resource)
+        times_us, shares = zip(*used_over_time(trace, resource), strict=True)
         place = 0
         for number, instant in enumerate(instants):
-            while place + 1 < len(points) and points[place + 1][0] <= instant:
+            while place + 1 < len(times_us) and times_us[place + 1] <= instant:
                 place += 1
-            means[number] += points[place][1] / len(runs)
-    first = next((number for number, mean in enumerate(means) if mean >= HALF), None)
-    return instants[
-        first if first is not None else max(range(len(means)), key=lambda number: means[number])
-    ]
+            means[number] += shares[place] / len(runs)
+    for instant, mean in zip(instants, means, strict=True):
+        if mean >= HALF:
+            return instant
+    return instants[means.index(max(means))]
 
 
 def machine_shares(trace: Trace, at_us: int, resource: str) -> Iterator[float]:
@@ -273,29 +269,23 @@ def waits_by_priority(
         with charts.style(theme):
             _, row = plt.subplots(1, len(named), figsize=(3.7 * len(named), 3.8), squeeze=False)
         axes = list(row[0])
-    longest_s = max(
-        [
-            0.1,
-            *(
-                wait / 1000
-                for trace in runs.values()
-                for priority in named
-                for wait in waits(trace, priority)[0]
-            ),
-        ]
-    )
+    longest_s = _find_longest_wait_s(runs, named)
+    x_label = Words("waiting time (s)", "等待时间（秒）").in_(language)
     for number, (priority, ax) in enumerate(zip(named, axes, strict=True)):
-        charts.axes(
-            ax,
-            title=Words(
-                f"Mean wait at priority {priority}", f"优先级 {priority} 的等待（均值）"
-            ).in_(language),
-            x=Words("waiting time (s)", "等待时间（秒）").in_(language),
-            y=Words("share of tasks (%)", "任务占比（%）").in_(language) if number == 0 else "",
-            theme=theme,
-        )
+        title = Words(f"Mean wait at priority {priority}", f"优先级 {priority} 的等待（均值）")
+        y_label = Words("share of tasks (%)", "任务占比（%）").in_(language) if number == 0 else ""
+        charts.axes(ax, title=title.in_(language), x=x_label, y=y_label, theme=theme)
         _cdfs(ax, runs, priority, longest_s, theme)
     return list(axes)
+
+
+def _find_longest_wait_s(runs: Mapping[str, Trace], priorities: Sequence[int]) -> float:
+    waits_s = [0.1]  # the axis needs a length even if no task waits
+    for trace in runs.values():
+        for priority in priorities:
+            waits_ms, _ = waits(trace, priority)
+            waits_s += [wait / 1000 for wait in waits_ms]
+    return max(waits_s)
 
 
 def _cdfs(
@@ -316,7 +306,9 @@ def _cdfs(
                 linewidth=1.6,
             )
             mean = sum(wait_list) / len(wait_list) / 1000 if wait_list else 0.0
-            ends[f"{label}: {mean:.1f} s"] = (0.34 * longest_s, 7.5 * (len(runs) - len(ends)), role)
+            # Most lines end at 100 %, so the labels are stacked in the empty area below them.
+            label_y = 7.5 * (len(runs) - len(ends))
+            ends[f"{label}: {mean:.1f} s"] = (0.34 * longest_s, label_y, role)
         ax.set_ylim(0, 105)
         ax.set_xlim(-0.02 * longest_s, longest_s * 1.02)
     name_ends(ax, ends, theme=theme, size=9.5)

@@ -103,11 +103,10 @@ def fitting(wordings: Sequence[str | Words], room: float, size: float = 13) -> W
     >>> fitting(["scan/0 · batch", "scan/0"], 60).en
     'scan/0'
     """
-    chosen = [
-        next((text for text in texts if text_width(text, size) <= room), None)
-        or fit(texts[-1], room, size)
-        for texts in zip(*map(both, wordings), strict=True)
-    ]
+    chosen = []
+    for texts in zip(*map(both, wordings), strict=True):  # first English, then Chinese
+        first_fit = next((text for text in texts if text_width(text, size) <= room), None)
+        chosen.append(first_fit or fit(texts[-1], room, size))
     return Words(*chosen)
 
 

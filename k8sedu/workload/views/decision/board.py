@@ -69,7 +69,7 @@ class Verdict(NamedTuple):
 
 
 class Score(NamedTuple):
-    """The score of a machine. `terms` stand above the total, and `about` lists all of them."""
+    """The score of a machine. `terms` are drawn above the total, and `about` lists all of them."""
 
     total: str
     terms: tuple[tuple[str | Words, str], ...] = ()
@@ -120,7 +120,7 @@ class Hidden(NamedTuple):
 
 
 class Section(NamedTuple):
-    """A part of the queue, such as a priority band. A task's `tag` stands beside its name."""
+    """A part of the queue, such as a priority band. A task's `tag` is drawn beside its name."""
 
     title: Words
     role: str
@@ -154,7 +154,7 @@ class ZoneCount(NamedTuple):
 
 
 class Footnote(NamedTuple):
-    """Facts that belong to no node. `wordings` has their clauses, ever more grouped."""
+    """Facts that belong to no node. `wordings` has their clauses, from detailed to condensed."""
 
     topic: str
     heading: Words
@@ -204,7 +204,7 @@ Key: TypeAlias = tuple[tuple[KeyEntry, ...], ...]
 
 
 class Event(NamedTuple):
-    """A line of a run's history. If room is short, the lowest ranks get it."""
+    """A line of a run's history. If not all events fit, those with the lowest ranks are shown."""
 
     time_us: int
     rank: int
@@ -212,7 +212,7 @@ class Event(NamedTuple):
 
 
 class History(NamedTuple):
-    """Events in their order, and ever shorter sentences that stand for all faults among them."""
+    """Events in their order, and summaries of all faults among them, from longest to shortest."""
 
     events: tuple[Event, ...] = ()
     fault_summaries: tuple[Words, ...] = ()
@@ -276,9 +276,9 @@ class Board(NamedTuple):
 class Moment(NamedTuple):
     """A step of an animation. `title` says what has happened, and `caption` says why.
 
-    `step` is the number of the step in the trace. `role` is what the moment is to the rule in
-    `k8sedu.stage.animation.story`; by default, its kind decides. Any other moment with a `rank` is
-    a detail.
+    `step` is the number of the step in the trace. `role` decides whether slides show the moment
+    (see `k8sedu.stage.animation.story`); by default, it follows from the kind. Any other moment
+    with a `rank` is a detail.
     """
 
     time_us: int

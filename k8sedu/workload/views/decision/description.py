@@ -185,7 +185,7 @@ def _word_tasks(tasks: tuple[Task, ...], resources: tuple[str, ...]) -> Words:
     first = tasks[0]
     details = [first.tag, STATES.get(first.state, "")]
     if resources and any(first.request):
-        sentence = Words("{} each", "各 {}") if tasks[1:] else both("{}")
+        sentence = Words("{} each", "各 {}") if len(tasks) > 1 else both("{}")
         details.append(_word_amounts(sentence, resources, first.request))
     return _add_details(_list_names([task.name for task in tasks]), filter(None, details))
 
@@ -198,7 +198,7 @@ def _list_names(names: list[str]) -> Words:
     """
     job, _, first = names[0].rpartition("/")
     numbers = range(int(first), int(first) + len(names)) if first.isdecimal() else ()
-    if names[2:] and names == [f"{job}/{number}" for number in numbers]:
+    if len(names) > 2 and names == [f"{job}/{number}" for number in numbers]:
         return Words(f"{names[0]} to {names[-1]}", f"{names[0]} 至 {names[-1]}")
     return joined(names)
 

@@ -97,14 +97,14 @@ def _on_demand(
     *,
     choose_drawing: ChooseDrawing | None = None,
 ) -> FramesOnDemand:
-    def draw(drawing: DrawBoard, paper: Form, place: int) -> Frame:
-        each = moments[place]
+    def draw(drawing: DrawBoard, paper: Form, index: int) -> Frame:
+        each = moments[index]
         scene = drawing(each.board, paper, title=each.title, caption=each.caption, labels=labels)
-        return Frame(each.time_us, each.kind, each.actor, scene, is_key=place in keys)
+        return Frame(each.time_us, each.kind, each.actor, scene, is_key=index in keys)
 
-    def redraw(staging: Staging, place: int) -> Frame:
+    def redraw(staging: Staging, index: int) -> Frame:
         drawing = choose_drawing(staging.parts) if choose_drawing else draw_board
-        return draw(drawing, staging.form, place)
+        return draw(drawing, staging.form, index)
 
     return FramesOnDemand(
         [each.time_us for each in moments], partial(draw, draw_board, form), redraw

@@ -18,6 +18,9 @@ GAUGE_HEIGHT = 4
 PATTERN_HEIGHT = 4
 PATTERN_PITCH = 5
 SWATCH_WIDTH = 18
+_SWATCH_HEIGHT = 13
+_SWATCH_TO_TEXT = 4
+_ENTRY_PADDING = 16
 
 
 def draw_pattern(own: str, pattern: Pattern, x: float, bottom: float, wide: float) -> Path:
@@ -65,13 +68,14 @@ def draw_key(key: Key, left: float, top: float) -> Group:
         y = top + KEY_LINE * (number + 0.5) + 1
         for entry in line:
             own = f"key/{entry.text.en}"
-            high = GAUGE_HEIGHT if entry.fill in {RESERVATION, USAGE} else 13
+            high = GAUGE_HEIGHT if entry.fill in {RESERVATION, USAGE} else _SWATCH_HEIGHT
             box = x, y - high / 2, SWATCH_WIDTH, high
             edge = "grey" if entry.fill == "paper" else None
             parts.append(Rect(own, *box, r=2, fill=entry.fill, stroke=edge, width=0.8))
             if entry.pattern:
                 bottom = y + high / 2
                 parts.append(draw_pattern(f"{own}/pattern", entry.pattern, x, bottom, SWATCH_WIDTH))
-            parts.append(muted_text(f"{own}/text", x + SWATCH_WIDTH + 4, y, entry.text))
-            x += SWATCH_WIDTH + widest(entry.text) + 16
+            text_x = x + SWATCH_WIDTH + _SWATCH_TO_TEXT
+            parts.append(muted_text(f"{own}/text", text_x, y, entry.text))
+            x += SWATCH_WIDTH + widest(entry.text) + _ENTRY_PADDING
     return Group("key", 0, 0, tuple(parts))

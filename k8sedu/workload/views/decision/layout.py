@@ -1,4 +1,4 @@
-"""Where the parts of a decision stand in each form, and which machines get a row."""
+"""The positions of the parts of a decision in each form, and which machines get a row."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ GAP = 14.0
 FOLD = 20.0
 """The height of the line that counts the machines without a row."""
 ROOMY = 7
-"""The most rows that have room for a verdict below their bars."""
+"""The maximum number of rows that leaves room for a verdict below their bars."""
 
 LEAST_PITCH = 42
 LEAST_PITCH_BESIDE = 23
 TWO_LINE_PITCH = 30
-"""The least height of a row whose verdict may take two lines."""
+"""The minimum height of a row whose verdict may take two lines."""
 MAX_PITCH = 140.0
 SLIDE_MAX_PITCH = 200.0
 NARROW_MAX_PITCH = 130.0
@@ -38,14 +38,16 @@ MOST_GAUGE_GROWTH = 36
 ATTRIBUTE_GAP = 7
 LEAST_ATTRIBUTE_WIDTH = 40
 ATTRIBUTES_SHARE = 0.4
-"""The most that the attributes may take of the room for the bars."""
+"""The largest share of the bars' room that the attributes may take."""
 FIRST_BAR_SHARE = 2.4
 """The width of the first bar, as a multiple of each other bar's width."""
+_NAME_TO_BARS = 10
+_MIN_NAME_WIDTH = 36
 
 
 class Area(NamedTuple):
-    """The part of a form that the rows fill. The bars end at `bars`, or at `narrow` if verdicts
-    stand beside them; scores begin at `scores`.
+    """The part of a form that the rows fill. The bars end at x = `bars`, or at `narrow` if verdicts
+    are beside them; scores begin at `scores`. `most` is the maximum number of rows.
     """
 
     left: float
@@ -101,8 +103,9 @@ class Layout(NamedTuple):
     bar_h: float
     size: float
     is_beside: bool
-    """Whether a verdict stands beside the bars and not below them."""
+    """Whether a verdict is drawn beside the bars and not below them."""
     has_terms: bool
+    """Whether a score has room for its terms, and not only for its total."""
     labels: Labels = NO_LABELS
     attributes: tuple[AttributeColumn, ...] = ()
     key: Key = ()
@@ -121,7 +124,7 @@ class Layout(NamedTuple):
 
     @property
     def indent(self) -> float:
-        """Where a row goes on to the right of the machine's name."""
+        """The x at which a row continues after the machine's name."""
         return self.attributes[0].x if self.attributes else self.bars[0].x
 
     def top(self, number: int) -> float:
@@ -143,16 +146,13 @@ def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
     names = set(kept([row.name for row in board.rows], (board.chosen, *board.first), most))
     rest = [row for row in board.rows if row.name not in names]
     signs = [row.verdict.sign for row in rest if row.verdict]
-    hidden = Hidden(
-        machines=board.hidden.machines + len(rest),
-        feasible=board.hidden.feasible + signs.count("check"),
-        rejected=board.hidden.rejected
-        + signs.count("cross")
-        + signs.count("swap")
-        + signs.count("flag"),
-        down=board.hidden.down + sum(row.is_down for row in rest),
-        tasks=board.hidden.tasks + sum(len(row.tasks) for row in rest),
-    )
+    machines, feasible, rejected, down, tasks = board.hidden
+    machines += len(rest)
+    feasible += signs.count("check")
+    rejected += signs.count("cross") + signs.count("swap") + signs.count("flag")
+    down += sum(row.is_down for row in rest)
+    tasks += sum(len(row.tasks) for row in rest)
+    hidden = Hidden(machines, feasible, rejected, down, tasks)
     return [row for row in board.rows if row.name in names], hidden
 
 
@@ -175,7 +175,7 @@ def layout_of(
     is_beside = is_slide or len(rows) > ROOMY
     room = area.bottom - area.top - (FOLD if hidden.machines else 0)
     pitch = min(room / max(len(rows), 1), SLIDE_MAX_PITCH if is_slide else MAX_PITCH)
-    bar_h = min(pitch - 7, max(64.0, 0.6 * pitch)) if is_beside else _height_above_verdict(pitch)
+    bar_h = _height_beside_verdict(pitch) if is_beside else _height_above_verdict(pitch)
     size = SLIDE_LETTER if is_slide else LETTER
     left = _bars_left(area, rows, size, board.labels)
     if is_beside and not is_slide:
@@ -249,15 +249,24 @@ def _place_attributes(
     return tuple(columns)
 
 
+def _height_beside_verdict(pitch: float) -> float:
+    """Return the height of bars whose verdict is beside them."""
+    available = pitch - 7
+    preferred = max(64.0, 0.6 * pitch)
+    return min(available, preferred)
+
+
 def _height_above_verdict(pitch: float) -> float:
-    """Return the height of bars whose verdict stands below them."""
-    return min(max(pitch - 25, 18), 24 + max(pitch - 60, 0) / 3)
+    """Return the height of bars whose verdict is below them."""
+    available = max(pitch - 25, 18)
+    preferred = 24 + max(pitch - 60, 0) / 3  # in a tall row, they get a third of the extra height
+    return min(available, preferred)
 
 
 def _bars_left(area: Area, rows: Sequence[Row], size: float, labels: Labels) -> float:
     """Return where the bars begin, to the right of the machines' names."""
     widest = max((text_width(labels[row.name], size) * BOLD for row in rows), default=0)
-    return area.left + max(widest + 10, 36)
+    return area.left + max(widest + _NAME_TO_BARS, _MIN_NAME_WIDTH)
 
 
 def _bars(board: Board, rows: Sequence[Row], left: float, right: float) -> tuple[Bar, ...]:
@@ -269,12 +278,14 @@ def _bars(board: Board, rows: Sequence[Row], left: float, right: float) -> tuple
     for place, resource in enumerate(board.resources):
         # With reclamation, the tasks of a machine may hold more than it has.
         amounts = [max(row.capacity[place], _amount_in_use(row, place)) for row in rows]
-        most = max([1, *amounts, *board.reach[place : place + 1]])
+        if place < len(board.reach):
+            amounts.append(board.reach[place])
+        most = max([1, *amounts])
         wide = unit * shares[place]
         bars.append(Bar(resource, left, wide, wide / most))
         left += wide + GAP
     return tuple(bars)
 
 
-def _amount_in_use(row: Row, place: int) -> int:
-    return sum(task.held(place) for task in row.tasks if task.state != "planned")
+def _amount_in_use(row: Row, resource: int) -> int:
+    return sum(task.held(resource) for task in row.tasks if task.state != "planned")

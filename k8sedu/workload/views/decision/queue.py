@@ -40,10 +40,15 @@ STRIP_PADDING = 18
 STRIP_GAP = 5
 COUNT_WIDTH = 44
 """The room at the end of a strip for the number of tasks that do not fit."""
+_TITLE_Y = 14
+_NAME_INSET = 7
+_TAG_INSET = 5
+_TEXT_MARGINS = 20
+"""The free width before, between and after two texts that share a line."""
 
 
 class Drawn(NamedTuple):
-    """The shapes of a queue, and the height of the middle of each task in it."""
+    """The shapes of a queue, and the y of the middle of each task in it."""
 
     shapes: tuple[Shape, ...]
     heights: dict[str, float]
@@ -72,11 +77,10 @@ def _draw_column(
         # The box is cached, so its key leaves out the tasks, which it does not draw.
         shapes.append(_draw_section(section._replace(tasks=()), y, high, more))
         for number, task in enumerate(tasks):
-            heights[task.name] = y + HEAD + ENTRY * number + ENTRY_HEIGHT / 2
+            middle = y + HEAD + ENTRY * number + ENTRY_HEIGHT / 2
+            heights[task.name] = middle
             shapes.append(
-                _draw_entry(
-                    task, PADDING, heights[task.name], WIDTH - 2 * PADDING, labels[task.name]
-                )
+                _draw_entry(task, PADDING, middle, WIDTH - 2 * PADDING, labels[task.name])
             )
         y += high + BETWEEN
     if not queue:
@@ -120,15 +124,16 @@ def draw_strip(board: Board, left: float, right: float, y: float) -> Iterator[Sh
 def has_room_beside(title: Words, aside: str | Words) -> bool:
     """Return whether a text fits beside the title of a section, in both languages."""
     lines = zip(title, both(aside), strict=True)
-    return all(widest(left, weight=600) + widest(right) <= WIDTH - 20 for left, right in lines)
+    room = WIDTH - _TEXT_MARGINS
+    return all(widest(left, weight=600) + widest(right) <= room for left, right in lines)
 
 
 def _task_counts(queue: Sequence[Section], room: float) -> list[int]:
     """Return how many tasks of each section are drawn. The sections take turns."""
     counts = [1] * len(queue)
-    room -= sum(
-        HEAD + ENTRY + SECTION_FOOT + BETWEEN + MORE * (len(each.tasks) > 1) for each in queue
-    )
+    # Each section shows at least one task, and may need a line that counts the others.
+    min_height = HEAD + ENTRY + SECTION_FOOT + BETWEEN
+    room -= sum(min_height + MORE if len(each.tasks) > 1 else min_height for each in queue)
     for _ in range(int(room // ENTRY)):
         unfinished = [place for place, each in enumerate(queue) if counts[place] < len(each.tasks)]
         if unfinished:
@@ -148,10 +153,10 @@ def _draw_section(section: Section, y: float, high: float, more: int) -> Group:
     color = f"text:{section.role}"
     parts: list[Shape] = [
         Rect(f"{own}/box", 0.5, 0, WIDTH, high, r=8, stroke="line", width=1),
-        bold_text(f"{own}/title", PADDING, 14, section.title, fill=color),
+        bold_text(f"{own}/title", PADDING, _TITLE_Y, section.title, fill=color),
     ]
     if section.aside and has_room_beside(section.title, section.aside):
-        parts.append(muted_right(f"{own}/aside", WIDTH - PADDING, 14, section.aside))
+        parts.append(muted_right(f"{own}/aside", WIDTH - PADDING, _TITLE_Y, section.aside))
     if more:
         text = Words(f"+{more} more", f"另有 {more} 个")
         parts.append(muted_text(f"{own}/more", 16, high - 11, text))
@@ -167,9 +172,10 @@ def _draw_entry(task: Task, x: float, y: float, wide: float, name: str) -> Group
 
 @lru_cache(maxsize=256)  # an entry looks the same while it moves up in the queue
 def _draw_box(own: str, task: Task, wide: float, name: str) -> tuple[Shape, ...]:
-    room = wide - 20 - widest(task.tag)
+    room = wide - _TEXT_MARGINS - widest(task.tag)
     # The whole name is shown unless it would push out a tag that has room beside the label.
-    if widest(task.name) <= (room if widest(name) <= room else wide - STRIP_PADDING):
+    max_name_width = room if widest(name) <= room else wide - STRIP_PADDING
+    if widest(task.name) <= max_name_width:
         name = task.name
     # A priority that is cut would be another number, so it is left to the tooltip.
     tag = task.tag if widest(name) <= room else ""
@@ -177,12 +183,11 @@ def _draw_box(own: str, task: Task, wide: float, name: str) -> tuple[Shape, ...]
     if widest(name, weight=600) > room:
         style["weight"] = 400
     tooltip = None if name == task.name else task.name
-    parts: list[Shape] = [
-        Rect(f"{own}/box", 0, -ENTRY_HEIGHT / 2, wide, ENTRY_HEIGHT, r=5, **look(task)),
-        body_text(f"{own}/name", 7, 0, name, label=tooltip, **style),
-    ]
+    box = Rect(f"{own}/box", 0, -ENTRY_HEIGHT / 2, wide, ENTRY_HEIGHT, r=5, **look(task))
+    label = body_text(f"{own}/name", _NAME_INSET, 0, name, label=tooltip, **style)
+    parts: list[Shape] = [box, label]
     if task.pattern and not task.tag:  # in a strip, no heading names the band
         parts.append(draw_pattern(f"{own}/pattern", task.pattern, 2, ENTRY_HEIGHT / 2, wide - 4))
     if tag:
-        parts.append(body_right(f"{own}/tag", wide - 5, 0, tag, fill=style["fill"]))
+        parts.append(body_right(f"{own}/tag", wide - _TAG_INSET, 0, tag, fill=style["fill"]))
     return tuple(parts)

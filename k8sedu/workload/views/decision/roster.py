@@ -1,7 +1,7 @@
 """Name the tasks of a machine whose blocks are too narrow for a label.
 
-The names stand wherever the row has room, so a letter ties each job to its blocks. A job without a
-letter stands in parentheses, with its band if its blocks are too thin for a pattern.
+The names are drawn wherever the row has room, so a letter ties each job to its blocks. A job
+without a letter is put in parentheses, with its band if its blocks are too thin for a pattern.
 """
 
 from __future__ import annotations
@@ -88,7 +88,7 @@ def _list_tasks(jobs: Mapping[str, list[Unlabeled]], labels: Labels) -> Words:
 
 def _count_by_job(jobs: Mapping[str, list[Unlabeled]], labels: Labels) -> Iterator[Entry]:
     for job, tasks in jobs.items():
-        counted = f"{job} ×{len(tasks)}" if tasks[1:] else job
+        counted = f"{job} ×{len(tasks)}" if len(tasks) > 1 else job
         # The labels of a job with a long name are shortened, so they may need less room.
         text = min(counted, _join_names(tasks, labels), key=len)
         yield Entry(job, _mark_job(text, tasks[0]), len(tasks))

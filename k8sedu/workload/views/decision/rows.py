@@ -53,6 +53,13 @@ SIGN_TO_TEXT = 12
 LOAN_STRIP = 0.2
 """The share of its height that a block keeps where it has lent its room."""
 CROSS_SIZE = 12
+_SIGN_INSET = 6
+_VERDICT_DROP = 12
+"""From the lower edge of the bars to the middle of a verdict below them."""
+_VERDICT_TO_ROSTER = 10
+_SCORE_MARGIN = 4
+_LABEL_PADDING = 6
+_TIP_LENGTH = 6
 
 
 class Block(NamedTuple):
@@ -162,7 +169,7 @@ def _find_slots(own: str, row: Row, layout: Layout, parts: list[Shape]) -> Itera
         yield Slot(x, middle, bar.x + row.capacity[0] * bar.scale - 3 - x)
     if own == "landing":
         return  # the thread ends behind its bars
-    right = area.scores - 4 if row.score else area.right
+    right = area.scores - _SCORE_MARGIN if row.score else area.right
     verdict = [part for part in parts if part.id.startswith(f"{own}/verdict")]
     if layout.is_beside:
         x = area.narrow + GAP
@@ -175,8 +182,8 @@ def _find_slots(own: str, row: Row, layout: Layout, parts: list[Shape]) -> Itera
     x = layout.indent
     if verdict:
         text = cast("Words", cast("Label", verdict[0]).text)
-        x = layout.indent + 6 + SIGN_TO_TEXT + widest(text) + 10
-    y = layout.bar_y + layout.bar_h + layout.gauge_growth + 12
+        x = layout.indent + _SIGN_INSET + SIGN_TO_TEXT + widest(text) + _VERDICT_TO_ROSTER
+    y = layout.bar_y + layout.bar_h + layout.gauge_growth + _VERDICT_DROP
     yield Slot(x, y, right - x)
     if y + 1.5 * TIGHT_LINE <= layout.pitch:
         yield Slot(layout.indent, y + TIGHT_LINE, right - layout.indent)
@@ -230,7 +237,7 @@ def _draw_loans(
 
 
 def _draw_bands(own: str, blocks: list[Block], bottom: float) -> Iterator[Shape]:
-    """The blocks of the further bars are narrow, so the neighbors of a band share a pattern."""
+    """Draw one pattern across adjacent blocks of a band, since single blocks are too narrow."""
     for place, (pattern, neighbors) in enumerate(groupby(blocks, lambda block: block.task.pattern)):
         group = list(neighbors)
         wide = sum(block.w for block in group)
@@ -244,6 +251,7 @@ def _recall_block(own: str, block: Block, layout: Layout, *, is_named: bool) -> 
 
 
 def _blocks(row: Row, place: int, bar: Bar, terms: Terms) -> Iterator[Block]:
+    """Yield the blocks of a bar from left to right. Thin neighbors that look alike are merged."""
     x = bar.x
     tasks = [task for task in row.tasks if task.request[place]]
 
@@ -259,7 +267,8 @@ def _blocks(row: Row, place: int, bar: Bar, terms: Terms) -> Iterator[Block]:
             count = separated((str(len(group)), terms.tasks), both(" "))
             task = task._replace(tag=count, about=count, request=(), lent=())
         # A nominated Pod may wait for room that its victims still hold.
-        yield Block(task, x, max(min(wide, bar.x + bar.w + GAP - NEXT_BAR_MARGIN - x), 0))
+        room = bar.x + bar.w + GAP - NEXT_BAR_MARGIN - x
+        yield Block(task, x, max(min(wide, room), 0))
         x += wide
 
 
@@ -276,7 +285,7 @@ def _draw_block(own: str, block: Block, layout: Layout, *, is_named: bool) -> It
         return
     if task.pattern and layout.has_key and wide >= PATTERN_PITCH:
         yield draw_pattern(f"{own}/pattern", task.pattern, x, y + high - 0.5, wide)
-    room = (wide - 6) / (BOLD if task.state == "acting" else 1)
+    room = (wide - _LABEL_PADDING) / (BOLD if task.state == "acting" else 1)
     wordings = _names(task, layout.labels)
     if layout.has_key and not task.request:
         return  # the roster names the tasks of a merged block
@@ -307,13 +316,13 @@ def _names(task: Task, labels: Labels) -> list[str | Words]:
 
 @lru_cache(maxsize=64)  # the outline stays while the scores appear
 def _recall_requests(
-    own: str, row: Row, verdict: Verdict, layout: Layout, asked: Amounts
+    own: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
 ) -> tuple[Shape, ...]:
-    return tuple(_draw_requests(own, row, verdict, layout, asked))
+    return tuple(_draw_requests(own, row, verdict, layout, request))
 
 
 def _draw_requests(
-    own: str, row: Row, verdict: Verdict, layout: Layout, asked: Amounts
+    own: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
 ) -> Iterator[Shape]:
     """Yield the request as an outline that begins where the free room begins."""
     role = "vermillion" if verdict.sign == "cross" else "orange"
@@ -330,25 +339,25 @@ def _draw_requests(
             fill = "paper"
         bar = layout.bars[place]
         x = bar.x + used * bar.scale
-        wide = max(asked[place] * bar.scale, 2)
+        wide = max(request[place] * bar.scale, 2)
         room = bar.x + bar.w + GAP - 5 - x
         name = f"{own}/request/{bar.resource}"
         if wide > room:
-            # The request is longer than the column, so it ends in a point: it would go on.
-            neck = fixed(room - 6)
+            # The request is longer than the column; a pointed end shows that it continues.
+            neck = fixed(room - _TIP_LENGTH)
             tip = fixed(room)
             outline = f"M0,0H{neck}L{tip},{fixed(tall / 2)}L{neck},{fixed(tall)}H0Z"
             yield Path(name, outline, x=x, y=y + REQUEST_INSET, fill=fill, stroke=role, dashed=True)
             continue
         yield Rect(name, x, y + REQUEST_INSET, wide, tall, r=3, fill=fill, stroke=role, dashed=True)
         wordings: list[str | Words] = [
-            amount(bar.resource, asked[place]),
-            number(bar.resource, asked[place]),
+            amount(bar.resource, request[place]),
+            number(bar.resource, request[place]),
         ]
         # The machine's edge may divide the outline; the amount goes into the longer part.
         inside = min((row.capacity[place] - used) * bar.scale, wide)
         left, part = (x, inside) if inside >= wide / 2 else (x + inside, wide - inside)
-        text = next((each for each in wordings if widest(each) + 6 <= part), None)
+        text = next((each for each in wordings if widest(each) + _LABEL_PADDING <= part), None)
         if text is not None and used >= row.used(place):
             at = left + part / 2, y + high / 2
             yield Label(f"{name}/amount", *at, text, fill=f"text:{role}", halo="paper")
@@ -365,12 +374,15 @@ def _draw_verdict(
     own: str, verdict: Verdict, layout: Layout, *, has_score: bool
 ) -> Iterator[Shape]:
     role = INKS[verdict.sign]
-    x = layout.area.narrow + GAP + 6 if layout.is_beside else layout.indent + 6
-    y = layout.bar_y + (
-        layout.bar_h / 2 if layout.is_beside else layout.bar_h + layout.gauge_growth + 12
-    )
+    if layout.is_beside:
+        x = layout.area.narrow + GAP + _SIGN_INSET
+        y = layout.bar_y + layout.bar_h / 2
+    else:
+        x = layout.indent + _SIGN_INSET
+        y = layout.bar_y + (layout.bar_h + layout.gauge_growth + _VERDICT_DROP)
     is_crowded = has_score and (layout.is_beside or layout.has_terms)
-    room = (layout.area.scores - 4 if is_crowded else layout.area.right) - x - SIGN_TO_TEXT
+    right = layout.area.scores - _SCORE_MARGIN if is_crowded else layout.area.right
+    room = right - x - SIGN_TO_TEXT
     yield Icon(f"{own}/sign", x, y, verdict.sign, size=layout.size, fill=role)
     whole = separated(verdict.reasons, Words("; ", "；"))
     size = layout.size
@@ -405,7 +417,7 @@ def draw_score(own: str, scored: Score, layout: Layout, y: float) -> Group:
         middle = layout.bar_y + layout.bar_h / 2
         total = body_right(f"{own}/total", right, middle, scored.total, size=size, weight=700)
         return Group(own, 0, y, (total,), label=scored.about or scored.total)
-    # Some of the terms alone would not add up.
+    # Show all terms or none, because a subset would not add up to the total.
     terms = scored.terms if (len(scored.terms) + 1) * TIGHT_LINE <= layout.pitch else ()
     lines = [*terms, (scored.name, scored.total)]
     pitch = min(LINE, layout.pitch / len(lines))

@@ -85,19 +85,20 @@ def user_colors(jobs: Mapping[str, Frozen]) -> dict[str, str]:
 
 
 def telling(verdicts: Verdicts) -> list[str]:
-    """Return the machines that explain a decision: in turns, the best one that is left and one for
-    each reason.
+    """Order the machines by how well they explain a decision. Each round takes the best remaining
+    feasible machine, and one rejected machine for each reason.
 
     >>> telling({"a": ("full", None), "b": ("full", None), "c": ("", 1.0), "d": ("", 2.0)})
     ['d', 'a', 'c', 'b']
     """
-    groups: dict[str, list[str]] = {"": []}
+    feasible: list[str] = []
+    groups = {"": feasible}
     for name, (reason, _) in verdicts.items():
         groups.setdefault(reason, []).append(name)
-    groups[""].sort(key=lambda name: -(verdicts[name][1] or 0))
-    # The lowest score shows what the best machines have in common.
-    rest = groups[""][2:]
-    groups[""][2:] = [*rest[-1:], *rest[:-1]]
+    feasible.sort(key=lambda name: -(verdicts[name][1] or 0))  # by score, the highest first
+    if feasible:
+        # The lowest score comes third: the contrast shows what the best machines have in common.
+        feasible.insert(2, feasible.pop())
     turns = zip_longest(*(group[:MOST_ROWS] for group in groups.values()))
     return [name for turn in turns for name in turn if name is not None]
 

@@ -2,7 +2,7 @@
 
 The rows show the present, so the chosen machine changes in its own row. A page and a phone repeat
 it at the end of the thread, from where its victims return to the queue. At the end of a run, its
-history stands there instead.
+history is drawn there instead.
 """
 
 from __future__ import annotations
@@ -71,6 +71,22 @@ PAGE_ENTRY_RIGHT = 156
 PAGE_THREAD_X = 178
 PAGE_RETURN_X = 172
 """Where a victim's thread runs up to the queue, beside the thread of the task."""
+_PAGE_QUEUE_HEADING_X = 11
+_PAGE_SCORE_HEADING_X = 626
+_PAGE_QUEUE_BOTTOM = 440
+_PAGE_QUEUE_BOTTOM_WITH_FOOTER = 374
+_PAGE_THREAD_START_X = 167.0
+"""Where the thread begins if the queue does not show its task."""
+_PAGE_THREAD_TURN_X = 748
+_PAGE_RETURN_START_X = 188
+_PAGE_PILL_LEFT = 190
+_PAGE_PILL_RIGHT = 738
+_PAGE_UNSCORED_WIDTH = 126
+_PAGE_CLOCK_Y = 410
+_PAGE_CLOCK_Y_WITH_REPLICAS = 386
+_PAGE_CLOCK_TO_STATUS = 19
+_PAGE_REPLICAS_X = 14
+_PAGE_REPLICAS_Y = 429
 
 PHONE_LEFT = 4
 PHONE_RIGHT = 362
@@ -81,12 +97,27 @@ PHONE_PILL_Y = 112
 PHONE_OUTCOME_Y = 490
 PHONE_LANDING_Y = PHONE_OUTCOME_Y + OUTCOME_TO_LANDING
 PHONE_FOOTER_Y = 558
+_PHONE_SCORE_HEADING_RIGHT = 340
+_PHONE_STRIP_Y = 42
+_PHONE_THREAD_START_X = 6
+_PHONE_PILL_RIGHT = 356
+_PHONE_STATUS_WIDTH = 190
+_PHONE_REPLICAS_X = 224
 
 SLIDE_PILL_Y = 14
 SLIDE_FOOTER_Y = 289
 SLIDE_LEFT = 8
 SLIDE_RIGHT = 688
 SLIDE_STATUS_WIDTH = 172
+_SLIDE_PILL_LEFT = 2
+_SLIDE_PILL_RIGHT = 690
+_SLIDE_PILL_RIGHT_WITH_CLOCK = 570
+_SLIDE_FILTER_HEADING_Y = 42
+_SLIDE_SCORE_HEADING_AT = 684, 41
+_SLIDE_SCORE_HEADING_WIDTH = 100
+_SLIDE_STRIP_LEFT = 76
+_SLIDE_STRIP_RIGHT = 510
+_SLIDE_NOTE_WIDTH = 676
 
 PILL_ROOM = 30
 PILL_PADDING = 24
@@ -122,10 +153,15 @@ def draw_cell(
     if form.name == "phone":
         form = form._replace(height=PHONE_HEIGHT)
     draw_form = {"page": _draw_page, "slide": _draw_slide, "phone": _draw_phone}[form.name]
+    shapes = (*draw_machines(board, shown, hidden, layout), *draw_form(board, layout), *events)
+    if title:
+        title = fit_headline(both(title), frozenset(labels))
+    if caption:
+        caption = fit_caption(both(caption), frozenset(labels), form)
     return form.scene(
-        (*draw_machines(board, shown, hidden, layout), *draw_form(board, layout), *events),
-        title=title and fit_headline(both(title), frozenset(labels)),
-        caption=caption and fit_caption(both(caption), frozenset(labels), form),
+        shapes,
+        title=title,
+        caption=caption,
         stages=() if board.stage is None else board.terms.stages,
         stage=board.stage or 0,
         description=description,
@@ -169,9 +205,9 @@ def clock(time_us: int) -> str:
 
 def _draw_page(board: Board, layout: Layout) -> Iterator[Shape]:
     headings = {
-        QUEUE: (11, PAGE_HEADING_Y),
+        QUEUE: (_PAGE_QUEUE_HEADING_X, PAGE_HEADING_Y),
         FILTER: (PAGE_HEADING_X, PAGE_HEADING_Y),
-        SCORE: (626, PAGE_HEADING_Y),
+        SCORE: (_PAGE_SCORE_HEADING_X, PAGE_HEADING_Y),
         OUTCOME: (PAGE_HEADING_X, PAGE_OUTCOME_Y),
     }
     if board.history.events:
@@ -179,43 +215,50 @@ def _draw_page(board: Board, layout: Layout) -> Iterator[Shape]:
     for stage, at in headings.items():
         yield _draw_heading(board, stage, at)
     has_footer = board.clock_us is not None
-    column = queue.column(board, bottom=374 if has_footer else 440)
+    bottom = _PAGE_QUEUE_BOTTOM_WITH_FOOTER if has_footer else _PAGE_QUEUE_BOTTOM
+    column = queue.column(board, bottom=bottom)
     yield from column.shapes
     if board.task is not None:
         height = column.heights.get(board.task.name)
-        start = [(167.0, float(PAGE_PILL_Y))]
+        start = [(_PAGE_THREAD_START_X, float(PAGE_PILL_Y))]
         if height is not None:
             start = [
                 (PAGE_ENTRY_RIGHT, height),
                 (PAGE_THREAD_X, height),
                 (PAGE_THREAD_X, PAGE_PILL_Y),
             ]
-        yield _draw_thread(board, layout, start, (748, PAGE_LANDING_Y))
-        yield _draw_pill(board, 190, 738, PAGE_PILL_Y)
+        yield _draw_thread(board, layout, start, (_PAGE_THREAD_TURN_X, PAGE_LANDING_Y))
+        yield _draw_pill(board, _PAGE_PILL_LEFT, _PAGE_PILL_RIGHT, PAGE_PILL_Y)
     yield from _draw_outcome(board, layout, PAGE_OUTCOME_Y)
     if layout.has_terms and board.unscored:
         corner = layout.area.scores, layout.area.top - COLUMN_TITLE_RISE
-        yield muted_text("unscored", *corner, fit(board.unscored, 126))
-    victims = [task for each in board.queue for task in each.tasks if task.state == "victim"]
-    for task in victims if board.landing else ():
-        if task.name in column.heights:
-            level = column.heights[task.name]
-            way = [
-                (188, PAGE_LANDING_Y),
-                (PAGE_RETURN_X, PAGE_LANDING_Y),
-                (PAGE_RETURN_X, level),
-                (PAGE_ENTRY_RIGHT + 1, level),
-            ]
-            yield thread(f"return/{task.name}", way, role="vermillion", width=1.5, dashed=True)
+        yield muted_text("unscored", *corner, fit(board.unscored, _PAGE_UNSCORED_WIDTH))
+    if board.landing:
+        yield from _draw_victim_threads(board, column.heights)
     if board.clock_us is not None:
-        y = 386 if board.replicas else 410
+        y = _PAGE_CLOCK_Y_WITH_REPLICAS if board.replicas else _PAGE_CLOCK_Y
         yield bold_text("clock", 0, y, clock(board.clock_us), size=14)
-        yield from _draw_status(board, (0, y + 19), queue.WIDTH)
-        yield from _draw_replicas(board.replicas, 14, 429)
+        yield from _draw_status(board, (0, y + _PAGE_CLOCK_TO_STATUS), queue.WIDTH)
+        yield from _draw_replicas(board.replicas, _PAGE_REPLICAS_X, _PAGE_REPLICAS_Y)
+
+
+def _draw_victim_threads(board: Board, entry_ys: dict[str, float]) -> Iterator[Shape]:
+    """Yield a thread from the chosen machine to each victim that the queue shows."""
+    victims = [task for section in board.queue for task in section.tasks if task.state == "victim"]
+    for task in victims:
+        if task.name in entry_ys:
+            entry_y = entry_ys[task.name]
+            path = [
+                (_PAGE_RETURN_START_X, PAGE_LANDING_Y),
+                (PAGE_RETURN_X, PAGE_LANDING_Y),
+                (PAGE_RETURN_X, entry_y),
+                (PAGE_ENTRY_RIGHT + 1, entry_y),
+            ]
+            yield thread(f"return/{task.name}", path, role="vermillion", width=1.5, dashed=True)
 
 
 def _draw_phone(board: Board, layout: Layout) -> Iterator[Shape]:
-    score_x = 340 - widest(board.terms.headings[SCORE], weight=600) - 8
+    score_x = _PHONE_SCORE_HEADING_RIGHT - widest(board.terms.headings[SCORE], weight=600) - 8
     headings = {
         QUEUE: (PHONE_HEADING_X, PHONE_QUEUE_Y),
         FILTER: (PHONE_HEADING_X, PHONE_FILTER_Y),
@@ -226,45 +269,48 @@ def _draw_phone(board: Board, layout: Layout) -> Iterator[Shape]:
         del headings[OUTCOME]
     for stage, at in headings.items():
         yield _draw_heading(board, stage, at)
-    yield from queue.draw_strip(board, PHONE_LEFT, PHONE_RIGHT, 42)
+    yield from queue.draw_strip(board, PHONE_LEFT, PHONE_RIGHT, _PHONE_STRIP_Y)
     if board.task is not None:
-        yield _draw_thread(board, layout, [(6, PHONE_PILL_Y)], (PHONE_RIGHT, PHONE_LANDING_Y))
-        yield _draw_pill(board, PHONE_LEFT, 356, PHONE_PILL_Y)
+        start = [(_PHONE_THREAD_START_X, PHONE_PILL_Y)]
+        yield _draw_thread(board, layout, start, (PHONE_RIGHT, PHONE_LANDING_Y))
+        yield _draw_pill(board, PHONE_LEFT, _PHONE_PILL_RIGHT, PHONE_PILL_Y)
     yield from _draw_outcome(board, layout, PHONE_OUTCOME_Y)
     if board.clock_us is not None:
         yield bold_right("clock", PHONE_RIGHT, PHONE_QUEUE_Y, clock(board.clock_us), size=14)
-        yield from _draw_status(board, (PHONE_LEFT, PHONE_FOOTER_Y), 190)
-        yield from _draw_replicas(board.replicas, 224, PHONE_FOOTER_Y)
+        yield from _draw_status(board, (PHONE_LEFT, PHONE_FOOTER_Y), _PHONE_STATUS_WIDTH)
+        yield from _draw_replicas(board.replicas, _PHONE_REPLICAS_X, PHONE_FOOTER_Y)
 
 
 def _draw_slide(board: Board, layout: Layout) -> Iterator[Shape]:
     has_clock = board.clock_us is not None
     if board.task is not None:
-        yield _draw_pill(board._replace(stage=QUEUE), 2, 570 if has_clock else 690, SLIDE_PILL_Y)
+        right = _SLIDE_PILL_RIGHT_WITH_CLOCK if has_clock else _SLIDE_PILL_RIGHT
+        yield _draw_pill(board._replace(stage=QUEUE), _SLIDE_PILL_LEFT, right, SLIDE_PILL_Y)
     if board.stage is not None and board.stage >= FILTER:
-        at = layout.area.narrow + GAP, 42
+        at = layout.area.narrow + GAP, _SLIDE_FILTER_HEADING_Y
         name = board.terms.headings[FILTER]
         yield bold_text("stage/1/text", *at, name, size=14)
     if names := [row.score.name for row in board.rows if row.score]:
-        yield bold_right("stage/2/text", 684, 41, fit(names[0], 100), size=14)
+        heading = fit(names[0], _SLIDE_SCORE_HEADING_WIDTH)
+        yield bold_right("stage/2/text", *_SLIDE_SCORE_HEADING_AT, heading, size=14)
     if board.clock_us is not None:
         yield body_right(
             "clock", SLIDE_RIGHT, SLIDE_PILL_Y, clock(board.clock_us), size=18, weight=700
         )
         name = Words("pending:", "等待：")
         yield bold_text("queue/title", SLIDE_LEFT, SLIDE_FOOTER_Y, name)
-        yield from queue.draw_strip(board, 76, 510, SLIDE_FOOTER_Y)
+        yield from queue.draw_strip(board, _SLIDE_STRIP_LEFT, _SLIDE_STRIP_RIGHT, SLIDE_FOOTER_Y)
         left = SLIDE_RIGHT - min(widest(board.status, weight=600), SLIDE_STATUS_WIDTH)
         yield from _draw_status(board, (left, SLIDE_FOOTER_Y), SLIDE_STATUS_WIDTH + 1)
     elif board.outcome:
-        yield _draw_note(board, (SLIDE_LEFT, SLIDE_FOOTER_Y), 676)
+        yield _draw_note(board, (SLIDE_LEFT, SLIDE_FOOTER_Y), _SLIDE_NOTE_WIDTH)
 
 
 # -- their parts -----------------------------------------------------------------------------------
 
 
 def _spare_victims(row: Row) -> Row:
-    """Return a machine that has lost: the tasks that would have been its victims stay."""
+    """Return a machine that was not chosen: the tasks that would have been its victims stay."""
     if all(task.state != "exposed" for task in row.tasks):
         return row
     tasks = tuple(
@@ -280,7 +326,7 @@ def _apply_landing(row: Row, landing: Row | None) -> Row:
         tasks=landing.tasks,
         reserved=landing.reserved,
         usage=landing.usage,
-        verdict=row.verdict and row.verdict._replace(asks=()),
+        verdict=row.verdict._replace(asks=()) if row.verdict else None,
     )
 
 
@@ -383,9 +429,9 @@ def _draw_tall_pill(whole: Words, labels: Labels, left: float, right: float, y: 
     """Draw a request on two lines, so that its constraints are not cut off."""
     room = right - left - PILL_PADDING
     lines = wrapped(whole, room)
-    if lines[2:]:
+    if len(lines) > 2:
         lines = wrapped(labels.rewrite(whole), room)
-    if lines[2:]:
+    if len(lines) > 2:
         lines[1:] = [separated(lines[1:], both(" "))]
     half = PILL_LINE + 2
     box = (left - right) / 2, -half, right - left, 2 * half
@@ -399,14 +445,15 @@ def _draw_tall_pill(whole: Words, labels: Labels, left: float, right: float, y: 
 def _draw_thread(
     board: Board, layout: Layout, start: Sequence[tuple[float, float]], turn: tuple[float, float]
 ) -> Group:
-    """Draw the way of the task so far. `turn` is the corner beside the chosen machine."""
-    y = start[-1][1]
+    """Draw the path of the task so far. `turn` is the corner beside the chosen machine."""
+    start_x, y = start[-1]
     if board.landing is not None:
         last = layout.bars[-1]
         held = max(board.landing.capacity[-1], board.landing.used(-1))
         end = last.x + min(held * last.scale, last.w)
-        return _recall_thread((*start, (turn[0], y), turn, (end + 8, turn[1])), is_arrow=True)
-    stops = {QUEUE: start[-1][0] + 40, FILTER: layout.area.bars}
+        turn_x, turn_y = turn
+        return _recall_thread((*start, (turn_x, y), turn, (end + 8, turn_y)), is_arrow=True)
+    stops = {QUEUE: start_x + 40, FILTER: layout.area.bars}
     has_scores = any(row.score for row in board.rows)
     x = stops.get(board.stage or QUEUE, layout.area.right if has_scores else layout.area.bars)
     return _recall_thread((*start, (x, y)), is_arrow=False)
