@@ -59,24 +59,24 @@ def schedule_film(
             " manager's run with frames"
         )
     steps = steps_with_lines(trace)
-    named = roles(trace.parameters.jobs, colour)
+    job_colors = roles(trace.parameters.jobs, colour)
     settings: dict[str, Any] = {
-        "jumps": _jumps(steps),
-        "legend": _legend(trace, colour),
+        "jumps": _build_jumps(steps),
+        "legend": _build_legend(trace, colour),
         "pace": "step",
         "end_us": trace[-1].time_us + 1_000_000,
         **more,
     }
-    name = title or Words(
+    film_title = title or Words(
         f"{trace.system.capitalize()}: what runs where",
         f"{trace.system.capitalize()}：任务在哪里运行",
     )
-    draw = partial(_frames, steps, named, say)
-    settings.setdefault("lecture", schedule_lecture(steps, named, name, say))
+    draw = partial(_draw_frames, steps, job_colors, say)
+    settings.setdefault("lecture", schedule_lecture(steps, job_colors, film_title, say))
     return Document(
-        title=name,
+        title=film_title,
         frames=LazyFrames(len(steps), draw) if is_live else with_progress(draw(), len(steps)),
-        marks=tuple(_marks(trace)),
+        marks=tuple(_build_marks(trace)),
         language=language,
         theme=theme,
         **settings,
@@ -86,27 +86,27 @@ def schedule_film(
 play = player_of(schedule_film, "play")
 
 
-def _frames(
-    steps: Sequence[Step], named: Mapping[str, str], say: Callable[[Step], Words]
+def _draw_frames(
+    steps: Sequence[Step], job_colors: Mapping[str, str], write_caption: Callable[[Step], Words]
 ) -> Iterator[Frame]:
     """Draw a frame for each step; every block keeps its place until its task leaves."""
-    following = Places()
-    before = dict[str, Columns]()
-    drawn = Drawn()
-    story = choose_run_steps(steps, say)
-    keys = {point.place for point in story}
+    tracker = Places()
+    previous_spans = dict[str, Columns]()
+    shape_cache = Drawn()
+    points = choose_run_steps(steps, write_caption)
+    key_indexes = {point.place for point in points}
     tasks = {task for step in steps for task in step.expect_frame().tasks}
     labels = label_tasks(tasks, steps[0].expect_frame())
-    for place, step in enumerate(steps):
+    for index, step in enumerate(steps):
         if step.frame:
-            places = following.follow(step.frame)
+            spans = tracker.follow(step.frame)
             scene = schedule_scene(
                 step.frame,
-                named,
-                caption=story[-1].caption if step.kind == "end" else say(step),
-                places=places,
-                ghost=_ghost(step, before),
-                drawn=drawn,
+                job_colors,
+                caption=points[-1].caption if step.kind == "end" else write_caption(step),
+                places=spans,
+                ghost=_find_removed_task(step, previous_spans),
+                drawn=shape_cache,
                 labels=labels,
             )
             yield Frame(
@@ -115,17 +115,17 @@ def _frames(
                 step.actor,
                 scene,
                 reached=step.index + 1,
-                is_key=place in keys,
+                is_key=index in key_indexes,
             )
-            before = dict(places)
+            previous_spans = dict(spans)
 
 
-def _ghost(step: Step, before: Mapping[str, Columns]) -> Ghost | None:
+def _find_removed_task(step: Step, previous_spans: Mapping[str, Columns]) -> Ghost | None:
     """Return the task that this step removed, and the place of the task's blocks."""
-    if step.kind not in GONE or step.detail.machine not in before:
+    if step.kind not in GONE or step.detail.machine not in previous_spans:
         return None
     task = step.detail.task
-    columns = before[step.detail.machine]
+    columns = previous_spans[step.detail.machine]
     spans = {key: column[task] for key, column in columns.items() if task in column}
     if len(spans) != len(columns):
         return None
@@ -138,7 +138,7 @@ place until the next step.
 """
 
 
-def _marks(trace: Trace) -> list[Mark]:
+def _build_marks(trace: Trace) -> list[Mark]:
     icons = {
         "machine_down": ("cross", Words("machine fails", "机器故障")),
         "machine_up": ("restart", Words("machine is back", "机器恢复")),
@@ -147,23 +147,25 @@ def _marks(trace: Trace) -> list[Mark]:
     return [Mark(step.time_us, *icons[step.kind]) for step in trace if step.kind in icons]
 
 
-def _jumps(shown: Sequence[Step]) -> tuple[Jump, ...]:
-    wanted = {
+def _build_jumps(all_steps: Sequence[Step]) -> tuple[Jump, ...]:
+    labels = {
         "place": Words("placement", "放置"),
         "refuse": Words("waiting", "等待"),
         "preempt": Words("preemption", "抢占"),
     }
-    places = {
-        kind: tuple(n for n, step in enumerate(shown) if step.kind == kind) for kind in wanted
+    indexes_by_kind = {
+        kind: tuple(n for n, step in enumerate(all_steps) if step.kind == kind) for kind in labels
     }
-    return tuple(Jump(wanted[kind], steps) for kind, steps in places.items() if steps)
+    return tuple(
+        Jump(labels[kind], indexes) for kind, indexes in indexes_by_kind.items() if indexes
+    )
 
 
-def _legend(trace: Trace, colour: Meaning) -> tuple[Legend, ...]:
-    named = [
-        Legend(text, role=role) for role, text in meanings(trace.parameters.jobs, colour).items()
+def _build_legend(trace: Trace, meaning: Meaning) -> tuple[Legend, ...]:
+    color_entries = [
+        Legend(text, role=role) for role, text in meanings(trace.parameters.jobs, meaning).items()
     ]
-    return (*named, *_SYMBOL_LEGEND)
+    return (*color_entries, *_SYMBOL_LEGEND)
 
 
 _SYMBOL_LEGEND = (

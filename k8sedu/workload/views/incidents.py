@@ -39,5 +39,5 @@ def incidents_of(trace: Trace) -> Iterator[Incident]:
     # Labs read `KINDS` on live pages, which have no matplotlib.
     from k8sedu.stage.plots.incidents import by_kind
 
-    later = {"machine_down", "machine_up"} if trace.system in DETECTING else set()
-    return by_kind(trace, {name: kind for name, kind in KINDS.items() if name not in later})
+    detections = {"machine_down", "machine_up"} if trace.system in DETECTING else set()
+    return by_kind(trace, {name: kind for name, kind in KINDS.items() if name not in detections})

@@ -22,7 +22,9 @@ def name_ends(ax: Axes, ends: Ends, *, theme: Theme = "light", size: float = 10)
     """
     bottom, top = ax.get_ylim()
     left, right = ax.get_xlim()
-    heights = spread([y for _, y, _ in ends.values()], apart=_apart(ax, size), low=bottom, high=top)
+    heights = spread(
+        [y for _, y, _ in ends.values()], apart=_measure_line_height(ax, size), low=bottom, high=top
+    )
     margin = 0.012 * (right - left)
     for (name, (x, _, role)), height in zip(ends.items(), heights, strict=True):
         ax.text(x + margin, height, name, color=colour(role, theme), va="center", fontsize=size)
@@ -41,7 +43,7 @@ def spread(heights: list[float], *, apart: float, low: float, high: float) -> li
     def bottom(cluster: list[int]) -> float:
         """Return the lowest position in a cluster that is centered on the mean of its lines."""
         height = apart * (len(cluster) - 1)
-        middle = sum(heights[place] for place in cluster) / len(cluster)
+        middle = sum(heights[index] for index in cluster) / len(cluster)
         return max(min(middle - height / 2, high - height), low)
 
     def overlaps(lower: list[int], upper: list[int]) -> bool:
@@ -49,20 +51,20 @@ def spread(heights: list[float], *, apart: float, low: float, high: float) -> li
 
     # From the bottom up, labels that would overlap merge into a cluster that moves as a whole.
     clusters: list[list[int]] = []
-    for place in sorted(range(len(heights)), key=lambda place: heights[place]):
-        newest = [place]
+    for index in sorted(range(len(heights)), key=lambda index: heights[index]):
+        newest = [index]
         while clusters and overlaps(clusters[-1], newest):
             newest = clusters.pop() + newest
         clusters.append(newest)
-    placed = {
-        place: bottom(cluster) + number * apart
+    new_heights = {
+        index: bottom(cluster) + number * apart
         for cluster in clusters
-        for number, place in enumerate(cluster)
+        for number, index in enumerate(cluster)
     }
-    return [round(placed[place], 6) for place in range(len(heights))]
+    return [round(new_heights[index], 6) for index in range(len(heights))]
 
 
-def _apart(ax: Axes, size: float) -> float:
+def _measure_line_height(ax: Axes, size: float) -> float:
     """Return the height of a line of text, in the units of the chart."""
     figure = ax.get_figure(root=True)
     inches = ax.bbox.height / figure.dpi if figure else 3.0

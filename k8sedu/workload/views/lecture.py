@@ -69,7 +69,7 @@ def schedule_lecture(
     for point in choose_run_steps(shown, say):
         step = shown[point.place]
         scene = picture(
-            tuple(_picture(step, colours, labels)), machines.rewrite(point.full_caption)
+            tuple(_draw_slide(step, colours, labels)), machines.rewrite(point.full_caption)
         )
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
@@ -78,17 +78,17 @@ def schedule_lecture(
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(step: Step, colours: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
+def _draw_slide(step: Step, colors: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     frame = step.frame
     assert frame is not None
-    yield from _queue(frame, colours, labels)
+    yield from _draw_queue(frame, colors, labels)
     names = list(frame["machines"])
-    shown = names[:MOST]
-    rows = 1 if len(shown) <= IN_ROW else 2
-    columns = -(-len(shown) // rows) if shown else 1  # rounded up
+    visible = names[:MOST]
+    rows = 1 if len(visible) <= IN_ROW else 2
+    columns = -(-len(visible) // rows) if visible else 1  # rounded up
     w = (RIGHT - LEFT) / columns
     h = (BOTTOM - TOP) / rows
-    for number, name in enumerate(shown):
+    for number, name in enumerate(visible):
         row, column = divmod(number, columns)
         box = (
             LEFT + column * w + _COLUMN_GAP / 2,
@@ -98,14 +98,14 @@ def _picture(step: Step, colours: Mapping[str, str], labels: Labels) -> Iterator
         )
         if name in (step.detail.get("machine"), step.detail.get("node"), step.actor):
             yield halo_box(f"halo/{name}", box, "orange")
-        yield from _machine(name, frame, box, colours, labels)
+        yield from _draw_machine(name, frame, box, colors, labels)
     if len(names) > MOST:
-        more = len(names) - MOST
-        text = Words(f"and {plural(more, 'more machine')}", f"另有 {more} 台机器")
+        hidden = len(names) - MOST
+        text = Words(f"and {plural(hidden, 'more machine')}", f"另有 {hidden} 台机器")
         yield muted_text("more", _QUEUE_X, BOTTOM - 14, text, size=SMALLEST)
 
 
-def _jobs(frame: Frozen, tasks: Sequence[str]) -> list[tuple[str, int]]:
+def _count_tasks_by_job(frame: Frozen, tasks: Sequence[str]) -> list[tuple[str, int]]:
     """Count the tasks of each job, in the order in which the jobs first appear."""
     jobs = (frame["tasks"][task]["job"] if task in frame["tasks"] else task for task in tasks)
     return list(Counter(jobs).items())
@@ -120,26 +120,26 @@ def named(job: str, count: int) -> str:
     return job if count == 1 else f"{job} ×{count}"
 
 
-def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
+def _draw_queue(frame: Frozen, colors: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     """Draw the waiting jobs in the order of the queue."""
-    waiting = Words(f"waiting: {len(frame['queue'])}", f"等待：{len(frame['queue'])}")
-    yield bold_text("queue", _QUEUE_X, TOP + 20, waiting, size=_FONT_SIZE)
-    jobs = _jobs(frame, frame["queue"])
+    heading = Words(f"waiting: {len(frame['queue'])}", f"等待：{len(frame['queue'])}")
+    yield bold_text("queue", _QUEUE_X, TOP + 20, heading, size=_FONT_SIZE)
+    jobs = _count_tasks_by_job(frame, frame["queue"])
     for number, (job, count) in enumerate(jobs[:_MAX_QUEUED_JOBS]):
-        place = (float(_QUEUE_X), _QUEUE_TOP + _QUEUE_PITCH * number, *_QUEUE_BLOCK_SIZE)
-        yield block(f"queue/{job}", place, named(labels[job], count), colours.get(job, "grey"))
+        bounds = (float(_QUEUE_X), _QUEUE_TOP + _QUEUE_PITCH * number, *_QUEUE_BLOCK_SIZE)
+        yield block(f"queue/{job}", bounds, named(labels[job], count), colors.get(job, "grey"))
     hidden = len(jobs) - _MAX_QUEUED_JOBS
     if hidden > 0:
-        more = Words(f"+{hidden} more", f"另有 {hidden} 个")
+        note = Words(f"+{hidden} more", f"另有 {hidden} 个")
         queue_bottom = _QUEUE_TOP + _QUEUE_PITCH * _MAX_QUEUED_JOBS
-        yield body_text("queue/more", _QUEUE_X, queue_bottom + 14, more, size=_FONT_SIZE)
+        yield body_text("queue/more", _QUEUE_X, queue_bottom + 14, note, size=_FONT_SIZE)
 
 
-def _machine(
+def _draw_machine(
     name: str,
     frame: Frozen,
     box: tuple[float, float, float, float],
-    colours: Mapping[str, str],
+    colors: Mapping[str, str],
     labels: Labels,
 ) -> Iterator[Shape]:
     """Draw a machine with one block per job. All blocks have the same height; together, they show
@@ -171,21 +171,21 @@ def _machine(
     if not machine["up"]:
         yield Icon(f"machine/{name}/down", x + w / 2, y + h / 2 + 10, "cross", size=70, fill="bad")
         return
-    jobs = _jobs(frame, machine["tasks"])
-    room = h - HEAD - _PADDING
-    fitting = int(room // LINE)
-    if len(jobs) > fitting:
+    jobs = _count_tasks_by_job(frame, machine["tasks"])
+    inner_height = h - HEAD - _PADDING
+    max_blocks = int(inner_height // LINE)
+    if len(jobs) > max_blocks:
         # The last block only counts the remaining tasks.
-        rest = sum(count for _, count in jobs[fitting - 1 :])
-        jobs = [*jobs[: fitting - 1], (f"+ {rest}", 1)]
+        hidden_tasks = sum(count for _, count in jobs[max_blocks - 1 :])
+        jobs = [*jobs[: max_blocks - 1], (f"+ {hidden_tasks}", 1)]
     capacity = machine["capacity"]
     shares = (used / capacity[key] for key, used in machine["used"].items() if capacity.get(key))
     dominant_share = max(shares, default=0.0)
-    high = max(LINE, min(1.0, dominant_share) * room / max(len(jobs), 1))
-    high = min(high, room / max(len(jobs), 1))
-    floor = y + h - _PADDING
+    block_height = max(LINE, min(1.0, dominant_share) * inner_height / max(len(jobs), 1))
+    block_height = min(block_height, inner_height / max(len(jobs), 1))
+    block_top = y + h - _PADDING
     for job, count in jobs:
-        floor -= high
-        place = (x + _PADDING, floor, w - 2 * _PADDING, high - _BLOCK_GAP)
-        role = colours.get(job, "grey")
-        yield block(f"block/{name}/{job}", place, named(labels[job], count), role)
+        block_top -= block_height
+        bounds = (x + _PADDING, block_top, w - 2 * _PADDING, block_height - _BLOCK_GAP)
+        role = colors.get(job, "grey")
+        yield block(f"block/{name}/{job}", bounds, named(labels[job], count), role)

@@ -45,8 +45,8 @@ def short_name(task: str) -> str:
 
 def one_line(title: Words) -> Words:
     """Return a title as the caption of a slide."""
-    cut = (text if len(text) <= LONGEST else f"{text[: LONGEST - 1]}…" for text in title)
-    return Words(*(f"**{text}**" for text in cut))
+    truncated = (text if len(text) <= LONGEST else f"{text[: LONGEST - 1]}…" for text in title)
+    return Words(*(f"**{text}**" for text in truncated))
 
 
 def shows_tags(row: Row, terms: Terms, layout: Layout) -> bool:
@@ -60,28 +60,28 @@ def draw_victims(own: str, tasks: tuple[Task, ...], layout: Layout, y: float) ->
     left = layout.area.scores
     right = layout.area.right
     lines = [(task.name, task.tag) for task in tasks]
-    about = separated(separated(line, both(DOT)) for line in lines)
+    tooltip = separated(separated(line, both(DOT)) for line in lines)
     if not layout.has_terms:
         # A phone has room only for the tags. The tasks are in descending order.
         tags = [
             separated((tag for _, tag in lines), both(", ")),
             separated(("≤", tasks[0].tag), both("")),
         ]
-        at = right, layout.bar_y + layout.bar_h / 2
+        position = right, layout.bar_y + layout.bar_h / 2
         text = fitting(tags, (right - left + 8) / BOLD)
-        label = body_right(f"{own}/tags", *at, text, weight=700)
-        return Group(own, 0, y, (label,), label=about)
-    most = int(layout.pitch // LINE)
-    shown: list[tuple[str | Words, str | Words]] = [
+        label = body_right(f"{own}/tags", *position, text, weight=700)
+        return Group(own, 0, y, (label,), label=tooltip)
+    max_lines = int(layout.pitch // LINE)
+    visible: list[tuple[str | Words, str | Words]] = [
         (layout.labels[name], tag) for name, tag in lines
     ]
-    if len(lines) > most:
-        more = len(lines) - most + 1
-        shown[most - 1 :] = [(Words(f"+{more} more", f"另有 {more} 个"), "")]
+    if len(lines) > max_lines:
+        hidden = len(lines) - max_lines + 1
+        visible[max_lines - 1 :] = [(Words(f"+{hidden} more", f"另有 {hidden} 个"), "")]
     parts = []
-    for place, (name, tag) in enumerate(shown):
-        middle = layout.pitch / 2 + LINE * (place - (len(shown) - 1) / 2)
-        parts.append(body_text(f"{own}/{place}/name", left, middle, name))
+    for index, (name, tag) in enumerate(visible):
+        middle = layout.pitch / 2 + LINE * (index - (len(visible) - 1) / 2)
+        parts.append(body_text(f"{own}/{index}/name", left, middle, name))
         if tag and widest(name) + widest(tag, weight=700) + 4 <= right - left:
-            parts.append(body_right(f"{own}/{place}", right, middle, tag, weight=700))
-    return Group(own, 0, y, tuple(parts), label=about)
+            parts.append(body_right(f"{own}/{index}", right, middle, tag, weight=700))
+    return Group(own, 0, y, tuple(parts), label=tooltip)

@@ -50,11 +50,14 @@ def expect_run_of(trace: Trace, system: str, *, made_by: str) -> None:
 
 def drawn_upon(whole: Document, trace: Trace, draw: Draw) -> Document:
     """Return the film of a schedule with the overlay on every frame."""
-    pictured = [step.frame for step in steps_with_lines(trace) if step.frame]
-    pairs = zip(whole.frames, pictured, strict=True)
+    run_frames = [step.frame for step in steps_with_lines(trace) if step.frame]
+    pairs = zip(whole.frames, run_frames, strict=True)
     return replace(
         whole,
-        frames=tuple(old._replace(scene=with_foot(old.scene, frame, draw)) for old, frame in pairs),
+        frames=tuple(
+            film_frame._replace(scene=with_foot(film_frame.scene, frame, draw))
+            for film_frame, frame in pairs
+        ),
     )
 
 
@@ -62,25 +65,25 @@ def with_foot(scene: Scene, frame: Frozen, draw: Draw) -> Scene:
     """Draw one frame: the queue ends above the footer with the number of hidden rows, and `draw`
     adds the overlay.
     """
-    kept = [shape for shape in scene.shapes if not _is_in_the_way(shape)]
+    shapes = [shape for shape in scene.shapes if not _overlaps_footer(shape)]
     hidden = len(frame.queue) - ROWS_OF_QUEUE
     if hidden > 0:
         text = Words(f"and {hidden} more", f"还有 {hidden} 个")
-        kept.append(muted_text("queue/more", 16, _HIDDEN_COUNT_Y, text, size=LETTERS))
-    return replace(scene, shapes=(*kept, *draw(frame)))
+        shapes.append(muted_text("queue/more", 16, _HIDDEN_COUNT_Y, text, size=LETTERS))
+    return replace(scene, shapes=(*shapes, *draw(frame)))
 
 
 def remark(own: str, machine: Box, text: Words, role: str) -> Iterator[Shape]:
     """Return a few words at the bottom of a machine's box."""
-    place = machine.x + 6, machine.y + machine.h - 22, machine.w - 12, 20
+    bounds = machine.x + 6, machine.y + machine.h - 22, machine.w - 12, 20
     return named_box(
-        Rect(own, *place, r=10, fill=f"tint:{role}", layer=5),
+        Rect(own, *bounds, r=10, fill=f"tint:{role}", layer=5),
         TextRow("text", fit(text, machine.w - 24, LETTERS)),
         size=LETTERS,
     )
 
 
-def _is_in_the_way(shape: Shape) -> bool:
+def _overlaps_footer(shape: Shape) -> bool:
     """Return whether this part of the queue overlaps the footer."""
     in_queue = (
         shape.id.startswith(("task/", "queue/")) and getattr(shape, "x", 999) < QUEUE_WIDTH + 10

@@ -35,8 +35,8 @@ def roles(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
 
 def meanings(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
     """Return the meaning of each color for the legend: role → "ann" or "priority 200"."""
-    named = roles(jobs, meaning)
+    job_colors = roles(jobs, meaning)
     return {
-        named[name]: job.user if meaning == "user" else f"priority {job.priority}"
+        job_colors[name]: job.user if meaning == "user" else f"priority {job.priority}"
         for name, job in jobs.items()
     }

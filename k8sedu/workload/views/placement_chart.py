@@ -165,13 +165,15 @@ def draw_placements(
     headline = find_headline(run, placements, start_ms=start_ms, end_ms=end_s * 1000)
     title = _fit_headline(run, headline.in_(language), left_pt)
     size = WIDTH_IN, charts.scale_pt(_choose_height_in(edges))
-    seconds = Words("time (s)", "时间（秒）").in_(language)
+    x_label = Words("time (s)", "时间（秒）").in_(language)
     has_fixed_margins = ax is None and charts.can_fix_margins()
-    ax = charts.axes(ax, title=title, x=seconds, size=size, theme=theme)
-    orders = [quote_line(step.time_us, "command", step.detail.order) for step in run.where("order")]
+    ax = charts.axes(ax, title=title, x=x_label, size=size, theme=theme)
+    commands = [
+        quote_line(step.time_us, "command", step.detail.order) for step in run.where("order")
+    ]
     incidents = [
         *incidents_of(run),
-        *orders,
+        *commands,
         *by_kind(merge_joins(run.steps), {"machine_down": NOTICED, "node_join": JOINED}),
     ]
     describe_axes(
@@ -189,7 +191,7 @@ def draw_placements(
     with charts.style(theme):
         # The legend gets a strip inside the Axes, because a user's figure has no room outside.
         strip_pt = 0 if _is_narrow(ax) else charts.scale_pt(LEGEND_PT)
-        ax.set_ylim(edges[-1] / max(1 - strip_pt / _unit_pt(ax), 0.5), 0)
+        ax.set_ylim(edges[-1] / max(1 - strip_pt / _measure_row_pt(ax), 0.5), 0)
         _draw_lanes(ax, labels, edges, required, theme)
         _draw_bars(ax, bars, _choose_colors(run, owners, bars, language), language, theme)
         _draw_outages(ax, run, dict(zip(lanes, pairwise(edges), strict=True)), theme)
@@ -250,12 +252,13 @@ def _count_rows(lanes: Lanes, stacks: Mapping[str, str]) -> float:
 
 
 def _label_lanes(
-    run: Trace, lanes: Iterable[str], idle: int, language: str | None
+    run: Trace, lanes: Iterable[str], idle_count: int, language: str | None
 ) -> dict[str, str]:
     machines = label_names(run.parameters.machines, LANE_LABEL_PX)
-    others = {QUEUE: PENDING, IDLE: Words(f"{idle} empty", f"{idle} 台空闲")}
+    special_lanes = {QUEUE: PENDING, IDLE: Words(f"{idle_count} empty", f"{idle_count} 台空闲")}
     return {
-        lane: others[lane].in_(language) if lane in others else machines[lane] for lane in lanes
+        lane: special_lanes[lane].in_(language) if lane in special_lanes else machines[lane]
+        for lane in lanes
     }
 
 
@@ -292,16 +295,16 @@ def _choose_colors(
 
 def _color_by_owner(owners: Mapping[str, str], bars: Sequence[Bar]) -> Coloring:
     colors = color_owners(owners.values())
-    drawn = [owners[bar.placement.task] for bar in bars]
-    sharing: dict[str, list[str]] = {}
-    for owner in sorted(set(drawn)):
-        sharing.setdefault(colors[owner], []).append(owner)
-    labels = label_names(drawn, LEGEND_NAMES_PX / max(len(sharing), 1))
+    bar_owners = [owners[bar.placement.task] for bar in bars]
+    owners_by_color: dict[str, list[str]] = {}
+    for owner in sorted(set(bar_owners)):
+        owners_by_color.setdefault(colors[owner], []).append(owner)
+    labels = label_names(bar_owners, LEGEND_NAMES_PX / max(len(owners_by_color), 1))
     meanings = {
         role: labels[first] + (f" +{len(others)}" if others else "")
-        for role, (first, *others) in sharing.items()
+        for role, (first, *others) in owners_by_color.items()
     }
-    return Coloring([colors[owner] for owner in drawn], meanings, {})
+    return Coloring([colors[owner] for owner in bar_owners], meanings, {})
 
 
 def _color_by_priority(run: Trace, bars: Sequence[Bar], language: str | None) -> Coloring:
@@ -322,7 +325,7 @@ def _is_narrow(ax: Axes) -> bool:
     return charts.width_pt(ax) < charts.scale_pt(LEGEND_WIDTH_PT)
 
 
-def _unit_pt(ax: Axes) -> float:
+def _measure_row_pt(ax: Axes) -> float:
     """Return the height of one unit of y, in points."""
     return ax.bbox.height * 72 / ax.figure.dpi / ax.get_ylim()[0]
 
@@ -336,15 +339,15 @@ def _draw_lanes(
 ) -> None:
     """If not all names have room, the lanes in `required` get theirs first."""
     middles = {lane: sum(ends) / 2 for lane, ends in zip(labels, pairwise(edges), strict=True)}
-    least_distance = charts.scale_pt(LABEL_PT) / _unit_pt(ax)
+    min_distance = charts.scale_pt(LABEL_PT) / _measure_row_pt(ax)
     ticks: dict[float, str] = {}
     for lane in sorted(labels, key=lambda lane: lane not in required):
-        if all(abs(middles[lane] - other) >= least_distance for other in ticks):
+        if all(abs(middles[lane] - tick) >= min_distance for tick in ticks):
             ticks[middles[lane]] = labels[lane]
     ax.set_yticks(sorted(ticks), [ticks[middle] for middle in sorted(ticks)])
     ax.tick_params(axis="y", length=0)
-    across = ax.get_yaxis_transform()
-    ax.hlines(edges, 0, 1, transform=across, color=colour("line", theme), linewidth=0.8)
+    full_width = ax.get_yaxis_transform()
+    ax.hlines(edges, 0, 1, transform=full_width, color=colour("line", theme), linewidth=0.8)
 
 
 def _list_corners(bar: Bar) -> list[tuple[float, float]]:
@@ -356,36 +359,53 @@ def _list_corners(bar: Bar) -> list[tuple[float, float]]:
 def _draw_bars(
     ax: Axes, bars: list[Bar], coloring: Coloring, language: str | None, theme: Theme
 ) -> None:
-    shades = {role: to_rgba(colour(role, theme), OPACITY) for role in coloring.meanings}
-    faces = [shades[role] for role in coloring.roles]
+    colors = {role: to_rgba(colour(role, theme), OPACITY) for role in coloring.meanings}
+    faces = [colors[role] for role in coloring.roles]
     boxes = [_list_corners(bar) for bar in bars]
     paper = colour("paper", theme)
-    edge_pt = min(_unit_pt(ax) / 6, 0.8)
-    drawn = PolyCollection(
+    edge_pt = min(_measure_row_pt(ax) / 6, 0.8)
+    collection = PolyCollection(
         boxes, facecolors=faces, edgecolors=paper, linewidths=edge_pt, gid="tasks"
     )
-    ax.add_collection(drawn, autolim=False)
-    keys: list[Artist] = []
+    ax.add_collection(collection, autolim=False)
+    legend_handles: list[Artist] = []
     for role, text in coloring.meanings.items():
         hatch = coloring.hatches.get(role)
-        keys.append(Patch(facecolor=shades[role], edgecolor=paper, hatch=hatch, label=text))
-        hatched = [box for box, own in zip(boxes, coloring.roles, strict=True) if own == role]
+        legend_handles.append(
+            Patch(facecolor=colors[role], edgecolor=paper, hatch=hatch, label=text)
+        )
+        hatched = [
+            box for box, bar_role in zip(boxes, coloring.roles, strict=True) if bar_role == role
+        ]
         if hatch and hatched:
             hatching = PolyCollection(
                 hatched, facecolors="none", edgecolors=paper, linewidths=0, hatch=hatch
             )
             ax.add_collection(hatching, autolim=False)
-    for outcomes, marker, words in ENDINGS:
-        if ends := [(b.end_s, b.y) for b in bars if b.lane and b.placement.outcome in outcomes]:
+    for outcomes, marker, label in ENDINGS:
+        if ends := [
+            (bar.end_s, bar.y) for bar in bars if bar.lane and bar.placement.outcome in outcomes
+        ]:
             xs, ys = zip(*ends, strict=True)
             red = colour("vermillion", theme)
-            keys += ax.plot(xs, ys, marker, color=red, markeredgewidth=0, label=words.in_(language))
+            legend_handles += ax.plot(
+                xs, ys, marker, color=red, markeredgewidth=0, label=label.in_(language)
+            )
     if _is_narrow(ax):
-        draw_legend_below(ax, keys)
+        draw_legend_below(ax, legend_handles)
         return
-    tight = {"handlelength": 0.9, "handletextpad": 0.4, "columnspacing": 0.9, "borderaxespad": 0.2}
+    spacing = {
+        "handlelength": 0.9,
+        "handletextpad": 0.4,
+        "columnspacing": 0.9,
+        "borderaxespad": 0.2,
+    }
     legend = ax.legend(
-        handles=keys, loc="lower left", ncols=8, fontsize=charts.scale_pt(LABEL_PT), **tight
+        handles=legend_handles,
+        loc="lower left",
+        ncols=8,
+        fontsize=charts.scale_pt(LABEL_PT),
+        **spacing,
     )
     legend.set(in_layout=False, frame_on=True)
     legend.get_frame().set(edgecolor="none", alpha=1)
@@ -403,24 +423,24 @@ def _draw_outages(
             top, bottom = lanes[failure.actor]
             boxes.append([(left, top), (right, top), (right, bottom), (left, bottom)])
     if boxes:
-        shade = colour("tint:vermillion", theme)
-        outages = PolyCollection(boxes, facecolors=shade, linewidths=0, zorder=0.5, gid="outages")
+        color = colour("tint:vermillion", theme)
+        outages = PolyCollection(boxes, facecolors=color, linewidths=0, zorder=0.5, gid="outages")
         ax.add_collection(outages, autolim=False)
 
 
 def _name_bars(ax: Axes, bars: Sequence[Bar], owners: Mapping[str, str]) -> None:
-    size = min(_unit_pt(ax) - 1, charts.scale_pt(LABEL_PT))
+    size = min(_measure_row_pt(ax) - 1, charts.scale_pt(LABEL_PT))
     if size < charts.scale_pt(LEAST_LABEL_PT):
         return
     names = {bar.name(owners) for bar in bars}
-    shorter = [label_replicas(names, width, size) for width in BAR_LABELS_PT]
+    abbreviations = [label_replicas(names, width, size) for width in BAR_LABELS_PT]
     left_s, right_s = ax.get_xlim()
-    second_pt = ax.bbox.width * 72 / ax.figure.dpi / (right_s - left_s)
+    pt_per_second = ax.bbox.width * 72 / ax.figure.dpi / (right_s - left_s)
     for bar in bars:
         name = bar.name(owners)
-        start_s = max(bar.start_s, left_s) + _LABEL_INSET_PT / second_pt
-        room_pt = (min(bar.end_s, right_s) - start_s) * second_pt
-        texts = [bar.add_count(name), *(bar.add_count(labels[name]) for labels in shorter)]
+        start_s = max(bar.start_s, left_s) + _LABEL_INSET_PT / pt_per_second
+        room_pt = (min(bar.end_s, right_s) - start_s) * pt_per_second
+        texts = [bar.add_count(name), *(bar.add_count(labels[name]) for labels in abbreviations)]
         texts.append(bar.add_count("").strip())
         if not bar.lane and bar.placement.pending_reason:
             texts.insert(0, f"{texts[0]}: {bar.placement.pending_reason}")

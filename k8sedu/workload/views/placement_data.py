@@ -34,7 +34,10 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> D
     import pandas as pd
 
     jobs = run.parameters.jobs
-    rows = [vars(each) | _describe_job(jobs[each.job]) for each in select_placements(run, only)]
+    rows = [
+        vars(placement) | _describe_job(jobs[placement.job])
+        for placement in select_placements(run, only)
+    ]
     table = pd.DataFrame(rows, columns=[*OF_OUTCOME, *OF_TIME, *OF_JOB])
     table = table.astype(dict.fromkeys(OF_TIME, float))
     left_queue_ms = table.start_ms.fillna(table.end_ms).fillna(run.duration_us / 1000)
@@ -53,7 +56,7 @@ def score_table(run: Trace) -> DataFrame:
     keys = []
     for step in run:
         if step.kind in {"assume", "place", "refuse"}:
-            verdicts = list(_verdict_rows(step))
+            verdicts = list(_tabulate_verdicts(step))
             rows += verdicts
             keys += [step.detail.get("pod", "")] * len(verdicts)
     table = pd.DataFrame(rows, columns=None if rows else OF_VERDICT).astype({"score": float})
@@ -64,7 +67,7 @@ def score_table(run: Trace) -> DataFrame:
     return table.assign(pod=names, owner=owners)
 
 
-def _verdict_rows(step: Step) -> Iterator[dict[str, Any]]:
+def _tabulate_verdicts(step: Step) -> Iterator[dict[str, Any]]:
     frame = step.expect_frame()
     if not (verdicts := frame.verdicts):
         return
@@ -90,7 +93,9 @@ def placement_graph(run: Trace, step: Step) -> Graph[str]:
     for name, machine in run.parameters.machines.items():
         failures = past.where("machine_down", actor=name)
         is_up = len(failures) <= len(past.where("machine_up", actor=name))
-        graph.add_node(name, kind="machine", up=is_up, **_in_units(machine.capacity))
+        graph.add_node(
+            name, kind="machine", up=is_up, **_convert_to_cores_and_gib(machine.capacity)
+        )
     present = [placement for placement in placements_of(past) if placement.end_ms is None]
     newest = {placement.task: placement for placement in present}
     for placement in present:
@@ -104,8 +109,8 @@ def placement_graph(run: Trace, step: Step) -> Graph[str]:
 
 
 def _describe_job(job: Frozen) -> dict[str, Any]:
-    return {"user": job.user, "priority": job.priority, **_in_units(job.request)}
+    return {"user": job.user, "priority": job.priority, **_convert_to_cores_and_gib(job.request)}
 
 
-def _in_units(amounts: Mapping[str, int]) -> dict[str, float]:
+def _convert_to_cores_and_gib(amounts: Mapping[str, int]) -> dict[str, float]:
     return {"cpu_cores": amounts.get("cpu", 0) / 1000, "memory_gib": amounts.get("memory", 0) / GIB}

@@ -37,8 +37,8 @@ def describe_chart(
         priorities = {}
     for name, bars in lanes.items():
         facts = [_describe_bar(bar, owners, priorities, period) for bar in bars[:MOST_BARS]]
-        if more := sum(bar.tasks for bar in bars[MOST_BARS:]):
-            facts.append(Fact(Words(f"and {more} more", f"另有 {more} 个")))
+        if hidden := sum(bar.tasks for bar in bars[MOST_BARS:]):
+            facts.append(Fact(Words(f"and {hidden} more", f"另有 {hidden} 个")))
         if facts:
             rows.append(StateRow(name or Words("Pending", "等待中"), tuple(facts)))
     if empty := [name for name, bars in lanes.items() if not bars and name not in {QUEUE, IDLE}]:
@@ -51,8 +51,8 @@ def _describe_bar(
 ) -> Fact:
     placement = bar.placement
     start_s, end_s = period
-    first = _format(max(bar.start_s, start_s))
-    last = _format(min(bar.end_s, end_s))
+    first = _format_seconds(max(bar.start_s, start_s))
+    last = _format_seconds(min(bar.end_s, end_s))
     details: list[str | Words] = [Words(f"{first} to {last} s", f"{first} 至 {last} 秒")]
     if priorities:
         details.append(say("priority {n}", "优先级 {n}", n=priorities[placement.job]))
@@ -64,5 +64,5 @@ def _describe_bar(
     return Fact(say("{name} ({x})", "{name}（{x}）", name=name, x=separated(details)))
 
 
-def _format(time_s: float) -> str:
+def _format_seconds(time_s: float) -> str:
     return f"{round(time_s, 2):g}"

@@ -43,16 +43,21 @@ Lanes: TypeAlias = dict[str, list[Bar]]
 
 def group_bars(lanes: Lanes, owners: Mapping[str, str], period_s: float) -> Lanes:
     """Merge the bars of an owner that begin together and end together, in the same way."""
-    return {name: _merge(bars, owners, SIMULTANEOUS * period_s) for name, bars in lanes.items()}
+    return {
+        name: _merge_simultaneous(bars, owners, SIMULTANEOUS * period_s)
+        for name, bars in lanes.items()
+    }
 
 
-def _merge(bars: list[Bar], owners: Mapping[str, str], tolerance_s: float) -> list[Bar]:
+def _merge_simultaneous(
+    bars: list[Bar], owners: Mapping[str, str], tolerance_s: float
+) -> list[Bar]:
     groups: dict[tuple[str, str], list[Bar]] = {}
     for bar in sorted(bars, key=lambda bar: bar.start_s):
         group = groups.setdefault((owners[bar.placement.task], bar.placement.outcome), [])
-        for place, other in enumerate(group):
-            if max(bar.start_s - other.start_s, abs(bar.end_s - other.end_s)) <= tolerance_s:
-                group[place] = other._replace(tasks=other.tasks + 1)
+        for index, merged in enumerate(group):
+            if max(bar.start_s - merged.start_s, abs(bar.end_s - merged.end_s)) <= tolerance_s:
+                group[index] = merged._replace(tasks=merged.tasks + 1)
                 break
         else:
             group.append(bar)
@@ -61,8 +66,8 @@ def _merge(bars: list[Bar], owners: Mapping[str, str], tolerance_s: float) -> li
 
 def fold_idle(lanes: Lanes, required: Collection[str]) -> Lanes:
     """Replace the empty lanes by one, except for the queue and those in `required`."""
-    kept = {name: bars for name, bars in lanes.items() if bars or name in {QUEUE, *required}}
-    return {**kept, IDLE: []} if len(lanes) - len(kept) > 1 else lanes
+    visible = {name: bars for name, bars in lanes.items() if bars or name in {QUEUE, *required}}
+    return {**visible, IDLE: []} if len(lanes) - len(visible) > 1 else lanes
 
 
 def fill_lanes(
@@ -70,18 +75,18 @@ def fill_lanes(
 ) -> Lanes:
     """Return the bars of each lane that reach into a period, which is in seconds."""
     machines = run.parameters.machines
-    wanted = {*(only or machines), *(each.machine for each in placements)}
+    lane_names = {*(only or machines), *(placement.machine for placement in placements)}
     if not only or not set(only) <= set(machines):
-        wanted.add(QUEUE)
-    lanes: Lanes = {name: [] for name in (QUEUE, *machines) if name in wanted}
+        lane_names.add(QUEUE)
+    lanes: Lanes = {name: [] for name in (QUEUE, *machines) if name in lane_names}
     first_s, last_s = period
-    for each in placements:
-        end_s = run.duration_us / 1e6 if each.end_ms is None else each.end_ms / 1000
-        placed_s = end_s if each.start_ms is None else each.start_ms / 1000
-        bars = [Bar(placed_s, end_s, each, each.machine)] if each.machine else []
+    for placement in placements:
+        end_s = run.duration_us / 1e6 if placement.end_ms is None else placement.end_ms / 1000
+        placed_s = end_s if placement.start_ms is None else placement.start_ms / 1000
+        bars = [Bar(placed_s, end_s, placement, placement.machine)] if placement.machine else []
         # A wait of less than a pixel or two would take up a row and show nothing.
-        if not bars or placed_s - each.queued_ms / 1000 > (last_s - first_s) / 300:
-            bars.append(Bar(each.queued_ms / 1000, placed_s, each, QUEUE))
+        if not bars or placed_s - placement.queued_ms / 1000 > (last_s - first_s) / 300:
+            bars.append(Bar(placement.queued_ms / 1000, placed_s, placement, QUEUE))
         for bar in bars:
             if bar.lane in lanes and bar.start_s <= last_s and bar.end_s >= first_s:
                 lanes[bar.lane].append(bar)
@@ -100,11 +105,13 @@ def stack_bars(
             groups.setdefault(owners.get(bar.placement.task, ""), []).append(bar)
         rows = 0
         for owner in sorted(groups):
-            free_s: dict[int, float] = {}
+            row_ends_s: dict[int, float] = {}
             for bar in groups[owner]:
-                row = next((row for row in free_s if free_s[row] <= bar.start_s), len(free_s))
-                free_s[row] = bar.end_s
+                row = next(
+                    (row for row in row_ends_s if row_ends_s[row] <= bar.start_s), len(row_ends_s)
+                )
+                row_ends_s[row] = bar.end_s
                 bars.append(bar._replace(y=edges[-1] + rows + row + _FIRST_ROW_CENTER))
-            rows += len(free_s)
+            rows += len(row_ends_s)
         edges.append(edges[-1] + max(rows, 1) + _LANE_PADDING)
     return bars, edges

@@ -60,39 +60,39 @@ class Places:
             if self._last_tasks.get(name) is not machine.tasks:
                 self._last_tasks[name] = machine.tasks
                 self._columns[name] = {
-                    key: self._column(name, key, frame) for key in machine.capacity
+                    key: self._update_column(name, key, frame) for key in machine.capacity
                 }
         return dict(self._columns)
 
-    def _column(self, name: str, resource: str, frame: Frozen) -> dict[str, Span]:
+    def _update_column(self, name: str, resource: str, frame: Frozen) -> dict[str, Span]:
         machine = frame.machines[name]
-        whole = max(machine.capacity[resource], machine.used.get(resource, 0))
-        before = self._columns.get(name, {}).get(resource, {})
-        kept = {
+        height = max(machine.capacity[resource], machine.used.get(resource, 0))
+        previous = self._columns.get(name, {}).get(resource, {})
+        spans = {
             task: span
-            for task, span in before.items()
-            if task in machine.tasks and span.end <= whole
+            for task, span in previous.items()
+            if task in machine.tasks and span.end <= height
         }
         for task in machine.tasks:
-            if task not in kept:
+            if task not in spans:
                 size = frame.tasks[task].request.get(resource, 0)
-                if _hole(kept, size, whole) is None:
-                    kept = _pushed_together(kept)
-                kept[task] = Span(_hole(kept, size, whole) or 0, size)
-        return kept
+                if _find_gap(spans, size, height) is None:
+                    spans = _compact_column(spans)
+                spans[task] = Span(_find_gap(spans, size, height) or 0, size)
+        return spans
 
 
-def _hole(column: Mapping[str, Span], size: int, whole: int) -> int | None:
+def _find_gap(column: Mapping[str, Span], size: int, height: int) -> int | None:
     """Return the lowest place in the column where a block of this size fits."""
     start = 0
     for span in sorted(column.values()):
         if span.start - start >= size:
             return start
         start = max(start, span.end)
-    return start if start + size <= whole else None
+    return start if start + size <= height else None
 
 
-def _pushed_together(column: Mapping[str, Span]) -> dict[str, Span]:
+def _compact_column(column: Mapping[str, Span]) -> dict[str, Span]:
     """Move the blocks of a column together, so that no gaps remain, and keep their order."""
     packed = dict[str, Span]()
     start = 0

@@ -53,11 +53,11 @@ def find_retries(events: Iterable[tuple[str, str]]) -> Iterator[int]:
     [1]
     """
     waiting: set[str] = set()
-    for place, (kind, task) in enumerate(events):
+    for index, (kind, task) in enumerate(events):
         if kind == "place":
             waiting.discard(task)
         elif kind in {"refuse", "no_master"} and task in waiting:
-            yield place
+            yield index
         elif kind in {"refuse", "no_master", "nominate"}:
             waiting.add(task)
 
@@ -67,9 +67,9 @@ def choose_run_steps(steps: Sequence[Step], caption: Callable[[Step], Words]) ->
     subjects = (step.detail.get("task") or step.detail.get("job", "") for step in steps)
     retries = set(find_retries(zip((step.kind for step in steps), subjects, strict=True)))
     points = [Point(0, "opening", beginning(caption(steps[0])))]
-    for place, step in enumerate(steps):
-        if place and place not in retries and (role := find_role(step.kind)):
-            points.append(Point(place, role, beginning(caption(step)), step.kind))
+    for index, step in enumerate(steps):
+        if index and index not in retries and (role := find_role(step.kind)):
+            points.append(Point(index, role, beginning(caption(step)), step.kind))
     ending = join_ending(*describe_ending(steps))
     return choose_steps([*points, Point(len(steps) - 1, "ending", ending)])
 
@@ -88,12 +88,12 @@ def steps_with_lines(trace: Trace) -> list[Step]:
             step.time_us == at_us and machine in (None, step.actor) for step in recorded
         ):
             continue
-        place = bisect_right(steps, at_us, key=lambda step: step.time_us)
-        before = steps[max(place - 1, 0)]
+        index = bisect_right(steps, at_us, key=lambda step: step.time_us)
+        previous = steps[max(index - 1, 0)]
         detail = Frozen(line=" ".join(words))
         actor = machine or ""
         steps.insert(
-            place, before._replace(time_us=at_us, kind=NO_EFFECT, actor=actor, detail=detail)
+            index, previous._replace(time_us=at_us, kind=NO_EFFECT, actor=actor, detail=detail)
         )
     return steps
 
@@ -145,19 +145,21 @@ def join_ending(title: Words, why: Words) -> Words:
 
 def _find_obstacle(frame: Frozen) -> Words | None:
     """Return what stops all scheduling. Each manager has its own fields for that."""
-    more = frame.get("more") or {}
-    if not all(more.get(field, True) for field in ("ready", "leads")):
+    state = frame.get("more") or {}
+    if not all(state.get(field, True) for field in ("ready", "leads")):
         return Words("There is no master.", "现在没有主控。")
-    if not all(more.get(field, True) for field in ("manager", "leader")):
+    if not all(state.get(field, True) for field in ("manager", "leader")):
         return Words("No manager is in charge.", "没有管理者在工作。")
-    if "scheduler" in more and not more["scheduler"].works:
+    if "scheduler" in state and not state["scheduler"].works:
         return Words("The scheduler is down.", "调度器已停止。")
-    if "apiserver" in more and not more["apiserver"].works:
+    if "apiserver" in state and not state["apiserver"].works:
         return Words("The API server is down.", "API 服务器已停止。")
     return None
 
 
-def _explain_queue(steps: Sequence[Step], explain: Callable[[str], Words], letters: int) -> Words:
+def _explain_queue(
+    steps: Sequence[Step], explain: Callable[[str], Words], max_length: int
+) -> Words:
     _, pending = placed_and_pending(steps[-1].expect_frame())
     waiting = set(pending)
     if not waiting:
@@ -166,24 +168,27 @@ def _explain_queue(steps: Sequence[Step], explain: Callable[[str], Words], lette
         if step.kind == "place":
             waiting.discard(step.detail.task)  # its earlier refusals are out of date
         elif step.kind == "refuse" and step.detail.get("task") in waiting:
-            return _explain_refusal(step.detail.reasons, explain, letters)
+            return _explain_refusal(step.detail.reasons, explain, max_length)
     if any(step.kind == "offer" for step in steps):
         return Words("No suitable offer has been accepted yet.", "还没有合适的邀约被接受。")
     return Words("The scheduler has not decided yet.", "调度器还没有做出决定。")
 
 
 def _explain_refusal(
-    reasons: Mapping[str, int], explain: Callable[[str], Words], letters: int
+    reasons: Mapping[str, int], explain: Callable[[str], Words], max_length: int
 ) -> Words:
     if not reasons:
         return Words("No machine is available.", "没有可用的机器。")
-    common = sorted(reasons, key=lambda reason: -reasons[reason])
-    clauses = [say("{x} ({n}×)", "{x}（{n} 台）", x=explain(why), n=reasons[why]) for why in common]
+    by_frequency = sorted(reasons, key=lambda reason: -reasons[reason])
+    clauses = [
+        say("{x} ({n}×)", "{x}（{n} 台）", x=explain(reason), n=reasons[reason])
+        for reason in by_frequency
+    ]
     for count in range(len(clauses), 0, -1):
-        named = clauses[:count]
-        if others := len(clauses) - count:
-            named.append(Words(f"and {others} more", f"另有 {others} 种原因"))
-        sentence = say("Last try: {x}.", "最近一次尝试：{x}。", x=separated(named))
-        if len(sentence.en) <= letters:
+        listed = clauses[:count]
+        if omitted := len(clauses) - count:
+            listed.append(Words(f"and {omitted} more", f"另有 {omitted} 种原因"))
+        sentence = say("Last try: {x}.", "最近一次尝试：{x}。", x=separated(listed))
+        if len(sentence.en) <= max_length:
             break
     return sentence

@@ -51,5 +51,5 @@ def shortage_in_chinese(resources: Iterable[str]) -> str:
 
 def short_reason(reason: str) -> Words:
     """Return a shorter form: if a machine lacks resources, only their names."""
-    whole = reason_words(reason)
-    return Words(AND.join(lacking_resources(reason)) or whole.en, whole.zh)
+    full_reason = reason_words(reason)
+    return Words(AND.join(lacking_resources(reason)) or full_reason.en, full_reason.zh)

@@ -119,19 +119,19 @@ def schedule_scene(
     places = Places().follow(frame) if places is None else places
     drawn = drawn or Drawn()
     next_task = frame.verdicts and frame.verdicts.task
-    queue = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
+    queue_inputs = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
     shapes = [
-        *drawn.part("", queue, _queue(frame, colours, labels)),
-        *_title(frame, hidden=len(names) - len(boxes)),
+        *drawn.part("", queue_inputs, _draw_queue(frame, colours, labels)),
+        *_draw_titles(frame, hidden=len(names) - len(boxes)),
     ]
     for name, box in boxes.items():
         machine = frame.machines[name]
         tasks = [frame.tasks[task] for task in machine.tasks]
-        inputs = machine, tasks, box, places[name], _verdict(name, frame)
-        lazy_shapes = _machine(name, frame, box, colours, places[name], labels=labels)
+        inputs = machine, tasks, box, places[name], _read_verdict(name, frame)
+        lazy_shapes = _draw_machine(name, frame, box, colours, places[name], labels=labels)
         shapes.extend(drawn.part(name, inputs, lazy_shapes))
     if ghost is not None and ghost.machine in boxes and frame.machines[ghost.machine].up:
-        shapes.extend(_ghost(ghost, frame, boxes[ghost.machine], labels[ghost.task]))
+        shapes.extend(_draw_removed_task(ghost, frame, boxes[ghost.machine], labels[ghost.task]))
     return Scene(
         shapes=tuple(shapes),
         caption=caption,
@@ -169,45 +169,45 @@ def label_machines(names: tuple[str, ...]) -> Labels:
 def label_tasks(names: Iterable[str], frame: Frozen) -> Labels:
     """Return the labels of tasks. They fit the queue, and the blocks unless those are tiny."""
     boxes = machine_boxes(list(frame.machines)[:MACHINES])
-    rooms = [
+    block_widths = [
         column.w - 4
         for name, box in boxes.items()
-        for column in _column_boxes(frame.machines[name], box).values()
+        for column in _lay_out_columns(frame.machines[name], box).values()
     ]
-    usable_widths = [width for width in rooms if width >= 50]
+    usable_widths = [width for width in block_widths if width >= 50]
     return label_replicas(names, min([QUEUE_WIDTH - 50, *usable_widths]), LETTERS)
 
 
-def _title(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
+def _draw_titles(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
     waiting = len(frame.queue)
     queue_title = Words(f"queue: {waiting}", f"队列：{waiting}")
     yield bold_text("title/queue", _MARGIN, _TITLE_Y, queue_title, size=LETTERS)
-    up = sum(machine.up for machine in frame.machines.values())
+    up_count = sum(machine.up for machine in frame.machines.values())
     text = Words(
-        f"machines: {up} of {len(frame.machines)} up",
-        f"机器：{len(frame.machines)} 台中 {up} 台在线",
+        f"machines: {up_count} of {len(frame.machines)} up",
+        f"机器：{len(frame.machines)} 台中 {up_count} 台在线",
     )
     yield bold_text("title/machines", LEFT, _TITLE_Y, text, size=LETTERS)
     if hidden > 0:
-        more = Words(
+        note = Words(
             f"{plural(hidden, 'more machine is', 'more machines are')} not drawn",
             f"另有 {hidden} 台机器未画出",
         )
-        yield muted_right("title/hidden", WIDTH - _MARGIN, _TITLE_Y, more, size=LETTERS)
+        yield muted_right("title/hidden", WIDTH - _MARGIN, _TITLE_Y, note, size=LETTERS)
 
 
 # -- the queue -------------------------------------------------------------------------------------
 
 
-def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
+def _draw_queue(frame: Frozen, colors: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     """Draw the pending tasks, the next one on top. Each task is a box, which becomes a block when
     the task is placed.
     """
-    for place, task in enumerate(frame.queue[:QUEUE_ROWS]):
+    for row, task in enumerate(frame.queue[:QUEUE_ROWS]):
         entry = frame.tasks[task]
-        role = colours[entry.job]
+        role = colors[entry.job]
         is_next = frame.verdicts and frame.verdicts.task == task
-        bounds = _MARGIN, TOP + QUEUE_ROW * place, QUEUE_WIDTH, QUEUE_ROW - 4
+        bounds = _MARGIN, TOP + QUEUE_ROW * row, QUEUE_WIDTH, QUEUE_ROW - 4
         tooltip = Words(f"task {task}", f"任务 {task}")
         box = Rect(
             f"task/{task}",
@@ -217,7 +217,7 @@ def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterato
             stroke="ink" if is_next else role,
             width=2.5 if is_next else 1.5,
             label=tooltip,
-            details=_task_details(task, entry),
+            details=_list_task_details(task, entry),
             layer=2,
         )
         yield from named_box(
@@ -233,13 +233,15 @@ def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterato
         yield muted_text("queue/more", 16, y, text, size=LETTERS)
 
 
-def _task_details(task: str, entry: Frozen) -> tuple[tuple[str | Words, str], ...]:
-    asked = tuple((NAMES[name], readable(name, amount)) for name, amount in entry.request.items())
+def _list_task_details(task: str, entry: Frozen) -> tuple[tuple[str | Words, str], ...]:
+    requests = tuple(
+        (NAMES[name], readable(name, amount)) for name, amount in entry.request.items()
+    )
     return (
         (Words("task", "任务"), task),
         (Words("user", "用户"), entry.user),
         (Words("priority", "优先级"), str(entry.priority)),
-        *asked,
+        *requests,
     )
 
 
@@ -259,22 +261,22 @@ def readable(name: str, amount: int) -> str:
 # -- a machine -------------------------------------------------------------------------------------
 
 
-def _machine(
+def _draw_machine(
     name: str,
     frame: Frozen,
     box: Box,
-    colours: Mapping[str, str],
+    colors: Mapping[str, str],
     columns: Columns,
     *,
     labels: Labels,
 ) -> Iterator[Shape]:
     machine = frame.machines[name]
-    own = f"machine/{name}"
-    reason, score, chosen = _verdict(name, frame)
-    rect = _draw_machine_box(name, machine, box, is_chosen=chosen)
-    machines = label_machines(tuple(frame.machines))
-    label = machines[name]
-    tooltip = machines.tooltip(name)
+    shape_id = f"machine/{name}"
+    reason, score, is_chosen = _read_verdict(name, frame)
+    rect = _draw_machine_box(name, machine, box, is_chosen=is_chosen)
+    machine_labels = label_machines(tuple(frame.machines))
+    label = machine_labels[name]
+    tooltip = machine_labels.tooltip(name)
     rows = [TextRow("name", label, _NAME_Y, left=_PADDING, weight=600, label=tooltip)]
     zone = machine.attributes.get("zone")
     if zone and text_width(f"{label} zone {zone}", LETTERS) + 32 <= box.w:
@@ -282,11 +284,11 @@ def _machine(
         rows.append(TextRow("zone", zone_text, _NAME_Y, right=_PADDING, fill="muted"))
     yield from named_box(rect, *rows, size=LETTERS)
     if not machine.up:
-        at = box.middle, box.level
-        yield Icon(f"{own}/cross", *at, "cross", size=34, fill="muted", layer=4)
+        center = box.middle, box.level
+        yield Icon(f"{shape_id}/cross", *center, "cross", size=34, fill="muted", layer=4)
         return
-    yield from _columns(name, frame, box, colours, columns, labels=labels, dimmed=bool(reason))
-    yield from _verdict_line(name, box, reason, score, is_chosen=chosen)
+    yield from _draw_columns(name, frame, box, colors, columns, labels=labels, dimmed=bool(reason))
+    yield from _draw_verdict(name, box, reason, score, is_chosen=is_chosen)
 
 
 def _draw_machine_box(name: str, machine: Frozen, box: Box, *, is_chosen: bool) -> Rect:
@@ -309,7 +311,7 @@ def _draw_machine_box(name: str, machine: Frozen, box: Box, *, is_chosen: bool) 
     )
 
 
-def _verdict(name: str, frame: Frozen) -> tuple[str, float | None, bool]:
+def _read_verdict(name: str, frame: Frozen) -> tuple[str, float | None, bool]:
     """Return why the machine was rejected for the current task, its score, and whether it was
     chosen.
     """
@@ -319,7 +321,7 @@ def _verdict(name: str, frame: Frozen) -> tuple[str, float | None, bool]:
     return reason, score, frame.verdicts.chosen == name
 
 
-def _verdict_line(
+def _draw_verdict(
     name: str, box: Box, reason: str, score: float | None, *, is_chosen: bool
 ) -> Iterator[Shape]:
     y = box.y + box.h - 12
@@ -339,11 +341,11 @@ def _verdict_line(
         yield body_text(text_id, text_x, y, score_text, size=LETTERS, weight=weight, layer=4)
 
 
-def _columns(
+def _draw_columns(
     name: str,
     frame: Frozen,
     box: Box,
-    colours: Mapping[str, str],
+    colors: Mapping[str, str],
     columns: Columns,
     *,
     labels: Labels,
@@ -351,64 +353,70 @@ def _columns(
 ) -> Iterator[Shape]:
     """Draw a column per resource, with a block for each task."""
     machine = frame.machines[name]
-    for number, (key, column) in enumerate(_column_boxes(machine, box).items()):
-        head = _head(key, column.w + 4)
+    for number, (resource, column) in enumerate(_lay_out_columns(machine, box).items()):
+        heading = _fit_heading(resource, column.w + 4)
         yield Label(
-            f"machine/{name}/{key}",
+            f"machine/{name}/{resource}",
             column.x + column.w / 2,
             box.y + _COLUMN_HEADING_Y,
-            head,
+            heading,
             size=LETTERS,
             fill="muted",
             layer=1,
         )
         yield Rect(
-            f"machine/{name}/{key}/column", *column, r=3, fill="paper", stroke="line", layer=1
+            f"machine/{name}/{resource}/column", *column, r=3, fill="paper", stroke="line", layer=1
         )
         for task in machine.tasks:
             entry = frame.tasks[task]
-            place = _place(columns[key][task], column, machine, key)
-            id_ = f"task/{task}" if number == 0 else f"task/{task}/{key}"
-            if place.h > 0:
-                yield _block(id_, task, entry, place, role=colours[entry.job], dimmed=dimmed)
-            if number == 0 and place.h >= _MIN_LABELED_HEIGHT:
-                yield from _name(task, place, labels, dimmed=dimmed)
+            block = _locate_block(columns[resource][task], column, machine, resource)
+            shape_id = f"task/{task}" if number == 0 else f"task/{task}/{resource}"
+            if block.h > 0:
+                yield _draw_block(
+                    shape_id, task, entry, block, role=colors[entry.job], dimmed=dimmed
+                )
+            if number == 0 and block.h >= _MIN_LABELED_HEIGHT:
+                yield from _draw_task_label(task, block, labels, dimmed=dimmed)
 
 
-def _head(key: str, room: float) -> Words:
+def _fit_heading(resource: str, room: float) -> Words:
     """Return the name of a resource, shortened to the available room."""
-    heads = [Words(*(name[:letters] for name in NAMES[key])) for letters in (9, 3, 1)]
-    return next((head for head in heads if text_width(head.en, LETTERS) <= room), heads[-1])
+    candidates = [Words(*(name[:length] for name in NAMES[resource])) for length in (9, 3, 1)]
+    return next(
+        (heading for heading in candidates if text_width(heading.en, LETTERS) <= room),
+        candidates[-1],
+    )
 
 
-def _column_boxes(machine: Frozen, box: Box) -> dict[str, Box]:
+def _lay_out_columns(machine: Frozen, box: Box) -> dict[str, Box]:
     """Return resource → the box of its column inside a machine's box."""
-    keys = list(machine.capacity)
-    w = (box.w - 2 * _PADDING - _COLUMN_GAP * (len(keys) - 1)) / len(keys)
+    resources = list(machine.capacity)
+    w = (box.w - 2 * _PADDING - _COLUMN_GAP * (len(resources) - 1)) / len(resources)
     h = box.h - _COLUMN_TOP - _VERDICT_HEIGHT
     left = box.x + _PADDING
     top = box.y + _COLUMN_TOP
     return {
-        key: Box(left + (w + _COLUMN_GAP) * number, top, w, h) for number, key in enumerate(keys)
+        resource: Box(left + (w + _COLUMN_GAP) * number, top, w, h)
+        for number, resource in enumerate(resources)
     }
 
 
-def _place(span: Span, column: Box, machine: Frozen, key: str) -> Box:
+def _locate_block(span: Span, column: Box, machine: Frozen, resource: str) -> Box:
     """Return a block's box in its column; an overcommitted column is drawn full."""
-    whole = max(machine.capacity[key], machine.used.get(key, 0), span.end)
-    h = column.h * span.size / whole
-    return Box(column.x, column.y + column.h * (1 - span.end / whole), column.w, h)
+    full_amount = max(machine.capacity[resource], machine.used.get(resource, 0), span.end)
+    h = column.h * span.size / full_amount
+    return Box(column.x, column.y + column.h * (1 - span.end / full_amount), column.w, h)
 
 
-def _ghost(ghost: Ghost, frame: Frozen, box: Box, label: str) -> Iterator[Shape]:
+def _draw_removed_task(removed: Ghost, frame: Frozen, box: Box, label: str) -> Iterator[Shape]:
     """Draw the outline of the task that was just removed."""
-    machine = frame.machines[ghost.machine]
-    for number, (key, column) in enumerate(_column_boxes(machine, box).items()):
-        place = _place(ghost.spans[key], column, machine, key)
-        if place.h > 0:
+    machine = frame.machines[removed.machine]
+    for number, (resource, column) in enumerate(_lay_out_columns(machine, box).items()):
+        block = _locate_block(removed.spans[resource], column, machine, resource)
+        if block.h > 0:
             yield Rect(
-                f"ghost/{ghost.task}/{key}",
-                *place,
+                f"ghost/{removed.task}/{resource}",
+                *block,
                 r=2,
                 stroke="muted",
                 width=1.5,
@@ -416,33 +424,35 @@ def _ghost(ghost: Ghost, frame: Frozen, box: Box, label: str) -> Iterator[Shape]
                 opacity=0.9,
                 layer=4,
             )
-        if number == 0 and place.h >= _MIN_LABELED_HEIGHT:
-            middle = place.y + place.h / 2
-            wide = text_width(label, LETTERS) <= place.w - 30
-            x = place.x + (14 if wide else place.w / 2)
+        if number == 0 and block.h >= _MIN_LABELED_HEIGHT:
+            middle = block.y + block.h / 2
+            label_fits = text_width(label, LETTERS) <= block.w - 30
+            x = block.x + (14 if label_fits else block.w / 2)
             yield Icon(
-                f"ghost/{ghost.task}/icon",
+                f"ghost/{removed.task}/icon",
                 x,
                 middle,
-                ghost.icon,
+                removed.icon,
                 size=13,
                 fill="vermillion",
                 layer=5,
             )
-            if wide:
+            if label_fits:
                 yield muted_text(
-                    f"ghost/{ghost.task}/name", place.x + 25, middle, label, size=LETTERS, layer=5
+                    f"ghost/{removed.task}/name", block.x + 25, middle, label, size=LETTERS, layer=5
                 )
 
 
-def _block(id_: str, task: str, entry: Frozen, box: Box, *, role: str, dimmed: bool) -> Shape:
+def _draw_block(
+    shape_id: str, task: str, entry: Frozen, box: Box, *, role: str, dimmed: bool
+) -> Shape:
     """Draw a task's block in one column. In the first column it has the same identity as the task's
     box in the queue. Thin blocks have no border.
     """
     has_border = box.h >= _MIN_BORDERED_HEIGHT
     tooltip = Words(f"task {task}", f"任务 {task}")
     return Rect(
-        id_,
+        shape_id,
         *box,
         r=2 if has_border else 0,
         fill=f"tint:{role}",
@@ -450,12 +460,12 @@ def _block(id_: str, task: str, entry: Frozen, box: Box, *, role: str, dimmed: b
         width=1.0 if has_border else 0.5,
         opacity=0.45 if dimmed else 1.0,
         label=tooltip,
-        details=_task_details(task, entry),
+        details=_list_task_details(task, entry),
         layer=2,
     )
 
 
-def _name(task: str, box: Box, labels: Labels, *, dimmed: bool) -> Iterator[Shape]:
+def _draw_task_label(task: str, box: Box, labels: Labels, *, dimmed: bool) -> Iterator[Shape]:
     """Draw the task's label in its block, if it has room."""
     name = labels[task]
     if text_width(name, LETTERS) <= box.w - 4:

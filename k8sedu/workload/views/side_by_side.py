@@ -55,12 +55,12 @@ def comparison(
     Raises:
         ComparisonError: there is no run.
     """
-    named = _priorities(runs)[:3]
+    priorities = _list_priorities(runs)[:3]
     with charts.style(theme):
         figure = plt.figure(figsize=(11, 8))
         upper, lower = figure.subfigures(2, 1, height_ratios=(1, 0.9), squeeze=False)[:, 0]
         left, right = upper.subplots(1, 2, width_ratios=(1.9, 1))
-        panels = list(lower.subplots(1, len(named), squeeze=False)[0])
+        panels = list(lower.subplots(1, len(priorities), squeeze=False)[0])
     utilisation_lines(runs, resource=resource, ax=left, language=language, theme=theme)
     packing_chart(runs, resource=resource, ax=right, language=language, theme=theme)
     waits_by_priority(runs, axes=panels, language=language, theme=theme)
@@ -81,7 +81,7 @@ def utilisation_lines(
     Raises:
         ComparisonError: there is no run.
     """
-    _refuse_none(runs)
+    _require_runs(runs)
     name = RESOURCES[resource].in_(language)
     ax = charts.axes(
         ax,
@@ -92,10 +92,10 @@ def utilisation_lines(
     end_us = max(trace.duration_us for trace in runs.values())
     ends = {}
     with charts.style(theme):
-        for (label, trace), role in zip(runs.items(), _roles(runs), strict=True):
+        for (label, trace), role in zip(runs.items(), _choose_run_colors(runs), strict=True):
             points = used_over_time(trace, resource)
             ax.step(
-                [at for at, _ in points],
+                [time_us for time_us, _ in points],
                 [100 * share for _, share in points],
                 where="post",
                 color=colour(role, theme),
@@ -105,12 +105,12 @@ def utilisation_lines(
             ends[label] = (end_us, 100 * last_share, role)
         ax.set_ylim(0, 105)
     charts.time_axis(ax, start_us=0, end_us=end_us)
-    mark(ax, _incidents(runs), theme=theme, language=language)
+    mark(ax, _merge_incidents(runs), theme=theme, language=language)
     name_ends(ax, ends, theme=theme)
     return ax
 
 
-def _incidents(runs: Mapping[str, Trace]) -> list[Incident]:
+def _merge_incidents(runs: Mapping[str, Trace]) -> list[Incident]:
     """Return the faults once, since they are usually the same in all runs, and each run's changes
     of leader under its name.
     """
@@ -150,7 +150,7 @@ def packing_chart(
     Raises:
         ComparisonError: there is no run.
     """
-    _refuse_none(runs)
+    _require_runs(runs)
     at_us = half_full_us(runs, resource) if at_ms is None else round(at_ms * 1000)
     name = RESOURCES[resource].in_(language)
     seconds = f"{at_us / 1e6:.3g}"
@@ -158,10 +158,10 @@ def packing_chart(
     x_label = Words("machines, fullest first", "机器（按占用从高到低）")
     ax = charts.axes(ax, title=title.in_(language), x=x_label.in_(language), theme=theme)
     with charts.style(theme):
-        rows = list(zip(runs.items(), _roles(runs), strict=True))
+        rows = list(zip(runs.items(), _choose_run_colors(runs), strict=True))
         for number, ((label, trace), role) in enumerate(reversed(rows)):
             shares = sorted(machine_shares(trace, at_us, resource), reverse=True)
-            _row_of_bars(ax, number, shares, role, theme)
+            _draw_bar_row(ax, number, shares, role, theme)
             ax.text(
                 0,
                 number * PITCH + 1.06,
@@ -179,23 +179,23 @@ def packing_chart(
     return ax
 
 
-def _row_of_bars(ax: Axes, number: int, shares: Sequence[float], role: str, theme: Theme) -> None:
-    places = range(len(shares))
-    bottom = number * PITCH
-    rim = colour("line", theme)
+def _draw_bar_row(ax: Axes, row: int, shares: Sequence[float], role: str, theme: Theme) -> None:
+    positions = range(len(shares))
+    bottom = row * PITCH
+    outline = colour("line", theme)
     ax.bar(
-        places,
+        positions,
         [1] * len(shares),
         bottom=bottom,
         width=0.82,
         align="edge",
         color="none",
-        edgecolor=rim,
+        edgecolor=outline,
         linewidth=1,
     )
     filled = [min(share, 1) for share in shares]
     ax.bar(
-        places,
+        positions,
         filled,
         bottom=bottom,
         width=0.82,
@@ -214,11 +214,11 @@ def half_full_us(runs: Mapping[str, Trace], resource: str = "cpu") -> int:
     means = [0.0] * len(instants)
     for trace in runs.values():
         times_us, shares = zip(*used_over_time(trace, resource), strict=True)
-        place = 0
+        index = 0
         for number, instant in enumerate(instants):
-            while place + 1 < len(times_us) and times_us[place + 1] <= instant:
-                place += 1
-            means[number] += shares[place] / len(runs)
+            while index + 1 < len(times_us) and times_us[index + 1] <= instant:
+                index += 1
+            means[number] += shares[index] / len(runs)
     for instant, mean in zip(instants, means, strict=True):
         if mean >= HALF:
             return instant
@@ -231,16 +231,16 @@ def machine_shares(trace: Trace, at_us: int, resource: str) -> Iterator[float]:
     """
     jobs = trace.parameters.jobs
     machines = trace.parameters.machines
-    where: dict[str, str] = {}
+    machine_by_task: dict[str, str] = {}
     for step in trace:
         if step.time_us > at_us:
             break
         if step.kind == "place":
-            where[step.detail.task] = step.detail.machine
+            machine_by_task[step.detail.task] = step.detail.machine
         elif step.kind in {"preempt", "finish", "fail", "lost", "delete"}:
-            where.pop(step.detail.get("task", ""), None)
+            machine_by_task.pop(step.detail.get("task", ""), None)
     used: dict[str, int] = dict.fromkeys(machines, 0)
-    for task, machine in where.items():
+    for task, machine in machine_by_task.items():
         used[machine] += jobs[task.rpartition("/")[0]].request.get(resource, 0)
     yield from (
         used[name] / machine.capacity[resource]
@@ -264,18 +264,20 @@ def waits_by_priority(
     Raises:
         ComparisonError: there is no run.
     """
-    named = _priorities(runs)[:3]
+    priorities = _list_priorities(runs)[:3]
     if axes is None:
         with charts.style(theme):
-            _, row = plt.subplots(1, len(named), figsize=(3.7 * len(named), 3.8), squeeze=False)
+            _, row = plt.subplots(
+                1, len(priorities), figsize=(3.7 * len(priorities), 3.8), squeeze=False
+            )
         axes = list(row[0])
-    longest_s = _find_longest_wait_s(runs, named)
+    longest_s = _find_longest_wait_s(runs, priorities)
     x_label = Words("waiting time (s)", "等待时间（秒）").in_(language)
-    for number, (priority, ax) in enumerate(zip(named, axes, strict=True)):
+    for number, (priority, ax) in enumerate(zip(priorities, axes, strict=True)):
         title = Words(f"Mean wait at priority {priority}", f"优先级 {priority} 的等待（均值）")
         y_label = Words("share of tasks (%)", "任务占比（%）").in_(language) if number == 0 else ""
         charts.axes(ax, title=title.in_(language), x=x_label, y=y_label, theme=theme)
-        _cdfs(ax, runs, priority, longest_s, theme)
+        _draw_wait_cdfs(ax, runs, priority, longest_s, theme)
     return list(axes)
 
 
@@ -288,16 +290,16 @@ def _find_longest_wait_s(runs: Mapping[str, Trace], priorities: Sequence[int]) -
     return max(waits_s)
 
 
-def _cdfs(
+def _draw_wait_cdfs(
     ax: Axes, runs: Mapping[str, Trace], priority: int, longest_s: float, theme: Theme
 ) -> None:
     ends: dict[str, tuple[float, float, str]] = {}
     with charts.style(theme):
-        for (label, trace), role in zip(runs.items(), _roles(runs), strict=True):
-            wait_list, asked = waits(trace, priority)
-            heights = [100 * (place + 1) / max(asked, 1) for place in range(len(wait_list))]
+        for (label, trace), role in zip(runs.items(), _choose_run_colors(runs), strict=True):
+            waits_ms, task_count = waits(trace, priority)
+            heights = [100 * (index + 1) / max(task_count, 1) for index in range(len(waits_ms))]
             last = heights[-1] if heights else 0.0
-            seconds = [0.0, *(wait / 1000 for wait in wait_list), longest_s]
+            seconds = [0.0, *(wait / 1000 for wait in waits_ms), longest_s]
             ax.step(
                 seconds,
                 [0.0, *heights, last],
@@ -305,7 +307,7 @@ def _cdfs(
                 color=colour(role, theme),
                 linewidth=1.6,
             )
-            mean = sum(wait_list) / len(wait_list) / 1000 if wait_list else 0.0
+            mean = sum(waits_ms) / len(waits_ms) / 1000 if waits_ms else 0.0
             # Most lines end at 100 %, so the labels are stacked in the empty area below them.
             label_y = 7.5 * (len(runs) - len(ends))
             ends[f"{label}: {mean:.1f} s"] = (0.34 * longest_s, label_y, role)
@@ -314,16 +316,16 @@ def _cdfs(
     name_ends(ax, ends, theme=theme, size=9.5)
 
 
-def _roles(runs: Mapping[str, Trace]) -> list[str]:
+def _choose_run_colors(runs: Mapping[str, Trace]) -> list[str]:
     return [SHADES[number % len(SHADES)] for number in range(len(runs))]
 
 
-def _priorities(runs: Mapping[str, Trace]) -> list[int]:
-    _refuse_none(runs)
+def _list_priorities(runs: Mapping[str, Trace]) -> list[int]:
+    _require_runs(runs)
     jobs: Mapping[str, Frozen] = next(iter(runs.values())).parameters.jobs
     return sorted({job.priority for job in jobs.values()}, reverse=True)
 
 
-def _refuse_none(runs: Mapping[str, Trace]) -> None:
+def _require_runs(runs: Mapping[str, Trace]) -> None:
     if not runs:
         raise ComparisonError("at least one run is required")

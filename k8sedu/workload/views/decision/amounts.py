@@ -72,10 +72,10 @@ def needs(resources: Sequence[str], request: Amounts, more: Iterable[str] = ()) 
     'needs 4 cores, 8 GiB, ssd=yes'
     """
     parts = [amount(name, value) for name, value in zip(resources, request, strict=True) if value]
-    listed = separated([*parts, *more], Words(", ", "、"))
-    if not listed.en:
+    requirements = separated([*parts, *more], Words(", ", "、"))
+    if not requirements.en:
         return Words("requests nothing", "没有资源请求")
-    return Words(f"needs {listed.en}", f"需要 {listed.zh}")
+    return Words(f"needs {requirements.en}", f"需要 {requirements.zh}")
 
 
 def shortage(
@@ -89,11 +89,13 @@ def shortage(
     """
     reasons = []
     briefs = []
-    for place, used in taken.items():
-        asked = amount(resources[place], request[place])
-        free = number(resources[place], max(capacity[place] - used, 0), is_room=True)
-        reasons.append(Words(f"needs {asked.en}, {free} free", f"需要 {asked.zh}，只剩 {free}"))
-        briefs.append(Words(f"{asked.en} > {free}", f"{asked.zh} > {free}"))
+    for index, used in taken.items():
+        requested = amount(resources[index], request[index])
+        free = number(resources[index], max(capacity[index] - used, 0), is_room=True)
+        reasons.append(
+            Words(f"needs {requested.en}, {free} free", f"需要 {requested.zh}，只剩 {free}")
+        )
+        briefs.append(Words(f"{requested.en} > {free}", f"{requested.zh} > {free}"))
     return Verdict("cross", tuple(reasons), separated(briefs), tuple(taken.items()))
 
 
@@ -103,14 +105,14 @@ def fitting(wordings: Sequence[str | Words], room: float, size: float = 13) -> W
     >>> fitting(["scan/0 · batch", "scan/0"], 60).en
     'scan/0'
     """
-    chosen = []
+    best_texts = []
     for texts in zip(*map(both, wordings), strict=True):  # first English, then Chinese
         first_fit = next((text for text in texts if text_width(text, size) <= room), None)
-        chosen.append(first_fit or fit(texts[-1], room, size))
-    return Words(*chosen)
+        best_texts.append(first_fit or fit(texts[-1], room, size))
+    return Words(*best_texts)
 
 
 def wrapped(text: str | Words, room: float) -> list[Words]:
     """Split a text into lines. The language that needs fewer lines is filled up with blanks."""
-    lines = (wrap(each, room) for each in both(text))
+    lines = (wrap(translation, room) for translation in both(text))
     return [Words(*pair) for pair in zip_longest(*lines, fillvalue=" ")]

@@ -302,15 +302,15 @@ def kept(names: Sequence[str], first: Iterable[str], most: int) -> list[str]:
     """
     if len(names) <= most:
         return list(names)
-    known = set(names)
-    wanted = [name for name in dict.fromkeys([*first, *names[:most]]) if name in known]
-    chosen = set(wanted[:most])
-    return [name for name in names if name in chosen]
+    valid = set(names)
+    by_preference = [name for name in dict.fromkeys([*first, *names[:most]]) if name in valid]
+    selected = set(by_preference[:most])
+    return [name for name in names if name in selected]
 
 
 def with_state(tasks: Iterable[Task], names: Iterable[str], state: State) -> tuple[Task, ...]:
     """Return the tasks, those with these names in another state."""
-    changed = set(names)
-    if not changed:
+    targets = set(names)
+    if not targets:
         return tuple(tasks)
-    return tuple(task._replace(state=state) if task.name in changed else task for task in tasks)
+    return tuple(task._replace(state=state) if task.name in targets else task for task in tasks)

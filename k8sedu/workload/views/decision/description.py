@@ -54,8 +54,8 @@ def describe_board(board: Board, rows: Sequence[Row], hidden: Hidden) -> Descrip
 def describe_machines(board: Board, rows: Sequence[Row], hidden: Hidden) -> Iterator[StateRow]:
     """Yield what each machine has and runs, and the count of the other machines."""
     for row in rows:
-        at_rest = row._replace(verdict=None, score=None)
-        yield _describe_machine(at_rest, board.resources, board.attributes)
+        plain_row = row._replace(verdict=None, score=None)
+        yield _describe_machine(plain_row, board.resources, board.attributes)
     if hidden.machines:
         yield StateRow(count_hidden(hidden, board.terms.machine), parts="nodes")
 
@@ -103,8 +103,8 @@ def describe_history(excerpt: Excerpt) -> Iterator[StateRow]:
 
 def count_hidden(hidden: Hidden, machine: Words) -> Words:
     """Return the line for the machines without a row."""
-    more = plural(hidden.machines, f"more {machine.en}")
-    parts = [Words(f"+{more}", f"另有{machine.zh} {hidden.machines} 个")]
+    machine_count = plural(hidden.machines, f"more {machine.en}")
+    parts = [Words(f"+{machine_count}", f"另有{machine.zh} {hidden.machines} 个")]
     if hidden.down:
         parts.append(Words(f"{hidden.down} down", f"{hidden.down} 个失效"))
     if hidden.feasible:
@@ -140,14 +140,14 @@ def _describe_machine(
     facts += row.notes
     if resources:
         present = row._replace(tasks=tuple(task for task in row.tasks if task.state != "planned"))
-        free = tuple(max(whole - present.used(n), 0) for n, whole in enumerate(row.capacity))
-        facts.append(_word_amounts(Words("capacity {}", "容量 {}"), resources, row.capacity))
+        free = tuple(max(capacity - present.used(n), 0) for n, capacity in enumerate(row.capacity))
+        facts.append(_format_amounts(Words("capacity {}", "容量 {}"), resources, row.capacity))
         if not row.is_down:
-            facts.append(_word_amounts(Words("{} free", "空闲 {}"), resources, free))
+            facts.append(_format_amounts(Words("{} free", "空闲 {}"), resources, free))
     if row.reserved:
-        facts.append(_word_amounts(Words("reservation {}", "预留量 {}"), resources, row.reserved))
-        facts.append(_word_amounts(Words("usage {}", "用量 {}"), resources, row.usage))
-    tasks = separated(_word_tasks(group, resources) for group in _group_tasks(row.tasks))
+        facts.append(_format_amounts(Words("reservation {}", "预留量 {}"), resources, row.reserved))
+        facts.append(_format_amounts(Words("usage {}", "用量 {}"), resources, row.usage))
+    tasks = separated(_format_tasks(group, resources) for group in _group_tasks(row.tasks))
     runs = Words(f"runs {tasks.en}", f"运行 {tasks.zh}")
     facts.append(runs if row.tasks else Words("empty", "空"))
     return StateRow(row.name, tuple(map(Fact, facts)), "nodes")
@@ -157,12 +157,12 @@ def _describe_machine(
 def _describe_section(section: Section) -> StateRow:
     facts = []
     unlisted = 0
-    for place, group in enumerate(_group_tasks(section.tasks)):
-        if place < MOST_QUEUED or group[0].state:
+    for index, group in enumerate(_group_tasks(section.tasks)):
+        if index < MOST_QUEUED or group[0].state:
             first, *others = group
             if section.has_users and first.tag:
                 first = first._replace(tag=say("user {u}", "用户 {u}", u=first.tag))
-            facts.append(Fact(_word_tasks((first, *others), ())))
+            facts.append(Fact(_format_tasks((first, *others), ())))
         else:
             unlisted += len(group)
     if unlisted:
@@ -181,12 +181,12 @@ def _group_tasks(tasks: Iterable[Task]) -> Iterator[tuple[Task, ...]]:
 
 
 @lru_cache(maxsize=1024)
-def _word_tasks(tasks: tuple[Task, ...], resources: tuple[str, ...]) -> Words:
+def _format_tasks(tasks: tuple[Task, ...], resources: tuple[str, ...]) -> Words:
     first = tasks[0]
     details = [first.tag, STATES.get(first.state, "")]
     if resources and any(first.request):
         sentence = Words("{} each", "各 {}") if len(tasks) > 1 else both("{}")
-        details.append(_word_amounts(sentence, resources, first.request))
+        details.append(_format_amounts(sentence, resources, first.request))
     return _add_details(_list_names([task.name for task in tasks]), filter(None, details))
 
 
@@ -204,12 +204,12 @@ def _list_names(names: list[str]) -> Words:
 
 
 @lru_cache(maxsize=1024)
-def _word_amounts(sentence: Words, resources: tuple[str, ...], amounts: Amounts) -> Words:
-    listed = separated(map(_word_amount, resources, amounts), AND)
-    return Words(sentence.en.format(listed.en), sentence.zh.format(listed.zh))
+def _format_amounts(template: Words, resources: tuple[str, ...], amounts: Amounts) -> Words:
+    text = separated(map(_format_amount, resources, amounts), AND)
+    return Words(template.en.format(text.en), template.zh.format(text.zh))
 
 
-def _word_amount(resource: str, value: int) -> str | Words:
+def _format_amount(resource: str, value: int) -> str | Words:
     if resource == "memory" and not value:
         return "0 GiB"
     return amount(resource, value) if resource in NAMES else str(value)
@@ -221,12 +221,12 @@ def _describe_verdicts(rows: Sequence[Row]) -> Iterator[Fact]:
     for row in rows:
         if row.verdict:
             victims = tuple(task.name for task in row.tasks if task.state == "exposed")
-            machines.setdefault(_word_verdict(row.verdict, victims), []).append(row.name)
+            machines.setdefault(_format_verdict(row.verdict, victims), []).append(row.name)
     return (Fact(_add_details(joined(names), [verdict])) for verdict, names in machines.items())
 
 
 @lru_cache(maxsize=256)
-def _word_verdict(verdict: Verdict, victims: tuple[str, ...]) -> Words:
+def _format_verdict(verdict: Verdict, victims: tuple[str, ...]) -> Words:
     clauses = list(verdict.reasons)
     if verdict.sign == "cross":
         clauses.insert(0, Words("rejected", "被排除"))
@@ -242,5 +242,5 @@ def _describe_score(machine: str, score: Score) -> Fact:
 
 
 def _add_details(text: Words, details: Iterable[str | Words]) -> Words:
-    listed = separated(details)
-    return Words(f"{text.en} ({listed.en})", f"{text.zh}（{listed.zh}）") if listed.en else text
+    note = separated(details)
+    return Words(f"{text.en} ({note.en})", f"{text.zh}（{note.zh}）") if note.en else text

@@ -66,18 +66,22 @@ def decision_film(
         "parts": PARTS,
         **more,
     }
-    story = [] if is_live else choose_steps(list(_find_points(moments)))
+    points = [] if is_live else choose_steps(list(_find_points(moments)))
     if labels is None:
         labels = label_boards(moment.board for moment in moments)
-    if story and "lecture" not in settings:
-        slides = [on_slide(moments[point.place], point, labels, draw_board) for point in story]
+    if points and "lecture" not in settings:
+        slides = [on_slide(moments[point.place], point, labels, draw_board) for point in points]
         settings["lecture"] = lecture(title, slides)
-    keys = {point.place for point in story}
-    settings.setdefault("key_steps", frozenset(keys))
+    key_steps = {point.place for point in points}
+    settings.setdefault("key_steps", frozenset(key_steps))
     return Document(
         title=title,
-        frames=_on_demand(moments, PAGE, keys, labels, draw_board, choose_drawing=choose_drawing),
-        phone=_on_demand(moments, PHONE, keys, labels, draw_board, choose_drawing=choose_drawing),
+        frames=_build_lazy_frames(
+            moments, PAGE, key_steps, labels, draw_board, choose_drawing=choose_drawing
+        ),
+        phone=_build_lazy_frames(
+            moments, PHONE, key_steps, labels, draw_board, choose_drawing=choose_drawing
+        ),
         **settings,
     )
 
@@ -85,29 +89,31 @@ def decision_film(
 def frames(moments: Sequence[Moment], form: Form, keys: Container[int] = ()) -> Iterator[Frame]:
     """Yield a frame for each moment. The player pauses at the places in `keys`."""
     labels = label_boards(moment.board for moment in moments)
-    yield from _on_demand(moments, form, keys, labels, draw_cell)
+    yield from _build_lazy_frames(moments, form, keys, labels, draw_cell)
 
 
-def _on_demand(
+def _build_lazy_frames(
     moments: Sequence[Moment],
     form: Form,
-    keys: Container[int],
+    key_steps: Container[int],
     labels: Labels,
     draw_board: DrawBoard,
     *,
     choose_drawing: ChooseDrawing | None = None,
 ) -> FramesOnDemand:
-    def draw(drawing: DrawBoard, paper: Form, index: int) -> Frame:
-        each = moments[index]
-        scene = drawing(each.board, paper, title=each.title, caption=each.caption, labels=labels)
-        return Frame(each.time_us, each.kind, each.actor, scene, is_key=index in keys)
+    def draw(drawing: DrawBoard, target_form: Form, index: int) -> Frame:
+        moment = moments[index]
+        scene = drawing(
+            moment.board, target_form, title=moment.title, caption=moment.caption, labels=labels
+        )
+        return Frame(moment.time_us, moment.kind, moment.actor, scene, is_key=index in key_steps)
 
     def redraw(staging: Staging, index: int) -> Frame:
         drawing = choose_drawing(staging.parts) if choose_drawing else draw_board
         return draw(drawing, staging.form, index)
 
     return FramesOnDemand(
-        [each.time_us for each in moments], partial(draw, draw_board, form), redraw
+        [moment.time_us for moment in moments], partial(draw, draw_board, form), redraw
     )
 
 
@@ -132,37 +138,37 @@ def on_slide(
 def jumps(moments: Sequence[Moment], labels: Mapping[str, Words]) -> tuple[Jump, ...]:
     """Return a button for each of these kinds of moments."""
     return tuple(
-        Jump(label, tuple(place for place, each in enumerate(moments) if each.kind == kind))
+        Jump(label, tuple(index for index, moment in enumerate(moments) if moment.kind == kind))
         for kind, label in labels.items()
     )
 
 
 def _find_points(moments: Sequence[Moment]) -> Iterator[Point]:
-    retries = set(find_retries((each.kind, each.actor) for each in moments))
-    edges: dict[int, Role] = {0: "opening", len(moments) - 1: "ending"}
-    causes = dict(_find_room_made(moments))
-    for place, each in enumerate(moments):
-        role = each.role or edges.get(place)
-        if role is None and place not in retries:
-            role = find_role(each.kind)
-        if role is None and each.rank is not None:
+    retries = set(find_retries((moment.kind, moment.actor) for moment in moments))
+    edge_roles: dict[int, Role] = {0: "opening", len(moments) - 1: "ending"}
+    causes = dict(_find_enabling_finishes(moments))
+    for index, moment in enumerate(moments):
+        role = moment.role or edge_roles.get(index)
+        if role is None and index not in retries:
+            role = find_role(moment.kind)
+        if role is None and moment.rank is not None:
             role = "detail"
         if role and role != "routine":
             # Outside a run, moments of one kind are different plugins or criteria.
-            topic = "" if each.board.clock_us is None else each.kind
-            yield Point(place, role, each.title, topic, cause=causes.get(place))
+            topic = "" if moment.board.clock_us is None else moment.kind
+            yield Point(index, role, moment.title, topic, cause=causes.get(index))
 
 
-def _find_room_made(moments: Sequence[Moment]) -> Iterator[tuple[int, int]]:
+def _find_enabling_finishes(moments: Sequence[Moment]) -> Iterator[tuple[int, int]]:
     """Yield the placement of each task that had to wait, with the finish that made room for it."""
     refusals: dict[str, int] = {}
     finishes: dict[str, int] = {}
-    for place, each in enumerate(moments):
-        if each.kind == "refuse":
-            refusals[each.actor] = place
-        elif each.kind == "finish":
-            finishes[each.actor] = place
-        elif each.kind == "place":
-            finish = finishes.get(each.board.chosen, -1)
-            if refusals.pop(each.actor, place) < finish:
-                yield place, finish
+    for index, moment in enumerate(moments):
+        if moment.kind == "refuse":
+            refusals[moment.actor] = index
+        elif moment.kind == "finish":
+            finishes[moment.actor] = index
+        elif moment.kind == "place":
+            finish = finishes.get(moment.board.chosen, -1)
+            if refusals.pop(moment.actor, index) < finish:
+                yield index, finish

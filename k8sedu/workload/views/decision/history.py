@@ -55,36 +55,36 @@ def choose_events(history: History, labels: Labels, width: float, most: int) -> 
     indent = widest(format_time(events[-1].time_us)) + TIME_GAP
     room = width - indent
     if len(events) <= most:
-        whole = Excerpt(tuple((event, wrapped(event.text, room)) for event in events), 0, indent)
-        if whole.lines <= most and all(_has_room(lines, room) for _, lines in whole.entries):
-            return whole
-    others = [event for event in events if event.rank != FAULT]
-    entries = _group_faults(history, labels, room, most, len(others))
-    free = most - sum(len(lines) for _, lines in entries)
-    omitted = len(others)
-    for event in sorted(others, key=lambda event: (event.rank, -event.time_us)):
+        complete = Excerpt(tuple((event, wrapped(event.text, room)) for event in events), 0, indent)
+        if complete.lines <= most and all(_has_room(lines, room) for _, lines in complete.entries):
+            return complete
+    non_faults = [event for event in events if event.rank != FAULT]
+    entries = _group_faults(history, labels, room, most, len(non_faults))
+    free_lines = most - sum(len(lines) for _, lines in entries)
+    omitted = len(non_faults)
+    for event in sorted(non_faults, key=lambda event: (event.rank, -event.time_us)):
         lines = _break_text(event.text, labels, room)
         # Unless this is the last event, one line must remain for the count.
-        if len(lines) > (free if omitted == 1 else free - 1):
+        if len(lines) > (free_lines if omitted == 1 else free_lines - 1):
             break
         entries.append((event, lines))
-        free -= len(lines)
+        free_lines -= len(lines)
         omitted -= 1
     entries.sort(key=lambda entry: entry[0].time_us)
     return Excerpt(tuple(entries), omitted, indent)
 
 
 def _group_faults(
-    history: History, labels: Labels, room: float, most: int, others: int
+    history: History, labels: Labels, room: float, max_lines: int, non_fault_count: int
 ) -> list[tuple[Event, list[Words]]]:
     """Return an entry for each fault, or one for all if they would crowd out their effects."""
     faults = [event for event in history.events if event.rank == FAULT]
     entries = [(event, _break_text(event.text, labels, room)) for event in faults]
-    if sum(len(lines) for _, lines in entries) <= max(most // 2, most - others):
+    if sum(len(lines) for _, lines in entries) <= max(max_lines // 2, max_lines - non_fault_count):
         return entries
     for summary in history.fault_summaries:
         lines = _break_text(summary, labels, room)
-        if len(lines) < most:
+        if len(lines) < max_lines:
             break
     return [(faults[0]._replace(text=summary), lines)]
 
@@ -108,11 +108,11 @@ def draw_history(excerpt: Excerpt, left: float, right: float, bottom: float) -> 
     x = left + excerpt.indent
     y = top + PADDING / 2 + LINE / 2
     for number, (event, lines) in enumerate(excerpt.entries):
-        own = f"history/{number}"
+        shape_id = f"history/{number}"
         fill = "text:vermillion" if event.rank == FAULT else "ink"
-        yield muted_right(f"{own}/time", x - TIME_GAP, y, format_time(event.time_us))
-        for place, line in enumerate(lines):
-            yield body_text(f"{own}/text/{place}", x, y, line, fill=fill, label=event.text)
+        yield muted_right(f"{shape_id}/time", x - TIME_GAP, y, format_time(event.time_us))
+        for index, line in enumerate(lines):
+            yield body_text(f"{shape_id}/text/{index}", x, y, line, fill=fill, label=event.text)
             y += LINE
     if excerpt.omitted:
         yield muted_text("history/more", x, y, count_omitted(excerpt.omitted))

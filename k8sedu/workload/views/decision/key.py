@@ -30,10 +30,10 @@ def draw_pattern(own: str, pattern: Pattern, x: float, bottom: float, wide: floa
 
 
 @lru_cache(maxsize=256)
-def _trace_pattern(pattern: Pattern, wide: float) -> str:
+def _trace_pattern(pattern: Pattern, width: float) -> str:
     if pattern == "line":
-        return f"M1,-2H{fixed(max(wide - 1, 1.5))}"
-    starts = range(1, max(int(wide) - 3, 2), PATTERN_PITCH)
+        return f"M1,-2H{fixed(max(width - 1, 1.5))}"
+    starts = range(1, max(int(width) - 3, 2), PATTERN_PITCH)
     if pattern == "dots":
         return "".join(f"M{x + 1},-2.5H{x + 2}" for x in starts)
     return "".join(f"M{x},-0.5L{x + 3},-{PATTERN_HEIGHT}" for x in starts)
@@ -42,20 +42,20 @@ def _trace_pattern(pattern: Pattern, wide: float) -> str:
 def draw_gauges(own: str, row: Row, layout: Layout) -> Iterator[Shape]:
     """Yield a gauge below each bar: the machine's capacity, what is reserved, and what is used."""
     y = layout.bar_y + layout.bar_h + 1
-    high = GAUGE_HEIGHT + layout.gauge_growth
-    for place, bar in enumerate(layout.bars):
+    height = GAUGE_HEIGHT + layout.gauge_growth
+    for index, bar in enumerate(layout.bars):
         layers = (
-            ("capacity", row.capacity[place], "tint:grey"),
-            ("reservation", row.reserved[place], RESERVATION),
-            ("usage", row.usage[place], USAGE),
+            ("capacity", row.capacity[index], "tint:grey"),
+            ("reservation", row.reserved[index], RESERVATION),
+            ("usage", row.usage[index], USAGE),
         )
         for name, value, fill in layers:
-            wide = value * bar.scale
-            yield Rect(f"{own}/{name}/{bar.resource}", bar.x, y, wide, high, fill=fill)
-        if sum(task.held(place) for task in row.tasks) > row.capacity[place]:
+            width = value * bar.scale
+            yield Rect(f"{own}/{name}/{bar.resource}", bar.x, y, width, height, fill=fill)
+        if sum(task.held(index) for task in row.tasks) > row.capacity[index]:
             # A new master counts whole limits at first, so the blocks cover the machine's edge.
-            x = bar.x + row.capacity[place] * bar.scale
-            ends = x, layout.bar_y - 2, x, y + high
+            x = bar.x + row.capacity[index] * bar.scale
+            ends = x, layout.bar_y - 2, x, y + height
             yield Line(f"{own}/edge/{bar.resource}", *ends, stroke="ink", width=1)
 
 
@@ -67,15 +67,17 @@ def draw_key(key: Key, left: float, top: float) -> Group:
         x = left
         y = top + KEY_LINE * (number + 0.5) + 1
         for entry in line:
-            own = f"key/{entry.text.en}"
-            high = GAUGE_HEIGHT if entry.fill in {RESERVATION, USAGE} else _SWATCH_HEIGHT
-            box = x, y - high / 2, SWATCH_WIDTH, high
+            shape_id = f"key/{entry.text.en}"
+            height = GAUGE_HEIGHT if entry.fill in {RESERVATION, USAGE} else _SWATCH_HEIGHT
+            box = x, y - height / 2, SWATCH_WIDTH, height
             edge = "grey" if entry.fill == "paper" else None
-            parts.append(Rect(own, *box, r=2, fill=entry.fill, stroke=edge, width=0.8))
+            parts.append(Rect(shape_id, *box, r=2, fill=entry.fill, stroke=edge, width=0.8))
             if entry.pattern:
-                bottom = y + high / 2
-                parts.append(draw_pattern(f"{own}/pattern", entry.pattern, x, bottom, SWATCH_WIDTH))
+                bottom = y + height / 2
+                parts.append(
+                    draw_pattern(f"{shape_id}/pattern", entry.pattern, x, bottom, SWATCH_WIDTH)
+                )
             text_x = x + SWATCH_WIDTH + _SWATCH_TO_TEXT
-            parts.append(muted_text(f"{own}/text", text_x, y, entry.text))
+            parts.append(muted_text(f"{shape_id}/text", text_x, y, entry.text))
             x += SWATCH_WIDTH + widest(entry.text) + _ENTRY_PADDING
     return Group("key", 0, 0, tuple(parts))

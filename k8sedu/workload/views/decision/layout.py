@@ -140,18 +140,18 @@ class Layout(NamedTuple):
 
 def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
     """Return the rows that a form has room for, and the count of the other machines."""
-    most = AREAS[form.name].most
-    if len(board.rows) + board.hidden.machines > most:
-        most -= 1  # the count of the other machines needs a line, too
-    names = set(kept([row.name for row in board.rows], (board.chosen, *board.first), most))
-    rest = [row for row in board.rows if row.name not in names]
-    signs = [row.verdict.sign for row in rest if row.verdict]
+    max_rows = AREAS[form.name].most
+    if len(board.rows) + board.hidden.machines > max_rows:
+        max_rows -= 1  # the count of the other machines needs a line, too
+    names = set(kept([row.name for row in board.rows], (board.chosen, *board.first), max_rows))
+    omitted = [row for row in board.rows if row.name not in names]
+    signs = [row.verdict.sign for row in omitted if row.verdict]
     machines, feasible, rejected, down, tasks = board.hidden
-    machines += len(rest)
+    machines += len(omitted)
     feasible += signs.count("check")
     rejected += signs.count("cross") + signs.count("swap") + signs.count("flag")
-    down += sum(row.is_down for row in rest)
-    tasks += sum(len(row.tasks) for row in rest)
+    down += sum(row.is_down for row in omitted)
+    tasks += sum(len(row.tasks) for row in omitted)
     hidden = Hidden(machines, feasible, rejected, down, tasks)
     return [row for row in board.rows if row.name in names], hidden
 
@@ -177,14 +177,14 @@ def layout_of(
     pitch = min(room / max(len(rows), 1), SLIDE_MAX_PITCH if is_slide else MAX_PITCH)
     bar_h = _height_beside_verdict(pitch) if is_beside else _height_above_verdict(pitch)
     size = SLIDE_LETTER if is_slide else LETTER
-    left = _bars_left(area, rows, size, board.labels)
+    left = _find_bars_left_edge(area, rows, size, board.labels)
     if is_beside and not is_slide:
         area = area._replace(scores=area.right - TOTAL_WIDTH)
     right = area.narrow if is_beside else area.bars
     columns = _place_attributes(
         board.attributes, board.tested, left, ATTRIBUTES_SHARE * (right - left)
     )
-    bars = _bars(board, rows, left + sum(column.w for column in columns), right)
+    bars = _lay_out_bars(board, rows, left + sum(column.w for column in columns), right)
     has_terms = form.name == "page" and not is_beside
     layout = Layout(
         area,
@@ -213,7 +213,9 @@ def layout_in(area: Area, board: Board, rows: Sequence[Row], lines: int) -> Layo
     area = area._replace(bottom=area.bottom - KEY_LINE * len(board.key))
     room = area.bottom - area.top - (FOLD if board.hidden.machines else 0)
     pitch = min(room / max(lines, 1), NARROW_MAX_PITCH)
-    bars = _bars(board, rows, _bars_left(area, rows, LETTER, board.labels), area.bars)
+    bars = _lay_out_bars(
+        board, rows, _find_bars_left_edge(area, rows, LETTER, board.labels), area.bars
+    )
     return Layout(
         area,
         bars,
@@ -233,19 +235,19 @@ def _place_attributes(
 ) -> tuple[AttributeColumn, ...]:
     """Return the columns that have room. A machine's details list all its attributes."""
     names = [attribute.name for attribute in attributes]
-    chosen = kept(names, tested, max(int(room // LEAST_ATTRIBUTE_WIDTH), 1))
+    visible = kept(names, tested, max(int(room // LEAST_ATTRIBUTE_WIDTH), 1))
     columns = []
-    for number, place in enumerate(map(names.index, chosen)):
-        attribute = attributes[place]
-        most = room / (len(chosen) - number) - ATTRIBUTE_GAP
-        labels = label_names(attribute.values, most)
-        heading = fit(attribute.name.rpartition("/")[2], most)
-        wide = max(labels.width, text_width(heading)) + ATTRIBUTE_GAP
+    for number, index in enumerate(map(names.index, visible)):
+        attribute = attributes[index]
+        max_width = room / (len(visible) - number) - ATTRIBUTE_GAP
+        labels = label_names(attribute.values, max_width)
+        heading = fit(attribute.name.rpartition("/")[2], max_width)
+        width = max(labels.width, text_width(heading)) + ATTRIBUTE_GAP
         columns.append(
-            AttributeColumn(attribute.name, heading, x, w=wide, labels=labels, place=place)
+            AttributeColumn(attribute.name, heading, x, w=width, labels=labels, place=index)
         )
-        x += wide
-        room -= wide
+        x += width
+        room -= width
     return tuple(columns)
 
 
@@ -263,27 +265,27 @@ def _height_above_verdict(pitch: float) -> float:
     return min(available, preferred)
 
 
-def _bars_left(area: Area, rows: Sequence[Row], size: float, labels: Labels) -> float:
+def _find_bars_left_edge(area: Area, rows: Sequence[Row], size: float, labels: Labels) -> float:
     """Return where the bars begin, to the right of the machines' names."""
     widest = max((text_width(labels[row.name], size) * BOLD for row in rows), default=0)
     return area.left + max(widest + _NAME_TO_BARS, _MIN_NAME_WIDTH)
 
 
-def _bars(board: Board, rows: Sequence[Row], left: float, right: float) -> tuple[Bar, ...]:
+def _lay_out_bars(board: Board, rows: Sequence[Row], left: float, right: float) -> tuple[Bar, ...]:
     """Return the columns. The first is the widest, because it has the names of the tasks."""
     count = len(board.resources)
     shares = [FIRST_BAR_SHARE, *[1.0] * (count - 1)]
     unit = (right - left - GAP * (count - 1)) / sum(shares)
     bars = []
-    for place, resource in enumerate(board.resources):
+    for index, resource in enumerate(board.resources):
         # With reclamation, the tasks of a machine may hold more than it has.
-        amounts = [max(row.capacity[place], _amount_in_use(row, place)) for row in rows]
-        if place < len(board.reach):
-            amounts.append(board.reach[place])
-        most = max([1, *amounts])
-        wide = unit * shares[place]
-        bars.append(Bar(resource, left, wide, wide / most))
-        left += wide + GAP
+        amounts = [max(row.capacity[index], _amount_in_use(row, index)) for row in rows]
+        if index < len(board.reach):
+            amounts.append(board.reach[index])
+        max_amount = max([1, *amounts])
+        width = unit * shares[index]
+        bars.append(Bar(resource, left, width, width / max_amount))
+        left += width + GAP
     return tuple(bars)
 
 

@@ -67,28 +67,28 @@ def _draw_column(
     bottom: float,
 ) -> Drawn:
     shapes: list[Shape] = []
-    heights: dict[str, float] = {}
+    entry_ys: dict[str, float] = {}
     y = TOP
-    for place, count in enumerate(_task_counts(queue, bottom - TOP)):
-        section = queue[place]
+    for index, count in enumerate(_count_visible_tasks(queue, bottom - TOP)):
+        section = queue[index]
         tasks = _choose_tasks(section.tasks, count)
-        more = len(section.tasks) - len(tasks)
-        high = HEAD + ENTRY * len(tasks) + (MORE if more else 0) + SECTION_FOOT
+        hidden = len(section.tasks) - len(tasks)
+        height = HEAD + ENTRY * len(tasks) + (MORE if hidden else 0) + SECTION_FOOT
         # The box is cached, so its key leaves out the tasks, which it does not draw.
-        shapes.append(_draw_section(section._replace(tasks=()), y, high, more))
+        shapes.append(_draw_section(section._replace(tasks=()), y, height, hidden))
         for number, task in enumerate(tasks):
             middle = y + HEAD + ENTRY * number + ENTRY_HEIGHT / 2
-            heights[task.name] = middle
+            entry_ys[task.name] = middle
             shapes.append(
                 _draw_entry(task, PADDING, middle, WIDTH - 2 * PADDING, labels[task.name])
             )
-        y += high + BETWEEN
+        y += height + BETWEEN
     if not queue:
         shapes.append(Rect("queue/box", 0.5, y, WIDTH, EMPTY_HEIGHT, r=8, stroke="line", width=1))
         shapes.append(Label("queue/empty", WIDTH / 2, y + EMPTY_HEIGHT / 2, EMPTY, fill="muted"))
         y += EMPTY_HEIGHT + BETWEEN
     shapes += _draw_note(note, y, bottom)
-    return Drawn(tuple(shapes), heights)
+    return Drawn(tuple(shapes), entry_ys)
 
 
 @lru_cache(maxsize=32)
@@ -108,16 +108,16 @@ def draw_strip(board: Board, left: float, right: float, y: float) -> Iterator[Sh
     tasks.sort(key=lambda task: not task.state)
     if not tasks:
         yield muted_text("queue/empty", left, y, EMPTY)
-    whole_width = sum(widest(task.name, weight=600) + STRIP_PADDING + STRIP_GAP for task in tasks)
-    labels = NO_LABELS if whole_width <= right - left else board.labels
+    total_width = sum(widest(task.name, weight=600) + STRIP_PADDING + STRIP_GAP for task in tasks)
+    labels = NO_LABELS if total_width <= right - left else board.labels
     for number, task in enumerate(tasks):
-        wide = widest(labels[task.name], weight=600) + STRIP_PADDING
+        width = widest(labels[task.name], weight=600) + STRIP_PADDING
         is_last = number == len(tasks) - 1
-        if left + wide > right - (0 if is_last else COUNT_WIDTH):
+        if left + width > right - (0 if is_last else COUNT_WIDTH):
             yield body_text("queue/more", left, y, f"+{len(tasks) - number}")
             return
-        yield _draw_entry(task._replace(tag=""), left, y, wide, labels[task.name])
-        left += wide + STRIP_GAP
+        yield _draw_entry(task._replace(tag=""), left, y, width, labels[task.name])
+        left += width + STRIP_GAP
 
 
 @lru_cache(maxsize=64)
@@ -128,53 +128,57 @@ def has_room_beside(title: Words, aside: str | Words) -> bool:
     return all(widest(left, weight=600) + widest(right) <= room for left, right in lines)
 
 
-def _task_counts(queue: Sequence[Section], room: float) -> list[int]:
+def _count_visible_tasks(queue: Sequence[Section], room: float) -> list[int]:
     """Return how many tasks of each section are drawn. The sections take turns."""
     counts = [1] * len(queue)
     # Each section shows at least one task, and may need a line that counts the others.
     min_height = HEAD + ENTRY + SECTION_FOOT + BETWEEN
-    room -= sum(min_height + MORE if len(each.tasks) > 1 else min_height for each in queue)
+    room -= sum(min_height + MORE if len(section.tasks) > 1 else min_height for section in queue)
     for _ in range(int(room // ENTRY)):
-        unfinished = [place for place, each in enumerate(queue) if counts[place] < len(each.tasks)]
+        unfinished = [
+            index for index, section in enumerate(queue) if counts[index] < len(section.tasks)
+        ]
         if unfinished:
             counts[min(unfinished, key=counts.__getitem__)] += 1
     return counts
 
 
 def _choose_tasks(tasks: Sequence[Task], count: int) -> list[Task]:
-    named = {task.name: task for task in tasks}
-    first = sorted((task for task in tasks if task.state), key=lambda task: task.state != "acting")
-    return [named[name] for name in kept(list(named), (task.name for task in first), count)]
+    by_name = {task.name: task for task in tasks}
+    preferred = sorted(
+        (task for task in tasks if task.state), key=lambda task: task.state != "acting"
+    )
+    return [by_name[name] for name in kept(list(by_name), (task.name for task in preferred), count)]
 
 
 @lru_cache(maxsize=64)
-def _draw_section(section: Section, y: float, high: float, more: int) -> Group:
-    own = f"queue/{section.title.en}"
+def _draw_section(section: Section, y: float, height: float, hidden: int) -> Group:
+    shape_id = f"queue/{section.title.en}"
     color = f"text:{section.role}"
     parts: list[Shape] = [
-        Rect(f"{own}/box", 0.5, 0, WIDTH, high, r=8, stroke="line", width=1),
-        bold_text(f"{own}/title", PADDING, _TITLE_Y, section.title, fill=color),
+        Rect(f"{shape_id}/box", 0.5, 0, WIDTH, height, r=8, stroke="line", width=1),
+        bold_text(f"{shape_id}/title", PADDING, _TITLE_Y, section.title, fill=color),
     ]
     if section.aside and has_room_beside(section.title, section.aside):
-        parts.append(muted_right(f"{own}/aside", WIDTH - PADDING, _TITLE_Y, section.aside))
-    if more:
-        text = Words(f"+{more} more", f"另有 {more} 个")
-        parts.append(muted_text(f"{own}/more", 16, high - 11, text))
-    return Group(own, 0, y, tuple(parts))
+        parts.append(muted_right(f"{shape_id}/aside", WIDTH - PADDING, _TITLE_Y, section.aside))
+    if hidden:
+        text = Words(f"+{hidden} more", f"另有 {hidden} 个")
+        parts.append(muted_text(f"{shape_id}/more", 16, height - 11, text))
+    return Group(shape_id, 0, y, tuple(parts))
 
 
 @lru_cache(maxsize=256)
-def _draw_entry(task: Task, x: float, y: float, wide: float, name: str) -> Group:
-    own = f"task/{task.name}"
-    parts = _draw_box(own, task, wide, name)
-    return Group(own, x, y, parts, label=task.about or task.name, menu=task.menu, layer=1)
+def _draw_entry(task: Task, x: float, y: float, width: float, name: str) -> Group:
+    shape_id = f"task/{task.name}"
+    parts = _draw_box(shape_id, task, width, name)
+    return Group(shape_id, x, y, parts, label=task.about or task.name, menu=task.menu, layer=1)
 
 
 @lru_cache(maxsize=256)  # an entry looks the same while it moves up in the queue
-def _draw_box(own: str, task: Task, wide: float, name: str) -> tuple[Shape, ...]:
-    room = wide - _TEXT_MARGINS - widest(task.tag)
+def _draw_box(shape_id: str, task: Task, width: float, name: str) -> tuple[Shape, ...]:
+    room = width - _TEXT_MARGINS - widest(task.tag)
     # The whole name is shown unless it would push out a tag that has room beside the label.
-    max_name_width = room if widest(name) <= room else wide - STRIP_PADDING
+    max_name_width = room if widest(name) <= room else width - STRIP_PADDING
     if widest(task.name) <= max_name_width:
         name = task.name
     # A priority that is cut would be another number, so it is left to the tooltip.
@@ -183,11 +187,13 @@ def _draw_box(own: str, task: Task, wide: float, name: str) -> tuple[Shape, ...]
     if widest(name, weight=600) > room:
         style["weight"] = 400
     tooltip = None if name == task.name else task.name
-    box = Rect(f"{own}/box", 0, -ENTRY_HEIGHT / 2, wide, ENTRY_HEIGHT, r=5, **look(task))
-    label = body_text(f"{own}/name", _NAME_INSET, 0, name, label=tooltip, **style)
+    box = Rect(f"{shape_id}/box", 0, -ENTRY_HEIGHT / 2, width, ENTRY_HEIGHT, r=5, **look(task))
+    label = body_text(f"{shape_id}/name", _NAME_INSET, 0, name, label=tooltip, **style)
     parts: list[Shape] = [box, label]
     if task.pattern and not task.tag:  # in a strip, no heading names the band
-        parts.append(draw_pattern(f"{own}/pattern", task.pattern, 2, ENTRY_HEIGHT / 2, wide - 4))
+        parts.append(
+            draw_pattern(f"{shape_id}/pattern", task.pattern, 2, ENTRY_HEIGHT / 2, width - 4)
+        )
     if tag:
-        parts.append(body_right(f"{own}/tag", wide - _TAG_INSET, 0, tag, fill=style["fill"]))
+        parts.append(body_right(f"{shape_id}/tag", width - _TAG_INSET, 0, tag, fill=style["fill"]))
     return tuple(parts)

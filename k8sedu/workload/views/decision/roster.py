@@ -54,19 +54,19 @@ def draw_roster(
     jobs: dict[str, list[Unlabeled]] = {}
     for task in tasks:
         jobs.setdefault(task.job, []).append(task)
-    letters = {task.job for task in tasks if task.letter}
+    lettered_jobs = {task.job for task in tasks if task.letter}
     wordings = (_list_tasks(jobs, NO_LABELS), _list_tasks(jobs, labels))
     lines = [(slot, text) for text in wordings for slot in slots if _has_room(slot, text)][:1]
     if not lines:
         lines, left_out = _fill_slots(list(_count_by_job(jobs, labels)), slots)
         for entry in left_out:
-            letters.discard(entry.job)
-    about = ", ".join(task.name for task in tasks)
+            lettered_jobs.discard(entry.job)
+    tooltip = ", ".join(task.name for task in tasks)
     shapes = [
-        body_text(f"{own}/{number}", slot.x, slot.y, text, halo="paper", label=about)
+        body_text(f"{own}/{number}", slot.x, slot.y, text, halo="paper", label=tooltip)
         for number, (slot, text) in enumerate(lines)
     ]
-    shapes += [task.letter for task in tasks if task.letter and task.job in letters]
+    shapes += [task.letter for task in tasks if task.letter and task.job in lettered_jobs]
     return tuple(shapes)
 
 

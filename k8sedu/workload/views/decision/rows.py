@@ -90,16 +90,18 @@ def draw_machine(
     area = layout.area
     middle = layout.bar_y + layout.bar_h / 2
     name = layout.labels[row.name]
-    is_out = row.is_down or (row.verdict is not None and row.verdict.sign == "cross")
-    style: dict[str, Any] = {"size": layout.size, "fill": "muted" if is_out else "ink"}
+    is_excluded = row.is_down or (row.verdict is not None and row.verdict.sign == "cross")
+    style: dict[str, Any] = {"size": layout.size, "fill": "muted" if is_excluded else "ink"}
     style["label"] = layout.labels.tooltip(row.name)
     parts: list[Shape] = [bold_text(f"{own}/name", area.left, middle, name, **style)]
     contents, unlabeled = _draw_contents(own, row._replace(verdict=None, score=None), terms, layout)
     parts += contents
     if row.verdict is not None:
-        parts += _recall_requests(own, row._replace(score=None), row.verdict, layout, asked)
+        parts += _draw_requests_cached(own, row._replace(score=None), row.verdict, layout, asked)
         has_score = row.score is not None
-        parts += _recall_verdict(own, row.verdict._replace(asks=()), layout, has_score=has_score)
+        parts += _draw_verdict_cached(
+            own, row.verdict._replace(asks=()), layout, has_score=has_score
+        )
     if unlabeled and layout.has_key:
         slots = tuple(_find_slots(own, row, layout, parts))
         parts += draw_roster(f"{own}/roster", unlabeled, slots, layout.labels)
@@ -111,55 +113,55 @@ def draw_machine(
 
 def draw_landing(row: Row, terms: Terms, layout: Layout, y: float) -> Group:
     """Draw the chosen machine after the decision, below the other rows."""
-    alone = layout._replace(
+    landing_layout = layout._replace(
         pitch=LANDING_HEIGHT, bar_h=LANDING_HEIGHT, is_beside=True, gauge_growth=0
     )
-    bare = row._replace(verdict=None, menu=None, details=())
-    return draw_machine("landing", bare, terms, alone, y=y, asked=())
+    plain_row = row._replace(verdict=None, menu=None, details=())
+    return draw_machine("landing", plain_row, terms, landing_layout, y=y, asked=())
 
 
 @lru_cache(maxsize=512)  # a verdict changes more often than the tasks do
 def _draw_contents(
-    own: str, row: Row, terms: Terms, layout: Layout
+    shape_id: str, row: Row, terms: Terms, layout: Layout
 ) -> tuple[tuple[Shape, ...], tuple[Unlabeled, ...]]:
     """Return the attributes, bars and gauges of a machine, and the tasks that got no label."""
     middle = layout.bar_y + layout.bar_h / 2
     parts: list[Shape] = []
     for column in layout.attributes:
         value = row.attributes[column.place]
-        name = f"{own}/attribute/{column.name}"
-        about = f"{column.name}={value}"
-        parts.append(body_text(name, column.x, middle, column.labels[value], label=about))
-    for place in range(len(layout.bars)):
-        parts += _draw_bar(own, row, place, terms, layout)
+        name = f"{shape_id}/attribute/{column.name}"
+        tooltip = f"{column.name}={value}"
+        parts.append(body_text(name, column.x, middle, column.labels[value], label=tooltip))
+    for resource in range(len(layout.bars)):
+        parts += _draw_bar(shape_id, row, resource, terms, layout)
     if row.reserved and layout.has_key:
-        parts += draw_gauges(own, row, layout)
-    return tuple(parts), tuple(_find_unlabeled(own, row, layout, parts))
+        parts += draw_gauges(shape_id, row, layout)
+    return tuple(parts), tuple(_find_unlabeled(shape_id, row, layout, parts))
 
 
 def _find_unlabeled(
-    machine: str, row: Row, layout: Layout, parts: list[Shape]
+    row_id: str, row: Row, layout: Layout, parts: list[Shape]
 ) -> Iterator[Unlabeled]:
     bar = layout.bars[0]
     middle = layout.bar_y + layout.bar_h / 2
     shapes = {part.id: part for part in parts}
     for task in row.tasks:
-        own = f"{machine}/{bar.resource}/{task.name}"
-        if f"{own}/name" in shapes:
+        shape_id = f"{row_id}/{bar.resource}/{task.name}"
+        if f"{shape_id}/name" in shapes:
             continue
-        block = cast("Rect | None", shapes.get(own))
+        block = cast("Rect | None", shapes.get(shape_id))
         letter = None
         # A block of merged tasks has the id of the first one, but may hold other jobs, too.
         is_alone = task.held(0) * bar.scale >= THIN
-        wide = cast("float", block.w) if block and is_alone else 0
-        if block and wide >= max(widest(task.letter) + 2, THIN):
-            at = cast("float", block.x) + wide / 2, middle
-            letter = Label(f"{own}/letter", *at, task.letter, halo=block.fill, **ink(task))
+        width = cast("float", block.w) if block and is_alone else 0
+        if block and width >= max(widest(task.letter) + 2, THIN):
+            center = cast("float", block.x) + width / 2, middle
+            letter = Label(f"{shape_id}/letter", *center, task.letter, halo=block.fill, **ink(task))
         band = task.tag if layout.has_bands and not is_alone else ""
         yield Unlabeled(task.name, task.owner or task.name, letter, band)
 
 
-def _find_slots(own: str, row: Row, layout: Layout, parts: list[Shape]) -> Iterator[Slot]:
+def _find_slots(shape_id: str, row: Row, layout: Layout, parts: list[Shape]) -> Iterator[Slot]:
     """Yield the free room of a row: in the first bar, behind the verdict, and beside the bars."""
     area = layout.area
     bar = layout.bars[0]
@@ -167,10 +169,10 @@ def _find_slots(own: str, row: Row, layout: Layout, parts: list[Shape]) -> Itera
     if not (row.verdict and row.verdict.asks):
         x = bar.x + row.used(0) * bar.scale + 4
         yield Slot(x, middle, bar.x + row.capacity[0] * bar.scale - 3 - x)
-    if own == "landing":
+    if shape_id == "landing":
         return  # the thread ends behind its bars
     right = area.scores - _SCORE_MARGIN if row.score else area.right
-    verdict = [part for part in parts if part.id.startswith(f"{own}/verdict")]
+    verdict = [part for part in parts if part.id.startswith(f"{shape_id}/verdict")]
     if layout.is_beside:
         x = area.narrow + GAP
         if not verdict and layout.pitch >= TWO_LINE_PITCH:
@@ -193,185 +195,212 @@ def _find_slots(own: str, row: Row, layout: Layout, parts: list[Shape]) -> Itera
         yield from (Slot(x, middle + offset, right + GAP - 2 - x) for offset in offsets)
 
 
-def _draw_bar(own: str, row: Row, place: int, terms: Terms, layout: Layout) -> Iterator[Shape]:
-    bar = layout.bars[place]
+def _draw_bar(
+    row_id: str, row: Row, resource: int, terms: Terms, layout: Layout
+) -> Iterator[Shape]:
+    bar = layout.bars[resource]
     y = layout.bar_y
-    high = layout.bar_h
-    wide = row.capacity[place] * bar.scale
-    name = f"{own}/{bar.resource}"
+    height = layout.bar_h
+    width = row.capacity[resource] * bar.scale
+    bar_id = f"{row_id}/{bar.resource}"
     edge = "vermillion" if row.is_down else "grey"
     fill = "tint:vermillion" if row.is_down else "paper"
-    yield Rect(name, bar.x, y, wide, high, r=4, fill=fill, stroke=edge, width=0.8)
+    yield Rect(bar_id, bar.x, y, width, height, r=4, fill=fill, stroke=edge, width=0.8)
     if bar.resource == "cpu" and bar.scale * MILLICORES >= LEAST_CORE_WIDTH:
-        cores = range(MILLICORES, row.capacity[place], MILLICORES)
-        if lines := "".join(f"M{fixed(core * bar.scale)},1V{fixed(high - 1)}" for core in cores):
-            yield Path(f"{name}/cores", lines, x=bar.x, y=y, stroke="line", width=0.6)
-    blocks = list(_blocks(row, place, bar, terms))
+        cores = range(MILLICORES, row.capacity[resource], MILLICORES)
+        if lines := "".join(f"M{fixed(core * bar.scale)},1V{fixed(height - 1)}" for core in cores):
+            yield Path(f"{bar_id}/cores", lines, x=bar.x, y=y, stroke="line", width=0.6)
+    blocks = list(_lay_out_blocks(row, resource, bar, terms))
     for block in blocks:
-        yield from _recall_block(f"{name}/{block.task.name}", block, layout, is_named=place == 0)
-    if place and layout.has_key:
-        yield from _draw_bands(name, blocks, y + high - 0.5)
-    yield from _draw_loans(name, blocks, place, layout, bar.x + wide)
+        yield from _draw_block_cached(
+            f"{bar_id}/{block.task.name}", block, layout, is_named=resource == 0
+        )
+    if resource and layout.has_key:
+        yield from _draw_bands(bar_id, blocks, y + height - 0.5)
+    yield from _draw_loans(bar_id, blocks, resource, layout, bar.x + width)
 
 
 def _draw_loans(
-    own: str, blocks: list[Block], place: int, layout: Layout, edge: float
+    bar_id: str, blocks: list[Block], resource: int, layout: Layout, edge: float
 ) -> Iterator[Shape]:
     """Continue each lender's block up to its limit, as a strip over the tasks that follow it."""
-    bar = layout.bars[place]
-    for task, x, held in blocks:
-        lent = task.lent[place] if task.lent else 0
-        wide = min(lent * bar.scale, edge - x - held)
-        if wide < 1:
+    bar = layout.bars[resource]
+    for task, x, held_width in blocks:
+        lent = task.lent[resource] if task.lent else 0
+        width = min(lent * bar.scale, edge - x - held_width)
+        if width < 1:
             continue
-        about = say("lent by {task}", "由 {task} 借出", task=task.name)
-        box = x + held - 1, layout.bar_y + 0.5, wide + 1, LOAN_STRIP * layout.bar_h
+        tooltip = say("lent by {task}", "由 {task} 借出", task=task.name)
+        box = x + held_width - 1, layout.bar_y + 0.5, width + 1, LOAN_STRIP * layout.bar_h
         yield Rect(
-            f"{own}/{task.name}/lent",
+            f"{bar_id}/{task.name}/lent",
             *box,
             fill=f"tint:{task.role}",
             stroke=task.role,
             width=0.8,
-            label=about,
+            label=tooltip,
         )
 
 
-def _draw_bands(own: str, blocks: list[Block], bottom: float) -> Iterator[Shape]:
+def _draw_bands(bar_id: str, blocks: list[Block], bottom: float) -> Iterator[Shape]:
     """Draw one pattern across adjacent blocks of a band, since single blocks are too narrow."""
-    for place, (pattern, neighbors) in enumerate(groupby(blocks, lambda block: block.task.pattern)):
+    for index, (pattern, neighbors) in enumerate(groupby(blocks, lambda block: block.task.pattern)):
         group = list(neighbors)
-        wide = sum(block.w for block in group)
-        if pattern and wide >= PATTERN_PITCH:
-            yield draw_pattern(f"{own}/band/{place}", pattern, group[0].x, bottom, wide)
+        width = sum(block.w for block in group)
+        if pattern and width >= PATTERN_PITCH:
+            yield draw_pattern(f"{bar_id}/band/{index}", pattern, group[0].x, bottom, width)
 
 
 @lru_cache(maxsize=1024)  # a new task leaves most blocks of its machine where they are
-def _recall_block(own: str, block: Block, layout: Layout, *, is_named: bool) -> tuple[Shape, ...]:
-    return tuple(_draw_block(own, block, layout, is_named=is_named))
+def _draw_block_cached(
+    shape_id: str, block: Block, layout: Layout, *, is_named: bool
+) -> tuple[Shape, ...]:
+    return tuple(_draw_block(shape_id, block, layout, is_named=is_named))
 
 
-def _blocks(row: Row, place: int, bar: Bar, terms: Terms) -> Iterator[Block]:
+def _lay_out_blocks(row: Row, resource: int, bar: Bar, terms: Terms) -> Iterator[Block]:
     """Yield the blocks of a bar from left to right. Thin neighbors that look alike are merged."""
     x = bar.x
-    tasks = [task for task in row.tasks if task.request[place]]
+    tasks = [task for task in row.tasks if task.request[resource]]
 
-    def kind(task: Task) -> tuple[str, str]:
-        is_thin = task.held(place) * bar.scale < THIN
+    def merge_key(task: Task) -> tuple[str, str]:
+        is_thin = task.held(resource) * bar.scale < THIN
         return (task.role + task.pattern, task.state) if is_thin else (task.name, "alone")
 
-    for _, neighbors in groupby(tasks, kind):
+    for _, neighbors in groupby(tasks, merge_key):
         group = list(neighbors)
-        wide = sum(task.held(place) for task in group) * bar.scale
+        width = sum(task.held(resource) for task in group) * bar.scale
         task = group[0]
         if len(group) > 1:
             count = separated((str(len(group)), terms.tasks), both(" "))
             task = task._replace(tag=count, about=count, request=(), lent=())
         # A nominated Pod may wait for room that its victims still hold.
         room = bar.x + bar.w + GAP - NEXT_BAR_MARGIN - x
-        yield Block(task, x, max(min(wide, room), 0))
-        x += wide
+        yield Block(task, x, max(min(width, room), 0))
+        x += width
 
 
-def _draw_block(own: str, block: Block, layout: Layout, *, is_named: bool) -> Iterator[Shape]:
-    task, x, wide = block
-    if not wide:
+def _draw_block(shape_id: str, block: Block, layout: Layout, *, is_named: bool) -> Iterator[Shape]:
+    task, x, width = block
+    if not width:
         return
     y = layout.bar_y
-    high = layout.bar_h
-    inset = min(0.75, wide / 4)
-    about = task.about or task.name
-    yield Rect(own, x + inset, y + 0.5, wide - 2 * inset, high - 1, r=3, label=about, **look(task))
+    height = layout.bar_h
+    inset = min(0.75, width / 4)
+    tooltip = task.about or task.name
+    yield Rect(
+        shape_id,
+        x + inset,
+        y + 0.5,
+        width - 2 * inset,
+        height - 1,
+        r=3,
+        label=tooltip,
+        **look(task),
+    )
     if not is_named:
         return
-    if task.pattern and layout.has_key and wide >= PATTERN_PITCH:
-        yield draw_pattern(f"{own}/pattern", task.pattern, x, y + high - 0.5, wide)
-    room = (wide - _LABEL_PADDING) / (BOLD if task.state == "acting" else 1)
-    wordings = _names(task, layout.labels)
+    if task.pattern and layout.has_key and width >= PATTERN_PITCH:
+        yield draw_pattern(f"{shape_id}/pattern", task.pattern, x, y + height - 0.5, width)
+    room = (width - _LABEL_PADDING) / (BOLD if task.state == "acting" else 1)
+    wordings = _list_block_labels(task, layout.labels)
     if layout.has_key and not task.request:
         return  # the roster names the tasks of a merged block
     # A label that is cut again would look like those of its neighbors.
     if wordings and min(map(widest, wordings)) <= room:
         text = fitting(wordings, room, LETTER)
         # The outline of a request may cross the block, and must pass behind its name.
-        at = x + wide / 2, y + high / 2
-        yield Label(f"{own}/name", *at, text, halo=look(task)["fill"], **ink(task))
+        center = x + width / 2, y + height / 2
+        yield Label(f"{shape_id}/name", *center, text, halo=look(task)["fill"], **ink(task))
         if task.state == "lost" and widest(text) + 2 * CROSS_SIZE <= room:
-            left = x + (wide - widest(text) - CROSS_SIZE) / 2
+            left = x + (width - widest(text) - CROSS_SIZE) / 2
             yield Icon(
-                f"{own}/lost", left, y + high / 2, "cross", size=CROSS_SIZE, fill="vermillion"
+                f"{shape_id}/lost",
+                left,
+                y + height / 2,
+                "cross",
+                size=CROSS_SIZE,
+                fill="vermillion",
             )
 
 
-def _names(task: Task, labels: Labels) -> list[str | Words]:
+def _list_block_labels(task: Task, labels: Labels) -> list[str | Words]:
     """Return the labels for a block, the longest first. Merged tasks have only their count."""
     if not task.request:
         return [task.tag]
-    whole = task.shown_as or task.name
-    name = labels[whole]
-    job = whole.partition("/")[0] if "/" in whole else name
+    full_name = task.shown_as or task.name
+    name = labels[full_name]
+    job = full_name.partition("/")[0] if "/" in full_name else name
     if not task.tag or task.state in {"acting", "planned", "lost"}:
-        return [whole, name, job]
-    return [separated((whole, task.tag), both(DOT)), whole, name, job]
+        return [full_name, name, job]
+    return [separated((full_name, task.tag), both(DOT)), full_name, name, job]
 
 
 @lru_cache(maxsize=64)  # the outline stays while the scores appear
-def _recall_requests(
-    own: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
+def _draw_requests_cached(
+    row_id: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
 ) -> tuple[Shape, ...]:
-    return tuple(_draw_requests(own, row, verdict, layout, request))
+    return tuple(_draw_requests(row_id, row, verdict, layout, request))
 
 
 def _draw_requests(
-    own: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
+    row_id: str, row: Row, verdict: Verdict, layout: Layout, request: Amounts
 ) -> Iterator[Shape]:
     """Yield the request as an outline that begins where the free room begins."""
     role = "vermillion" if verdict.sign == "cross" else "orange"
     y = layout.bar_y
-    high = layout.bar_h
-    for place, used in verdict.asks:
-        if used > row.capacity[place]:
+    bar_height = layout.bar_h
+    for resource, used in verdict.asks:
+        if used > row.capacity[resource]:
             continue  # a nominated Pod already sticks out of the machine, in the same place
-        tall = high - 2 * REQUEST_INSET
+        height = bar_height - 2 * REQUEST_INSET
         fill = None
-        if verdict.sign == "cross" and used < row.used(place):
+        if verdict.sign == "cross" and used < row.used(resource):
             # Around a task that keeps running, the outline would look like that of a victim.
-            tall *= REQUEST_STRIP
+            height *= REQUEST_STRIP
             fill = "paper"
-        bar = layout.bars[place]
+        bar = layout.bars[resource]
         x = bar.x + used * bar.scale
-        wide = max(request[place] * bar.scale, 2)
+        width = max(request[resource] * bar.scale, 2)
         room = bar.x + bar.w + GAP - 5 - x
-        name = f"{own}/request/{bar.resource}"
-        if wide > room:
+        shape_id = f"{row_id}/request/{bar.resource}"
+        if width > room:
             # The request is longer than the column; a pointed end shows that it continues.
             neck = fixed(room - _TIP_LENGTH)
             tip = fixed(room)
-            outline = f"M0,0H{neck}L{tip},{fixed(tall / 2)}L{neck},{fixed(tall)}H0Z"
-            yield Path(name, outline, x=x, y=y + REQUEST_INSET, fill=fill, stroke=role, dashed=True)
+            outline = f"M0,0H{neck}L{tip},{fixed(height / 2)}L{neck},{fixed(height)}H0Z"
+            yield Path(
+                shape_id, outline, x=x, y=y + REQUEST_INSET, fill=fill, stroke=role, dashed=True
+            )
             continue
-        yield Rect(name, x, y + REQUEST_INSET, wide, tall, r=3, fill=fill, stroke=role, dashed=True)
+        yield Rect(
+            shape_id, x, y + REQUEST_INSET, width, height, r=3, fill=fill, stroke=role, dashed=True
+        )
         wordings: list[str | Words] = [
-            amount(bar.resource, request[place]),
-            number(bar.resource, request[place]),
+            amount(bar.resource, request[resource]),
+            number(bar.resource, request[resource]),
         ]
         # The machine's edge may divide the outline; the amount goes into the longer part.
-        inside = min((row.capacity[place] - used) * bar.scale, wide)
-        left, part = (x, inside) if inside >= wide / 2 else (x + inside, wide - inside)
-        text = next((each for each in wordings if widest(each) + _LABEL_PADDING <= part), None)
-        if text is not None and used >= row.used(place):
-            at = left + part / 2, y + high / 2
-            yield Label(f"{name}/amount", *at, text, fill=f"text:{role}", halo="paper")
+        inside = min((row.capacity[resource] - used) * bar.scale, width)
+        left, part_width = (x, inside) if inside >= width / 2 else (x + inside, width - inside)
+        text = next(
+            (wording for wording in wordings if widest(wording) + _LABEL_PADDING <= part_width),
+            None,
+        )
+        if text is not None and used >= row.used(resource):
+            center = left + part_width / 2, y + bar_height / 2
+            yield Label(f"{shape_id}/amount", *center, text, fill=f"text:{role}", halo="paper")
 
 
 @lru_cache(maxsize=128)
-def _recall_verdict(
-    own: str, verdict: Verdict, layout: Layout, *, has_score: bool
+def _draw_verdict_cached(
+    row_id: str, verdict: Verdict, layout: Layout, *, has_score: bool
 ) -> tuple[Shape, ...]:
-    return tuple(_draw_verdict(own, verdict, layout, has_score=has_score))
+    return tuple(_draw_verdict(row_id, verdict, layout, has_score=has_score))
 
 
 def _draw_verdict(
-    own: str, verdict: Verdict, layout: Layout, *, has_score: bool
+    row_id: str, verdict: Verdict, layout: Layout, *, has_score: bool
 ) -> Iterator[Shape]:
     role = INKS[verdict.sign]
     if layout.is_beside:
@@ -383,25 +412,29 @@ def _draw_verdict(
     is_crowded = has_score and (layout.is_beside or layout.has_terms)
     right = layout.area.scores - _SCORE_MARGIN if is_crowded else layout.area.right
     room = right - x - SIGN_TO_TEXT
-    yield Icon(f"{own}/sign", x, y, verdict.sign, size=layout.size, fill=role)
-    whole = separated(verdict.reasons, Words("; ", "；"))
+    yield Icon(f"{row_id}/sign", x, y, verdict.sign, size=layout.size, fill=role)
+    full_text = separated(verdict.reasons, Words("; ", "；"))
     size = layout.size
     has_two_lines = layout.is_beside and layout.pitch >= TWO_LINE_PITCH
-    if widest(whole, size) > room:
+    if widest(full_text, size) > room:
         size = LETTER
-    lines = _two_lines(verdict, whole, room) if has_two_lines and widest(whole) > room else []
-    lines = lines or [fitting([whole, verdict.brief or verdict.reasons[0]], room, size)]
-    for place, text in enumerate(lines):
-        at = x + SIGN_TO_TEXT, y + TIGHT_LINE * (place - (len(lines) - 1) / 2)
-        name = f"{own}/verdict" if place == 0 else f"{own}/verdict/more"
-        yield body_text(name, *at, text, size=size, fill=f"text:{role}", label=whole)
+    lines = (
+        _split_into_two_lines(verdict, full_text, room)
+        if has_two_lines and widest(full_text) > room
+        else []
+    )
+    lines = lines or [fitting([full_text, verdict.brief or verdict.reasons[0]], room, size)]
+    for index, text in enumerate(lines):
+        position = x + SIGN_TO_TEXT, y + TIGHT_LINE * (index - (len(lines) - 1) / 2)
+        name = f"{row_id}/verdict" if index == 0 else f"{row_id}/verdict/more"
+        yield body_text(name, *position, text, size=size, fill=f"text:{role}", label=full_text)
 
 
-def _two_lines(verdict: Verdict, whole: Words, room: float) -> list[Words]:
+def _split_into_two_lines(verdict: Verdict, full_text: Words, room: float) -> list[Words]:
     """Return a verdict on two lines, or nothing if it needs more."""
     if len(verdict.reasons) == 2 and max(map(widest, verdict.reasons)) <= room:
         return list(verdict.reasons)
-    lines = wrapped(whole, room)
+    lines = wrapped(full_text, room)
     return lines if len(lines) == 2 else []
 
 
@@ -412,8 +445,8 @@ def draw_score(own: str, scored: Score, layout: Layout, y: float) -> Group:
     right = layout.area.right
     if not layout.has_terms:
         size = 19.0 if layout.size > LETTER else 14.0
-        fills_column = size * (right - left + 6) / widest(scored.total, size, weight=700)
-        size = max(min(size, fills_column), 13)
+        max_size = size * (right - left + 6) / widest(scored.total, size, weight=700)
+        size = max(min(size, max_size), 13)
         middle = layout.bar_y + layout.bar_h / 2
         total = body_right(f"{own}/total", right, middle, scored.total, size=size, weight=700)
         return Group(own, 0, y, (total,), label=scored.about or scored.total)
@@ -422,13 +455,13 @@ def draw_score(own: str, scored: Score, layout: Layout, y: float) -> Group:
     lines = [*terms, (scored.name, scored.total)]
     pitch = min(LINE, layout.pitch / len(lines))
     parts = []
-    for place, (name, value) in enumerate(lines):
-        is_total = place == len(terms)
-        line = f"{own}/total" if is_total else f"{own}/term/{place}"
-        middle = layout.pitch / 2 + pitch * (place - len(terms) / 2)
+    for index, (name, value) in enumerate(lines):
+        is_total = index == len(terms)
+        line_id = f"{own}/total" if is_total else f"{own}/term/{index}"
+        middle = layout.pitch / 2 + pitch * (index - len(terms) / 2)
         style: dict[str, Any] = {"weight": 700} if is_total else {"fill": "muted"}
         value_width = widest(value, weight=700 if is_total else 400)
         room = (right - left - value_width - 4) / (BOLD if is_total else 1)
-        parts.append(body_text(f"{line}/name", left, middle, fit(name, room), **style))
-        parts.append(body_right(line, right, middle, value, **style))
+        parts.append(body_text(f"{line_id}/name", left, middle, fit(name, room), **style))
+        parts.append(body_right(line_id, right, middle, value, **style))
     return Group(own, 0, y, tuple(parts), label=scored.about or scored.total)

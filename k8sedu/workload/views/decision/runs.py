@@ -51,8 +51,13 @@ def select_moments(
     """
     if only is None:
         return list(moments)
-    chosen = select_placements(trace, only)
-    names = {name for each in chosen for name in (each.task, each.job, each.pod) if name}
+    placements = select_placements(trace, only)
+    names = {
+        name
+        for placement in placements
+        for name in (placement.task, placement.job, placement.pod)
+        if name
+    }
     steps = set()
     for step in trace:
         subjects = (str(step.detail.get(key, "")) for key in ("task", "job", "pod", "by"))
@@ -60,17 +65,19 @@ def select_moments(
             steps.add(step.index)
             if step.kind == "preempt" and trace.system == "borg":
                 # Borg's victims are shown in the decision for the task that takes their place.
-                steps.add(next(each.index for each in trace[step.index :] if each.kind == "place"))
-    shown = [moment for moment in moments if moment.step in steps or moment.kind == "begin"]
-    if not shown:
+                steps.add(
+                    next(later.index for later in trace[step.index :] if later.kind == "place")
+                )
+    selected = [moment for moment in moments if moment.step in steps or moment.kind == "begin"]
+    if not selected:
         raise ScheduleError(f"nothing happens to {only!r} in this run")
-    return shown
+    return selected
 
 
 def resources_of(parameters: Frozen) -> tuple[str, ...]:
     """Return the resources that get a bar: the cores, and whatever else a job requests."""
-    asked = {name for job in parameters.jobs.values() for name in job.request}
-    return tuple(name for name in NAMES if name in asked or name == "cpu")
+    requested = {name for job in parameters.jobs.values() for name in job.request}
+    return tuple(name for name in NAMES if name in requested or name == "cpu")
 
 
 def vector(amounts: Mapping[str, int], resources: Sequence[str]) -> Amounts:
@@ -81,7 +88,7 @@ def vector(amounts: Mapping[str, int], resources: Sequence[str]) -> Amounts:
 def user_colors(jobs: Mapping[str, Frozen]) -> dict[str, str]:
     """Return the color of each user."""
     users = dict.fromkeys(job.user for job in jobs.values())
-    return {user: ROLES[place % len(ROLES)] for place, user in enumerate(users)}
+    return {user: ROLES[index % len(ROLES)] for index, user in enumerate(users)}
 
 
 def telling(verdicts: Verdicts) -> list[str]:
@@ -99,20 +106,20 @@ def telling(verdicts: Verdicts) -> list[str]:
     if feasible:
         # The lowest score comes third: the contrast shows what the best machines have in common.
         feasible.insert(2, feasible.pop())
-    turns = zip_longest(*(group[:MOST_ROWS] for group in groups.values()))
-    return [name for turn in turns for name in turn if name is not None]
+    rounds = zip_longest(*(group[:MOST_ROWS] for group in groups.values()))
+    return [name for round_names in rounds for name in round_names if name is not None]
 
 
 def rows_for(names: Sequence[str], first: Iterable[str]) -> tuple[list[str], Hidden]:
     """Return the machines that get a row, and the count of the others."""
-    shown = kept(names, first, MOST_ROWS)
-    return shown, Hidden(len(names) - len(shown))
+    visible = kept(names, first, MOST_ROWS)
+    return visible, Hidden(len(names) - len(visible))
 
 
 def judged(hidden: Hidden, verdicts: Verdicts, shown: Iterable[str]) -> Hidden:
     """Return the count of the machines without a row, after they have been checked."""
-    drawn = set(shown)
-    reasons = [reason for name, (reason, _) in verdicts.items() if name not in drawn]
+    visible_names = set(shown)
+    reasons = [reason for name, (reason, _) in verdicts.items() if name not in visible_names]
     feasible = reasons.count("")
     return hidden._replace(feasible=feasible, rejected=len(reasons) - feasible)
 
@@ -146,13 +153,17 @@ def headed(sentence: Words, otherwise: Words) -> tuple[Words, Words]:
     titles = []
     captions = []
     for text, fallback in zip(sentence, otherwise, strict=True):
-        _, bold, rest = text.split("**", 2)
-        rest = rest.strip()
+        _, bold, remainder = text.split("**", 2)
+        remainder = remainder.strip()
         titles.append(bold.rstrip(" .:,。：，"))
-        if not rest.strip(".。"):
+        if not remainder.strip(".。"):
             captions.append(fallback)
         elif bold[-1] in ".:。：，":
-            captions.append(rest[0].upper() + rest[1:] if rest.split()[0] in OPENERS else rest)
+            captions.append(
+                remainder[0].upper() + remainder[1:]
+                if remainder.split()[0] in OPENERS
+                else remainder
+            )
         else:
             captions.append(text.replace("**", ""))
     return Words(*titles), Words(*captions)

@@ -139,21 +139,25 @@ def draw_cell(
     if labels is None:
         labels = label_boards([board])
     board = board._replace(labels=labels)
-    shown, hidden = folded(board, form)
-    shown = settle_rows(board, shown)
+    visible_rows, hidden = folded(board, form)
+    visible_rows = settle_rows(board, visible_rows)
     area = AREAS[form.name]
-    description = describe_board(board, shown, hidden)
+    description = describe_board(board, visible_rows, hidden)
     events: tuple[Shape, ...] = ()
     if board.history.events:
-        area, excerpt = _plan_history(board, form, measure_rows(board, shown, hidden, form))
+        area, excerpt = _plan_history(board, form, measure_rows(board, visible_rows, hidden, form))
         bottom = HISTORY_BOTTOMS[form.name]
         events = tuple(history.draw_history(excerpt, area.left, area.right, bottom))
         description += tuple(describe_history(excerpt))
-    layout = layout_of(board, shown, hidden, form, area)
+    layout = layout_of(board, visible_rows, hidden, form, area)
     if form.name == "phone":
         form = form._replace(height=PHONE_HEIGHT)
     draw_form = {"page": _draw_page, "slide": _draw_slide, "phone": _draw_phone}[form.name]
-    shapes = (*draw_machines(board, shown, hidden, layout), *draw_form(board, layout), *events)
+    shapes = (
+        *draw_machines(board, visible_rows, hidden, layout),
+        *draw_form(board, layout),
+        *events,
+    )
     if title:
         title = fit_headline(both(title), frozenset(labels))
     if caption:
@@ -184,10 +188,10 @@ def _plan_history(board: Board, form: Form, rows_height: float) -> tuple[Area, h
     if board.task is None and form.name != "slide":
         area = area._replace(top=area.top - PILL_ROOM)
     bottom = HISTORY_BOTTOMS[form.name]
-    spare = int((bottom - area.top - rows_height - history.PADDING) // history.LINE)
+    spare_lines = int((bottom - area.top - rows_height - history.PADDING) // history.LINE)
     allowed = HISTORY_LINES[form.name]
-    most = min(max(spare, allowed[0]), allowed[-1])
-    excerpt = history.choose_events(board.history, board.labels, area.right - area.left, most)
+    max_lines = min(max(spare_lines, allowed[0]), allowed[-1])
+    excerpt = history.choose_events(board.history, board.labels, area.right - area.left, max_lines)
     return area._replace(bottom=bottom - excerpt.height), excerpt
 
 
@@ -212,19 +216,19 @@ def _draw_page(board: Board, layout: Layout) -> Iterator[Shape]:
     }
     if board.history.events:
         del headings[OUTCOME]
-    for stage, at in headings.items():
-        yield _draw_heading(board, stage, at)
+    for stage, position in headings.items():
+        yield _draw_heading(board, stage, position)
     has_footer = board.clock_us is not None
     bottom = _PAGE_QUEUE_BOTTOM_WITH_FOOTER if has_footer else _PAGE_QUEUE_BOTTOM
     column = queue.column(board, bottom=bottom)
     yield from column.shapes
     if board.task is not None:
-        height = column.heights.get(board.task.name)
+        entry_y = column.heights.get(board.task.name)
         start = [(_PAGE_THREAD_START_X, float(PAGE_PILL_Y))]
-        if height is not None:
+        if entry_y is not None:
             start = [
-                (PAGE_ENTRY_RIGHT, height),
-                (PAGE_THREAD_X, height),
+                (PAGE_ENTRY_RIGHT, entry_y),
+                (PAGE_THREAD_X, entry_y),
                 (PAGE_THREAD_X, PAGE_PILL_Y),
             ]
         yield _draw_thread(board, layout, start, (_PAGE_THREAD_TURN_X, PAGE_LANDING_Y))
@@ -267,8 +271,8 @@ def _draw_phone(board: Board, layout: Layout) -> Iterator[Shape]:
     }
     if board.history.events:
         del headings[OUTCOME]
-    for stage, at in headings.items():
-        yield _draw_heading(board, stage, at)
+    for stage, position in headings.items():
+        yield _draw_heading(board, stage, position)
     yield from queue.draw_strip(board, PHONE_LEFT, PHONE_RIGHT, _PHONE_STRIP_Y)
     if board.task is not None:
         start = [(_PHONE_THREAD_START_X, PHONE_PILL_Y)]
@@ -287,9 +291,9 @@ def _draw_slide(board: Board, layout: Layout) -> Iterator[Shape]:
         right = _SLIDE_PILL_RIGHT_WITH_CLOCK if has_clock else _SLIDE_PILL_RIGHT
         yield _draw_pill(board._replace(stage=QUEUE), _SLIDE_PILL_LEFT, right, SLIDE_PILL_Y)
     if board.stage is not None and board.stage >= FILTER:
-        at = layout.area.narrow + GAP, _SLIDE_FILTER_HEADING_Y
+        position = layout.area.narrow + GAP, _SLIDE_FILTER_HEADING_Y
         name = board.terms.headings[FILTER]
-        yield bold_text("stage/1/text", *at, name, size=14)
+        yield bold_text("stage/1/text", *position, name, size=14)
     if names := [row.score.name for row in board.rows if row.score]:
         heading = fit(names[0], _SLIDE_SCORE_HEADING_WIDTH)
         yield bold_right("stage/2/text", *_SLIDE_SCORE_HEADING_AT, heading, size=14)
@@ -335,7 +339,7 @@ def draw_machines(
 ) -> Iterator[Shape]:
     """Draw the rows with their headings, and the count of the machines without a row."""
     area = layout.area
-    asked = board.task.request if board.task else ()
+    request = board.task.request if board.task else ()
     capacities = frozenset(row.capacity for row in shown)
     yield from _draw_columns(capacities, layout)
     for number, row in enumerate(shown):
@@ -343,14 +347,14 @@ def draw_machines(
         if row.name == board.chosen:
             box = area.left - 6, y, area.right - area.left + 13, layout.pitch
             yield Rect("chosen", *box, r=7, fill="wash:orange", stroke="tint:orange", layer=-1)
-        own = f"{board.terms.machine.en}/{row.name}"
+        row_id = f"{board.terms.machine.en}/{row.name}"
         yield rows.draw_machine(
-            own,
+            row_id,
             row,
             board.terms,
             layout,
             y=y,
-            asked=asked if row.verdict and row.verdict.asks else (),
+            asked=request if row.verdict and row.verdict.asks else (),
         )
         if row.score is not None:
             yield rows.draw_score(f"score/{row.name}", row.score, layout, y)
@@ -374,17 +378,17 @@ def _draw_columns(capacities: frozenset[Amounts], layout: Layout) -> tuple[Shape
         )
         for column in layout.attributes
     ]
-    for place, bar in enumerate(layout.bars if capacities else ()):
-        sizes = {capacity[place] for capacity in capacities}
+    for index, bar in enumerate(layout.bars if capacities else ()):
+        sizes = {capacity[index] for capacity in capacities}
         name = name_of(bar.resource)
-        most = amount(bar.resource, max(sizes))
-        wordings = [separated((name, most), Words(": ", "：")), most, name]
+        largest = amount(bar.resource, max(sizes))
+        wordings = [separated((name, largest), Words(": ", "：")), largest, name]
         if len(sizes) > 1:
-            long = Words(f"{name.en}: up to {most.en}", f"{name.zh} ≤ {most.zh}")
+            full_wording = Words(f"{name.en}: up to {largest.en}", f"{name.zh} ≤ {largest.zh}")
             wordings = [
-                long,
-                separated((name, most), both(" ≤ ")),
-                separated(("≤", most), both(" ")),
+                full_wording,
+                separated((name, largest), both(" ≤ ")),
+                separated(("≤", largest), both(" ")),
                 name,
             ]
         text = fitting(wordings, bar.w + GAP - 2)
@@ -392,15 +396,17 @@ def _draw_columns(capacities: frozenset[Amounts], layout: Layout) -> tuple[Shape
     return tuple(headings)
 
 
-def _draw_heading(board: Board, stage: int, at: tuple[float, float]) -> Group:
+def _draw_heading(board: Board, stage: int, position: tuple[float, float]) -> Group:
     """Draw the heading of a stage. It is hollow until the decision reaches the stage."""
     is_reached = stage <= (board.stage or QUEUE)
-    return _draw_numbered(stage, at, board.terms.headings[stage], is_reached=is_reached)
+    return _draw_numbered(stage, position, board.terms.headings[stage], is_reached=is_reached)
 
 
 @lru_cache(maxsize=64)
-def _draw_numbered(stage: int, at: tuple[float, float], name: Words, *, is_reached: bool) -> Group:
-    heading = numbered(f"stage/{stage}", at, stage + 1, name, weight=600)
+def _draw_numbered(
+    stage: int, position: tuple[float, float], name: Words, *, is_reached: bool
+) -> Group:
+    heading = numbered(f"stage/{stage}", position, stage + 1, name, weight=600)
     if is_reached:
         return heading
     disc, number, text = heading.shapes
@@ -412,34 +418,36 @@ def _draw_numbered(stage: int, at: tuple[float, float], name: Words, *, is_reach
 
 def _draw_pill(board: Board, left: float, right: float, y: float) -> Group:
     assert board.task is not None
-    whole = separated((board.task.name, board.needs), both(" "))
+    full_text = separated((board.task.name, board.needs), both(" "))
     room = (right - left - PILL_PADDING) / BOLD
-    text = fit_sentence(whole, board.labels, room)
+    text = fit_sentence(full_text, board.labels, room)
     # A second line is better than a name that is shorter than in the queue.
-    if max(widest(text), widest(board.labels.rewrite(whole))) > room:
-        return _draw_tall_pill(whole, board.labels, left, right, y)
-    half = pill_width(text) / 2
+    if max(widest(text), widest(board.labels.rewrite(full_text))) > room:
+        return _draw_tall_pill(full_text, board.labels, left, right, y)
+    half_width = pill_width(text) / 2
     # The pill moves along the thread as the decision advances.
     progress = {QUEUE: 0.0, FILTER: 0.2}.get(board.stage or QUEUE, 0.55)
-    x = left + half + progress * (right - left - 2 * half)
-    return pill("pill", (x, y), text, label=board.task.about or whole, layer=2)
+    x = left + half_width + progress * (right - left - 2 * half_width)
+    return pill("pill", (x, y), text, label=board.task.about or full_text, layer=2)
 
 
-def _draw_tall_pill(whole: Words, labels: Labels, left: float, right: float, y: float) -> Group:
+def _draw_tall_pill(full_text: Words, labels: Labels, left: float, right: float, y: float) -> Group:
     """Draw a request on two lines, so that its constraints are not cut off."""
     room = right - left - PILL_PADDING
-    lines = wrapped(whole, room)
+    lines = wrapped(full_text, room)
     if len(lines) > 2:
-        lines = wrapped(labels.rewrite(whole), room)
+        lines = wrapped(labels.rewrite(full_text), room)
     if len(lines) > 2:
         lines[1:] = [separated(lines[1:], both(" "))]
-    half = PILL_LINE + 2
-    box = (left - right) / 2, -half, right - left, 2 * half
+    half_height = PILL_LINE + 2
+    box = (left - right) / 2, -half_height, right - left, 2 * half_height
     parts: list[Shape] = [Rect("pill/box", *box, r=13, fill="orange")]
-    for place, line in enumerate(lines):
-        middle = PILL_LINE * (place - (len(lines) - 1) / 2)
-        parts.append(Label(f"pill/text/{place}", 0, middle, fit(line, room), fill="on:orange"))
-    return Group("pill", (left + right) / 2, max(y, half), tuple(parts), label=whole, layer=2)
+    for index, line in enumerate(lines):
+        middle = PILL_LINE * (index - (len(lines) - 1) / 2)
+        parts.append(Label(f"pill/text/{index}", 0, middle, fit(line, room), fill="on:orange"))
+    return Group(
+        "pill", (left + right) / 2, max(y, half_height), tuple(parts), label=full_text, layer=2
+    )
 
 
 def _draw_thread(
@@ -448,20 +456,22 @@ def _draw_thread(
     """Draw the path of the task so far. `turn` is the corner beside the chosen machine."""
     start_x, y = start[-1]
     if board.landing is not None:
-        last = layout.bars[-1]
-        held = max(board.landing.capacity[-1], board.landing.used(-1))
-        end = last.x + min(held * last.scale, last.w)
+        last_bar = layout.bars[-1]
+        bar_amount = max(board.landing.capacity[-1], board.landing.used(-1))
+        bar_end = last_bar.x + min(bar_amount * last_bar.scale, last_bar.w)
         turn_x, turn_y = turn
-        return _recall_thread((*start, (turn_x, y), turn, (end + 8, turn_y)), is_arrow=True)
+        return _draw_thread_cached(
+            (*start, (turn_x, y), turn, (bar_end + 8, turn_y)), is_arrow=True
+        )
     stops = {QUEUE: start_x + 40, FILTER: layout.area.bars}
     has_scores = any(row.score for row in board.rows)
     x = stops.get(board.stage or QUEUE, layout.area.right if has_scores else layout.area.bars)
-    return _recall_thread((*start, (x, y)), is_arrow=False)
+    return _draw_thread_cached((*start, (x, y)), is_arrow=False)
 
 
 @lru_cache(maxsize=64)
-def _recall_thread(way: tuple[tuple[float, float], ...], *, is_arrow: bool) -> Group:
-    return thread("thread", way, is_arrow=is_arrow)
+def _draw_thread_cached(path: tuple[tuple[float, float], ...], *, is_arrow: bool) -> Group:
+    return thread("thread", path, is_arrow=is_arrow)
 
 
 def _draw_outcome(board: Board, layout: Layout, y: float) -> Iterator[Shape]:
@@ -474,30 +484,30 @@ def _draw_outcome(board: Board, layout: Layout, y: float) -> Iterator[Shape]:
         yield rows.draw_landing(board.landing, board.terms, layout, top)
 
 
-def _draw_note(board: Board, at: tuple[float, float], room: float) -> Label:
+def _draw_note(board: Board, position: tuple[float, float], room: float) -> Label:
     fill = "text:vermillion" if board.is_harmful else "muted"
     text = fit(fit_sentence(both(board.outcome), board.labels, room), room)
-    return body_text("outcome", *at, text, fill=fill, label=board.outcome)
+    return body_text("outcome", *position, text, fill=fill, label=board.outcome)
 
 
-def _draw_status(board: Board, at: tuple[float, float], room: float) -> Iterator[Shape]:
+def _draw_status(board: Board, position: tuple[float, float], room: float) -> Iterator[Shape]:
     if board.status:
         fill = "text:vermillion" if board.is_failing else "muted"
         weight = 600 if board.is_failing else 400
         text = fit(board.status, room / (BOLD if board.is_failing else 1))
-        yield body_text("status", *at, text, fill=fill, weight=weight)
+        yield body_text("status", *position, text, fill=fill, weight=weight)
 
 
 @lru_cache(maxsize=16)
 def _draw_replicas(replicas: tuple[Replica, ...], left: float, y: float) -> tuple[Shape, ...]:
     groups = []
     for number, replica in enumerate(replicas):
-        own = f"replica/{replica.name}"
+        shape_id = f"replica/{replica.name}"
         group = Group(
-            own,
+            shape_id,
             left + REPLICA_PITCH * number,
             y,
-            _draw_ring(own, replica.name, replica.state),
+            _draw_ring(shape_id, replica.name, replica.state),
             label=replica.about,
             details=replica.details,
             menu=replica.menu,
@@ -507,11 +517,11 @@ def _draw_replicas(replicas: tuple[Replica, ...], left: float, y: float) -> tupl
 
 
 @lru_cache(maxsize=64)  # only the details of a replica change with each entry in its log
-def _draw_ring(own: str, name: str, state: str) -> tuple[Shape, Shape]:
+def _draw_ring(shape_id: str, name: str, state: str) -> tuple[Shape, Shape]:
     is_master = state == "master"
     is_down = state == "down"
     ring = Circle(
-        f"{own}/ring",
+        f"{shape_id}/ring",
         0,
         0,
         13,
@@ -519,7 +529,7 @@ def _draw_ring(own: str, name: str, state: str) -> tuple[Shape, Shape]:
         stroke="vermillion" if is_down else "blue",
         dashed=state == "candidate",
     )
-    face: Shape = Label(f"{own}/name", 0, 0, name, fill="on:blue" if is_master else "ink")
+    face: Shape = Label(f"{shape_id}/name", 0, 0, name, fill="on:blue" if is_master else "ink")
     if is_down:
-        face = Icon(f"{own}/cross", 0, 0, "cross", size=13, fill="vermillion")
+        face = Icon(f"{shape_id}/cross", 0, 0, "cross", size=13, fill="vermillion")
     return ring, face
