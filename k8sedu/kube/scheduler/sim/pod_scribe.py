@@ -48,10 +48,10 @@ class PodScribe(Scribe):
         self.cluster.place(entry, part.job, node)
         self._replaced[entry] = key
         self._tasks[entry] = self._tasks[part.task]
-        self._redraw(node)
+        self._refresh_machine(node)
         self.enqueue(part.task, part.job)
 
-    def _record(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
+    def _record_step(self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         if kind in {"preempt", "lost", "machine_down"}:
             # Unlike a task, a Pod that has left its node never returns to the queue.
             for entry in [entry for entry in self.queue if entry in self._replaced]:
@@ -59,4 +59,4 @@ class PodScribe(Scribe):
         if "task" in detail:
             key = self.pod_of(detail["task"])
             detail = {**detail, "task": self._task_pods.task_of(key), "pod": key}
-        super()._record(time_us, kind, actor, detail)
+        super()._record_step(time_us, kind, actor, detail)
