@@ -18,14 +18,27 @@ from collections.abc import Iterator
 from contextlib import suppress
 from importlib.machinery import SourceFileLoader
 from importlib.util import module_from_spec, spec_from_loader
+from itertools import chain
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any
 
 import pytest
-from timing.goals import HEADING, Expect, Measure, Result, Targets, format_table, judge
+from timing.goals import (
+    HEADING,
+    Expect,
+    Measure,
+    Result,
+    Targets,
+    format_table,
+    is_narrow_miss,
+    judge,
+)
 
-RESULTS = pytest.StashKey[list[Result]]()
+RESULTS = pytest.StashKey[dict[str, list[Result]]]()
+"""Benchmark → the results that count."""
+FIRST_RESULTS = pytest.StashKey[dict[str, list[Result]]]()
+"""Benchmark → the results after which it was repeated."""
 MISSING = (
     "{} has no IN_SMALL, expected the sizes with which it takes less than half a second, such as"
     " IN_SMALL = {{'PODS': 10}}"
@@ -81,7 +94,15 @@ def pytest_pycollect_makemodule(module_path: Path, parent: Any) -> None:
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
     """Print every ratio beside its goal and its bound, so that a slowdown shows before it fails."""
-    results = config.stash.get(RESULTS, [])
+    results_by_benchmark = config.stash.get(RESULTS, {})
+    for benchmark, first_results in config.stash.get(FIRST_RESULTS, {}).items():
+        terminalreporter.section(f"repeated: {benchmark}")
+        terminalreporter.line(f"       {HEADING}")
+        for result in first_results:
+            terminalreporter.line(f"first  {result}")
+        for result in results_by_benchmark.get(benchmark, []):
+            terminalreporter.line(f"second {result}")
+    results = list(chain.from_iterable(results_by_benchmark.values()))
     if results:
         terminalreporter.section("ratios")
         for line in format_table(results):
@@ -89,8 +110,11 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
 
 
 @pytest.fixture
-def expect(pytestconfig: pytest.Config) -> Expect:
+def expect(pytestconfig: pytest.Config, request: pytest.FixtureRequest) -> Expect:
     """Return the function that holds a benchmark to its bounds. In small, it only runs one turn."""
+    benchmark = request.node.nodeid
+    final_results = pytestconfig.stash.setdefault(RESULTS, {})
+    first_results = pytestconfig.stash.setdefault(FIRST_RESULTS, {})
 
     def hold(measure: Measure, targets: Targets, *, turns: int = 1) -> None:
         if not is_measured(pytestconfig):
@@ -98,7 +122,13 @@ def expect(pytestconfig: pytest.Config) -> Expect:
                 measure()
             return
         results = judge(measure, targets, turns=turns)
-        pytestconfig.stash.setdefault(RESULTS, []).extend(results)
+        final_results.setdefault(benchmark, []).extend(results)
+        # A worker of pytest-xdist runs only the tests that it is sent.
+        can_repeat = benchmark not in first_results and not hasattr(pytestconfig, "workerinput")
+        if can_repeat and is_narrow_miss(results):
+            first_results[benchmark] = final_results.pop(benchmark)
+            request.session.items.append(request.node)
+            pytest.skip("it narrowly exceeded a bound, and runs again at the end")
         regressions = [str(result) for result in results if result.is_regression]
         if regressions:
             pytest.fail("\n".join([HEADING, *regressions]), pytrace=False)

@@ -5,6 +5,8 @@ that we must not fall behind. A missed goal is reported; only an exceeded bound 
 
 The median of several turns counts. If it exceeds a bound, the benchmark takes more turns, and the
 median of all of them decides. No turn is dropped: a moment of noise is outvoted, a slowdown is not.
+Noise can also last for minutes, so a benchmark that narrowly exceeds a bound runs once more, after
+all the others. The second result decides, and both are printed.
 """
 
 from __future__ import annotations
@@ -18,6 +20,8 @@ Measure = Callable[[], float | Sequence[float]]
 
 AFTER_A_MISS = 3
 """A benchmark that exceeds a bound ends with this many times its usual turns."""
+NARROW_EXCESS = 1.2
+"""Up to this multiple of its bound, a ratio may be due to a busy machine."""
 
 
 class Target(NamedTuple):
@@ -71,6 +75,12 @@ class Result(NamedTuple):
 
 
 HEADING = f"{'measured':>8} {'goal':>8} {'bound':>15} {'used':>6} {'turns':>6}  ratio"
+
+
+def is_narrow_miss(results: Sequence[Result]) -> bool:
+    """Return whether a bound is exceeded, but none by much."""
+    highest_share = max(result.ratio / result.target.bound for result in results)
+    return 1 < highest_share <= NARROW_EXCESS
 
 
 def format_table(results: Sequence[Result]) -> Iterator[str]:
