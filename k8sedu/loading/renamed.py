@@ -152,7 +152,7 @@ def _make_getattr(
         # A module that has moved along with its package is also listed under today's name.
         if new != f"{module}.{name}":
             warn_about(f"{module}.{name}", new)
-        return importlib.import_module("pkgutil").resolve_name(new)
+        return importlib.import_module("k8sedu.loading.renamed_calls").resolve_for_older_name(new)
 
     return find
 

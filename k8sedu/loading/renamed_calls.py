@@ -36,6 +36,16 @@ def adapt(module: ModuleType) -> None:
         setattr(module, name, _accept_older_form(getattr(module, name), path))
 
 
+def resolve_for_older_name(path: str) -> object:
+    """Return what is at today's path. A function also accepts the parameters of its older name."""
+    target = importlib.import_module("pkgutil").resolve_name(path)
+    from k8sedu.loading.older_parameters import PARAMETERS  # only older programs need the table
+
+    if path in PARAMETERS:
+        return _accept_older_keywords(target, PARAMETERS[path])
+    return target
+
+
 def _add_keywords(owner: Any, name: str, keywords: Mapping[str, str]) -> None:
     """Wrap a function, a method, or the constructor of a class, which stays the same object."""
     value = vars(owner)[name]

@@ -87,11 +87,11 @@ def test_python_runs_a_module_by_its_older_path() -> None:
     assert spec.loader.get_code(OLD).co_filename == table.__file__  # type: ignore[attr-defined] # typeshed's loaders are abstract
 
 
-@pytest.mark.parametrize("old", RENAMED)
-def test_an_entry_ends_at_something_that_is_there(old: str) -> None:
+def test_an_entry_ends_at_something_that_is_there() -> None:
     """No entry hides an existing file, and each leads to a module or a name."""
-    assert not (ROOT / old.replace(".", "/")).with_suffix(".py").exists()
-    assert pkgutil.resolve_name(current(old)) is not None
+    for old in RENAMED:
+        assert not (ROOT / old.replace(".", "/")).with_suffix(".py").exists(), old
+        assert pkgutil.resolve_name(current(old)) is not None, old
 
 
 OLDER_VIEW = """

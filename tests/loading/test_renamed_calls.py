@@ -23,6 +23,7 @@ from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.loading.older_calls import KEYWORDS, MEMBERS
+from k8sedu.loading.older_parameters import PARAMETERS
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import parse
 
@@ -96,6 +97,14 @@ def test_each_keyword_leads_to_an_argument() -> None:
     for function, old, new in rows(KEYWORDS):
         parameters = inspect.signature(function).parameters
         assert (old in parameters, new in parameters) == (False, True), (function, old)
+
+
+def test_each_older_parameter_leads_to_a_parameter() -> None:
+    """The function of each row has today's parameters."""
+    for path, parameters in PARAMETERS.items():
+        signature = inspect.signature(pkgutil.resolve_name(path))
+        assert set(parameters.values()) <= set(signature.parameters), path
+        assert set(parameters).isdisjoint(signature.parameters), path
 
 
 def create_etcd_client() -> Client:

@@ -10,6 +10,7 @@ from pathlib import Path
 from support.source import Module, statements, walk
 
 FILE_LINES = 600
+ALIAS_TABLES = {"older_calls.py", "older_parameters.py", "older_paths.py"}
 FUNCTION_LINES = 80
 USUAL_FUNCTION_LINES = 25
 
@@ -35,14 +36,14 @@ to print)`.
 
 
 def long_files(folders: list[Path]) -> list[str]:
-    """Return Python, JavaScript and CSS files that are too long to read in one sitting. The table
-    of older paths is exempt: it is looked up, not read, and no row may ever leave it.
+    """Return Python, JavaScript and CSS files that are too long to read in one sitting. The tables
+    of aliases are exempt: they are looked up, not read, and no row may ever leave them.
     """
     return [
         f"{path} has {lines} lines, expected fewer than {FILE_LINES}"
         for folder in folders
         for path in sorted(folder.rglob("*"))
-        if path.suffix in {".py", ".js", ".css"} and path.name != "older_paths.py"
+        if path.suffix in {".py", ".js", ".css"} and path.name not in ALIAS_TABLES
         for lines in [path.read_text(encoding="utf-8").count("\n")]
         if lines >= FILE_LINES
     ]
