@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.language import Words, plural
 from k8sedu.mesos.drf import Allocation, Vector, dominant, dominant_shares, fill
-from k8sedu.mesos.offer_shapes import draw_offers, draw_shares
+from k8sedu.mesos.views.offer_shapes import draw_offers, draw_shares
 from k8sedu.stage.animation.document import Document, Frame, Jump
 from k8sedu.stage.animation.lecture import halo_box, lecture, picture
 from k8sedu.stage.animation.story import Point, Role, choose_steps
